@@ -24,6 +24,15 @@ it('minds decisions that take long where nothing is wrong, and not a few of them
   expect(judge({ operations: writes(3, 50) })).toEqual([]);
 });
 
+it('takes calls that waited together for one, and leaves out those during which a node stood still', () => {
+  const reads = (times: number[]) => times.map((at) => ok('read', null, 1, at, at + 30));
+  const apart = Array.from({ length: 10 }, (_, index) => 2000 + 100 * index);
+  const stalls = apart.map((at) => note('n1', 'stalled', { ms: 30 }, at - 2));
+  expect(judge({ operations: reads(apart) })).toEqual(['slow-decision']);
+  expect(judge({ operations: reads(apart.map(() => 2000)) })).toEqual([]);
+  expect(judge({ operations: reads(apart), events: stalls })).toEqual([]);
+});
+
 it('minds a member that lacks in the end what was decided long before', () => {
   const seen = (node: string, at: number, applied: number): Observation => ({
     ...{ at: milliseconds(at), node, metrics: {}, state: { commit: applied, applied, members: ['n1', 'n2'] } },

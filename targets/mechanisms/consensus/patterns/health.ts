@@ -5,6 +5,7 @@
 import type { Fault, History, Json, Nanos, NodeEvent, NodeId, Operation } from '../../../../harness/core/types.ts';
 import { stallNote } from '../../../../harness/core/types.ts';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/verdict.ts';
+import { numberField } from '../../parts/fields.ts';
 import { reference } from '../settings.ts';
 
 const name = 'health';
@@ -51,8 +52,7 @@ function calmOf({ header, events, faults, observations, endedAt }: History): Cal
     disturbed.every(([begin, end]) => until < begin || from > end);
 }
 
-const disturbs = ({ kind, name: note, data }: NodeEvent): boolean =>
-  kind === 'note' ? note === stallNote && (numberOf(data, 'ms') ?? 0) > noticed : true;
+const disturbs = (event: NodeEvent): boolean => event.kind !== 'note' || stalledMs(event) > noticed;
 
 const isReal = ({ skipped }: Fault): boolean => skipped === undefined;
 
@@ -66,7 +66,7 @@ function needless({ events }: History, isCalm: Calm): Anomaly[] {
   return [{ name: 'needless-election', because, operations: [], at: one.at }];
 }
 
-function late({ header, operations }: History, isCalm: Calm): Anomaly[] {
+function late({ header, operations, events }: History, isCalm: Calm): Anomaly[] {
   const calm = operations.filter(
     ({ completion, calledAt, returnedAt }) =>
       completion.type === 'ok' && returnedAt !== undefined && isCalm(calledAt, returnedAt),
@@ -75,9 +75,10 @@ function late({ header, operations }: History, isCalm: Calm): Anomaly[] {
   // Where a request takes its time, those that wait before one take as much each.
   const patience =
     promptly + 2e6 * Number(batchMs ?? 0) + 1e6 * Number(requestMs ?? 0) * (1 + Number(mostWaiting ?? 0));
+  const stalls = events.filter(({ name: note }) => note === stallNote);
   return [true, false].flatMap((reads): Anomaly[] => {
-    const times = calm
-      .filter(({ action }) => (action === 'read') === reads)
+    const times = oneAtATime(calm.filter(({ action }) => (action === 'read') === reads))
+      .filter((operation) => !stalls.some((stall) => overlaps(stall, operation)))
       .map(tookOf)
       .sort((a, b) => a - b);
     const median = times[Math.floor(times.length / 2)];
@@ -86,6 +87,19 @@ function late({ header, operations }: History, isCalm: Calm): Anomaly[] {
     return [{ name: 'slow-decision', because, operations: [] }];
   });
 }
+
+/** Calls that are under way together wait for the same message or sync: however many they are, they are one sample. */
+function oneAtATime(operations: readonly Operation[]): Operation[] {
+  const apart: Operation[] = [];
+  for (const one of operations) if (one.calledAt >= (apart.at(-1)?.returnedAt ?? 0)) apart.push(one);
+  return apart;
+}
+
+const overlaps = (stall: NodeEvent, { calledAt, returnedAt = calledAt }: Operation): boolean =>
+  stall.at <= returnedAt && stall.at + 1e6 * stalledMs(stall) >= calledAt;
+
+const stalledMs = ({ name: note, data = null }: NodeEvent): number =>
+  note === stallNote ? numberField(data, 'ms', 0) : 0;
 
 const tookOf = ({ calledAt, returnedAt = calledAt }: Operation): Nanos => returnedAt - calledAt;
 
@@ -99,20 +113,15 @@ function leftBehind({ observations, events, faults, endedAt }: History): Anomaly
   let members: readonly NodeId[] = [];
   for (const { at, node, state, leads } of observations) {
     lasts.set(node, state);
-    if (at <= endedAt - lag) decided = Math.max(decided, numberOf(state, 'commit') ?? 0);
+    if (at <= endedAt - lag) decided = Math.max(decided, numberField(state, 'commit', 0));
     if (leads !== undefined) members = (state as { readonly members?: readonly NodeId[] } | null)?.members ?? members;
   }
   return members.flatMap((node): Anomaly[] => {
-    const applied = numberOf(lasts.get(node), 'applied') ?? 0;
+    const applied = numberField(lasts.get(node) ?? null, 'applied', 0);
     if (applied >= decided) return [];
     const because = `${node} has applied ${applied} entries in the end, and ${decided} were decided long before.`;
     return [{ name: 'left-behind', because, operations: [] }];
   });
-}
-
-function numberOf(state: Json | undefined, field: string): number | undefined {
-  const value = (state as { readonly [key: string]: Json } | null | undefined)?.[field];
-  return typeof value === 'number' ? value : undefined;
 }
 
 const inMs = (time: Nanos): string => `${Math.round(time / 1e6)} ms`;
