@@ -323,3 +323,23 @@ test('a node that has just started says nothing before what it found is safe', (
   sync();
   expect(sent).toMatchObject([{ type: 'append-reply', ok: true }]);
 });
+
+test('a read that comes behind a heartbeat’s round does not wait for the next heartbeat', () => {
+  const { win, sync, hear, ask, wait, said } = replica();
+  const term = win();
+  sync();
+  const answerRound = (round: number) => {
+    for (const from of ['n2', 'n3']) hear(from, { type: 'append-reply', term, round, ok: true, match: 1 });
+  };
+  answerRound(0);
+  ask({ op: 'read', key: 'k' });
+  wait(50);
+  expect(said('append').at(-1)?.round).toBe(2);
+  const second = ask({ op: 'read', key: 'k' });
+  answerRound(1);
+  answerRound(2);
+  expect(second.answer).toBeUndefined();
+  expect(said('append').at(-1)?.round).toBe(3);
+  answerRound(3);
+  expect(second.answer).toEqual({ ok: true, value: null });
+});

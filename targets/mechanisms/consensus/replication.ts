@@ -288,7 +288,9 @@ function confirmRound(replica: Replica, leadership: Leadership): void {
   if (first === undefined) return;
   const quorum = quorumOf(replica);
   let confirming = replica.members.counts ? 1 : 0;
-  for (const { round } of leadership.voters) if (round >= first.round) confirming++;
+  // Its own round may not have begun: then it waits for the end of one that a heartbeat began.
+  const awaited = Math.min(first.round, leadership.round);
+  for (const { round } of leadership.voters) if (round >= awaited) confirming++;
   if (confirming < quorum) return;
   leadership.confirmed = Math.max(leadership.confirmed, confirmedRound(replica, leadership));
   serveReads(replica);
