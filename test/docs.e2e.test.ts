@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Step, stepsOf } from './testing/page.ts';
-import { root } from './testing/program.ts';
+import { root, sameSeed } from './testing/program.ts';
 
 const copy = mkdtempSync(join(tmpdir(), 'pitchpole-docs-'));
 const left = ['node_modules', '.git', '.pitchpole'];
@@ -21,7 +21,7 @@ afterAll(() => rmSync(copy, { recursive: true, force: true }));
 
 function follow(step: Step): string {
   if (step.kind === 'command') {
-    const environment = { ...process.env, CI: '1', NO_COLOR: '1' };
+    const environment = { ...process.env, ...sameSeed, CI: '1', NO_COLOR: '1' };
     const { status, stdout, stderr } = spawnSync('bash', ['-c', step.text], {
       cwd: copy,
       encoding: 'utf8',

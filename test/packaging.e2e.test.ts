@@ -9,7 +9,7 @@ import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { writeOwnMechanism } from './testing/own-mechanism.ts';
-import { root } from './testing/program.ts';
+import { root, sameSeed } from './testing/program.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-pack-'));
 const installed = join(folder, 'from-tarball');
@@ -19,7 +19,12 @@ const environment = Object.fromEntries(
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const inside = (cwd: string, command: string, ...words: string[]): string =>
-  execFileSync(command, words, { cwd, encoding: 'utf8', env: environment, stdio: ['ignore', 'pipe', 'pipe'] });
+  execFileSync(command, words, {
+    cwd,
+    encoding: 'utf8',
+    env: { ...environment, ...sameSeed },
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
 
 function install(into: string, ...words: string[]): void {
   mkdirSync(into);

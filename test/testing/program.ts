@@ -6,6 +6,9 @@ import { fileURLToPath } from 'node:url';
 export const root = fileURLToPath(new URL('../..', import.meta.url));
 export const program = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
 
+/** Without it each run draws its own, and a test that fails cannot be repeated. `--seed` goes before it. */
+export const sameSeed = { PITCHPOLE_SEED: '1' } as const;
+
 export interface Ended {
   readonly code: number | null;
   readonly out: string;
@@ -27,7 +30,7 @@ export function start(words: readonly string[], folder: string, variables: Recor
   );
   const child = spawn(process.execPath, [program, ...words], {
     cwd: folder,
-    env: { ...Object.fromEntries(inherited), ...variables },
+    env: { ...Object.fromEntries(inherited), ...sameSeed, ...variables },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let out = '';
