@@ -47,7 +47,7 @@ export const table = {
     about: 'seeds on which each fixed variant is tried',
     read: read.wholeNumber(1, 1_000_000),
     fallback: undefined as number | undefined,
-    fallbackText: '20 in sim, 1 in docker',
+    fallbackText: '8 in sim, 1 in docker',
   }),
   duration: row({
     flags: '--duration <time>',
