@@ -90,6 +90,17 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
     await page.context().close();
   });
 
+  it('draws a chart when it comes into view, and filters the operations', async () => {
+    const { page, complaints } = await open(report);
+    await page.locator('.plot').nth(1).scrollIntoViewIfNeeded();
+    await page.locator('.plot').nth(1).locator('canvas').waitFor();
+    await page.click('.raw summary');
+    await page.fill('.raw input', '#299');
+    await page.locator('.raw', { hasText: 'showing 1–1 of 1' }).waitFor();
+    expect(complaints).toEqual([]);
+    await page.context().close();
+  });
+
   it('leads to one operation by its address', async () => {
     const { page, complaints } = await open(`${report}#stale-read/fixed/op7`);
     expect(await page.innerText('aside.selected')).toContain('#7 ');

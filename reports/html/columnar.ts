@@ -92,17 +92,15 @@ const toTimes = (outcomes: readonly Outcome[]): Times => ({
   types: outcomes.map(({ completion }) => completion.type.charAt(0)).join(''),
 });
 
+const endings = { o: { type: 'ok' }, f: { type: 'fail' }, i: { type: 'info' } } as const;
+
 function fromTimes({ called, took, types }: Times): Outcome[] {
   let calledAt = 0;
   return called.map((step, place) => {
     calledAt += step;
     const duration = took[place] ?? -1;
-    const type = types.charAt(place);
-    return {
-      calledAt,
-      ...(duration < 0 ? {} : { returnedAt: calledAt + duration }),
-      completion: { type: type === 'o' ? 'ok' : type === 'i' ? 'info' : 'fail' },
-    };
+    const completion = endings[types.charAt(place) as keyof typeof endings];
+    return duration < 0 ? { calledAt, completion } : { calledAt, returnedAt: calledAt + duration, completion };
   });
 }
 
@@ -143,17 +141,21 @@ export function fromColumns(columns: Columns): Operation[] {
     index += step;
     const key = columns.key[place] ?? -1;
     const phase = columns.phases.charAt(place);
-    return {
+    const { calledAt, returnedAt } = times[place] as Outcome;
+    // Filled in, not spread: that takes several times as long, while the page waits.
+    const operation: { -readonly [K in keyof Operation]: Operation[K] } = {
       index,
       process: columns.process[place] ?? 0,
       node: word(columns.node[place]),
       action: word(columns.action[place]),
       input: columns.input[place] ?? null,
-      ...(key < 0 ? {} : { key: word(key) }),
-      ...(times[place] as Outcome),
+      calledAt,
       completion: completionOf(columns.types.charAt(place), columns.results[place] ?? null, failed.get(place)),
-      ...(phase === '-' ? {} : { phase: phase === 'm' ? ('main' as const) : ('final' as const) }),
     };
+    if (key >= 0) operation.key = word(key);
+    if (returnedAt !== undefined) operation.returnedAt = returnedAt;
+    if (phase !== '-') operation.phase = phase === 'm' ? 'main' : 'final';
+    return operation;
   });
 }
 

@@ -4,7 +4,7 @@
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { linesOf } from '../../../harness/core/history.ts';
 import type { Operation } from '../../../harness/core/types.ts';
 import type { FindingPage } from '../../model.ts';
@@ -60,7 +60,8 @@ export function App({ page }: { page: FindingPage }): VNode {
     return { set, download };
   }, [page]);
 
-  useEffect(() => {
+  // Not after the next paint: keys that are pressed until then would be lost.
+  useLayoutEffect(() => {
     // The script's own width: what is inside all paddings.
     const measure = (): number =>
       document.querySelector('.flaw[open] .what-happened, div.flaw .what-happened')?.clientWidth ?? 920;

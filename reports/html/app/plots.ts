@@ -58,9 +58,23 @@ function Chart(props: {
   const place = useRef<HTMLDivElement>(null);
   const scheme = useScheme();
   useEffect(() => {
-    if (place.current === null) return undefined;
-    const plot = props.draw(place.current, Math.max(260, props.width - 2));
-    return () => plot.destroy();
+    const element = place.current;
+    if (element === null) return undefined;
+    let plot: uPlot | undefined;
+    const draw = (): void => {
+      plot ??= props.draw(element, Math.max(260, props.width - 2));
+    };
+    // Charts are far down the page, and to draw them takes longer than to open it.
+    const observer = new IntersectionObserver((seen) => seen.some((one) => one.isIntersecting) && draw(), {
+      rootMargin: '200px',
+    });
+    observer.observe(element);
+    addEventListener('beforeprint', draw);
+    return () => {
+      observer.disconnect();
+      removeEventListener('beforeprint', draw);
+      plot?.destroy();
+    };
   }, [props.of, props.width, scheme]);
   return html`<figure><figcaption>${props.label}</figcaption><div class="plot" ref=${place} role="img" aria-label=${props.label}></div></figure>` as VNode;
 }
@@ -194,9 +208,12 @@ function latencyPlot(outcomes: readonly Outcome[], history: History, element: HT
     ctx.save();
     ctx.lineWidth = 1.3 * uPlot.pxRatio;
     for (const type of ['ok', 'fail', 'info'] as const) {
-      ctx.beginPath();
+      ctx.fillStyle = token(`--${type}`);
+      ctx.strokeStyle = token(`--${type}`);
       for (const point of points) {
         if (point.type !== type) continue;
+        // A path for each: one path of thousands of shapes that overlap is filled far more slowly.
+        ctx.beginPath();
         const [x, y] = [plot.valToPos(point.x, 'x', true), plot.valToPos(point.y, 'y', true)];
         if (type === 'info') {
           ctx.moveTo(x, y - radius * 1.6);
@@ -204,14 +221,11 @@ function latencyPlot(outcomes: readonly Outcome[], history: History, element: HT
           ctx.lineTo(x - radius * 1.5, y + radius);
           ctx.closePath();
         } else {
-          ctx.moveTo(x + radius, y);
           ctx.arc(x, y, radius, 0, 2 * Math.PI);
         }
+        if (type === 'ok') ctx.fill();
+        else ctx.stroke();
       }
-      ctx.fillStyle = token(`--${type}`);
-      ctx.strokeStyle = token(`--${type}`);
-      if (type === 'ok') ctx.fill();
-      else ctx.stroke();
     }
     ctx.restore();
   };

@@ -2,6 +2,7 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
+import type { Operation } from '../../../harness/core/types.ts';
 import type { RunPage } from '../../run-page.ts';
 import { answerText, countText, requestText } from '../../text.ts';
 import { operationCells, operationHeads, Table } from '../view/table.ts';
@@ -12,17 +13,12 @@ export function RawData({ run, select }: { run: RunPage; select: (index: number)
   const [filter, setFilter] = useState('');
   const [first, setFirst] = useState(0);
   const operations = run.history?.operations;
-  const lines = useMemo(
-    () =>
-      (operations ?? []).map((operation) => ({
-        operation,
-        text: `#${operation.index} ${operation.node} client ${operation.process} ${requestText(operation, 200)} ${operation.completion.type} ${answerText(operation, 200)}`.toLowerCase(),
-      })),
-    [operations],
-  );
-  if (operations === undefined) return null;
   const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
-  const matching = lines.filter(({ text }) => words.every((word) => text.includes(word)));
+  const isFiltered = words.length > 0;
+  // To put every operation into words would delay the opening of the page.
+  const lines = useMemo(() => (isFiltered ? operations?.map(lineOf) : undefined), [operations, isFiltered]);
+  if (operations === undefined) return null;
+  const matching = operations.filter((_, place) => words.every((word) => lines?.[place]?.includes(word)));
   const shown = matching.slice(first, first + perPage);
   return html`<details class="raw"><summary>Look through the operations of the ${run.name}</summary>
     <p><label>Filter <input type="search" value=${filter} onInput=${(event: Event) => {
@@ -33,8 +29,11 @@ export function RawData({ run, select }: { run: RunPage; select: (index: number)
       <button disabled=${first + perPage >= matching.length} onClick=${() => setFirst(first + perPage)}>later</button>
       <span class="quiet" role="status"> showing ${countText(shown.length === 0 ? 0 : first + 1)}–${countText(first + shown.length)} of ${countText(matching.length)}${run.totals.operations > operations.length ? ` (the page holds ${countText(operations.length)} of ${countText(run.totals.operations)})` : ''}</span></p>
     <${Table} label="Operations" heads=${operationHeads}>${shown.map(
-      ({ operation }) => html`<tr key=${operation.index}>
+      (operation) => html`<tr key=${operation.index}>
         <td><button class="link" onClick=${() => select(operation.index)}>${operation.index}</button></td>${operationCells(operation)}</tr>`,
     )}<//>
   </details>` as VNode;
 }
+
+const lineOf = (operation: Operation): string =>
+  `#${operation.index} ${operation.node} client ${operation.process} ${requestText(operation, 200)} ${operation.completion.type} ${answerText(operation, 200)}`.toLowerCase();

@@ -4,6 +4,7 @@
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
+import { useMemo } from 'preact/hooks';
 import { binsOf } from '../../../harness/core/series.ts';
 import { assembledNote } from '../../../harness/core/types.ts';
 import type { FlawPage } from '../../model.ts';
@@ -20,13 +21,14 @@ export function EvidenceSections(props: ViewProps & { flaw: FlawPage; several: b
   const run = (state.twin === 'shrunk' ? undefined : flaw[state.twin]) ?? flaw[flaw.told];
   const runs = [flaw.flawed, flaw.fixed].filter((one) => one !== undefined);
   const of = several ? html`<span class="of"> ${flaw.name}</span>` : null;
+  const rates = useMemo(() => run && html`<${RateSentence} run=${run} />`, [run]);
   return html`<div>
     <section><h2>${runs.length > 1 ? 'Flawed and fixed, side by side' : 'The whole run'}${of}</h2><${VariantTable} flaw=${flaw} width=${state.width} /></section>
     ${
       run?.history === undefined
         ? null
         : html`<section><h2>Latency, rate and recovery${of}</h2>
-      <${RateSentence} run=${run} />
+      ${rates}
       ${slots.Plots === undefined ? null : html`<${slots.Plots} key=${`${flaw.name}-${run.twin}`} run=${run} width=${state.width} />`}
       <details><summary>Show as table</summary><${RateTable} run=${run} /></details>
       <${RecoveryTable} run=${run} /></section>`
@@ -60,7 +62,7 @@ function RateSentence({ run }: { run: RunPage }): VNode {
 }
 
 function RateTable({ run }: { run: RunPage }): VNode {
-  const bins = binsOf(outcomesOf(run), run.history?.endedAt ?? 0, 40);
+  const bins = useMemo(() => binsOf(outcomesOf(run), run.history?.endedAt ?? 0, 40), [run]);
   const time = (value: number | undefined): string => (value === undefined ? '–' : durationText(value));
   const heads = ['from', 'to', 'ok', 'failed', 'unknown', 'median', '99th percentile', 'slowest'];
   return html`<${Table} label="Rates and latencies" heads=${heads}>${bins.map(

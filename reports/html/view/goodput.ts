@@ -4,6 +4,7 @@
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
+import { useMemo } from 'preact/hooks';
 import type { Outcome } from '../../../harness/core/series.ts';
 import type { Fault, History, Nanos } from '../../../harness/core/types.ts';
 import type { FlawPage } from '../../model.ts';
@@ -71,7 +72,7 @@ function binned(calls: readonly Outcome[], end: Nanos): Row['bins'] {
 }
 
 export function Goodput({ flaw, place, width }: { flaw: FlawPage; place: number; width: number }): VNode | null {
-  const rows = rowsOf(flaw);
+  const rows = useMemo(() => rowsOf(flaw), [flaw]);
   if (rows.length === 0) return null;
   const end = Math.max(...rows.map(({ loadEnd }) => loadEnd));
   const axis = timeAxis(0, end, Math.max(300, width - laneLabelWidth) - 12);

@@ -53,6 +53,7 @@ export function bandLabels(faults: readonly Fault[], axis: Axis, y: number): VNo
 }
 
 const markLabelLength = 28;
+const markSize = 8;
 
 /** What an event needs so that its name stands beside it. */
 export const markWidth = (label: string): number => Math.min(label.length, markLabelLength) * characterWidth + 10;
@@ -68,13 +69,13 @@ export function nodeLane(lane: NodeLane, axis: Axis, y: number, height: number):
       <title>${`${lane.label}: ${span.label}, ${momentText(span.from)} to ${momentText(span.to)}`}</title>
       <rect x=${x} y=${y + 2} width=${width} height=${height - 4} rx="3" /><text x=${x + 5} y=${y + height / 2 + 4}>${label}</text></g>`;
   });
-  const taken = [...lane.spans.map(({ from }) => axis.x(from)), ...lane.marks.map(({ at }) => axis.x(at)), axis.width];
-  const marks = lane.marks.map(({ at, label }, place) => {
+  // A long run has thousands, which cover each other and make the page slow: of those in one place the last is drawn.
+  const drawn = [...new Map(lane.marks.map((mark) => [Math.floor(axis.x(mark.at) / markSize), mark])).values()];
+  const taken = [...lane.spans.map(({ from }) => axis.x(from)), ...drawn.map(({ at }) => axis.x(at)), axis.width];
+  const marks = drawn.map(({ at, label }) => {
     const x = axis.x(at);
     const text = shorten(label, markLabelLength);
-    const isFree =
-      lane.spans.every(({ from, to }) => x < axis.x(from) - 4 || x > axis.x(to) - 4) &&
-      lane.marks.every((other, index) => index <= place || axis.x(other.at) > x);
+    const isFree = lane.spans.every(({ from, to }) => x < axis.x(from) - 4 || x > axis.x(to) - 4);
     const space = Math.min(...taken.filter((other) => other > x)) - x;
     const words =
       isFree && markWidth(label) <= space ? html`<text x=${x + 7} y=${y + height / 2 + 2}>${text}</text>` : null;
