@@ -263,7 +263,7 @@ const about: Readonly<Record<string, string>> = {
 
 /** A script of a few operations, whose failure is inevitable after two thirds of it. */
 const shrunkRun = (seed: number, operations: number): ShrunkRun => ({
-  run: { ...result(seed, true, 80, false), file: 'histories/shrunk.jsonl' },
+  run: { ...result(seed, true, 150, false), file: 'histories/shrunk.jsonl' },
   of: { operations, faults: 9, nodes: 5 },
   nodes: 3,
   runs: 79,

@@ -1,12 +1,15 @@
 /** What the reports tell, apart from how it is drawn. */
 import { describe, expect, it } from 'vitest';
+import { historyOf, ok } from '../checkers/history.fixture.ts';
 import { type Finding, pointOfNoReturn } from '../harness/core/finding.ts';
 import { type Bin, binsOf, recoveriesOf } from '../harness/core/series.ts';
+import type { Json } from '../harness/core/types.ts';
 import { fixtureFinding, fixtureHistory, fixtureSuite } from './fixtures.ts';
+import { renderFinding } from './html/render.ts';
 import { findingPage, findingSentence, toldStatus } from './model.ts';
 import { historyCap, outcomesOf } from './run-page.ts';
 import { nodeLanes, orderAxis, summarize } from './summary.ts';
-import { faultText, jsonText, sentence } from './text.ts';
+import { faultText, jsonText, rowsText, sentence } from './text.ts';
 
 const ms = 1_000_000;
 
@@ -88,6 +91,55 @@ describe('the model of a report', () => {
       [2_000, 3_000, 'Open'],
       [3_000, history.endedAt, 'HalfOpen'],
     ]);
+  });
+
+  it('whether something is so is a state, and whom something was sent to is none', () => {
+    const { history } = fixtureHistory(1, false, 10);
+    const events = [{ backend: 'b4', isUp: false }, { to: 'd1' } as const].map(
+      (data) => ({ at: 5, node: 'n1', kind: 'note', name: 'said', data: data as Json }) as const,
+    );
+    const states = nodeLanes({ ...history, events }).flatMap(({ spans }) =>
+      spans.filter(({ kind }) => kind === 'state'),
+    );
+    expect(states.map(({ label }) => label)).toEqual(['not up']);
+  });
+
+  it('shows reads with the writes before them, and writes with the rows of the final read that tell of them', () => {
+    const last = {
+      ...ok(
+        'effects',
+        null,
+        [
+          ['j', 9],
+          ['k', 1],
+          ['k', 2],
+          ['k', 2],
+          ['k', 3],
+        ],
+        20,
+        21,
+      ),
+      phase: 'final',
+    } as const;
+    const writes = [1, 2, 3].map((value) => ok('write', value, null, value, value));
+    const keyed = [...writes, ok('read', null, 2, 10, 11), ok('read', null, 2, 12, 13)].map((one) => ({
+      ...one,
+      key: 'k',
+    }));
+    const history = historyOf({ operations: [...keyed, last] });
+    const shown = (operations: number[]) => summarize(history, { name: 'wrong', because: '', operations }).operations;
+    expect(shown([3, 4])).toEqual([1, 2, 3, 4]);
+    expect(shown([1])).toEqual([1, 5]);
+    expect(rowsText(last, 'Event 2 of k was handled twice.')).toBe('→ […,["k",2],["k",2],…]');
+  });
+
+  it('the counterexample below the picture of the smallest run is of that run', () => {
+    const finding = fixtureFinding({ shrunk: true });
+    const suite = fixtureSuite([finding]);
+    const [, blocked] = /cannot come next: .*?#(\d+)/.exec(renderFinding(finding, suite)) ?? [];
+    expect(Number(blocked)).toBe(
+      findingPage(finding, suite).flaws[0]?.shrunk?.anomaly?.counterexample?.blocked[0]?.operation,
+    );
   });
 
   it('the axis of order keeps the order and gives every box its width', () => {

@@ -7,7 +7,7 @@
 import { deathsOf } from '../harness/core/deaths.ts';
 import type { Fault, History, Json, Nanos, NodeId, Operation } from '../harness/core/types.ts';
 import type { Anomaly } from '../harness/core/verdict.ts';
-import { jsonText } from './text.ts';
+import { jsonText, wordsOf } from './text.ts';
 
 export interface Summary {
   /** Indices of operations, by time of call. */
@@ -31,6 +31,8 @@ export const mainAnomaly = (anomalies: readonly Anomaly[], expected: readonly st
 
 /** More would not fit into a picture that is taken in quickly. */
 const atMost = 8;
+/** A run of so few operations is shown whole: it was shrunk, and needs each of them. */
+const few = 3;
 
 /** @param like the other variant's script: without an anomaly of its own a run tells what became of the same operations. */
 export function summarize(history: History, anomaly: Anomaly | undefined, like?: Summary): Summary {
@@ -41,16 +43,23 @@ export function summarize(history: History, anomaly: Anomaly | undefined, like?:
   const chosen = new Set(proof.slice(0, atMost - 2));
   const evidence = [...chosen];
   const steps = anomaly?.counterexample?.stations ?? [];
+  const others = steps.length > 0 ? [] : counterparts(operations, evidence);
   const wanted = [
+    ...(evidence.length > 0 && operations.length <= few ? operations.keys() : others),
     ...(anomaly === undefined ? known(like?.operations ?? []) : []),
     ...known(steps.slice(-3).map(({ operation }) => operation)),
-    ...(evidence.length < (steps.length > 0 ? 3 : 2) ? neighbours(history, evidence, anomaly) : []),
+    ...(evidence.length + others.length < (steps.length > 0 ? 3 : 2) ? neighbours(history, evidence, anomaly) : []),
   ];
   for (const index of wanted) if (chosen.size < atMost) chosen.add(index);
 
   const picked = [...chosen].map((index) => operations[index] as Operation).sort((a, b) => a.calledAt - b.calledAt);
   const moments = picked.flatMap(({ calledAt, returnedAt }) => [calledAt, returnedAt ?? history.endedAt]);
   if (anomaly?.at !== undefined) moments.push(anomaly.at);
+  if (operations.length <= few && history.faults.length === 0) {
+    // Without a fault, what a node did last is the likeliest cause.
+    const cause = history.events.findLast(({ kind, at }) => kind === 'note' && at < Math.min(...moments));
+    if (cause !== undefined) moments.push(cause.at);
+  }
   // Where no operation proves it, it is in what the nodes did, and that may be anywhere in the run.
   const from = picked.length === 0 ? 0 : Math.min(...moments);
   const to = picked.length === 0 ? history.endedAt : Math.max(...moments);
@@ -65,6 +74,29 @@ export function summarize(history: History, anomaly: Anomaly | undefined, like?:
   };
 }
 
+/** A write that was told nothing but that it is done. */
+export const isAcknowledgement = ({ input, completion }: Operation): boolean =>
+  input !== null && completion.type === 'ok' && completion.output === null;
+
+/** Reads alone show nothing wrong, nor do writes: to reads belong the last writes of their key, to writes the final read that tells of it. */
+function counterparts(operations: readonly Operation[], evidence: readonly number[]): number[] {
+  const proof = evidence.map((index) => operations[index] as Operation);
+  const [first] = proof;
+  if (first?.key === undefined) return [];
+  if (proof.every(isAcknowledgement)) {
+    const key = JSON.stringify(first.key);
+    const read = operations.findLast(
+      ({ phase, completion }) => phase === 'final' && JSON.stringify(completion).includes(key),
+    );
+    return read === undefined ? [] : [read.index];
+  }
+  if (proof.some(({ input }) => input !== null)) return [];
+  return operations
+    .filter((one) => one.key === first.key && one.calledAt < first.calledAt && isAcknowledgement(one))
+    .slice(-2)
+    .map(({ index }) => index);
+}
+
 /**
  * On the same key, nearest in time to the proof; where there is none, on what the anomaly names, around its moment. None where it is
  * all in what the nodes say of themselves: some operation or other would only hide it.
@@ -77,7 +109,7 @@ function neighbours(
   const proof = evidence.map((index) => operations[index] as Operation);
   const at = proof[0]?.calledAt ?? anomaly?.at;
   if (at === undefined) return [];
-  const words = new Set(anomaly?.because.split(/[^\w-]+/));
+  const words = wordsOf(anomaly?.because ?? '');
   const named = operations.flatMap(({ key }) => (key !== undefined && words.has(key) ? key : []));
   const keys = new Set<string | undefined>(proof.length > 0 ? proof.map(({ key }) => key) : named);
   if (keys.size === 0 && proof.length === 0 && events.some(({ kind }) => kind === 'note')) return [];
@@ -85,8 +117,10 @@ function neighbours(
     calledAt <= at && (returnedAt ?? Number.POSITIVE_INFINITY) >= at
       ? 0
       : Math.min(Math.abs(calledAt - at), Math.abs((returnedAt ?? calledAt) - at));
+  // What was called later is no cause.
+  const end = proof[0]?.returnedAt ?? Number.POSITIVE_INFINITY;
   return operations
-    .filter(({ key }) => keys.size === 0 || keys.has(key))
+    .filter(({ key, calledAt }) => calledAt <= end && (keys.size === 0 || keys.has(key)))
     .sort((a, b) => distance(a) - distance(b) || a.index - b.index)
     .slice(0, proof.length > 0 ? 3 + proof.length : 6)
     .map(({ index }) => index);
@@ -116,7 +150,8 @@ export interface NodeLane {
 
 /**
  * What each node went through: when it led (from its own word, sampled), when it was down or paused; and on a lane of
- * their own the states that it announced, by notes whose data is a word or holds a `state` or a step `from` one `to` another.
+ * their own the states that it announced, by notes whose data is a word or holds a `state`, a step `from` one `to` another, or
+ * whether something is so: `{ backend: 'b4', isUp: false }`.
  */
 export function nodeLanes(history: History): NodeLane[] {
   const killers = new Map(deathsOf(history).map(({ event, of, fault }) => [event, of === 'fault' ? fault : undefined]));
@@ -180,7 +215,12 @@ function stateOf(data: Json | undefined): { state: string; from?: string; of?: s
   if (typeof data === 'string') return { state: data };
   if (data === null || typeof data !== 'object' || Array.isArray(data)) return undefined;
   const { state, to = state, from, instance } = data as { readonly [key: string]: Json };
-  if (typeof to !== 'string') return undefined;
+  const [[, subject] = [], [quality = '', isSo] = [], ...more] = Object.entries(data);
+  if (typeof subject === 'string' && /^is[A-Z]/.test(quality) && more.length === 0) {
+    return { state: `${isSo ? '' : 'not '}${quality.slice(2).toLowerCase()}`, of: subject };
+  }
+  // `to` by itself is whom something was sent to.
+  if (typeof to !== 'string' || (state ?? from) === undefined) return undefined;
   return {
     state: to,
     ...(typeof from === 'string' ? { from } : {}),
@@ -203,7 +243,8 @@ function leadership(history: History, node: NodeId): Span[] {
   const last = spans.at(-1);
   // It was asked now and then: nothing says that it stopped.
   if (leads && last !== undefined) last.to = history.endedAt;
-  const what = history.header.workload.startsWith('lock') ? 'holds the lock, token' : 'leads, term';
+  const isElected = history.events.some((event) => event.node === node && event.name === 'leader');
+  const what = history.header.workload.startsWith('lock') && !isElected ? 'holds the lock, token' : 'leads, term';
   return spans.map(({ term, ...span }) => ({ ...span, label: `${what} ${term}` }));
 }
 
@@ -270,7 +311,9 @@ export function orderAxis(
     const here = x(at);
     const label = `${(at / 1_000_000_000).toFixed(3)} s`;
     const last = ticks.at(-1);
-    if (here - (last?.x ?? -100) >= 84 && here <= width - 20 && label !== last?.label) ticks.push({ x: here, label });
+    // The end always has its time, else nothing tells how long the last operation took.
+    const hasSpace = at === moments.at(-1) || (here - (last?.x ?? -100) >= 84 && here <= width - 90);
+    if (hasSpace && label !== last?.label) ticks.push({ x: here, label });
   }
   return { width, x, ticks };
 }

@@ -159,6 +159,19 @@ export function answerText(operation: Pick<Operation, 'action' | 'input' | 'comp
   return plain && operation.input !== null ? 'ok' : visible(`→ ${jsonText(completion.output, limit)}`);
 }
 
+export const wordsOf = (text: string): ReadonlySet<string> => new Set(text.split(/[^\w-]+/));
+
+/** Of an answer that is a long list of rows, those that `about` speaks of most; `undefined` where it speaks of none. */
+export function rowsText({ completion }: Pick<Operation, 'completion'>, about: string): string | undefined {
+  const rows: readonly Json[] = completion.type === 'ok' && Array.isArray(completion.output) ? completion.output : [];
+  const words = wordsOf(about);
+  const scores = rows.map((row) => (Array.isArray(row) ? row.filter((cell) => words.has(plainText(cell))).length : 0));
+  const best = scores.reduce((most, score) => Math.max(most, score), 0);
+  if (best === 0 || rows.length < 4) return undefined;
+  const told = rows.map((row, place) => (scores[place] === best ? plainText(row) : '…'));
+  return `→ ${cut(`[${told.filter((text, place) => text !== '…' || told[place - 1] !== '…').join()}]`, 60)}`;
+}
+
 /** Of an answer that says `outcome: 'ok'` itself, the rest. */
 function withoutOutcome(output: Json): string | undefined {
   if (output === null || typeof output !== 'object' || Array.isArray(output)) return undefined;

@@ -9,7 +9,7 @@ import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { Fault, Nanos, Operation } from '../../../harness/core/types.ts';
 import { type Axis, type NodeLane, orderAxis, type Span, timeAxis } from '../../summary.ts';
-import { answerText, faultText, momentText, requestText } from '../../text.ts';
+import { answerText, faultText, momentText, requestText, rowsText } from '../../text.ts';
 import {
   band,
   characterWidth,
@@ -41,6 +41,8 @@ export interface LanesProps {
   readonly operations: readonly Operation[];
   /** Indices of those that must not be. */
   readonly wrong: ReadonlySet<number>;
+  /** The anomaly in words. */
+  readonly about: string;
   readonly faults: readonly Fault[];
   readonly nodes: readonly NodeLane[];
   readonly moments: readonly Moment[];
@@ -50,21 +52,24 @@ export interface LanesProps {
 
 /** So many states of nodes have room for their whole names. */
 const fewSpans = 8;
-const shortSpanWidth = 40;
+const shortSpanWidth = 54;
 const nodeHeight = 30;
 const processHeight = 42;
 const labelHeight = 20;
 
 /** How much of a request and of its answer a box shows: as much as leaves the picture within its width. */
-const levels: readonly (readonly [request: number, answer: number])[] = [
-  [30, 34],
-  [18, 18],
-  [12, 10],
-  [8, 6],
-];
+type Level = readonly [request: number, answer: number];
+const widest: Level = [30, 64];
+const levels: readonly Level[] = [widest, [30, 34], [18, 18], [12, 10], [8, 6]];
 
-const boxText = (operation: Operation, [request, answer]: readonly [number, number]): string =>
-  `#${operation.index} ${requestText(operation, request)} ${answerText(operation, answer)}`;
+function boxText(operation: Operation, level: Level, { wrong, about }: LanesProps): string {
+  const isWrong = wrong.has(operation.index);
+  // Where one answer is the whole failure, the others make room for it.
+  const [request, answer] = isWrong && wrong.size === 1 ? widest : level;
+  const least = isWrong && operation.completion.type !== 'ok' ? 24 : 0; // an error that is cut short tells nothing
+  const rows = operation.input === null || (isWrong && wrong.size === 1) ? rowsText(operation, about) : undefined;
+  return `#${operation.index} ${requestText(operation, request)} ${rows ?? answerText(operation, Math.max(answer, least))}`;
+}
 
 const textWidth = (text: string): number => text.length * characterWidth + 14;
 
@@ -88,20 +93,21 @@ export function Lanes(props: LanesProps): VNode {
   const spanWidth = ({ label }: Span): number =>
     spans.length <= fewSpans ? label.length * characterWidth + 10 : shortSpanWidth;
   const picture = Math.max(260, props.width - laneLabelWidth);
-  const named = visible.flatMap(({ marks }) => namedMarks(marks, props.to, operations.length === 0 ? picture : 0));
+  const hasSpace = operations.length === 0 || visible.flatMap(({ marks }) => marks).length === 1;
+  const named = visible.flatMap(({ marks }) => namedMarks(marks, props.to, hasSpace ? picture : 0));
   const others = [
     ...moments.map(({ at }) => at),
     ...faults.flatMap((fault) => [fault.from, ...(fault.until === undefined ? [] : [fault.until])]),
     props.from,
     props.to,
   ];
-  const ordered = (level: readonly [number, number]): Axis =>
+  const ordered = (level: Level): Axis =>
     orderAxis(
       [
         ...operations.map((operation) => ({
           from: operation.calledAt,
           to: end(operation),
-          width: textWidth(boxText(operation, level)) + (props.wrong.has(operation.index) ? 14 : 0),
+          width: textWidth(boxText(operation, level, props)) + (props.wrong.has(operation.index) ? 14 : 0),
         })),
         ...spans.map((span) => ({ from: span.from, to: span.to, width: spanWidth(span) })),
         ...named,
@@ -127,9 +133,9 @@ export function Lanes(props: LanesProps): VNode {
     html`
       ${visible.map((lane, row) => html`<text x="0" y=${top + row * nodeHeight + 19}>${shorten(lane.label, 12)}</text>`)}
       ${processes.map((process) => {
-        const node = operations.find((operation) => operation.process === process)?.node ?? '';
+        const asked = new Set(operations.filter((one) => one.process === process).map(({ node }) => node));
         return html`<text x="0" y=${processTop(process) + 18}>client ${process}</text>
-          <text x="0" y=${processTop(process) + 33} class="quiet">at ${shorten(node, 9)}</text>`;
+          <text x="0" y=${processTop(process) + 33} class="quiet">at ${shorten([...asked].join(', '), 9)}</text>`;
       })}`,
     html`
         ${hatch(`${props.id}-hatch`)}
@@ -142,7 +148,7 @@ export function Lanes(props: LanesProps): VNode {
         )}
         ${moments.map((moment) => momentLine(axis.x(moment.at), labels.below(moment.label), bottom, moment.kind))}
         ${visible.map((lane, row) => nodeLane(lane, axis, top + row * nodeHeight, nodeHeight - 4))}
-        ${operations.map((operation) => box(operation, boxText(operation, level), axis, processTop(operation.process), props))}
+        ${operations.map((operation) => box(operation, boxText(operation, level, props), axis, processTop(operation.process), props))}
         ${timeScale(axis, bottom)}`,
   );
 }

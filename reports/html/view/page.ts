@@ -4,6 +4,7 @@
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
+import { useMemo } from 'preact/hooks';
 import type { FlawPage } from '../../model.ts';
 import { type Shown, statusGlyphs, statusWords } from '../../text.ts';
 import { PatternCard } from './card.ts';
@@ -17,11 +18,21 @@ export function Page(props: ViewProps): VNode {
   const { page, state, actions } = props;
   const several = page.flaws.length > 1;
   const open = page.flaws[state.flaw];
+  // It counts all operations, and most keys change nothing in it.
+  const evidence = useMemo(
+    () => open && html`<${EvidenceSections} ...${props} flaw=${open} several=${several} />`,
+    [open, state.twin, state.width, state.live],
+  );
   return html`${page.flaws.map((flaw, place) => {
-    const sections = html`<${Goodput} flaw=${flaw} place=${place} width=${state.width} />
-        ${flaw.stability === undefined ? null : html`<${Stability} map=${flaw.stability} />`}
-        <${SummarySection} ...${props} flaw=${flaw} place=${place} />
-        <${Counterexample} flaw=${flaw} variant=${place === state.flaw ? state.twin : firstRun(flaw)} />`;
+    const goodput = html`<${Goodput} flaw=${flaw} place=${place} width=${state.width} />
+        ${flaw.stability === undefined ? null : html`<${Stability} map=${flaw.stability} />`}`;
+    const story = html`<${SummarySection} ...${props} flaw=${flaw} place=${place} />
+        <${Counterexample} flaw=${flaw} twin=${place === state.flaw ? state.twin : firstRun(flaw)} />`;
+    // The first picture is the one of the failure.
+    const isOfGoodput = flaw[flaw.told]?.verdicts.some(
+      ({ checker, valid }) => checker === 'goodput' && valid === 'invalid',
+    );
+    const sections = isOfGoodput ? [goodput, story] : [story, goodput];
     if (!several) return html`<div class="flaw">${sections}</div>`;
     const isOpen = place === state.flaw;
     const toggle = (event: Event): void => {
@@ -35,7 +46,7 @@ export function Page(props: ViewProps): VNode {
       </details>`;
   })}
     ${page.world === 'process' ? null : html`<${PatternCard} page=${page} flaw=${open} />`}
-    ${open === undefined ? null : html`<${EvidenceSections} ...${props} flaw=${open} several=${several} />`}
+    ${evidence}
     ${state.help ? html`<${Help} close=${() => actions.set({ help: false })} />` : null}` as unknown as VNode;
 }
 

@@ -4,12 +4,12 @@
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import type { Operation } from '../../../harness/core/types.ts';
+import { type History, type JsonObject, type Nanos, type Operation, stallNote } from '../../../harness/core/types.ts';
 import type { Anomaly, Counterexample } from '../../../harness/core/verdict.ts';
 import type { FlawPage } from '../../model.ts';
 import { operationsByIndex, type RunPage } from '../../run-page.ts';
-import { nodeLanes } from '../../summary.ts';
-import { answerText, countText, momentText, plural, requestText, visible } from '../../text.ts';
+import { isAcknowledgement, nodeLanes } from '../../summary.ts';
+import { answerText, countText, jsonText, momentText, plural, requestText, visible } from '../../text.ts';
 import { Cycle } from './cycle.ts';
 import { Futures } from './futures.ts';
 import { Lanes, type Moment } from './lanes.ts';
@@ -23,7 +23,7 @@ export function wrongOperations({ anomaly, history }: RunPage): ReadonlySet<numb
     return new Set(anomaly.counterexample.blocked.map(({ operation }) => operation));
   const proof = new Set(anomaly.operations);
   const answered = (history?.operations ?? []).filter(
-    ({ index, completion }) => proof.has(index) && !(completion.type === 'ok' && completion.output === null),
+    (operation) => proof.has(operation.index) && !isAcknowledgement(operation),
   );
   return answered.length === 0 ? proof : new Set(answered.map(({ index }) => index));
 }
@@ -31,12 +31,27 @@ export function wrongOperations({ anomaly, history }: RunPage): ReadonlySet<numb
 export const momentsOf = (run: RunPage): Moment[] => [
   ...(run.anomaly?.at === undefined
     ? []
-    : [{ at: run.anomaly.at, label: `✕ ${run.anomaly.name}`, kind: 'anomaly' as const }]),
+    : [{ at: run.anomaly.at, label: `✕ ${run.anomaly.name}${provingNote(run)}`, kind: 'anomaly' as const }]),
   ...(run.cause?.at === undefined
     ? []
     : [{ at: run.cause.at, label: `⚑ ${run.cause.name} broken`, kind: 'divergence' as const }]),
   ...(run.signal === undefined ? [] : [{ at: run.signal.at, label: '◆ signal fires', kind: 'signal' as const }]),
 ];
+
+/** Where no operation proves it: what a node said at that moment, which seldom has room on its lane. */
+function provingNote({ anomaly, history }: RunPage): string {
+  if (anomaly?.operations.length !== 0) return '';
+  const note = history?.events.findLast(({ kind, at }) => kind === 'note' && at === anomaly.at);
+  return note?.data === undefined ? '' : visible(`: ${note.node} ${note.name} ${jsonText(note.data, 30)}`);
+}
+
+/** Nodes stand still now and then in every run; more than the three longest times would hide what else they did. */
+function withFewStalls(history: History, from: Nanos, to: Nanos): History {
+  const length = ({ data }: History['events'][number]): number => Number((data as JsonObject | undefined)?.ms);
+  const stalls = history.events.filter(({ name, at }) => name === stallNote && at >= from && at <= to);
+  const short = new Set(stalls.sort((a, b) => length(b) - length(a)).slice(3));
+  return { ...history, events: history.events.filter((event) => !short.has(event)) };
+}
 
 export function SummarySection({
   page,
@@ -106,8 +121,8 @@ function SummaryPicture({
     <p class="quiet">${small === undefined ? `The ${run.name}` : 'The smallest run that still fails'}: ${shown}.${left}
       ${state.axis === 'order' ? ' In order, not to scale.' : ' To scale.'}</p>
     <${Lanes} id=${`excerpt-${place}`} label=${`Timeline of the ${run.name}: ${shown}`} axis=${state.axis} width=${state.width}
-      from=${from} to=${to} endedAt=${to} operations=${operations} wrong=${wrong} faults=${faults}
-      nodes=${nodeLanes(history)} moments=${moments} selected=${place === state.flaw ? state.selected : undefined}
+      from=${from} to=${to} endedAt=${to} operations=${operations} wrong=${wrong} about=${run.anomaly?.because ?? ''} faults=${faults}
+      nodes=${nodeLanes(withFewStalls(history, from, to))} moments=${moments} selected=${place === state.flaw ? state.selected : undefined}
       hrefOf=${(index: number) => anchorOf(flaw, run.twin, index)} />
     <${Key} />
     ${
