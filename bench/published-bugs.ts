@@ -2,7 +2,7 @@
  * Published bugs, put into our references: does `pitchpole run` convict them? `npx tsx bench/published-bugs.ts [mechanism[/bug] …]`.
  *
  * What a first look acquits is looked at under faults that are not aimed at it, as the night's suite does. At least nine of ten of each
- * mechanism have to be convicted.
+ * mechanism have to be convicted, and all of our own (`published-bugs/subtle.ts`).
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -14,6 +14,7 @@ import type { Bug } from './published-bugs/bug.ts';
 import { circuitBreaker } from './published-bugs/circuit-breaker.ts';
 import { consensus } from './published-bugs/consensus.ts';
 import { lock } from './published-bugs/lock.ts';
+import { subtle } from './published-bugs/subtle.ts';
 import type * as trial from './published-bugs/trial.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -27,15 +28,18 @@ const folder = mkdtempSync(join(root, '.pitchpole', 'published-bugs-'));
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
 
 const asked = process.argv.slice(2);
-for (const [mechanism, bugs] of Object.entries(all)) {
+for (const [mechanism, bugs] of Object.entries(all)) await tryAll(mechanism, bugs, 'published', wanted);
+for (const [mechanism, bugs] of Object.entries(subtle)) await tryAll(mechanism, bugs, 'subtle', 1);
+
+async function tryAll(mechanism: string, bugs: readonly Bug[], kind: string, leastShare: number): Promise<void> {
   const chosen = bugs.filter(
     ({ name }) => asked.length === 0 || asked.some((one) => `${mechanism}/${name}`.startsWith(one)),
   );
   let convicted = 0;
   for (const bug of chosen) if (await isConvicted(mechanism, bug)) convicted++;
-  if (chosen.length === 0) continue;
-  process.stdout.write(`${mechanism}: ${convicted} of ${chosen.length} convicted\n\n`);
-  if (convicted < wanted * chosen.length) process.exitCode = 1;
+  if (chosen.length === 0) return;
+  process.stdout.write(`${mechanism}: ${convicted} of ${chosen.length} ${kind} bugs convicted\n\n`);
+  if (convicted < leastShare * chosen.length) process.exitCode = 1;
 }
 
 async function isConvicted(mechanism: string, bug: Bug): Promise<boolean> {
@@ -54,7 +58,7 @@ async function isConvicted(mechanism: string, bug: Bug): Promise<boolean> {
     );
     return true;
   }
-  process.stdout.write(`  ○ ${bug.name}: acquitted in ${runs} runs\n      ${bug.about}\n      ${bug.source}\n`);
+  process.stdout.write(`  ○ ${bug.name}: acquitted in ${runs} runs\n      ${bug.about}\n      ${bug.source ?? ''}\n`);
   return false;
 }
 

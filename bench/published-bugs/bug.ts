@@ -1,7 +1,8 @@
-/** A bug that somebody has reported of a system of that kind, and the same one in our reference. */
+/** A bug, and how it is put into our reference. */
 export interface Bug {
   readonly name: string;
-  readonly source: string;
+  /** Where somebody has reported it of a system of that kind. */
+  readonly source?: string;
   /** What was wrong there, in one sentence. */
   readonly about: string;
   readonly edits: readonly Edit[];
