@@ -4,6 +4,7 @@ import { agreement } from './agreement.ts';
 import { amplification } from './amplification.ts';
 import { answered } from './answered.ts';
 import { availability } from './availability.ts';
+import { backlog } from './backlog.ts';
 import { causal } from './causal.ts';
 import { conservation } from './conservation.ts';
 import { convergence } from './convergence.ts';
@@ -28,6 +29,7 @@ import { permits } from './permits.ts';
 import { progress } from './progress.ts';
 import { rates } from './rates.ts';
 import { rows } from './rows.ts';
+import { served } from './served.ts';
 import { sessions } from './sessions.ts';
 import { splitBrain } from './split-brain.ts';
 import { spread } from './spread.ts';
@@ -55,6 +57,8 @@ export const checkers = {
   'state-machine': stateMachine,
   rates,
   limits,
+  served,
+  backlog,
   goodput,
   amplification,
   isolation,
