@@ -10,7 +10,7 @@ import { createCalls } from '../parts/calls.ts';
 import { field } from '../parts/fields.ts';
 import { createStore } from './store.ts';
 
-/** The last four are the preventions. */
+/** The last three are the preventions. */
 export const reference = {
   /** A batch goes when it has so many items, or after so long. */
   batchItems: 20,
@@ -73,6 +73,7 @@ function createFront(environment: Environment, settings: Settings): Node {
     timers.cancel('flush');
     const items = buffer;
     buffer = [];
+    metrics.set('batch_size', items.length);
     metrics.add('batch_flushes_total');
     metrics.add('batch_items_total', items.length);
     send(items, nameOf(), settings.attempts);

@@ -8,13 +8,14 @@ import { often, usual } from '../parts/scenario.ts';
 import { batchNode, reference } from './batch.ts';
 import { outcomes } from './checkers/outcomes.ts';
 import { improvement } from './document.ts';
+import { controls } from './patterns/controls.ts';
 import { items } from './workloads/items.ts';
 
 const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   ...usual,
   workload: 'items',
   concurrency: 40,
-  rate: 400,
+  rate: 200,
   faults,
   checkers: [crashes()],
 });
@@ -30,6 +31,7 @@ const affectsAll = definePattern({
   },
   claims: [improvement],
   worlds: ['sim', 'docker'],
+  controls,
   flaws: [
     defineFlaw({
       name: 'one-for-all',

@@ -62,13 +62,13 @@ function createCoordinator({ nodes, roles, network, timers, random, metrics }: E
   };
   /** Each attempt begins one worker further on. */
   const spread = (id: number, query: Query, attempt: number): void => {
-    const { tasks, patienceMs, deadlineMs, retries } = settings;
+    const { patienceMs, deadlineMs, retries } = settings;
     for (const task of query.left) {
       const worker = workers[(task + attempt) % workers.length] as NodeId;
       network.send(worker, { type: 'call', id, leftMs: deadlineMs, query: query.number, task });
       metrics.add('fan_out_tasks_total');
     }
-    if (retries && attempt < tasks) timers.set(`again ${id}`, patienceMs * 1e6, () => spread(id, query, attempt + 1));
+    if (retries) timers.set(`again ${id}`, patienceMs * 1e6, () => spread(id, query, attempt + 1));
   };
 
   return {
@@ -76,13 +76,13 @@ function createCoordinator({ nodes, roles, network, timers, random, metrics }: E
     onMessage(_, body) {
       const id = numberField(body, 'id', 0);
       const query = queries.get(id);
-      const task = numberField(body, 'task', -1);
+      const task = numberField(body, 'task', 0);
       if (query === undefined || field(body, 'outcome') !== 'ok') return;
       const isNew = query.left.delete(task);
       if (!isNew && settings.countsOnce) return;
       query.total += numberField(body, 'value', 0);
       query.heard++;
-      if (settings.countsOnce ? query.left.size === 0 : query.heard === settings.tasks) finish(id, query);
+      if (query.heard === settings.tasks) finish(id, query);
     },
     onRequest(body, reply) {
       const id = ++last;

@@ -1,10 +1,12 @@
 /** Fan-out as a target, and its pattern: results in part that are taken for the whole. */
 import { crashes } from '../../../checkers/crashes.ts';
 import { deadline } from '../../../checkers/deadline.ts';
-import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/define.ts';
-import type { Scenario } from '../../../harness/core/target.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import { served } from '../../../checkers/served.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
+import type { Control, Scenario } from '../../../harness/core/target.ts';
+import type { NodeId, Operation } from '../../../harness/core/types.ts';
 import { askOnce } from '../parts/clients.ts';
+import { field } from '../parts/fields.ts';
 import { often, usual, within } from '../parts/scenario.ts';
 import { aggregate } from './checkers/aggregate.ts';
 import { fanOutNode, reference } from './fan-out.ts';
@@ -23,6 +25,55 @@ const scenario: Scenario = {
   checkers: [crashes()],
 };
 
+const isWhole = ({ completion }: Operation): boolean =>
+  completion.type === 'ok' && field(completion.output, 'complete') === true;
+
+const controls: readonly Control[] = [
+  {
+    name: 'all-well',
+    about: 'without a fault every answer is whole, at the first attempt',
+    scenario: {
+      ...scenario,
+      rate: 20,
+      duration: seconds(3),
+      faults: [],
+      checkers: [crashes(), served({ isWell: isWhole, medianMs: 40, recoveryMs: 200 })],
+    },
+  },
+  {
+    name: 'one-worker-less',
+    about: 'others do the tasks of a dead worker, and every answer is whole',
+    scenario: {
+      ...scenario,
+      rate: 20,
+      duration: seconds(3),
+      faults: [{ nemesis: 'kill', options: { role: 'worker' }, first: within(100, 200), lasts: seconds(3) }],
+      checkers: [
+        crashes(),
+        served({ isWell: isWhole, medianMs: 2 * reference.patienceMs, recoveryMs: 200, despite: ['kill'] }),
+      ],
+    },
+  },
+  {
+    name: 'workers-fail',
+    about: 'most tasks fail wherever they are tried: the answer comes in time, and says what is missing',
+    scenario: {
+      ...scenario,
+      rate: 20,
+      duration: seconds(3),
+      faults: [
+        {
+          nemesis: 'dependency',
+          options: { role: 'worker', failureRate: 0.8 },
+          first: within(800, 1000),
+          lasts: within(1200, 1500),
+        },
+      ],
+      checkers: [crashes(), deadline({ withinMs: reference.deadlineMs })],
+    },
+  },
+];
+
 const partialResults = definePattern({
   id: 'fan-out/partial-results',
   title: 'Partial results',
@@ -33,6 +84,7 @@ const partialResults = definePattern({
     resolution: 'Recovery: Retry failed workers',
   },
   worlds: ['sim', 'docker'],
+  controls,
   flaws: [
     defineFlaw({
       name: 'calls-it-whole',

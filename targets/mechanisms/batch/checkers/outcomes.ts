@@ -33,6 +33,7 @@ export const outcomes = (): Checker => ({
 function faultOf({ input, completion }: Operation, times: number): readonly [name: string, what: string] | undefined {
   const { isPoison } = input as { readonly isPoison: boolean };
   if (times > 1) return ['stored-twice', `is stored ${times} times`];
+  if (isPoison && times > 0) return ['poison-stored', 'had to be refused and is stored'];
   if (completion.type === 'ok' && times === 0) return ['lost-item', 'was acknowledged and is not stored'];
   if (completion.type !== 'fail') return undefined;
   if (times > 0) return ['stored-and-refused', 'was refused and is stored'];

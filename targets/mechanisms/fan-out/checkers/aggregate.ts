@@ -36,6 +36,7 @@ export const aggregate = ({ tasks = 8 }: { readonly tasks?: number } = {}): Chec
       ];
     });
     const text = `${answered.length} answers, ${partial} of them in part, ${anomalies.length} wrong`;
-    return anomalies.length > 0 ? invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`) : valid(name, text);
+    if (anomalies.length > 0) return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`);
+    return partial === answered.length ? unknown(name, `no answer was whole: ${text}`) : valid(name, text);
   },
 });
