@@ -1,88 +1,113 @@
 /**
- * The broker: it keeps every event until its consumer has handled it, and delivers as often as that takes (at least once). Events of one key go
- * to one consumer, one after the other.
+ * The broker: it keeps events in a durable log (`../log`), and delivers each until its consumer has handled it (at least once). Events of
+ * one key go to one consumer, one after the other. A consumer that has lost its state gets all of them again (replay).
  */
 import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
-import { type Journal, openJournal } from '../parts/journal.ts';
-import type { Event, Message } from './messages.ts';
+import type { NodeId } from '../../../harness/core/types.ts';
+import { reference as logSettings } from '../log/log.ts';
+import { openLog } from '../log/segments.ts';
+import { field } from '../parts/fields.ts';
+import type { KeptValue } from '../parts/kept-value.ts';
+import { openKeptValue } from '../parts/kept-value.ts';
+import type { Deliver, Event, Handled, Publish, Published, Subscribe } from './messages.ts';
 import type { Settings } from './settings.ts';
 
-type Entry =
-  | { readonly do: 'keep'; readonly from: NodeId; readonly number: number; readonly event: Event }
-  | { readonly do: 'done'; readonly number: number };
+/** How far a consumer has come. */
+interface Cursor {
+  readonly consumer: NodeId;
+  readonly subscription: number;
+  /** The log was read up to here; and what of that is not handled yet, by offset. */
+  next: number;
+  readonly waiting: Map<number, Event>;
+}
+
+type Committed = readonly (readonly [consumer: NodeId, subscription: number, offset: number])[];
+
+/** All before it is handled. */
+const committedOf = ({ next, waiting }: Cursor): number => waiting.keys().next().value ?? next;
 
 export function createBroker(environment: Environment, consumers: readonly NodeId[], settings: Settings): Node {
   const { disk, network, timers, metrics } = environment;
-  /** What waits, by number; and how far each producer has come. */
-  const waiting = new Map<number, Event>();
-  const heard = new Map<NodeId, number>();
-  const writing = new Map<NodeId, number>();
-  let kept = 0;
-  let journal: Journal | undefined;
+  const cursors = new Map<NodeId, Cursor>();
+  let commits: KeptValue | undefined;
+  const log = openLog(disk, 'events', { ...logSettings, segmentRecords: 256 }, () => {
+    const kept = openKeptValue(disk, 'commits', () => {
+      commits = kept;
+      for (const committed of (kept.found ?? []) as Committed) seek(...committed);
+      again();
+    });
+  });
 
-  const apply = (entry: Entry): void => {
-    if (entry.do === 'done') waiting.delete(entry.number);
-    else {
-      heard.set(entry.from, entry.number);
-      waiting.set(kept++, entry.event);
+  const consumerOf = (key: string) => consumers[Number(key.slice(1)) % consumers.length];
+  const deliver = ({ consumer, subscription }: Cursor, offset: number, event: Event): void =>
+    network.send(consumer, { kind: 'deliver', subscription, offset, event } satisfies Deliver);
+  const offer = (cursor: Cursor, offset: number, event: Event): void => {
+    if (!settings.keepsOrder || firstOf(cursor, event.key)?.[0] === offset) deliver(cursor, offset, event);
+  };
+  const readOn = (cursor: Cursor): void => {
+    for (let read = log.read(cursor.next); read.length > 0; read = log.read(cursor.next)) {
+      for (const [offset, value] of read) {
+        cursor.next = offset + 1;
+        // Offsets that a restart has left unused have no key.
+        const key = field(value, 'key');
+        if (key === null || consumerOf(String(key)) !== cursor.consumer) continue;
+        cursor.waiting.set(offset, value as Event);
+        offer(cursor, offset, value as Event);
+      }
     }
   };
-  const consumerOf = (key: string): NodeId => consumers[Number(key.slice(1)) % consumers.length] as NodeId;
-  const deliver = (number: number, event: Event): void =>
-    network.send(consumerOf(event.key), { kind: 'deliver', number, event } as unknown as Json);
-  const deliverNext = (key: string): void => {
-    const next = [...waiting].find(([, event]) => event.key === key);
-    if (next !== undefined) deliver(...next);
+  const seek = (consumer: NodeId, subscription: number, next: number): void => {
+    const cursor = { consumer, subscription, next, waiting: new Map() };
+    cursors.set(consumer, cursor);
+    readOn(cursor);
   };
   const again = (): void => {
-    const seen = new Set<string>();
-    for (const [number, event] of waiting) {
-      if (settings.keepsOrder && seen.has(event.key)) continue;
-      seen.add(event.key);
-      deliver(number, event);
-    }
-    metrics.set('events_waiting', waiting.size);
+    const all = [...cursors.values()];
+    for (const cursor of all) for (const [offset, event] of cursor.waiting) offer(cursor, offset, event);
+    // Nothing waits for it: after a crash a few events are delivered once more.
+    commits?.save(
+      all.map((cursor) => [cursor.consumer, cursor.subscription, committedOf(cursor)]) satisfies Committed,
+      () => {},
+    );
+    metrics.set('events_waiting', Math.max(0, ...all.map(({ waiting }) => waiting.size)));
     timers.set('again', settings.againMs * 1e6, again);
   };
 
-  const publish = (from: NodeId, number: number, event: Event): void => {
-    const tell = (): void => network.send(from, { kind: 'published', number });
-    if (number <= (heard.get(from) ?? -1)) {
-      tell();
-      return;
-    }
-    // On its way to the disk: until it is there nothing may be said of it.
-    if (writing.get(from) === number) return;
-    writing.set(from, number);
-    journal?.append({ do: 'keep', from, number, event } as unknown as Json, () => {
-      apply({ do: 'keep', from, number, event });
-      tell();
-      if (settings.keepsOrder) deliverNext(event.key);
-      else deliver(kept - 1, event);
+  const publish = (producer: NodeId, { number, event }: Publish): void => {
+    const tell = (upTo: number): void =>
+      network.send(producer, { kind: 'published', number: upTo } satisfies Published);
+    const newest = log.newestOf(producer) ?? 0;
+    // A restarted producer begins with its first. The newest itself may still be on its way to the disk.
+    if (number < newest) tell(newest - 1);
+    log.append([event, producer, number], () => {
+      tell(number);
+      for (const cursor of cursors.values()) readOn(cursor);
     });
+  };
+  const handled = (cursor: Cursor, { offset }: Handled): void => {
+    const event = cursor.waiting.get(offset);
+    cursor.waiting.delete(offset);
+    const next = event && firstOf(cursor, event.key);
+    if (next !== undefined) deliver(cursor, ...next);
   };
 
   return {
-    start() {
-      const opened = openJournal(disk, 'events', () => {
-        journal = opened.journal;
-        again();
-      });
-      for (const entry of opened.records) apply(entry as unknown as Entry);
-    },
+    start() {},
     onMessage(from, body) {
-      if (journal === undefined) return;
-      const message = body as unknown as Message;
-      if (message.kind === 'publish') return publish(from, message.number, message.event);
-      const event = message.kind === 'handled' ? waiting.get(message.number) : undefined;
-      if (event === undefined) return;
-      const { number } = message;
-      journal.append({ do: 'done', number }, () => {
-        if (waiting.delete(number) && settings.keepsOrder) deliverNext(event.key);
-      });
+      if (commits === undefined) return;
+      const message = body as Publish | Subscribe | Handled;
+      if (message.kind === 'publish') return publish(from, message);
+      const cursor = cursors.get(from);
+      if (cursor?.subscription !== message.subscription)
+        seek(from, message.subscription, settings.replays || cursor === undefined ? 0 : committedOf(cursor));
+      else if (message.kind === 'handled') handled(cursor, message);
     },
     onRequest() {},
-    inspect: () => ({ role: 'broker', waiting: waiting.size }),
+    inspect: () => ({ role: 'broker', committed: [...cursors.values()].map(committedOf) }),
   };
+}
+
+function firstOf({ waiting }: Cursor, key: string): readonly [offset: number, event: Event] | undefined {
+  for (const entry of waiting) if (entry[1].key === key) return entry;
+  return undefined;
 }

@@ -1,60 +1,66 @@
-/** A consumer: what it does for an event stands in its journal together with the event's number, so that it knows what it has done. */
+/**
+ * A consumer: what it does for an event stands in its journal together with the event's offset, so that it knows what it has done. An event
+ * that cannot be handled is put aside there as a dead letter, so that those behind it have their turn.
+ */
 import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
-import { type Journal, openJournal } from '../parts/journal.ts';
+import type { NodeId } from '../../../harness/core/types.ts';
+import { openJournal } from '../parts/journal.ts';
 import { createService } from '../parts/service.ts';
-import type { Event, Message } from './messages.ts';
+import type { Deliver, Event, Handled, Subscribe } from './messages.ts';
 import type { Settings } from './settings.ts';
 
-interface Effect {
-  readonly number: number;
-  readonly event: Event;
-}
+type Effect = { readonly offset: number; readonly event: Event; readonly isDeadLetter: boolean };
 
-export function createConsumer(environment: Environment, settings: Settings): Node {
-  const { disk, network, metrics } = environment;
+export function createConsumer(environment: Environment, broker: NodeId, settings: Settings): Node {
+  const { disk, network, timers, random, metrics } = environment;
   const service = createService(environment, { workers: 1 });
-  const effects: Effect[] = [];
-  const handled = new Set<number>();
+  let isOpen = false;
+  const { journal, records } = openJournal(disk, 'effects', () => {
+    if (records.length === 0) journal.append(subscription, subscribe);
+    else subscribe();
+  });
+  const [subscription = random.int(0, 2 ** 40), ...effects] = records as readonly [number?, ...Effect[]];
+  const handled = new Set(effects.map(({ offset }) => offset));
   /** Waiting or being written: an event that comes again meanwhile is no more work. */
   const underWay = new Set<number>();
-  let journal: Journal | undefined;
 
-  const handle = (effect: Effect, then: () => void): void => {
-    const { number } = effect;
-    journal?.append(effect as unknown as Json, () => {
-      underWay.delete(number);
-      handled.add(number);
+  const subscribe = (): void => {
+    isOpen = true;
+    network.send(broker, { kind: 'subscribe', subscription } satisfies Subscribe);
+    timers.set('subscribe', settings.againMs * 1e6, subscribe);
+  };
+  const handle = ({ offset, event }: Deliver, then: () => void): void => {
+    const effect = { offset, event, isDeadLetter: event.id % settings.poisonEvery === 0 };
+    if (effect.isDeadLetter && !settings.deadLetters) {
+      underWay.delete(offset);
+      return;
+    }
+    journal.append(effect, () => {
+      underWay.delete(offset);
+      handled.add(offset);
       effects.push(effect);
-      metrics.add('events_handled_total');
+      metrics.add(effect.isDeadLetter ? 'events_dead_letters_total' : 'events_handled_total');
       then();
     });
   };
 
   return {
-    start() {
-      const opened = openJournal(disk, 'effects', () => {
-        journal = opened.journal;
-      });
-      effects.push(...(opened.records as unknown as readonly Effect[]));
-      for (const { number } of effects) handled.add(number);
-    },
-    onMessage(from: NodeId, body) {
-      const message = body as unknown as Message;
-      if (journal === undefined || message.kind !== 'deliver') return;
-      const { number, event } = message;
-      const acknowledge = (): void => network.send(from, { kind: 'handled', number });
-      if (!settings.handlesBeforeAck || (settings.knowsHandled && handled.has(number))) acknowledge();
-      if (settings.knowsHandled && (handled.has(number) || underWay.has(number))) return;
-      underWay.add(number);
-      service.submit(settings.handleMs * 1e6, () =>
-        handle({ number, event }, settings.handlesBeforeAck ? acknowledge : () => {}),
-      );
+    start() {},
+    onMessage(_, body) {
+      const message = body as Deliver;
+      if (!isOpen || message.subscription !== subscription) return;
+      const { offset } = message;
+      const acknowledge = (): void => network.send(broker, { kind: 'handled', subscription, offset } satisfies Handled);
+      if (handled.has(offset)) metrics.add('events_redelivered_total');
+      if (settings.knowsHandled && handled.has(offset)) return acknowledge();
+      if (!settings.handlesBeforeAck) acknowledge();
+      if (underWay.has(offset)) return;
+      underWay.add(offset);
+      service.submit(settings.handleMs * 1e6, () => handle(message, acknowledge));
     },
     /** Everything that was done, in order, for the last read. */
-    onRequest(_, reply) {
-      if (journal !== undefined) reply({ effects: effects.map(({ event }) => [event.key, event.id]) });
-    },
+    onRequest: (_, reply) =>
+      reply({ effects: effects.map(({ event, isDeadLetter }) => [event.key, event.id, isDeadLetter]) }),
     inspect: () => ({ role: 'consumer', handled: handled.size }),
   };
 }

@@ -16,6 +16,6 @@ export const eventsNode: NodeFactory = (environment, variant) => {
     case 'broker':
       return createBroker(environment, nodesOf('consumer'), settings);
     default:
-      return createConsumer(environment, settings);
+      return createConsumer(environment, nodesOf('broker')[0] as NodeId, settings);
   }
 };

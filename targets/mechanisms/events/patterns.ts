@@ -1,10 +1,14 @@
 /** Event-driven services as a target, and their patterns: events that are lost, handled twice, or out of order. */
+
+import { backlog } from '../../../checkers/backlog.ts';
 import { crashes } from '../../../checkers/crashes.ts';
+import { served } from '../../../checkers/served.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
-import { often, usual } from '../parts/scenario.ts';
+import { often, usual, within } from '../parts/scenario.ts';
+import { deadLetters } from './checkers/dead-letters.ts';
 import { eventsNode } from './events.ts';
 import { reference } from './settings.ts';
 
@@ -15,15 +19,24 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   // What waits at the broker when all faults are over is still to be handled.
   settle: seconds(3),
   faults,
-  checkers: [crashes()],
+  checkers: [crashes(), deadLetters],
 });
 const lossy = often('loss', { target: 'all', share: 0.3 });
 /** What is lost has to be said again, and then comes late or twice. */
 const saidAgain = scenario(lossy);
 
+/** Without a fault no event waits for a timer. */
+const flowing: Scenario = {
+  ...scenario(),
+  duration: seconds(3),
+  checkers: [crashes(), deadLetters, served({ medianMs: 20 }), backlog({ events_waiting: 12 })],
+};
+
 const card = {
   section: 'M7: Event-driven (P7), Specification',
   symptoms: 'Failure Mode: Event loss/duplication',
+  prevention: 'Requires: EventBus, Idempotency',
+  resolution: 'Recovery: Event sourcing replay',
 };
 
 const eventLoss = definePattern({
@@ -46,8 +59,43 @@ const eventLoss = definePattern({
       expect: ['lost-event'],
       scenario: { ...scenario(often('kill', { role: 'consumer' })), settings: { handleMs: 12 } },
     }),
+    defineFlaw({
+      name: 'no-replay',
+      about: 'a consumer that has lost its disk goes on where it was: what it had done before is gone',
+      switches: { replays: false },
+      expect: ['lost-event'],
+      scenario: {
+        ...scenario({
+          nemesis: 'wipe',
+          options: { role: 'consumer' },
+          first: within(800, 1500),
+          lasts: within(100, 300),
+        }),
+        duration: seconds(3),
+      },
+    }),
+    defineFlaw({
+      name: 'no-dead-letters',
+      about: 'an event that cannot be handled is tried for ever, and those of its key never have their turn',
+      switches: { deadLetters: false },
+      expect: ['lost-event'],
+      scenario: { ...flowing, settings: { poisonEvery: 5 } },
+    }),
   ],
   controls: [
+    {
+      name: 'goes-on-where-it-was',
+      about: 'a broker that was restarted delivers the last few events again, and not its whole log',
+      scenario: {
+        ...scenario({
+          nemesis: 'power',
+          options: { role: 'broker' },
+          first: within(3500, 3600),
+          lasts: within(50, 100),
+        }),
+        checkers: [crashes(), backlog({ events_redelivered_total: 120 })],
+      },
+    },
     {
       name: 'all-faults',
       about: 'producers, the broker and consumers killed, without power and cut off, on a bad network',

@@ -3,55 +3,57 @@
  * tells of, and a relay hands it to the broker, in order, for as long as it takes.
  */
 import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { NodeId } from '../../../harness/core/types.ts';
 import { field } from '../parts/fields.ts';
 import { type Journal, openJournal } from '../parts/journal.ts';
-import type { Event, Message } from './messages.ts';
+import type { Event, Publish, Published } from './messages.ts';
 import type { Settings } from './settings.ts';
 
-export function createProducer({ disk, network, timers }: Environment, broker: NodeId, settings: Settings): Node {
-  /** By their numbers, from 0 on; the broker has all before `sent`. */
-  const outbox: Event[] = [];
-  let durable = 0;
+export function createProducer(
+  { disk, network, timers, metrics }: Environment,
+  broker: NodeId,
+  settings: Settings,
+): Node {
+  /** What is on the disk, by number from 0 on; the broker has all before `sent`. */
+  let outbox: Event[] = [];
   let sent = 0;
   let journal: Journal | undefined;
 
-  const send = (number: number): void => {
-    const event = outbox[number];
-    if (event !== undefined) network.send(broker, { kind: 'publish', number, event } as unknown as Json);
-  };
   /** One at a time, so that the broker gets them in order. */
   const relay = (): void => {
-    if (sent < durable) send(sent);
-    timers.set('relay', settings.againMs * 1e6, relay);
+    const event = outbox[sent];
+    metrics.set('events_waiting', outbox.length - sent);
+    if (event === undefined) return;
+    network.send(broker, { kind: 'publish', number: sent, event } satisfies Publish);
+    if (settings.outbox) timers.set('relay', settings.againMs * 1e6, relay);
+    // Without an outbox what was written counts as sent.
+    else sent = outbox.length;
   };
 
   return {
     start() {
       const opened = openJournal(disk, 'outbox', () => {
         journal = opened.journal;
-        durable = outbox.length;
-        // Without an outbox nobody looks at what was written before a crash.
-        if (settings.outbox) relay();
+        outbox = [...(opened.records as readonly Event[])];
+        relay();
       });
-      outbox.push(...(opened.records as unknown as readonly Event[]));
     },
     onMessage(_, body) {
-      const message = body as unknown as Message;
-      if (message.kind !== 'published' || message.number < sent) return;
-      sent = message.number + 1;
-      if (settings.outbox && sent < durable) relay();
+      const { number } = body as Published;
+      if (number < sent) return;
+      sent = number + 1;
+      relay();
     },
     onRequest(body, reply) {
       if (journal === undefined) return reply({ error: 'starting' });
-      const number = outbox.push({ key: String(field(body, 'key')), id: Number(field(body, 'input')) }) - 1;
-      journal.append(outbox[number] as unknown as Json, () => {
-        durable = number + 1;
-        reply({ published: true });
-        if (!settings.outbox) send(number);
-        else if (sent === number) relay();
+      const event = { key: String(field(body, 'key')), id: Number(field(body, 'input')) };
+      journal.append(event, () => {
+        const isIdle = sent === outbox.length;
+        outbox.push(event);
+        reply(null);
+        if (isIdle) relay();
       });
     },
-    inspect: () => ({ role: 'producer', waiting: durable - sent }),
+    inspect: () => ({ role: 'producer', waiting: outbox.length - sent }),
   };
 }

@@ -69,6 +69,7 @@ export const logNode: NodeFactory = ({ disk, metrics }, variant) => {
         const log = logOf(String(request.key));
         log.append(message, (offset) => answer({ offset }));
         metrics.set('log_records', log.length());
+        metrics.set('log_files', disk.list().length);
       } else if (request.type === 'poll') {
         const read = Object.entries(request.offsets as Offsets).map(([key, from]): [string, Json] => [
           key,

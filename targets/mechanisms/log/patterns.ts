@@ -1,5 +1,8 @@
 /** The durable log as a target, and its patterns: records that are lost or altered, that are there twice, or that go unread. */
+
+import { backlog } from '../../../checkers/backlog.ts';
 import { crashes } from '../../../checkers/crashes.ts';
+import { served } from '../../../checkers/served.ts';
 import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/define.ts';
 import type { Claim, FaultRule, Scenario } from '../../../harness/core/target.ts';
 import { kafkaClient } from '../../programs/kafka-client.ts';
@@ -27,7 +30,7 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   ...usual,
   workload: 'kafka',
   faults,
-  checkers: [crashes()],
+  checkers: [crashes(), served({ medianMs: 20, recoveryMs: 400 })],
 });
 /** The only copy is damaged, which a log on one node has to bear. */
 const bitFlip = often('bit-flip', { unbounded: 'yes', bits: 3 });
@@ -104,6 +107,18 @@ const duplicates = definePattern({
       scenario: scenario(often('pause', {}, within(500, 1000))),
     }),
   ],
+  controls: [
+    {
+      name: 'dies-while-writing',
+      about: 'the log dies between a write and its answer, or its disk is slow or fails, and producers ask again',
+      scenario: scenario(
+        often('crash-loop', { everyMs: 60 }),
+        often('crash-loop', { everyMs: 60, by: 'kill' }),
+        often('disk-slow', { byMs: 200 }),
+        often('disk-error'),
+      ),
+    },
+  ],
 });
 
 /** One log, which grows beyond what is kept of it. */
@@ -131,7 +146,7 @@ const retention = definePattern({
       about: 'a consumer whose next message is no longer kept goes on at the first that is, and does not hear of it',
       switches: { saysExpired: false },
       expect: ['poll-skip', 'lost-write'],
-      scenario: short,
+      scenario: { ...short, checkers: [...short.checkers, backlog({ log_records: 56, log_files: 10 })] },
     }),
   ],
   controls: [

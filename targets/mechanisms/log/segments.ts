@@ -22,6 +22,8 @@ export interface Log {
   append(message: Message, acknowledge: (offset: number) => void): void;
   /** From this offset on, as far as is durable: what was seen once may not be lost. */
   read(from: number): readonly Served[];
+  /** The number of this producer's last message. */
+  newestOf(producer: Json): number | undefined;
   readonly damaged: number;
   /** How many offsets are kept. */
   length(): number;
@@ -96,6 +98,7 @@ export function openLog(disk: Disk, key: string, settings: Settings, ready: () =
 
   return {
     damaged,
+    newestOf: (producer) => newest.get(producer)?.number,
     length: () => records.length,
     append(message, acknowledge) {
       const [, producer, number] = message;
