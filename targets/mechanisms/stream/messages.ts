@@ -1,13 +1,13 @@
 /** What source, processor and sink say to each other. */
-export interface Event {
-  /** Milliseconds of event time: when it happened, not when it came. */
-  readonly at: number;
-  readonly amount: number;
-}
 
-export type Message =
-  | { readonly kind: 'fetch'; readonly from: number }
-  | { readonly kind: 'events'; readonly from: number; readonly events: readonly Event[] }
-  /** The sum of a window after so many events of the source. */
-  | { readonly kind: 'result'; readonly window: number; readonly sum: number; readonly offset: number }
-  | { readonly kind: 'stored'; readonly window: number; readonly offset: number };
+/** `at`: milliseconds of event time, which is when it happened and not when it came. */
+export type Event = { readonly at: number; readonly amount: number };
+
+/** The sum of the events from `start` on and before `end`; null where the window has become part of another. */
+export type Window = { readonly start: number; readonly end: number; readonly sum: number | null };
+
+export type Fetch = { readonly kind: 'fetch'; readonly from: number };
+export type Events = { readonly kind: 'events'; readonly from: number; readonly events: readonly Event[] };
+/** A window as the event at this offset of the source has left it. */
+export type Result = Window & { readonly kind: 'result'; readonly offset: number };
+export type Stored = { readonly kind: 'stored'; readonly start: number; readonly offset: number };

@@ -1,10 +1,14 @@
 /** Stream processing as a target, and its pattern: state that a crash takes, or makes count twice. */
+
+import { backlog } from '../../../checkers/backlog.ts';
 import { crashes } from '../../../checkers/crashes.ts';
+import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, usual } from '../parts/scenario.ts';
+import { checkpoints, watermarks } from './checkers/timely.ts';
 import { windows } from './checkers/windows.ts';
 import { reference } from './settings.ts';
 import { streamNode } from './stream.ts';
@@ -20,6 +24,13 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   checkers: [crashes()],
 });
 const restarts = [often('kill', { role: 'processor' }), often('power', { role: 'processor' })];
+
+const restarted: Scenario = { ...scenario(...restarts), checkers: [crashes(), onlyAsPlanned(checkpoints)] };
+
+const flowing: Scenario = {
+  ...scenario(),
+  checkers: [crashes(), onlyAsPlanned(watermarks), backlog({ stream_open_windows: 6 })],
+};
 
 const stateLoss = definePattern({
   id: 'stream/state-loss',
@@ -38,24 +49,50 @@ const stateLoss = definePattern({
       about: 'the offset is saved more often than the windows: after a crash the events between them are gone',
       switches: { savesOffsetWithState: false },
       expect: ['lost-events'],
-      scenario: scenario(...restarts),
+      scenario: restarted,
+    }),
+    defineFlaw({
+      name: 'state-not-saved',
+      about: 'the checkpoint has the offset and not the windows: after a crash they begin empty',
+      switches: { savesWindows: false },
+      expect: ['lost-events'],
+      scenario: restarted,
+    }),
+    defineFlaw({
+      name: 'timers-not-saved',
+      about:
+        'a restored processor has its windows and not their timers: one that gets no more events is never given out',
+      switches: { savesTimers: false },
+      expect: ['lost-events'],
+      // Short windows that wait for long: many are complete and not yet given out.
+      scenario: { ...restarted, settings: { windowMs: 100, slideMs: 100, latenessMs: 800 } },
     }),
     defineFlaw({
       name: 'adds-results-up',
       about: 'the sink adds what it is given: a window that is given out again counts twice',
       switches: { replacesResults: false },
       expect: ['counted-twice'],
-      scenario: scenario(...restarts),
+      scenario: restarted,
     }),
     defineFlaw({
       name: 'drops-late-events',
       about: 'an event that comes after its window was given out is dropped without a word',
       switches: { correctsForLateEvents: false },
       expect: ['lost-events'],
-      scenario: scenario(),
+      scenario: flowing,
     }),
   ],
   controls: [
+    {
+      name: 'sessions',
+      about:
+        'session windows, which late events join after they were given out, with messages that overtake each other',
+      scenario: {
+        ...scenario(...restarts, often('reorder', { target: 'all', byMs: 300 })),
+        rate: 60,
+        settings: { sessionGapMs: 25 },
+      },
+    },
     {
       name: 'all-faults',
       about: 'source, processor and sink killed, without power, cut off, and dying at their disks',
@@ -68,6 +105,7 @@ const stateLoss = definePattern({
           often('crash-loop', { role: 'processor', everyMs: 120 }),
         ),
         duration: seconds(7),
+        varied: { settings: { slideMs: [500, 200], checkpointEvery: [10, 1] } },
       },
     },
   ],

@@ -1,20 +1,15 @@
 /**
- * The processor: it sums events by windows of event time, and gives a window out when the watermark has passed it (Akidau et al., "The Dataflow
- * Model", 2015). Its checkpoints hold the windows together with the offset of the source, so that after a crash every event counts once.
+ * The processor: it sums events by windows of event time, and gives a window out when the watermark has passed it. Its checkpoints are
+ * snapshots (`../snapshot`) of the windows, their timers and the offset of the source together. After a crash it reads on from that
+ * offset, so that every event counts once.
  */
 import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
-import { durably } from '../parts/journal.ts';
-import { seal, unseal } from '../parts/sealed-records.ts';
-import type { Event, Message } from './messages.ts';
+import type { NodeId } from '../../../harness/core/types.ts';
+import { reference as saving } from '../snapshot/bank.ts';
+import { openSavedState } from '../snapshot/saved-state.ts';
+import type { Event, Events, Fetch, Result, Stored } from './messages.ts';
 import type { Settings } from './settings.ts';
-
-interface State {
-  readonly offset: number;
-  /** The latest event time there was. */
-  readonly latest: number;
-  readonly sums: Readonly<Record<string, number>>;
-}
+import { assign } from './windowing.ts';
 
 const pollEvery = 20_000_000;
 const sendEvery = 100_000_000;
@@ -23,91 +18,74 @@ const idlePolls = 25;
 
 export function createProcessor(environment: Environment, source: NodeId, sink: NodeId, settings: Settings): Node {
   const { disk, network, timers, metrics } = environment;
-  let state: State = { offset: 0, latest: 0, sums: {} };
-  let saved = 0;
+  const { state, log } = openSavedState(
+    disk,
+    { ...saving, snapshotEvery: settings.checkpointEvery },
+    // The log has the offsets that were reached since the snapshot, and the windows know nothing of those events.
+    (restored, reached) => {
+      if (!settings.savesOffsetWithState) restored.set('offset', reached);
+    },
+    () => {
+      poll();
+      giveOut();
+    },
+  );
+  const saved = (prefix: string) =>
+    [...state.names()].filter((name) => name.startsWith(prefix)).map((name) => state.get(name));
+  const windows = new Map((saved('window') as Result[]).map((window) => [window.start, window]));
+  /** The timers of event time: windows of which the sink has yet to hear, by their start. */
+  const due = new Set(saved('timer') as number[]);
+  let offset = Number(state.get('offset') ?? 0);
+  let latest = 0;
   let idle = 0;
-  /** What the sink has to know, and does not yet. */
-  const results = new Map<number, { readonly sum: number; readonly offset: number }>();
-  const given = new Map<number, number>();
+  environment.note('restored', { offset });
 
-  /** A slow disk is not done with one checkpoint when the next is due: of those that wait the latest counts. */
-  const due = new Map<string, Json>();
-  let isSaving = false;
-  const save = (file: string, value: Json): void => {
-    due.set(file, value);
-    if (!isSaving) saveNext();
-  };
-  const saveNext = (): void => {
-    const [next] = due;
-    isSaving = next !== undefined;
-    if (next === undefined) return;
-    const [file, value] = next;
-    due.delete(file);
-    if (disk.list().includes('new')) disk.remove('new');
-    disk.append('new', seal(0, value));
-    disk.sync(
-      'new',
-      durably(() => {
-        disk.rename('new', file);
-        disk.syncDirectory(durably(saveNext));
-      }),
-    );
-  };
-  const load = (file: string): Json | undefined =>
-    unseal(disk.read(file) ?? new Uint8Array(), { checksum: true, goOn: false })[0]?.[1];
-
-  const count = ({ at, amount }: Event): void => {
-    const window = Math.floor(at / settings.windowMs);
-    if (given.has(window) && !settings.correctsForLateEvents) return;
-    const sums = { ...state.sums, [window]: (state.sums[window] ?? 0) + amount };
-    state = { ...state, sums, latest: Math.max(state.latest, at) };
-  };
-  const giveOut = (): void => {
-    const watermark = idle >= idlePolls ? Number.POSITIVE_INFINITY : state.latest - settings.latenessMs;
-    for (const [name, sum] of Object.entries(state.sums)) {
-      const window = Number(name);
-      if ((window + 1) * settings.windowMs > watermark || given.get(window) === sum) continue;
-      given.set(window, sum);
-      results.set(window, { sum, offset: state.offset });
+  const count = (event: Event): void => {
+    latest = Math.max(latest, event.at);
+    for (const window of assign(event, windows, settings)) {
+      if (!settings.correctsForLateEvents && isOver(window)) continue;
+      const result: Result = { ...window, kind: 'result', offset };
+      windows.set(window.start, result);
+      due.add(window.start);
+      if (settings.savesWindows) state.set(`window ${window.start}`, result);
+      if (settings.savesTimers) state.set(`timer ${window.start}`, window.start);
     }
+    state.set('offset', ++offset);
   };
-  const sendAll = (): void => {
-    for (const [window, result] of results) network.send(sink, { kind: 'result', window, ...result });
-    timers.set('send', sendEvery, sendAll);
+  /** The watermark has passed it. */
+  const isOver = ({ end }: Pick<Result, 'end'>): boolean => idle >= idlePolls || end <= latest - settings.latenessMs;
+  const giveOut = (): void => {
+    for (const window of windows.values()) if (due.has(window.start) && isOver(window)) network.send(sink, window);
+    metrics.set('stream_open_windows', due.size);
+    timers.set('send', sendEvery, giveOut);
   };
   const poll = (): void => {
-    network.send(source, { kind: 'fetch', from: state.offset });
+    network.send(source, { kind: 'fetch', from: offset } satisfies Fetch);
     timers.set('poll', pollEvery, poll);
   };
-  const take = (events: readonly Event[]): void => {
-    idle = events.length === 0 ? idle + 1 : 0;
+  const take = ({ from, events }: Events): void => {
+    if (from !== offset) return;
+    idle++;
+    if (events.length === 0) return;
+    idle = 0;
     for (const event of events) count(event);
-    state = { ...state, offset: state.offset + events.length };
-    metrics.set('stream_offset', state.offset);
-    giveOut();
-    if (state.offset - saved < (settings.savesOffsetWithState ? settings.checkpointEvery : 1)) return;
-    const isDue = state.offset % settings.checkpointEvery < events.length;
-    saved = state.offset;
-    if (settings.savesOffsetWithState || isDue) save('state', state as unknown as Json);
-    else save('offset', state.offset);
+    log?.append(offset, () => {});
+    metrics.set('stream_offset', offset);
+  };
+  const stored = ({ start, offset: version }: Stored): void => {
+    if (windows.get(start)?.offset !== version) return;
+    due.delete(start);
+    state.set(`timer ${start}`, undefined);
   };
 
   return {
-    start() {
-      state = (load('state') as State | undefined) ?? state;
-      if (!settings.savesOffsetWithState)
-        state = { ...state, offset: Math.max(state.offset, Number(load('offset') ?? 0)) };
-      saved = state.offset;
-      poll();
-      sendAll();
-    },
+    start() {},
     onMessage(_, body) {
-      const message = body as unknown as Message;
-      if (message.kind === 'events' && message.from === state.offset) take(message.events);
-      if (message.kind === 'stored' && results.get(message.window)?.offset === message.offset)
-        results.delete(message.window);
+      const message = body as Events | Stored;
+      if (message.kind === 'events') take(message);
+      else stored(message);
     },
     onRequest() {},
-    inspect: () => ({ role: 'processor', offset: state.offset }),
+    inspect: () => ({ role: 'processor', offset }),
   };
 }

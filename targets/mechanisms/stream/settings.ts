@@ -1,17 +1,23 @@
-/** The settings of the reference; the last three are the preventions. */
+/** The settings of the reference; those from `savesOffsetWithState` on are the preventions. */
 import { readSettings, type SettingsOf } from '../../../harness/core/settings.ts';
 import type { JsonObject, VariantSettings } from '../../../harness/core/types.ts';
 
 export const reference = {
-  /** The length of a window in event time. */
+  /** The length of a window in event time, and how often one begins: tumbling windows where both are equal, else sliding. */
   windowMs: 500,
+  slideMs: 500,
+  /** In place of those: session windows, which end where no event happens for so long. */
+  sessionGapMs: 0,
   /** How far events may come out of order before their window is given out. */
   latenessMs: 200,
-  /** Events are fetched so many at a time, and there is a checkpoint after so many. */
+  /** Events are fetched so many at a time, and there is a checkpoint after so many fetches. */
   fetch: 20,
-  checkpointEvery: 40,
+  checkpointEvery: 10,
   /** A checkpoint holds the windows, and the offset up to which they have counted. */
   savesOffsetWithState: true,
+  savesWindows: true,
+  /** It also holds which windows are still to be given out. */
+  savesTimers: true,
   /** A window that is given out again takes the place of the earlier one. */
   replacesResults: true,
   /** An event that comes after its window was given out corrects it. */

@@ -1,41 +1,39 @@
 /** The sink: results by window, each in place of the one before. */
 import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { Json } from '../../../harness/core/types.ts';
-import { type Journal, openJournal } from '../parts/journal.ts';
-import type { Message } from './messages.ts';
+import type { Journal } from '../parts/journal.ts';
+import { openJournal } from '../parts/journal.ts';
+import type { Result, Stored } from './messages.ts';
 import type { Settings } from './settings.ts';
 
-type Result = Extract<Message, { kind: 'result' }>;
-
-export function createSink({ disk, network }: Environment, { replacesResults }: Settings): Node {
-  const windows = new Map<number, { readonly sum: number; readonly offset: number }>();
+export function createSink({ disk, network, note }: Environment, { replacesResults }: Settings): Node {
+  const windows = new Map<number, Result>();
   let journal: Journal | undefined;
 
-  const apply = ({ window, sum, offset }: Result): void => {
-    const known = windows.get(window);
+  const apply = (result: Result): void => {
+    const known = windows.get(result.start);
     // A processor that was restored gives out what it gave out before, and may know less than it did.
-    if (known !== undefined && known.offset >= offset) return;
-    windows.set(window, { sum: replacesResults ? sum : (known?.sum ?? 0) + sum, offset });
+    if (known !== undefined && known.offset > result.offset) return;
+    windows.set(result.start, replacesResults ? result : { ...result, sum: (known?.sum ?? 0) + (result.sum ?? 0) });
   };
+
   return {
     start() {
       const opened = openJournal(disk, 'results', () => {
         journal = opened.journal;
       });
-      for (const result of opened.records) apply(result as unknown as Result);
+      for (const result of opened.records) apply(result as Result);
     },
     onMessage(from, body) {
-      const message = body as unknown as Message;
-      if (message.kind !== 'result') return;
-      const { window, offset } = message;
-      journal?.append(body, () => {
-        apply(message);
-        network.send(from, { kind: 'stored', window, offset });
+      const result = body as Result;
+      const { start, end, offset } = result;
+      journal?.append(result, () => {
+        if (!windows.has(start)) note('first result', { start, end });
+        apply(result);
+        network.send(from, { kind: 'stored', start, offset } satisfies Stored);
       });
     },
-    onRequest(_, reply) {
-      if (journal !== undefined) reply({ windows: [...windows].map(([window, { sum }]): Json => [window, sum]) });
-    },
+    onRequest: (_, reply) =>
+      reply({ windows: [...windows.values()].filter(({ sum }) => sum !== null).map(({ start, sum }) => [start, sum]) }),
     inspect: () => ({ role: 'sink', windows: windows.size }),
   };
 }

@@ -1,6 +1,6 @@
 /**
  * Measurements that come a little out of order, and a few of them late. Actions: `event` (input: `{ at, amount }`, the event time in milliseconds), and
- * at the end `windows` (output: `[window, sum]` of all that the sink has).
+ * at the end `windows` (output: `[start, sum]` of all that the sink has).
  */
 import { defineWorkload } from '../../../../harness/core/define.ts';
 import { defined } from '../../../../harness/core/defined.ts';
