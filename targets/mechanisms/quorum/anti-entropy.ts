@@ -34,6 +34,7 @@ export function compareNow(parts: Parts): void {
   const { environment, settings, store, coordinator, trees } = parts;
   environment.timers.set('compare', settings.compareMs * 1e6, () => compareNow(parts));
   for (const hint of [...store.hints()]) coordinator.give(hint.to, hint.key, hint.cell, () => store.delivered(hint));
+  environment.metrics.set('quorum_hints_waiting', [...store.hints()].length);
   if (!settings.compares || trees.size === 0) return;
   const peer = environment.random.pick([...trees.keys()]);
   send(parts, peer, { type: 'compare', place: root, sum: trees.get(peer)?.at(root) ?? 0 });

@@ -7,7 +7,7 @@ import type { NodeId } from '../../../harness/core/types.ts';
 import { adjustable } from '../parts/adjustable.ts';
 import { compareNow, onCompare, onLeaf, onRecover, onRecovery, type Parts, recover } from './anti-entropy.ts';
 import { createCoordinator } from './coordinator.ts';
-import { createTree, root } from './merkle.ts';
+import { changeOf, createTree, root } from './merkle.ts';
 import type { Message, Request } from './messages.ts';
 import { createRing } from './ring.ts';
 import { settingsOf } from './settings.ts';
@@ -21,7 +21,9 @@ export const quorumNode: NodeFactory = (environment, variant) => {
   const trees = new Map(nodes.filter((node) => node !== self).map((node) => [node, createTree()] as const));
   const changed = (key: string, before: Cell, after: Cell): void => {
     const homes = ring.homes(key);
-    if (homes.includes(self)) for (const node of homes) trees.get(node)?.change(key, before, after);
+    if (!homes.includes(self)) return;
+    const change = changeOf(key, before, after);
+    for (const node of homes) trees.get(node)?.change(change);
   };
   let parts: Parts | undefined;
 

@@ -1,6 +1,6 @@
 /** Which nodes keep a key: the first so many on a ring that begins somewhere else for each key. */
 import type { NodeId } from '../../../harness/core/types.ts';
-import { crc32, encodeJson } from '../parts/records.ts';
+import { encodeJson } from '../parts/records.ts';
 
 export interface Ring {
   homes(key: string): readonly NodeId[];
@@ -9,10 +9,8 @@ export interface Ring {
 }
 
 export function createRing(self: NodeId, nodes: readonly NodeId[], copies: number): Ring {
-  const ringOf = (key: string): readonly NodeId[] => {
-    const start = crc32(encodeJson(key).bytes) % nodes.length;
-    return [...nodes.slice(start), ...nodes.slice(0, start)];
-  };
+  const rings = nodes.map((_, start) => [...nodes.slice(start), ...nodes.slice(0, start)]);
+  const ringOf = (key: string) => rings[encodeJson(key).checksum % nodes.length] as readonly NodeId[];
   const homes = (key: string): readonly NodeId[] => ringOf(key).slice(0, copies);
   return {
     homes,

@@ -1,7 +1,7 @@
 /** Version vectors against the plain truth: sets of writes, each with all that it has replaced. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { createTree, isLeaf, leafOf, root } from './merkle.ts';
+import { changeOf, createTree, isLeaf, leafOf, root } from './merkle.ts';
 import { type Cell, latest, merge, nothing, replacing } from './versions.ts';
 
 /** `writer` writes at a replica after it has read there, or what one replica has is given to another. */
@@ -57,8 +57,8 @@ test('two trees differ on the way to the leaf of each key that differs, and nowh
     fc.property(fc.uniqueArray(fc.string(), { maxLength: 20 }), fc.uniqueArray(fc.string()), (common, others) => {
       const [one, other] = [createTree(), createTree()];
       const missing = others.filter((key) => !common.includes(key));
-      for (const key of common) for (const tree of [one, other]) tree.change(key, nothing, cell);
-      for (const key of missing) one.change(key, nothing, cell);
+      for (const key of common) for (const tree of [one, other]) tree.change(changeOf(key, nothing, cell));
+      for (const key of missing) one.change(changeOf(key, nothing, cell));
       const leaves = new Set<number>();
       const down = (place: number): void => {
         if (one.at(place) === other.at(place)) return;

@@ -22,16 +22,22 @@ export type Cell = { readonly context: Context; readonly versions: readonly Vers
 export const nothing: Cell = { context: {}, versions: [] };
 
 const has = (context: Context, [coordinator, count]: Dot): boolean => {
-  const [upTo = 0, ...beyond] = context[coordinator] ?? [];
-  return count <= upTo || beyond.includes(count);
+  const seen = context[coordinator];
+  return seen !== undefined && (count <= (seen[0] as number) || seen.includes(count));
 };
 
 export function union(a: Context, b: Context): Context {
-  const coordinators = [...new Set([...Object.keys(a), ...Object.keys(b)])].sort();
-  return Object.fromEntries(coordinators.map((name) => [name, both(a[name] ?? [0], b[name] ?? [0])]));
+  const all = { ...a };
+  for (const name in b) all[name] = both(a[name] ?? [0], b[name] as readonly number[]);
+  const names = Object.keys(all);
+  // Sorted, so that equal contexts have equal hashes. `a` is so already.
+  if (names.length === Object.keys(a).length) return all;
+  return Object.fromEntries(names.sort().map((name) => [name, all[name] as readonly number[]]));
 }
 
-function both([first = 0, ...some]: readonly number[], [second = 0, ...others]: readonly number[]): number[] {
+function both(a: readonly number[], b: readonly number[]): readonly number[] {
+  if (a.length === 1 && b.length === 1) return (a[0] as number) > (b[0] as number) ? a : b;
+  const [[first = 0, ...some], [second = 0, ...others]] = [a, b];
   let upTo = Math.max(first, second);
   const beyond = [...new Set([...some, ...others])].sort((x, y) => x - y).filter((count) => count > upTo);
   while (beyond[0] === upTo + 1) upTo = beyond.shift() as number;
@@ -47,6 +53,7 @@ const isLater = (a: Version, b: Version): boolean => a.number > b.number || (a.n
 
 /** What both know together: a version stays unless the other side has seen it and has it no more. */
 export function merge(a: Cell, b: Cell): Cell {
+  if (a === nothing) return b;
   const kept = (mine: Cell, other: Cell): readonly Version[] =>
     mine.versions.filter((one) => other.versions.some((its) => sameDot(one, its)) || !has(other.context, one.dot));
   const versions = [...kept(a, b), ...kept(b, a).filter((one) => !a.versions.some((its) => sameDot(one, its)))];

@@ -1,6 +1,7 @@
 /** What the log comes to: a row for each key, and a checksum over all of them, whatever their order. */
 import type { Json } from '../../../harness/core/types.ts';
-import { crc32, encodeJson } from '../parts/records.ts';
+import { hashNumber } from '../parts/hash.ts';
+import { encodeJson } from '../parts/records.ts';
 import type { Entry } from './messages.ts';
 
 export interface Table {
@@ -50,4 +51,5 @@ export function createTable(): Table {
   };
 }
 
-const checksumOf = (key: string, row: Json): number => crc32(encodeJson([key, row]).bytes);
+/** Mixed, since a CRC is linear: two rows that are wrong in the same way would cancel each other out. */
+const checksumOf = (key: string, row: Json): number => hashNumber(encodeJson([key, row]).checksum);

@@ -1,7 +1,11 @@
 /** `quorum/lost-update` and `quorum/divergence`: what concurrent writes, and nodes that were away, come to in the end. */
+
+import { backlog } from '../../../../checkers/backlog.ts';
+import { inCalm } from '../../../../checkers/calm.ts';
+import { crashes } from '../../../../checkers/crashes.ts';
 import { defineFlaw, definePattern, defineSignal, seconds } from '../../../../harness/core/define.ts';
-import type { Resolution } from '../../../../harness/core/target.ts';
-import type { History, Nanos } from '../../../../harness/core/types.ts';
+import type { Resolution, Scenario } from '../../../../harness/core/target.ts';
+import type { History, Nanos, VariantSettings } from '../../../../harness/core/types.ts';
 import { field } from '../../parts/fields.ts';
 import { roundsOf } from '../../parts/leaders.ts';
 import { often, within } from '../../parts/scenario.ts';
@@ -83,6 +87,31 @@ const comparing: Resolution = {
 /** One node answers and two have to store: what the others have is a matter of repair alone. */
 const eventually = { copies: 3, read: 1, write: 1, writesBack: false };
 
+/** A node misses all the writes of some keys. */
+const away = (nodes: number, settings: VariantSettings): Scenario => ({
+  ...sets,
+  nodes,
+  rate: 50,
+  duration: seconds(3),
+  settle: seconds(4),
+  workloadOptions: { keys: 4, operationsPerKey: 4 },
+  settings: { ...eventually, repairs: false, ...settings },
+  faults: [{ nemesis: 'partition', options: { shape: 'isolate-random' }, first: within(500, 700), lasts: seconds(3) }],
+  checkers: [crashes(), sameSums, backlog({ quorum_hints_waiting: 0 })],
+});
+
+/** When nobody writes any more, nodes come to keep the same. */
+const sameSums = inCalm(
+  'same-sums',
+  { recoveryMs: 2000 },
+  {
+    anomaly: 'not-converged',
+    tolerated: 0,
+    samples: (history) =>
+      [...apart(history)].map(({ at, who }) => ({ from: at, to: at, trouble: who && `${who} kept different things` })),
+  },
+);
+
 export const divergence = definePattern({
   id: 'quorum/divergence',
   title: 'Nodes that never learn what they have missed',
@@ -107,5 +136,19 @@ export const divergence = definePattern({
       inDocker: { ...patient, settings: { ...eventually, ...patient.settings } },
       signal: differentSums,
     }),
+  ],
+  // Together each hides what the other misses.
+  controls: [
+    {
+      name: 'hints-alone',
+      about: 'a node that was cut off gets what it has missed from hints',
+      // Where every node keeps every key, hints stay with the coordinator, and no cut loses one.
+      scenario: away(3, { compares: false }),
+    },
+    {
+      name: 'trees-alone',
+      about: 'a node that was cut off gets what it has missed by comparing hash trees',
+      scenario: away(4, { hintMs: 60_000, compareMs: 50 }),
+    },
   ],
 });

@@ -1,6 +1,7 @@
 /** What the scenarios of the quorum store have in common. */
 import { agreement } from '../../../../checkers/agreement.ts';
 import { crashes } from '../../../../checkers/crashes.ts';
+import { served } from '../../../../checkers/served.ts';
 import { milliseconds } from '../../../../harness/core/define.ts';
 import type { FaultRule, Scenario } from '../../../../harness/core/target.ts';
 import { often, usual, within } from '../../parts/scenario.ts';
@@ -16,7 +17,7 @@ export const registers: Scenario = {
   workloadOptions: { casShare: 0 },
   settings: { conflicts: 'latest' },
   faults: [],
-  checkers: [crashes()],
+  checkers: [crashes(), served({ medianMs: 30 })],
 };
 
 /** Containers on busy cores: a node may take as long to answer as a whole quorum does in the simulator. */
@@ -31,7 +32,7 @@ export const sets: Scenario = {
   workload: 'set',
   workloadOptions: { keys: 2, operationsPerKey: 25 },
   faults: [],
-  checkers: [agreement(), crashes()],
+  checkers: [agreement(), crashes(), served({ medianMs: 30 })],
 };
 
 /** What nodes may lose: their disks (few at a time), what was not on them yet (all at once), and each other. */

@@ -1,6 +1,8 @@
 /** `replication/async-loss`: what a primary has acknowledged and not yet passed on dies with it. */
 
-import { defineFlaw, definePattern } from '../../../../harness/core/define.ts';
+import { crashes } from '../../../../checkers/crashes.ts';
+import { served } from '../../../../checkers/served.ts';
+import { defineFlaw, definePattern, seconds } from '../../../../harness/core/define.ts';
 import { quantile } from '../../../../harness/core/series.ts';
 import type { Claim, Scenario } from '../../../../harness/core/target.ts';
 import type { History } from '../../../../harness/core/types.ts';
@@ -62,6 +64,21 @@ export const asyncLoss = definePattern({
     }),
   ],
   controls: [
+    {
+      name: 'takes-turns',
+      about: 'a replica loses its disk and is rebuilt; then the primary dies for good, and the two others serve',
+      scenario: {
+        ...scenario,
+        rate: 50,
+        duration: seconds(7),
+        settings: { batchEntries: 4 },
+        faults: [
+          { nemesis: 'wipe', options: { spare: 'primary' }, first: within(1500, 1600), lasts: within(100, 200) },
+          { nemesis: 'kill', options: { target: 'primary' }, first: within(3000, 3100), lasts: seconds(4) },
+        ],
+        checkers: [crashes(), served({ recoveryMs: 3000, despite: ['kill'] })],
+      },
+    },
     {
       name: 'bounded-loss',
       about: 'asynchronous, and a failover costs no more than what the old primary acknowledged within its last lease',

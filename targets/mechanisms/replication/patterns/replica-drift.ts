@@ -79,4 +79,11 @@ export const replicaDrift = definePattern({
       signal: differentTables,
     }),
   ],
+  controls: [
+    {
+      name: 'rebuilt',
+      about: 'restarted replicas leave events out, and checksums have their tables made anew',
+      scenario: { ...scenario, settings: { exactPosition: false } },
+    },
+  ],
 });

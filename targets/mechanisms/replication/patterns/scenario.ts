@@ -1,5 +1,6 @@
 /** What the scenarios of replication have in common. */
 import { crashes } from '../../../../checkers/crashes.ts';
+import { served } from '../../../../checkers/served.ts';
 import { splitBrain } from '../../../../checkers/split-brain.ts';
 import { milliseconds, seconds } from '../../../../harness/core/define.ts';
 import type { Scenario } from '../../../../harness/core/target.ts';
@@ -14,7 +15,7 @@ export const common: Omit<Scenario, 'workload'> = {
   // Longer than clients go on trying.
   settle: milliseconds(1300),
   faults: [],
-  checkers: [crashes(), splitBrain()],
+  checkers: [crashes(), splitBrain(), served({ medianMs: 30, recoveryMs: 1500 })],
 };
 
 /** Containers on two busy cores: a heartbeat may come late by what a whole election takes in the simulator. */
