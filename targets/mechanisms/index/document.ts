@@ -3,7 +3,8 @@ import { defineSignal } from '../../../harness/core/define.ts';
 import { metricsOf } from '../../../harness/core/series.ts';
 import type { Claim, Resolution } from '../../../harness/core/target.ts';
 import type { History, Nanos } from '../../../harness/core/types.ts';
-import { fanout } from './tree.ts';
+import { numberField } from '../parts/fields.ts';
+import { reference } from './indexed-table.ts';
 
 /** More entries than rows, or fewer: how many, whenever the nodes were asked. */
 function strayEntries(history: History): readonly (readonly [at: Nanos, count: number])[] {
@@ -34,6 +35,7 @@ export const queryTime: Claim = {
   id: 'index/query-time',
   quote: 'Query Time: O(log n)',
   measure({ fixed }) {
+    const fanout = numberField(fixed?.header.variant ?? null, 'fanout', reference.fanout);
     const [height, rows] = [lastOf(fixed, 'index_height'), lastOf(fixed, 'table_rows')];
     if (height === undefined || rows === undefined || rows < fanout) return undefined;
     // A page that has split is half full; deletions may leave less.

@@ -13,6 +13,7 @@ describe('the tree', () => {
     const pages = new Map<number, Json>();
     let next = 1;
     const store: Store = {
+      fanout: 12,
       read: (page) => pages.get(page) as Json,
       write: (page, content) => void pages.set(page, content),
       allocate: () => next++,

@@ -15,6 +15,8 @@ import { createTree, type Entry, get, heightOf, put, range, remove } from './tre
 export const reference = {
   /** Pages go to their places when so many transactions are in the log. */
   checkpointEvery: 32,
+  /** So many entries or children stand in a page; more than 12 may not fit. */
+  fanout: 12,
   /** What a transaction changes is in the log before it is anywhere else. */
   writeAheadLog: true,
   /** Row and entry change in one transaction. */
@@ -43,6 +45,7 @@ export const indexedTableNode: NodeFactory = ({ disk, metrics, timers }, variant
     count();
   });
 
+  const transaction = (): Transaction => begin(pages, settings.fanout);
   /** Damage is said, and never served. */
   const guarded = (work: () => void, refuse: (error: string) => void): void => {
     try {
@@ -57,7 +60,7 @@ export const indexedTableNode: NodeFactory = ({ disk, metrics, timers }, variant
   const entriesOf = (at: Transaction): readonly Entry[] => range(at, at.roots().index, '', beyondAll);
 
   const rebuildTable = (): void => {
-    const fresh = begin(pages);
+    const fresh = transaction();
     let table = createTree(fresh);
     for (const [key, row] of entriesOf(fresh)) table = put(fresh, table, String(row), Number(key.slice(0, digits)));
     fresh.moveRoots({ table });
@@ -65,7 +68,7 @@ export const indexedTableNode: NodeFactory = ({ disk, metrics, timers }, variant
     fresh.commit(() => {});
   };
   const rebuild = (): void => {
-    const fresh = begin(pages);
+    const fresh = transaction();
     let index = createTree(fresh);
     for (const [row, number] of rowsOf(fresh)) index = put(fresh, index, entryKey(number, row), row);
     fresh.moveRoots({ index });
@@ -76,9 +79,11 @@ export const indexedTableNode: NodeFactory = ({ disk, metrics, timers }, variant
   const count = (): void => {
     guarded(
       () => {
-        const at = begin(pages);
+        const at = transaction();
         const [rows, entries] = [rowsOf(at).length, entriesOf(at).length];
         metrics.set('table_rows', rows);
+        metrics.set('index_pages', pages.count());
+        metrics.set('index_files', disk.list().length);
         metrics.set('index_stray_entries', Math.abs(entries - rows));
       },
       () => {},
@@ -87,17 +92,17 @@ export const indexedTableNode: NodeFactory = ({ disk, metrics, timers }, variant
   };
   const repair = (): void => {
     guarded(
-      () => void entriesOf(begin(pages)),
+      () => void entriesOf(transaction()),
       () => guarded(rebuild, () => {}),
     );
     guarded(
-      () => void rowsOf(begin(pages)),
+      () => void rowsOf(transaction()),
       () => guarded(rebuildTable, () => {}),
     );
   };
 
   const write = (row: string, number: number | null, done: () => void): void => {
-    const change = begin(pages);
+    const change = transaction();
     const { table } = change.roots();
     const before = get(change, table, row);
     change.moveRoots({ table: number === null ? remove(change, table, row) : put(change, table, row, number) });
@@ -111,7 +116,7 @@ export const indexedTableNode: NodeFactory = ({ disk, metrics, timers }, variant
     }
     change.commit(done);
     timers.set(`index ${++late}`, indexDelay, () => {
-      const later = begin(pages);
+      const later = transaction();
       updateIndex(later, row, before, number);
       later.commit(() => {});
     });
@@ -124,7 +129,7 @@ export const indexedTableNode: NodeFactory = ({ disk, metrics, timers }, variant
   };
 
   const find = ([from, to]: readonly [number, number]): Json => {
-    const at = begin(pages);
+    const at = transaction();
     const found = range(at, at.roots().index, numberKey(from), numberKey(to + 1));
     metrics.set('index_height', heightOf(at, at.roots().index));
     return found.map(([key, row]) => [Number(key.slice(0, digits)), row]);
@@ -140,7 +145,7 @@ export const indexedTableNode: NodeFactory = ({ disk, metrics, timers }, variant
       if (row.length > longestRow) return refuse(`a row's key has at most ${longestRow} characters`);
       guarded(() => {
         if (action === 'write') return write(row, input as number | null, () => reply({ value: null }));
-        const at = begin(pages);
+        const at = transaction();
         const value = action === 'find' ? find(input as [number, number]) : (get(at, at.roots().table, row) ?? null);
         // Nobody may see what a power failure could take back.
         pages.settled(() => reply({ value }));

@@ -18,6 +18,8 @@ export interface Pages {
   commit(changes: Changes, durable: () => void): void;
   /** Runs `action` when all that was committed before is durable. */
   settled(action: () => void): void;
+  /** How many there are, in use or free. */
+  count(): number;
 }
 
 export interface PageOptions {
@@ -83,5 +85,6 @@ export function openPages(disk: Disk, { writeAheadLog, checkpointEvery }: PageOp
       );
     },
     settled: log.settled,
+    count: () => pages.size,
   };
 }

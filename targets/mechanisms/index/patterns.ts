@@ -1,10 +1,13 @@
 /** The indexed table as a target, and its pattern: an index that no longer says what the table holds. */
+
+import { backlog } from '../../../checkers/backlog.ts';
 import { crashes } from '../../../checkers/crashes.ts';
+import { served } from '../../../checkers/served.ts';
 import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
-import { often, usual } from '../parts/scenario.ts';
+import { often, usual, within } from '../parts/scenario.ts';
 import { queryTime, rebuilding, strayed, updateCost } from './document.ts';
 import { indexedTableNode, reference } from './indexed-table.ts';
 
@@ -13,7 +16,7 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   workload: 'rows',
   rate: 200,
   faults,
-  checkers: [crashes()],
+  checkers: [crashes(), served({ medianMs: 20, recoveryMs: 200 }), backlog({ index_stray_entries: 0, index_files: 3 })],
 });
 const powerCuts = [often('power'), often('torn-write')];
 
@@ -53,6 +56,44 @@ const corruption = definePattern({
       scenario: scenario(),
       signal: strayed,
     }),
+  ],
+  controls: [
+    {
+      name: 'tall-tree',
+      about: 'pages of a few entries split, run empty and are used again, on several levels',
+      scenario: {
+        ...scenario(often('crash-loop', { everyMs: 100 })),
+        settings: { fanout: 3 },
+        workloadOptions: { removeShare: 0.5 },
+        checkers: [crashes(), backlog({ index_pages: 150, index_height: 8 }, { despite: ['crash-loop'] })],
+      },
+    },
+    {
+      name: 'nearly-empty',
+      about: 'trees lose their last entries, and their levels with them',
+      scenario: {
+        ...scenario(),
+        settings: { fanout: 2 },
+        workloadOptions: { rows: 4, removeShare: 0.5 },
+        checkers: [crashes(), backlog({ index_pages: 50 })],
+      },
+    },
+    {
+      name: 'damaged-page',
+      about: 'a page is damaged while the node is down, and its tree is built again from the other one',
+      scenario: {
+        ...scenario({
+          nemesis: 'bit-flip',
+          options: { file: '^pages$', unbounded: 'yes', bits: 1 },
+          first: within(400, 500),
+          lasts: within(20, 40),
+          gap: within(200, 300),
+          times: 8,
+        }),
+        // Few pages stand in the log, from which they would be restored.
+        settings: { checkpointEvery: 2 },
+      },
+    },
   ],
 });
 

@@ -25,13 +25,14 @@ export interface Transaction extends Store {
 /** So many free pages are remembered, as fit into a page; more are lost, and only cost their place. */
 const mostFree = 100;
 
-export function begin(pages: Pages): Transaction {
+export function begin(pages: Pages, fanout: number): Transaction {
   const changes = new Map<PageNumber, Json>();
   const read = (page: PageNumber): Json => changes.get(page) ?? pages.read(page) ?? null;
   const meta = (): Meta => (read(0) as unknown as Meta | null) ?? { table: 0, index: 0, next: 2, free: [] };
   const change = (more: Partial<Meta>): void => void changes.set(0, { ...meta(), ...more } as unknown as Json);
 
   const transaction: Transaction = {
+    fanout,
     read,
     write: (page, content) => void changes.set(page, content),
     allocate() {

@@ -12,14 +12,13 @@ type Content = { readonly entries: readonly Entry[] } | { readonly children: rea
 
 /** Where a tree's pages are kept. */
 export interface Store {
+  /** So many entries or children fit into a page. */
+  readonly fanout: number;
   read(page: PageNumber): Json;
   write(page: PageNumber, content: Json): void;
   allocate(): PageNumber;
   free(page: PageNumber): void;
 }
-
-/** So many entries or children fit into a page. */
-export const fanout = 12;
 
 export function createTree(store: Store): PageNumber {
   const root = store.allocate();
@@ -86,7 +85,7 @@ function split<Item extends Entry | Child>(
   content: (part: readonly Item[]) => Json,
 ): readonly Child[] {
   const firstOf = (part: readonly Item[]): string => (part[0] as Item)[0];
-  if (items.length <= fanout) {
+  if (items.length <= store.fanout) {
     store.write(page, content(items));
     return [[firstOf(items), page]];
   }

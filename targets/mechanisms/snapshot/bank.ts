@@ -62,6 +62,9 @@ export const bankNode: NodeFactory = ({ self, nodes, disk, network, timers, rand
   };
   const resend = (): void => {
     for (const peer of peers) send(peer);
+    metrics.set('snapshot_files', disk.list().length);
+    metrics.set('snapshot_state_entries', [...state.names()].length);
+    metrics.set('snapshot_unacknowledged', peers.flatMap((peer) => branch.queued(peer).entries).length);
     timers.set('resend', resendEvery, resend);
   };
   const perform = (command: Command, durable: () => void): void => {

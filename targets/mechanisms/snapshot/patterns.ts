@@ -1,13 +1,19 @@
 /** The bank as a target, and its pattern: snapshots from which no state comes back that there ever was. */
+
+import { backlog } from '../../../checkers/backlog.ts';
 import { crashes } from '../../../checkers/crashes.ts';
+import { served } from '../../../checkers/served.ts';
 import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
-import type { Invocation } from '../../../harness/core/types.ts';
+import type { Invocation, Operation } from '../../../harness/core/types.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, usual, within } from '../parts/scenario.ts';
 import { bankNode, reference } from './bank.ts';
 import { ownerOf } from './branch.ts';
+
+const isAnswered = ({ completion }: Operation): boolean =>
+  completion.type === 'ok' || completion.error === 'not enough';
 
 const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   ...usual,
@@ -16,6 +22,16 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   faults,
   checkers: [crashes()],
 });
+/** Where no more than one snapshot is damaged every branch serves, and keeps two whole snapshots with what follows them. */
+const tidy = (...faults: readonly FaultRule[]): Scenario => ({
+  ...scenario(...faults),
+  checkers: [
+    crashes(),
+    served({ isWell: isAnswered, medianMs: 25, recoveryMs: 500 }),
+    backlog({ snapshot_files: 4 * reference.wholeEvery + 2, snapshot_state_entries: 30, snapshot_unacknowledged: 20 }),
+  ],
+});
+
 /** One bit of a snapshot, not of the log behind it. */
 const damage: FaultRule = {
   nemesis: 'bit-flip',
@@ -75,8 +91,35 @@ const corruption = definePattern({
       about: 'a snapshot of all branches has their accounts, and not the money that was under way between them',
       switches: { recordsQueues: false },
       expect: ['wrong-total'],
-      scenario: scenario(),
+      scenario: tidy(),
     }),
+  ],
+  controls: [
+    {
+      name: 'dies-while-writing',
+      about: 'branches die in the middle of snapshots, lose messages, and come back to serve with all their money',
+      scenario: {
+        ...tidy(
+          ...[
+            often('crash-loop', { everyMs: 60 }),
+            often('loss', { target: 'all', share: 0.3 }),
+            often('reorder', { target: 'all' }),
+          ].map((fault) => ({ ...fault, first: within(200, 800), lasts: within(800, 1200), times: 1 })),
+        ),
+        settings: { snapshotEvery: 5 },
+      },
+    },
+    {
+      name: 'previous-snapshot',
+      about: 'one snapshot at a time is damaged, and the branch comes back from those before it',
+      scenario: tidy({
+        ...damage,
+        options: { ...damage.options, bits: 1 },
+        first: within(600, 700),
+        gap: within(400, 450),
+        times: 5,
+      }),
+    },
   ],
 });
 
