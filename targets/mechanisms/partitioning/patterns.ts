@@ -1,6 +1,7 @@
 /** Partitioning as a target, and its patterns: a key with two owners, storms of moves, a shard that takes others with it. */
 import { crashes } from '../../../checkers/crashes.ts';
 import { deadline } from '../../../checkers/deadline.ts';
+import { served } from '../../../checkers/served.ts';
 import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
 import type { Scenario } from '../../../harness/core/target.ts';
@@ -13,6 +14,7 @@ import { movement } from './checkers/movement.ts';
 import { bankClient, registerClient } from './client.ts';
 import { busyWithOthers, mappings, movesAtOnce, separation, throttle } from './document.ts';
 import { partitioningNode } from './partitioning.ts';
+import { gossipStorm } from './patterns/gossip-storm.ts';
 import { reference } from './settings.ts';
 
 const recovery = { detectionTime: '30-60s', recoveryTime: '5-30 min' };
@@ -46,7 +48,7 @@ const lostOwnership = definePattern({
       about: 'a shard goes on serving a slot while it copies it: what is written meanwhile is lost',
       switches: { releasesFirst: false },
       expect: ['nonlinearizable', 'stale-read'],
-      scenario: { ...manyKeys, settings: resizing },
+      scenario: { ...manyKeys, settings: resizing, checkers: [crashes(), served({ medianMs: 60 })] },
     }),
   ],
   controls: [
@@ -240,5 +242,5 @@ export const partitioning = defineTarget({
   node: partitioningNode,
   clients: { register: registerClient, bank: bankClient(accounts.map(accountName), initialBalance) },
   checkers: { bystanders, 'isolated-failure': isolatedFailure, movement },
-  patterns: [lostOwnership, hotPartition, storm, crossShard, unavailable],
+  patterns: [lostOwnership, hotPartition, storm, crossShard, unavailable, gossipStorm],
 });

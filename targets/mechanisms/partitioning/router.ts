@@ -3,6 +3,7 @@ import type { Environment, Node } from '../../../harness/core/node.ts';
 import type { Json, NodeId } from '../../../harness/core/types.ts';
 import { createCalls } from '../parts/calls.ts';
 import { field } from '../parts/fields.ts';
+import type { Gossip } from './gossip.ts';
 import type { Message, Owner, Request } from './messages.ts';
 import { ownersOf, slotOf } from './ring.ts';
 import type { Settings } from './settings.ts';
@@ -17,7 +18,12 @@ const momentPatience = 300_000_000;
 
 type Transfer = { readonly from: string; readonly to: string; readonly amount: number; readonly initial: number };
 
-export function createRouter(environment: Environment, settings: Settings, shards: readonly NodeId[]): Node {
+export function createRouter(
+  environment: Environment,
+  settings: Settings,
+  shards: readonly NodeId[],
+  isDead: Gossip['isDead'],
+): Node {
   const { nodes, roles, network, timers, metrics, clock, random } = environment;
   const calls = createCalls<Json>(environment);
   const placements = nodes.filter((node) => roles[node] === 'placement');
@@ -29,9 +35,9 @@ export function createRouter(environment: Environment, settings: Settings, shard
     const { shard } = owners[request.slot] as Owner;
     const pool = settings.poolPerShard ? shard : 'all';
     const busy = waiting.get(pool) ?? 0;
-    if (busy >= settings.pool) {
+    if (busy >= settings.pool || isDead(shard)) {
       metrics.add('partition_refused_total');
-      reply({ error: 'too many requests wait' });
+      reply({ error: isDead(shard) ? 'the shard is down' : 'too many requests wait' });
       return;
     }
     waiting.set(pool, busy + 1);

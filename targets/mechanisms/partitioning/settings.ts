@@ -14,6 +14,8 @@ export const reference = {
   resizeEveryMs: 0,
   /** So many requests of a router may wait for answers: at each shard, or at all together. */
   pool: 16,
+  /** How often each node probes another, so that routers know which shards are down; 0 is never. */
+  gossipEveryMs: 0,
   /** Who gives a slot away stops serving it before it is copied. */
   releasesFirst: true,
   /** So many slots move at a time, with a pause after each. */
@@ -25,6 +27,8 @@ export const reference = {
   consistentCut: true,
   /** A slot that keeps its shard busy gets it for itself. */
   isolatesHotSlots: true,
+  /** News of members goes with the probes; without it each change makes a node tell everybody all that it knows. */
+  batchesGossip: true,
   /** `ring`: consistent hashing. `modulo`: the document's `ShardMapper`. */
   mapping: 'ring',
 } as const satisfies VariantSettings;

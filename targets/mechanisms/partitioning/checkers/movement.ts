@@ -21,6 +21,9 @@ export const movement = ({ slots, atMost }: MovementOptions): Checker => ({
     const moved = increasesOf(history, 'partition_moves_total').reduce((sum, { by }) => sum + by, 0);
     const share = moved / resizes.length / slots;
     const text = `${moved} slots moved for ${resizes.length} shards that joined or left: ${Math.round(100 * share)}% of all for each`;
+    // The last of them may have come at the very end.
+    if (moved === 0 && resizes.length > 1)
+      return invalid(name, [{ name: 'never-rebalanced', because: `${text}.`, operations: [] }], text);
     if (share <= atMost) return valid(name, text);
     const because = `${text}; its share would be at most ${Math.round(100 * atMost)}%.`;
     return invalid(name, [{ name: 'moves-too-much', because, operations: [] }], because);
