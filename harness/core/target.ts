@@ -127,6 +127,8 @@ export interface HealthCheck {
 export interface ImageRecipe {
   readonly name: string;
   readonly packages: readonly string[];
+  /** Packages that this release of Debian lacks are taken from its backports. */
+  readonly backports?: boolean;
   /** An image of others that has the same in the same places: taken instead, where a registry gives it. */
   readonly published?: string;
   /** What Maven Central has, as `group:artifact:version`: with all that they need they are in `/opt/<name>/libs`. */

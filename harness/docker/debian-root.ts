@@ -2,9 +2,10 @@
  * A Debian root made by hand: packages fetched by the machine's own apt and unpacked side by side, the few files that
  * their scripts would have written, and the Node that runs this process. Needs no root and no debootstrap.
  */
-import { access, copyFile, cp, mkdir, readdir, symlink, writeFile } from 'node:fs/promises';
+import { access, copyFile, cp, mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import type { ImageRecipe } from '../core/target.ts';
 
 /**
  * Fetches packages and all that they depend on, as if nothing were installed, with the machine's own apt and its own
@@ -12,7 +13,7 @@ import { execa } from 'execa';
  */
 export async function download(
   folder: string,
-  packages: readonly string[],
+  { packages, backports }: Pick<ImageRecipe, 'packages' | 'backports'>,
   progress?: (text: string) => void,
 ): Promise<string[]> {
   const archives = join(folder, 'archives');
@@ -28,6 +29,7 @@ export async function download(
     'Debug::NoLocking=1',
     // Root's apt gives its rights away for downloads, and that user may not write into a private folder.
     'APT::Sandbox::User=root',
+    ...(backports === true ? [`Dir::Etc::sourcelist=${await withBackports(folder)}`] : []),
   ];
   const apt = (more: readonly string[], ...command: readonly string[]) =>
     execa('apt-get', [...[...settings, ...more].flatMap((setting) => ['-o', setting]), '-qq', ...command], {
@@ -45,6 +47,18 @@ export async function download(
   }
   const files = (await readdir(archives)).filter((name) => name.endsWith('.deb')).sort();
   return files.map((name) => join(archives, name));
+}
+
+/** For a shell: prints the source of the backports, at the place from which apt has the release itself. */
+export const backportsSource = `. /etc/os-release && apt-get indextargets --no-release-info --format 'deb $(REPO_URI) $(RELEASE)-backports main' "Release: $VERSION_CODENAME" 'Component: main' | head -n 1`;
+
+/** A list of sources that takes the place of the machine's main one, which not every machine has. */
+async function withBackports(folder: string): Promise<string> {
+  const list = join(folder, 'sources.list');
+  const usual = await readFile('/etc/apt/sources.list', 'utf8').catch(() => '');
+  const { stdout } = await execa('sh', ['-c', backportsSource]);
+  await writeFile(list, `${usual}\n${stdout}\n`);
+  return list;
 }
 
 /** Folders of the root that are links into /usr. */

@@ -14,7 +14,7 @@ import { execa } from 'execa';
 import { HarnessError } from '../core/errors.ts';
 import type { ImageRecipe, System } from '../core/target.ts';
 import { credentialsFor, registryOf } from './credentials.ts';
-import { copyNode, download, furnish, mergedFolders, unpack } from './debian-root.ts';
+import { backportsSource, copyNode, download, furnish, mergedFolders, unpack } from './debian-root.ts';
 import { drain, type Engine, imageLabel, reasonOf, statusOf } from './engine.ts';
 import { fetchJars } from './jars.ts';
 import { tarball } from './tarball.ts';
@@ -44,7 +44,7 @@ export async function baseImage({ engine, progress }: ImageOptions): Promise<str
   try {
     if (refusal === undefined) {
       const run = `RUN ${installLine(basePackages)}`;
-      await buildUpon(engine, reference, 'base', [`FROM ${from}`, run], [], progress);
+      await buildUpon(engine, reference, 'base', [`FROM ${from}`, run], progress);
     } else {
       progress?.(`no registry gives ${from} (${refusal}): making the base image from the packages of this Debian`);
       await bootstrapBase(engine, reference, progress);
@@ -67,6 +67,7 @@ const preparation = ({ prepare }: ImageRecipe): readonly string[] =>
 /** All that goes into it, and so into its tag. */
 const ingredients = (recipe: ImageRecipe): readonly string[] => [
   ...recipe.packages,
+  ...(recipe.backports === true ? ['backports'] : []),
   ...(recipe.jars ?? []),
   ...preparation(recipe),
 ];
@@ -80,19 +81,7 @@ export async function targetImage(recipe: ImageRecipe, { engine, progress }: Ima
   if (published !== undefined && (await pull(engine, published, progress)) === undefined) return published;
   progress?.(`making the image of ${recipe.name} (${recipe.packages.join(', ')})`);
   try {
-    // What comes from Maven lies beside packages that were unpacked here: no engine has to be sent it twice.
-    if (recipe.jars === undefined && (await hasApt(engine, base))) {
-      await buildUpon(
-        engine,
-        reference,
-        recipe.name,
-        [`FROM ${base}`, `RUN ${installLine(recipe.packages)}`, ...preparation(recipe)],
-        [],
-        progress,
-      );
-    } else {
-      await layerUpon(engine, reference, recipe, base, progress);
-    }
+    await layerUpon(engine, reference, recipe, base, progress);
   } catch (cause) {
     throw imageError(recipe.name, cause);
   }
@@ -158,18 +147,13 @@ async function pull(engine: Engine, reference: string, progress?: (text: string)
   }
 }
 
-/** An image bootstrapped by us has no package manager of its own, and says so in its label. */
-async function hasApt(engine: Engine, reference: string): Promise<boolean> {
-  const { Config } = await engine.getImage(reference).inspect();
-  return Config.Labels?.[bootstrapLabel] === undefined;
-}
-
+/** An image bootstrapped by us has no package manager of its own, and says so in this label. */
 const bootstrapLabel = 'pitchpole.bootstrapped';
 
 async function bootstrapBase(engine: Engine, reference: string, progress?: (text: string) => void): Promise<void> {
   await inFolder(async (folder) => {
     const root = join(folder, 'root');
-    const packages = await download(folder, [...basePackages, ...nodeLibraries], progress);
+    const packages = await download(folder, { packages: [...basePackages, ...nodeLibraries] }, progress);
     await unpack(packages, root);
     await furnish(root);
     await copyNode(root);
@@ -198,25 +182,39 @@ async function layerUpon(
   progress?: (text: string) => void,
 ): Promise<void> {
   const { Config } = await engine.getImage(base).inspect();
-  const present = new Set((Config.Labels?.[bootstrapLabel] ?? '').split(','));
+  const present = Config.Labels?.[bootstrapLabel]?.split(',');
   await inFolder(async (folder) => {
-    const root = join(folder, 'root');
-    const packages = await download(folder, recipe.packages, progress);
-    const missing = packages.filter((file) => !present.has(file.split('/').pop()?.split('_')[0] as string));
-    await unpack(missing, root);
-    if (recipe.jars !== undefined)
-      await fetchJars(recipe.jars, folder, join(root, 'opt', recipe.name, 'libs'), progress);
-    // Only what lies below the merged folders: a layer that brought `/bin` as a link would replace the folder.
-    const archive = join(folder, 'layer.tar');
-    const folders = (await readdir(root)).filter((name) => !mergedFolders.includes(name));
-    await execa('tar', ['-C', root, '--owner=0', '--group=0', '--numeric-owner', '-cf', archive, ...folders]);
-    await writeFile(
-      join(folder, 'Dockerfile'),
-      dockerfile(recipe.name, [`FROM ${base}`, 'ADD layer.tar /', ...preparation(recipe)]),
-    );
-    const context = { context: folder, src: ['Dockerfile', 'layer.tar'] };
-    await drain(await engine.buildImage(context, { t: reference, forcerm: true }), progress);
+    const src = ['Dockerfile'];
+    const lines = [`FROM ${base}`];
+    if (present === undefined) {
+      if (recipe.backports === true) lines.push(`RUN ${backportsSource} > /etc/apt/sources.list.d/backports.list`);
+      lines.push(`RUN ${installLine(recipe.packages)}`);
+    } else {
+      const packages = await download(folder, recipe, progress);
+      const missing = packages.filter((file) => !present.includes(file.split('/').pop()?.split('_')[0] as string));
+      await packLayer(missing, folder);
+      src.push('layer.tar');
+      lines.push('ADD layer.tar /');
+    }
+    if (recipe.jars !== undefined) {
+      await fetchJars(recipe.jars, folder, join(folder, 'libs'), progress);
+      src.push('libs');
+      lines.push(`COPY libs /opt/${recipe.name}/libs`);
+    }
+    await writeFile(join(folder, 'Dockerfile'), dockerfile(recipe.name, [...lines, ...preparation(recipe)]));
+    // The engine repeats each step, and this one is a whole script.
+    const told = (text: string): void => progress?.(text.replace(/RUN \["bash".*/s, 'preparing it'));
+    await drain(await engine.buildImage({ context: folder, src }, { t: reference, forcerm: true }), told);
   });
+}
+
+async function packLayer(packages: readonly string[], folder: string): Promise<void> {
+  const root = join(folder, 'root');
+  await unpack(packages, root);
+  // Only what lies below the merged folders: a layer that brought `/bin` as a link would replace the folder.
+  const folders = (await readdir(root)).filter((name) => !mergedFolders.includes(name));
+  const archive = join(folder, 'layer.tar');
+  await execa('tar', ['-C', root, '--owner=0', '--group=0', '--numeric-owner', '-cf', archive, ...folders]);
 }
 
 async function buildUpon(
@@ -224,11 +222,10 @@ async function buildUpon(
   reference: string,
   name: string,
   lines: readonly string[],
-  files: Parameters<typeof tarball>[0],
   progress?: (text: string) => void,
 ): Promise<void> {
   const { Readable } = await import('node:stream');
-  const context = tarball([{ name: 'Dockerfile', bytes: dockerfile(name, lines) }, ...files]);
+  const context = tarball([{ name: 'Dockerfile', bytes: dockerfile(name, lines) }]);
   await drain(await engine.buildImage(Readable.from([context]), { t: reference, forcerm: true }), progress);
 }
 
@@ -245,6 +242,7 @@ async function inFolder(work: (folder: string) => Promise<void>): Promise<void> 
 }
 
 function imageError(name: string, cause: unknown, refusal = 'no registry answers'): HarnessError {
+  if (cause instanceof HarnessError) return cause;
   const missingTool = cause instanceof Error && 'code' in cause && cause.code === 'ENOENT';
   const reason = missingTool ? `${refusal}, and this is no Debian to make it from` : reasonOf(cause);
   return new HarnessError({

@@ -2,6 +2,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { HarnessError } from '../core/errors.ts';
 
 export async function fetchJars(
   coordinates: readonly string[],
@@ -14,7 +15,13 @@ export async function fetchJars(
   await writeFile(project, projectOf(coordinates));
   progress?.(`fetching ${coordinates.join(', ')} and what they depend on with Maven`);
   const options = ['-DincludeScope=runtime', `-DoutputDirectory=${into}`];
-  await execa('mvn', ['--batch-mode', '--quiet', '--file', project, 'dependency:copy-dependencies', ...options]);
+  try {
+    await execa('mvn', ['--batch-mode', '--quiet', '--file', project, 'dependency:copy-dependencies', ...options]);
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code !== 'ENOENT') throw cause;
+    const message = `There is no \`mvn\` to fetch ${coordinates[0]} with.`;
+    throw new HarnessError({ code: 'missing', message, hint: 'Install Maven.', cause });
+  }
 }
 
 /** Exported for its test. */

@@ -62,7 +62,8 @@ export async function untilReady(node: Node, waiting: Waiting): Promise<void> {
         progress?.(`${node.id} does not serve yet: ${elsewhere?.reason ?? answer}`);
       }
     }
-    await pause(20);
+    // Each question takes processor time from a node that is slow to start.
+    await pause(Math.min(500, Math.max(20, (performance.now() - began) / 25)));
   }
   if (!node.running()) {
     const hint = `Look at the command and the environment that \`container\` gives it.`;
