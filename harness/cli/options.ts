@@ -126,7 +126,7 @@ export const table = {
   }),
   workers: row({
     flags: '-j, --workers <count>',
-    about: 'worker threads of the simulator; 0 for none',
+    about: 'worker threads of the simulator; 0 for none. With 1, one cluster of containers at a time',
     read: read.wholeNumber(0, 256),
     fallback: undefined as number | undefined,
     fallbackText: 'one a core',

@@ -95,7 +95,7 @@ export async function runChosen(context: Context, asked: Asked): Promise<Told> {
       ...defined({ createDockerWorld: clusters?.createWorld ?? program?.createWorld }),
       ...(sabotage ? { tries: Math.max(seeds, liesTried[world]) } : {}),
       // The cluster that is kept is the last one, and each takes the place of the one before: so one at a time.
-      ...(settings.keepCluster ? { parallel: 1 } : {}),
+      ...(settings.keepCluster || (workers !== undefined && workers < 2) ? { parallel: 1 } : {}),
       signal: stop.signal,
       environment: { ...describeMachine(version, commandOf(asked, overrides)), ...clusters?.environment },
       progress: (progress) => tell((reporter) => reporter.progress(progress)),
