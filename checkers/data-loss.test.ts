@@ -24,6 +24,11 @@ describe('lost', () => {
     expect(verdict.anomalies[0]?.because).toContain('n2');
   });
 
+  test('by the node to which the client was sent on', () => {
+    const { summary } = check([ok('add', 1, { by: 'n5' }, 0, 10, key), ok('read', null, [], 100, 110, final)]);
+    expect(summary).toContain('n5 acknowledged 1');
+  });
+
   test('not when one of the last reads has it: another was stale, and that is another checker’s business', () => {
     const verdict = check([
       ok('append', 1, null, 0, 10, key),

@@ -8,7 +8,7 @@
  */
 import { milliseconds } from '../harness/core/define.ts';
 import { defined } from '../harness/core/defined.ts';
-import type { History, Json, Operation } from '../harness/core/types.ts';
+import type { History, Json, JsonObject, Operation } from '../harness/core/types.ts';
 import type { Anomaly, Checker, Verdict } from '../harness/core/verdict.ts';
 import { invalid, unknown, valid } from '../harness/core/verdict.ts';
 import { lossAtFailover } from './loss-at-failover.ts';
@@ -127,7 +127,7 @@ function judgeKey(key: string, operations: readonly Operation[], { anomalies, co
     }
     tell({
       name: 'lost-write',
-      because: `${write.node} acknowledged ${id}${inKey} (operation ${write.index})${
+      because: `${acknowledgerOf(write)} acknowledged ${id}${inKey} (operation ${write.index})${
         seenBefore ? `, operation ${seenBefore.operation.index} saw it` : ''
       }, and in the end it is gone: ${witness.operation.node} does not have it (operation ${witness.operation.index})${
         judges.length > 1 ? `, nor does any other of ${judges.length} last reads` : ''
@@ -153,7 +153,7 @@ function judgeKey(key: string, operations: readonly Operation[], { anomalies, co
         asked === undefined
           ? 'nobody wrote it'
           : asked.every(({ completion }) => completion.type === 'fail')
-            ? `its write (operation ${asked[0]?.index}) was refused`
+            ? `its write (operation ${asked[0]?.index}) was refused${reasonOf(asked[0])}`
             : `its write (operation ${asked[0]?.index}) had not begun`;
       tell({
         name: 'phantom-read',
@@ -179,6 +179,15 @@ function judgeKey(key: string, operations: readonly Operation[], { anomalies, co
     }
   }
 }
+
+/** A client that was sent on to another node says so in its output: `{ by: 'n2' }`. */
+function acknowledgerOf({ node, completion }: Operation): string {
+  const by = completion.type === 'ok' ? (completion.output as JsonObject | null)?.by : undefined;
+  return typeof by === 'string' ? by : node;
+}
+
+const reasonOf = (write: Operation | undefined): string =>
+  write?.completion.type === 'fail' && write.completion.error !== '' ? `: ${write.completion.error}` : '';
 
 /** The reads after all was healed; where a history has no such phase, every read that began when no write was left open. */
 function lastReads(reads: readonly Read[]): readonly Read[] {

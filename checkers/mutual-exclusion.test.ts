@@ -96,7 +96,7 @@ describe('convicted', () => {
     expect(names(verdict)).toEqual(['stale-token-write']);
     expect(verdict.anomalies).toHaveLength(1);
     expect(verdict.anomalies[0]?.because).toContain('took the write of 7 with token 1 after that of 8 with token 2');
-    expect(verdict.anomalies[0]?.operations).toEqual([2, 3, 4]);
+    expect(verdict.anomalies[0]?.operations).toEqual([0, 1, 2, 3, 4]);
   });
 
   test('a write that was acknowledged and is not there', () => {

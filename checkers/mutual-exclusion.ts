@@ -60,7 +60,8 @@ function judge(history: History): Verdict {
     const read = operations.findLast(({ action, completion }) => action === 'read' && completion.type === 'ok');
     if (read === undefined) unread += written.length;
     else
-      for (const anomaly of [...staleWrites(key, read, operations), ...lostWrites(key, read, written)]) tell(anomaly);
+      for (const anomaly of [...staleWrites(key, read, operations, tenures), ...lostWrites(key, read, written)])
+        tell(anomaly);
   }
   const counts = [...shown].map(([kind, count]) => `, ${count} × ${kind}`).join('');
   const text = `${grants} grants, ${writes} guarded writes${counts}`;
@@ -129,17 +130,23 @@ function* regressions(key: string, tenures: readonly Tenure[]): Iterable<Anomaly
   }
 }
 
-function* staleWrites(key: string, read: Operation, operations: readonly Operation[]): Iterable<Anomaly> {
+function* staleWrites(
+  key: string,
+  read: Operation,
+  operations: readonly Operation[],
+  tenures: readonly Tenure[],
+): Iterable<Anomaly> {
   let newest: Taken | undefined;
   for (const write of takenIn(read)) {
     if (newest !== undefined && write.token < newest.token) {
       const asked = operations.filter(
         ({ action, input }) => action === 'write' && [write.value, newest?.value].includes(JSON.stringify(input)),
       );
+      const grants = tenures.filter(({ token }) => token === write.token || token === newest?.token);
       yield {
         name: 'stale-token-write',
         because: `${key === '' ? 'The resource' : key} took the write of ${write.value} with token ${write.token} after that of ${newest.value} with token ${newest.token}: its holder had lost the lock.`,
-        operations: [...asked.map(({ index }) => index), read.index],
+        operations: [...grants.map(({ operation }) => operation.index), ...asked.map(({ index }) => index), read.index],
         ...(asked.length === 0 ? {} : { at: Math.max(...asked.map(({ calledAt }) => calledAt)) }),
       };
     } else newest = write;
