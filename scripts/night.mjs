@@ -38,4 +38,7 @@ runStages({
     const needs = node('scripts/container-needs.mjs');
     return needs === 0 ? vitest('--config', 'vitest.night.config.ts') : needs;
   },
+  /** The patterns of Redis on its fork. */
+  valkey: () =>
+    node('scripts/container-needs.mjs') || pitchpole('run', 'redis', '--world', 'docker', '--image', 'valkey'),
 });

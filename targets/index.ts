@@ -21,6 +21,8 @@ import { shadow } from './mechanisms/shadow/patterns.ts';
 import { snapshot } from './mechanisms/snapshot/patterns.ts';
 import { stream } from './mechanisms/stream/patterns.ts';
 import { etcd } from './systems/etcd/patterns.ts';
+import { kafka } from './systems/kafka/patterns.ts';
+import { patroni } from './systems/patroni/patterns.ts';
 import { postgres } from './systems/postgres/patterns.ts';
 import { redis } from './systems/redis/patterns.ts';
 
@@ -48,5 +50,7 @@ export const targets = {
   'fan-out': fanOut,
   etcd,
   postgres,
+  patroni,
   redis,
+  kafka,
 } as const;

@@ -10,8 +10,8 @@ import type { Json, NodeId } from '../../../harness/core/types.ts';
 import { post } from './gateway.ts';
 
 /** Ports of every member: for clients (gRPC and its JSON gateway), and for the other members. */
-const clientPort = 2379;
-const peerPort = 2380;
+export const clientPort = 2379;
+export const peerPort = 2380;
 /** etcd's defaults, spelled out because the checkers reckon with them. */
 export const timing = { heartbeatMs: 100, electionTimeoutMs: 1000 };
 

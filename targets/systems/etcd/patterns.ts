@@ -8,6 +8,7 @@ import { availability } from '../../../checkers/availability.ts';
 import { splitBrain } from '../../../checkers/split-brain.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
 import type { Control, FaultRule, Scenario } from '../../../harness/core/target.ts';
+import { allOfRole } from '../parts/scenarios.ts';
 import { registerClient, setClient, transactionClient } from './client.ts';
 import { leads, system, timing } from './cluster.ts';
 
@@ -129,7 +130,7 @@ export const etcd = defineTarget({
   kind: 'system',
   label: 'P5',
   worlds: ['docker'],
-  roles: (count) => Object.fromEntries(Array.from({ length: count }, (_, index) => [`n${index + 1}`, 'member'])),
+  roles: allOfRole('member'),
   defaultNodes: 3,
   reference: { serializableReads: false },
   system,

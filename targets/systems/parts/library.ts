@@ -10,8 +10,10 @@ import { cwd } from 'node:process';
 import { pathToFileURL } from 'node:url';
 
 /** `Target.install`: the command that installs the library where it is missing. */
-export const installOf = (name: string) => (): string | undefined =>
-  requireFrom(name) === undefined ? `npm install --save-dev ${name}` : undefined;
+export const installOf = (name: string, version?: string) => (): string | undefined =>
+  requireFrom(name) === undefined
+    ? `npm install --save-dev ${name}${version === undefined ? '' : `@${version}`}`
+    : undefined;
 
 export function load<T>(name: string): T {
   const require = requireFrom(name);

@@ -17,7 +17,7 @@ export interface Session {
 export interface SessionClientParts<S extends Session> {
   /** `host:port`. Rejects where nobody answers there in time: then nothing was sent. */
   connect(address: string, node: NodeId): Promise<S>;
-  carry(invocation: Invocation, session: S): Promise<Completion>;
+  carry(invocation: Invocation, session: S, node: NodeId): Promise<Completion>;
   /** The server answered, and refused: it certainly did nothing, and the connection goes on. */
   isRefusal(error: unknown): boolean;
   /** Whom to ask instead, where the server did nothing but name another one. */
@@ -29,14 +29,7 @@ const mostRedirections = 3;
 
 export function sessionClient<S extends Session>(cluster: Connection, parts: SessionClientParts<S>): Client {
   const { connect, carry, isRefusal } = parts;
-  const sessions = new Map<NodeId, S>();
-  const sessionTo = async (node: NodeId): Promise<S> => {
-    const known = sessions.get(node);
-    if (known?.isOpen() === true) return known;
-    const session = await connect(cluster.address(node), node);
-    sessions.set(node, session);
-    return session;
-  };
+  const { sessionTo, end } = createSessions((node) => connect(cluster.address(node), node));
   const ask = async (node: NodeId, invocation: Invocation, redirections: number): Promise<Completion> => {
     let session: S;
     try {
@@ -45,7 +38,7 @@ export function sessionClient<S extends Session>(cluster: Connection, parts: Ses
       return { type: 'fail', error: `not connected, so nothing was sent: ${wordsOf(error)}` };
     }
     try {
-      return await carry(invocation, session);
+      return await carry(invocation, session, node);
     } catch (error) {
       const other = parts.redirected?.(error);
       if (other !== undefined && redirections < mostRedirections) return ask(other, invocation, redirections + 1);
@@ -53,13 +46,37 @@ export function sessionClient<S extends Session>(cluster: Connection, parts: Ses
       return classify(invocation, error, isRefusal);
     }
   };
-  return promisedClient(
-    (invocation) => ask(invocation.node ?? cluster.node, invocation, 0),
-    () => {
-      for (const session of sessions.values()) session.end();
-    },
-  );
+  return promisedClient((invocation) => ask(invocation.node ?? cluster.node, invocation, 0), end);
 }
+
+/** One connection to each node, made when it is asked for and there is none that is open. */
+export function createSessions<S extends Session>(connect: (node: NodeId) => Promise<S>) {
+  const sessions = new Map<NodeId, S>();
+  let hasEnded = false;
+  const end = (): void => {
+    hasEnded = true;
+    for (const session of sessions.values()) session.end();
+  };
+  const sessionTo = async (node: NodeId): Promise<S> => {
+    const known = sessions.get(node);
+    if (known?.isOpen() === true) return known;
+    if (hasEnded) throw new Error('the client is closed');
+    const session = await connect(node);
+    sessions.set(node, session);
+    // It was closed while this one was being made.
+    if (hasEnded) end();
+    return session;
+  };
+  return { sessionTo, end };
+}
+
+/** Does something through a connection of its own. */
+export const briefly =
+  <S extends Session>(connect: (address: string) => Promise<S>) =>
+  async <T>(address: string, action: (session: S) => Promise<T>): Promise<T> => {
+    const session = await connect(address);
+    return action(session).finally(() => session.end());
+  };
 
 /** What an operation came to that was sent, and brought an error. */
 export function classify(

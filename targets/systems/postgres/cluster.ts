@@ -7,9 +7,19 @@ import type { Json, NodeId, VariantSettings } from '../../../harness/core/types.
 import { ask, watch } from './connection.ts';
 import { prepareScript, startScript } from './start.ts';
 
-const port = 5432;
+export const port = 5432;
+
+/** The same whoever starts and promotes them. */
+export const servers: Pick<System, 'inspect' | 'ready'> = {
+  async inspect(address) {
+    const [seen = {}] = await watch(address, stateQuery);
+    return { primary: seen.primary as Json, timeline: seen.timeline as Json, position: Number(seen.position) };
+  },
+  ready: async (address) => (await ask(address, 'select 1')).length === 1,
+};
 
 export const system: System = {
+  ...servers,
   image: { name: 'postgres', packages: ['postgresql'], prepare: prepareScript },
   container(node, nodes, variant) {
     const peers = nodes.filter((other) => other !== node);
@@ -24,39 +34,7 @@ export const system: System = {
       stopSignal: 'SIGINT',
     };
   },
-  async inspect(address) {
-    const [seen = {}] = await watch(address, stateQuery);
-    return { primary: seen.primary as Json, timeline: seen.timeline as Json, position: Number(seen.position) };
-  },
-  ready: async (address) => (await ask(address, 'select 1')).length === 1,
-  /** A value that is written at the primary is read at every standby, and the primary says how it replicates to them. */
-  async assemble(addresses) {
-    const states = await Promise.all(
-      Object.entries(addresses).map(async ([node, address]) => ({
-        node,
-        address,
-        ...(await ask(address, stateQuery))[0],
-      })),
-    );
-    const primary = states.find((state) => 'primary' in state && state.primary === true);
-    if (primary === undefined) return undefined;
-    const standbys = states.filter((state) => state !== primary);
-    const replicas = await ask(
-      primary.address,
-      "select application_name, sync_state from pg_stat_replication where state = 'streaming' order by 1",
-    );
-    if (replicas.length < standbys.length) return undefined;
-    const mark = `${Date.now()}`;
-    await ask(primary.address, `insert into marks values ('${mark}')`, 5000);
-    const isRead = async ({ address }: { readonly address: string }, tries = 50): Promise<boolean> =>
-      (await ask(address, `select 1 from marks where value = '${mark}'`)).length > 0 ||
-      (tries > 0 && isRead({ address }, tries - 1));
-    for (const standby of standbys) if (!(await isRead(standby))) return undefined;
-    const streams = replicas.map(({ application_name, sync_state }) => `${application_name} (${sync_state})`);
-    return standbys.length === 0
-      ? `a row was written at ${primary.node}`
-      : `a row that was written at ${primary.node} was read at ${standbys.map(({ node }) => node).join(' and ')}; it streams to ${streams.join(' and ')}`;
-  },
+  assemble: replicated,
   async control(address, { promote }) {
     if (promote !== true) return null;
     const [row] = await ask(address, 'select pg_promote(true, 15) as promoted', 18_000);
@@ -64,6 +42,35 @@ export const system: System = {
     return 'promoted';
   },
 };
+
+/** A value that is written at the primary is read at every standby, and the primary says how it replicates to them. */
+export async function replicated(addresses: Readonly<Record<NodeId, string>>): Promise<string | undefined> {
+  const states = await Promise.all(
+    Object.entries(addresses).map(async ([node, address]) => ({
+      node,
+      address,
+      ...(await ask(address, stateQuery))[0],
+    })),
+  );
+  const primary = states.find((state) => 'primary' in state && state.primary === true);
+  if (primary === undefined) return undefined;
+  const standbys = states.filter((state) => state !== primary);
+  const replicas = await ask(
+    primary.address,
+    "select application_name, sync_state from pg_stat_replication where state = 'streaming' order by 1",
+  );
+  if (replicas.length < standbys.length) return undefined;
+  const mark = `${Date.now()}`;
+  await ask(primary.address, `insert into marks values ('${mark}')`, 5000);
+  const isRead = async ({ address }: { readonly address: string }, tries = 50): Promise<boolean> =>
+    (await ask(address, `select 1 from marks where value = '${mark}'`)).length > 0 ||
+    (tries > 0 && isRead({ address }, tries - 1));
+  for (const standby of standbys) if (!(await isRead(standby))) return undefined;
+  const streams = replicas.map(({ application_name, sync_state }) => `${application_name} (${sync_state})`);
+  return standbys.length === 0
+    ? `a row was written at ${primary.node}`
+    : `a row that was written at ${primary.node} was read at ${standbys.map(({ node }) => node).join(' and ')}; it streams to ${streams.join(' and ')}`;
+}
 
 /** The primary's timeline is told by the name of the file that it writes: the control file lags behind. */
 const stateQuery = `select not pg_is_in_recovery() as primary,
@@ -91,7 +98,6 @@ function optionsOf(
   };
   return [
     ['listen_addresses', '*'],
-    ['unix_socket_directories', '/tmp'],
     ['fsync', fsync === true ? 'on' : 'off'],
     ['synchronous_commit', String(synchronousCommit)],
     ['synchronous_standby_names', peers.length === 0 ? '' : (waitsFor[String(standbys)] ?? '')],
@@ -100,16 +106,21 @@ function optionsOf(
       'primary_conninfo',
       `host=${peers.join(',')} user=postgres application_name=${node} target_session_attrs=primary connect_timeout=2`,
     ],
-    ['wal_keep_size', '256MB'],
-    // At the start after a crash, in place of a sync of each of a thousand files.
-    ['recovery_init_sync_method', 'syncfs'],
-    // Found out within seconds, not within a minute, that the other end is gone.
-    ['wal_receiver_timeout', '3s'],
-    ['wal_sender_timeout', '3s'],
-    ['wal_retrieve_retry_interval', '200ms'],
-    ['shared_buffers', '32MB'],
-    ['max_connections', '200'],
-    ['lc_messages', 'C'],
-    ['jit', 'off'],
+    ...usualOptions,
   ];
 }
+
+export const usualOptions = [
+  ['unix_socket_directories', '/tmp'],
+  ['wal_keep_size', '256MB'],
+  // At the start after a crash, in place of a sync of each of a thousand files.
+  ['recovery_init_sync_method', 'syncfs'],
+  // Found out within seconds, not within a minute, that the other end is gone.
+  ['wal_receiver_timeout', '3s'],
+  ['wal_sender_timeout', '3s'],
+  ['wal_retrieve_retry_interval', '200ms'],
+  ['shared_buffers', '32MB'],
+  ['max_connections', '200'],
+  ['lc_messages', 'C'],
+  ['jit', 'off'],
+] as const;

@@ -12,9 +12,10 @@ import {
   seconds,
 } from '../../../harness/core/define.ts';
 import { transform } from '../../../harness/core/generators.ts';
-import type { Control, FaultRule, Scenario } from '../../../harness/core/target.ts';
+import type { Scenario } from '../../../harness/core/target.ts';
 import { register } from '../../../workloads/register.ts';
 import { installOf } from '../parts/library.ts';
+import { allOfRole, clockJumps, faultsInTurn } from '../parts/scenarios.ts';
 import { registerClient, setClient, transactionClient } from './client.ts';
 import { leads, system } from './cluster.ts';
 import { library } from './connection.ts';
@@ -100,6 +101,13 @@ const lostAtFailover = definePattern({
       scenario: promoted('kill'),
     }),
   ],
+  controls: [
+    {
+      name: 'one-synchronous',
+      about: 'the primary waits for one named standby (`FIRST 1`) in place of any, and is cut off',
+      scenario: { ...promoted('cut'), settings: { standbys: 'first' } },
+    },
+  ],
 });
 
 /** Writes go to the primary and reads to a standby, as where an application sends its reads to replicas. */
@@ -131,7 +139,7 @@ const staleStandby = definePattern({
         'the standby has written a transaction when it is acknowledged, and not applied it (`synchronous_commit = on`)',
       switches: { synchronousCommit: 'on' },
       expect: ['stale-read', 'nonlinearizable'],
-      scenario: { ...usual, nodes: 2, workload: readsAtStandby.name, rate: 800, duration: seconds(5), faults: [] },
+      scenario: { ...usual, nodes: 2, workload: readsAtStandby.name, rate: 800, duration: seconds(10), faults: [] },
     }),
   ],
 });
@@ -173,41 +181,12 @@ const isolation = definePattern({
   ],
 });
 
-/** One after the other, without end. */
-const everything: readonly FaultRule[] = [
-  {
-    nemesis: 'partition',
-    options: { shape: 'random' },
-    first: [seconds(3), seconds(4)],
-    lasts: [seconds(3), seconds(4)],
-    gap: [seconds(12), seconds(14)],
-  },
-  {
-    nemesis: 'kill',
-    options: { target: 'random' },
-    first: [seconds(8), seconds(9)],
-    lasts: [seconds(1), seconds(2)],
-    gap: [seconds(14), seconds(16)],
-  },
-  {
-    nemesis: 'pause',
-    options: { target: 'random' },
-    first: [seconds(14), seconds(15)],
-    lasts: [seconds(2), seconds(3)],
-    gap: [seconds(12), seconds(14)],
-  },
-];
-
-const drive: Control = {
-  name: 'register',
-  about: 'registers at the primary under partitions, kills and pauses, with a quorum of standbys',
-  scenario: {
-    ...usual,
-    workload: 'register',
-    duration: seconds(30),
-    faults: everything,
-    settings: { readsAtStandbys: false },
-  },
+const atPrimary: Scenario = {
+  ...usual,
+  workload: 'register',
+  duration: seconds(30),
+  faults: faultsInTurn(seconds(2.5), 'random'),
+  settings: { readsAtStandbys: false },
 };
 
 const consistency = definePattern({
@@ -216,7 +195,18 @@ const consistency = definePattern({
   card: { ...lostAtFailover.card, symptoms: 'Old values are read, or committed ones are lost, without any failover' },
   worlds: ['docker'],
   flaws: [],
-  controls: [drive],
+  controls: [
+    {
+      name: 'register',
+      about: 'registers at the primary under partitions, kills and pauses, with a quorum of standbys',
+      scenario: atPrimary,
+    },
+    {
+      name: 'clocks',
+      about: 'registers at the primary while its clock jumps',
+      scenario: { ...atPrimary, duration: seconds(11), faults: clockJumps },
+    },
+  ],
 });
 
 export const postgres = defineTarget({
@@ -224,7 +214,7 @@ export const postgres = defineTarget({
   kind: 'system',
   install: installOf(library),
   worlds: ['docker'],
-  roles: (count) => Object.fromEntries(Array.from({ length: count }, (_, index) => [`n${index + 1}`, 'server'])),
+  roles: allOfRole('server'),
   defaultNodes: 3,
   reference: {
     fsync: true,

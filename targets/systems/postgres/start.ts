@@ -5,7 +5,7 @@
  */
 
 /** The server refuses to run as root, and images differ in which other users they have. */
-const common = `
+export const preamble = `
 set -eu
 PATH=$(echo /usr/lib/postgresql/*/bin):$PATH
 as_nobody() { setpriv --reuid=65534 --regid=65534 --clear-groups -- "$@"; }
@@ -19,7 +19,7 @@ const schema = [
   'create table marks (value text)',
 ];
 
-export const prepareScript = `${common}
+export const prepareScript = `${preamble}
 mkdir /template
 chown 65534:65534 /template
 as_nobody initdb -D /template -U postgres -A trust -E UTF8 --no-locale --no-sync
@@ -28,7 +28,7 @@ printf '${schema.map((line) => `${line}\\n`).join('')}' | as_nobody postgres --s
 `;
 
 /** Environment: `FIRST` (`yes` at one node) and `PEERS`. Arguments: those of the server. */
-export const startScript = `${common}
+export const startScript = `${preamble}
 export PGUSER=postgres PGDATABASE=postgres PGCONNECT_TIMEOUT=5 HOME=/tmp LC_ALL=C
 data=/data/postgres
 new=/data/new

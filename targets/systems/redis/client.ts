@@ -16,7 +16,7 @@ const collectionClient = (
   ...[cluster, { waitsForReplicas }]: Parameters<ClientFactory>
 ): ReturnType<ClientFactory> => {
   const replicas = waitsForReplicas === true ? replicasAmong(cluster.nodes.length) : 0;
-  const carry = async (invocation: Invocation, { send }: Connection): Promise<Completion> => {
+  const carry = async (invocation: Invocation, { send }: Connection, node: NodeId): Promise<Completion> => {
     const { input, key = '' } = invocation;
     if (invocation.action === 'read') {
       const values = await (action === 'add' ? send('SMEMBERS', key) : send('LRANGE', key, '0', '-1'));
@@ -24,18 +24,18 @@ const collectionClient = (
     }
     if (invocation.action !== action) throw new Error(`there is no action ${invocation.action} here, but ${action}`);
     await send(action === 'add' ? 'SADD' : 'RPUSH', key, JSON.stringify(input));
-    return replicas === 0 ? { type: 'ok', output: null } : copied(send, replicas);
+    // The history names the node that was asked first.
+    const done: Completion = { type: 'ok', output: node === (invocation.node ?? cluster.node) ? null : { by: node } };
+    return replicas === 0 ? done : copied(send, replicas, done);
   };
   return sessionClient(cluster, { connect, carry, isRefusal, redirected });
 };
 
 /** The write was done; whether it will last is only known once the replicas have it. */
-async function copied(send: Connection['send'], replicas: number): Promise<Completion> {
+async function copied(send: Connection['send'], replicas: number, done: Completion): Promise<Completion> {
   try {
     const count = Number(await send('WAIT', String(replicas), '700'));
-    return count >= replicas
-      ? { type: 'ok', output: null }
-      : { type: 'info', error: `${count} of ${replicas} replicas have it` };
+    return count >= replicas ? done : { type: 'info', error: `${count} of ${replicas} replicas have it` };
   } catch (error) {
     return { type: 'info', error: `nobody knows whether replicas have it: ${wordsOf(error)}` };
   }

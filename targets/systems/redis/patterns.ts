@@ -6,6 +6,7 @@ import { availability } from '../../../checkers/availability.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
 import { installOf } from '../parts/library.ts';
+import { allOfRole, clockJumps, faultsInTurn } from '../parts/scenarios.ts';
 import { appendClient, setClient } from './client.ts';
 import { library } from './connection.ts';
 import { lockClient } from './lock.ts';
@@ -200,6 +201,28 @@ const expiredLock = definePattern({
   ],
 });
 
+const watched = { ...usual, nodes: 3, settings: {} };
+
+const consistency = definePattern({
+  id: 'redis/consistency',
+  title: 'A primary with replicas and Sentinels under partitions, kills, pauses and clocks that jump',
+  card: { ...lostAtFailover.card, symptoms: 'Writes are gone although all replicas had them' },
+  worlds: ['docker'],
+  flaws: [],
+  controls: [
+    {
+      name: 'set',
+      about: 'sets whose clients wait for all replicas, under partitions, kills and pauses',
+      scenario: { ...watched, duration: seconds(37), settle: seconds(14), faults: faultsInTurn(seconds(6)) },
+    },
+    {
+      name: 'clocks',
+      about: 'the same while the clock of the primary jumps',
+      scenario: { ...watched, duration: seconds(11), settle: seconds(2), faults: clockJumps },
+    },
+  ],
+});
+
 export const redis = defineTarget({
   name: 'redis',
   kind: 'system',
@@ -208,12 +231,12 @@ export const redis = defineTarget({
   worlds: ['docker'],
   roles(count) {
     kindOf(count);
-    return Object.fromEntries(Array.from({ length: count }, (_, index) => [`n${index + 1}`, 'server']));
+    return allOfRole('server')(count);
   },
   defaultNodes: 1,
   reference: { appendfsync: 'always', waitsForReplicas: true, fencing: true, clientPauseMs: 0 },
   system,
   clients: { append: appendClient, set: setClient, lock: lockClient },
   leads,
-  patterns: [unsyncedWrites, lostAtFailover, lostInCluster, expiredLock],
+  patterns: [unsyncedWrites, lostAtFailover, lostInCluster, expiredLock, consistency],
 });

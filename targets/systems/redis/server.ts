@@ -8,10 +8,13 @@
 import { HarnessError } from '../../../harness/core/errors.ts';
 import type { System } from '../../../harness/core/target.ts';
 import type { Json, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import { briefly } from '../parts/session-client.ts';
 import { type Connection, connect } from './connection.ts';
 import { clusterScript, sentinelScript } from './start.ts';
 
 const port = 6379;
+
+const through = briefly(connect);
 
 /** How so many servers work together. */
 export type Kind = 'server' | 'sentinel' | 'cluster';
@@ -32,6 +35,15 @@ export const replicasAmong = (count: number): number => (kindOf(count) === 'clus
 
 export const system: System = {
   image: { name: 'redis', packages: ['redis-server'] },
+  // For `--image valkey`: it answers to the names of Redis, as in Valkey's own image.
+  images: [
+    {
+      name: 'valkey',
+      packages: ['valkey-server'],
+      backports: true,
+      prepare: 'for part in server cli; do ln -s valkey-$part /usr/bin/redis-$part; done',
+    },
+  ],
   container(node, nodes, variant) {
     const kind = kindOf(nodes.length);
     const options = [...usualOptions(variant), ...(kind === 'cluster' ? clusterOptions(node) : [])];
@@ -116,15 +128,6 @@ const shown = [
   ...['role', 'master_link_status', 'master_repl_offset', 'second_repl_offset', 'connected_slaves'],
   ...['loading', 'aof_enabled', 'aof_last_write_status', 'aof_current_size', 'aof_pending_bio_fsync'],
 ];
-
-async function through<T>(address: string, action: (connection: Connection) => Promise<T>): Promise<T> {
-  const connection = await connect(address);
-  try {
-    return await action(connection);
-  } finally {
-    connection.end();
-  }
-}
 
 /** Of the lines `name:value`. */
 function factOf(facts: string, name: string): Json {

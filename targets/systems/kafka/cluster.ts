@@ -1,0 +1,147 @@
+/** Kafka brokers that are their own controllers (KRaft): how they are started, what they say of themselves, and when they work together. */
+import type { System } from '../../../harness/core/target.ts';
+import type { Json, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import { briefly, createSessions } from '../parts/session-client.ts';
+import { type Broker, type Brokers, connect, isAnswer, protocol } from './connection.ts';
+import { createProducer } from './producer.ts';
+import { readAll } from './records.ts';
+import { prepareScript, startScript } from './start.ts';
+import { coordinatorOf, idOf, leadership, partitions, topic } from './topic.ts';
+import { workerGroup, workerPort } from './worker.ts';
+
+const port = 9092;
+const controllerPort = 9093;
+
+const through = briefly(connect);
+
+export const system: System = {
+  image: {
+    name: 'kafka',
+    packages: ['default-jdk-headless'],
+    jars: ['org.apache.kafka:kafka_2.13:4.3.1', 'org.slf4j:slf4j-simple:1.7.36'],
+    prepare: prepareScript,
+  },
+  container(node, nodes, { consumer, commitsFirst, skipsRepeats }) {
+    const consumes = consumer === true && node === nodes[0];
+    const lines = Object.entries(optionsOf(node, nodes)).map(([name, value]) => `${name}=${value}`);
+    return {
+      image: 'kafka',
+      command: ['bash', '-c', startScript],
+      environment: {
+        ID: String(idOf(node)),
+        CONFIG: lines.join('\n'),
+        WORKER: consumes ? `${node}:${port} ${topic} ${commitsFirst} ${skipsRepeats}` : '',
+      },
+      // The controller listens long before the broker, and would be taken for a broker on the wrong port.
+      ports: [port, controllerPort, ...(consumes ? [workerPort] : [])],
+      dataFolder: '/data',
+      memory: 768 * 1024 * 1024,
+    };
+  },
+  inspect: (address, node) =>
+    through(address, async (broker): Promise<Json> => {
+      try {
+        return { node, ...(await leadership(broker, partitions[0])) };
+      } catch (error) {
+        if (isAnswer(error, 'LEADER_NOT_AVAILABLE')) return { node, leader: null };
+        throw error;
+      }
+    }),
+  ready: (address) =>
+    through(address, async ({ ask }) => (await ask(protocol().metadataV12, [], false)).brokers.length > 0),
+  async assemble(addresses, variant) {
+    const { sessionTo, end } = createSessions((node) => connect(addresses[node] as string));
+    const replicas = Object.keys(addresses).slice(0, Number(variant.replicas));
+    return replicated(sessionTo, replicas, variant).finally(end);
+  },
+};
+
+/** Of the first partition. All have the same replicas in the same order, and so mostly the same leader. */
+export function leads(state: Json): { term: number } | undefined {
+  const { node, leader, epoch } = state as {
+    readonly node: NodeId;
+    readonly leader: NodeId | null;
+    readonly epoch: number;
+  };
+  return leader === node ? { term: epoch } : undefined;
+}
+
+async function replicated(
+  brokers: Brokers,
+  replicas: readonly NodeId[],
+  variant: VariantSettings,
+): Promise<string | undefined> {
+  const first = await brokers(replicas[0] as NodeId);
+  await createTopic(first, replicas, variant);
+  // Kafka makes its own topics when it is first asked for a coordinator.
+  await coordinatorOf(first, 'group', topic);
+  const send = createProducer(brokers, variant);
+  for (const partition of partitions) {
+    const { leader, inSync } = await leadership(first, partition);
+    if (inSync.length < replicas.length) return undefined;
+    // As clients will send, under a key that none of them reads.
+    const sent = await send(leader, `m${partition}`, null);
+    if (sent.type !== 'ok') throw new Error(sent.error);
+    for (const node of replicas)
+      await readAll(await brokers(leader), await brokers(node), { partition, committedOnly: true });
+  }
+  if (variant.consumer === true) {
+    const { ask } = await brokers(await coordinatorOf(first, 'group', workerGroup));
+    const { groups } = await ask(protocol().describeGroupsV5, [workerGroup], false);
+    if (groups[0]?.groupState !== 'Stable') return undefined;
+  }
+  return `in each of ${partitions.length} partitions all replicas are in sync, and a record that was written at the leader was read at ${replicas.join(', ')}`;
+}
+
+async function createTopic({ ask }: Broker, replicas: readonly NodeId[], variant: VariantSettings): Promise<void> {
+  const configs = Object.entries({
+    'min.insync.replicas': Math.min(Number(variant.minInSync), replicas.length),
+    'unclean.leader.election.enable': variant.uncleanElections,
+    ...(variant.flushes === true ? { 'flush.messages': 1 } : {}),
+  }).map(([name, value]) => ({ name, value: String(value) }));
+  const assignments = partitions.map((partitionIndex) => ({ partitionIndex, brokerIds: replicas.map(idOf) }));
+  try {
+    await ask(
+      protocol().createTopicsV7,
+      [{ name: topic, numPartitions: -1, replicationFactor: -1, assignments, configs }],
+      1500,
+      false,
+    );
+  } catch (error) {
+    if (!isAnswer(error, 'TOPIC_ALREADY_EXISTS')) throw error;
+  }
+}
+
+const optionsOf = (node: NodeId, nodes: readonly NodeId[]) => ({
+  'process.roles': 'broker,controller',
+  'node.id': idOf(node),
+  'controller.quorum.voters': nodes.map((other) => `${idOf(other)}@${other}:${controllerPort}`).join(),
+  'controller.listener.names': 'CONTROLLER',
+  listeners: `PLAINTEXT://:${port},CONTROLLER://:${controllerPort}`,
+  'advertised.listeners': `PLAINTEXT://${node}:${port},CONTROLLER://${node}:${controllerPort}`,
+  'log.dirs': '/data/kafka',
+  'auto.create.topics.enable': false,
+  'min.insync.replicas': Math.min(2, nodes.length),
+  'offsets.topic.replication.factor': Math.min(3, nodes.length),
+  'transaction.state.log.replication.factor': Math.min(3, nodes.length),
+  'transaction.state.log.min.isr': Math.min(2, nodes.length),
+  // Found out within seconds, not within half a minute or five, that somebody is gone.
+  'broker.session.timeout.ms': 3000,
+  'broker.heartbeat.interval.ms': 500,
+  'replica.lag.time.max.ms': 4000,
+  'replica.socket.timeout.ms': 3000,
+  'request.timeout.ms': 3000,
+  'socket.connection.setup.timeout.ms': 1000,
+  'socket.connection.setup.timeout.max.ms': 2000,
+  'unclean.leader.election.interval.ms': 1000,
+  'transaction.abort.timed.out.transaction.cleanup.interval.ms': 500,
+  'group.min.session.timeout.ms': 1000,
+  'group.initial.rebalance.delay.ms': 0,
+  // A small machine is enough.
+  'offsets.topic.num.partitions': 1,
+  'transaction.state.log.num.partitions': 1,
+  'num.network.threads': 1,
+  'num.io.threads': 3,
+  'log.cleaner.dedupe.buffer.size': 2 * 1024 * 1024,
+  'log.index.size.max.bytes': 1024 * 1024,
+});

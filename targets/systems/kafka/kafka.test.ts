@@ -1,0 +1,113 @@
+import type { RecordsBatch } from '@platformatic/kafka';
+import { describe, expect, test } from 'vitest';
+import type { VariantSettings } from '../../../harness/core/types.ts';
+import { type Broker, BrokerError, protocol } from './connection.ts';
+import { kafka } from './patterns.ts';
+import { createProducer } from './producer.ts';
+import { readAll, type Sending, visibleIn } from './records.ts';
+
+const { IS_CONTROL, produceV11, metadataV12, initProducerIdV4, findCoordinatorV4, endTxnV3 } = protocol();
+
+const brokerOf = (answer: (request: unknown, words: unknown[]) => unknown): Broker => ({
+  ask: async (request, ...words) => answer(request, words) as never,
+  isOpen: () => true,
+  end() {},
+});
+
+const produced = { responses: [{ partitionResponses: [{ baseOffset: 7n }] }] };
+
+describe('a producer', () => {
+  /** `n1` leads, and answers the requests of one kind with these errors in turn. */
+  function producerOf(settings: VariantSettings, errors: string[], failing: unknown = produceV11) {
+    const sent: string[] = [];
+    let producerId = 0n;
+    const broker = brokerOf((request, words) => {
+      if (request === produceV11) {
+        const sending = words[3] as Sending;
+        sent.push(`${sending.producerId}:${sending.sequences?.getWithDefault('log:0', 0)}`);
+      }
+      if (request === failing && errors.length > 0) throw new BrokerError(errors.shift());
+      if (request === metadataV12)
+        return { topics: [{ partitions: [{ partitionIndex: 0, leaderId: 1, replicaNodes: [], isrNodes: [] }] }] };
+      if (request === findCoordinatorV4) return { coordinators: [{ nodeId: 1 }] };
+      return request === initProducerIdV4 ? { producerId: ++producerId, producerEpoch: 0 } : produced;
+    });
+    const send = createProducer(async () => broker, { ...kafka.reference, ...settings });
+    return { sent, send: async (node = 'n1') => (await send(node, 'k0', 1)).type };
+  }
+
+  test.each([
+    ['fail', ['NOT_ENOUGH_REPLICAS']],
+    ['info', ['NOT_ENOUGH_REPLICAS_AFTER_APPEND']],
+    ['info', ['NOT_LEADER_OR_FOLLOWER']],
+    ['info', ['REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS']],
+  ])('says %s after %j', async (type, errors) => {
+    expect(await producerOf({ retries: errors.length - 1 }, [...errors]).send()).toBe(type);
+  });
+
+  test('sends nothing to a follower', async () => {
+    const { send, sent } = producerOf({}, []);
+    await expect(send('n2')).rejects.toThrow('not sent: n1 leads');
+    expect(sent).toEqual([]);
+  });
+
+  test('repeats a sequence number for the same record, and never for another one', async () => {
+    const { send, sent } = producerOf({ retries: 1 }, ['REQUEST_TIMED_OUT', 'REQUEST_TIMED_OUT']);
+    expect([await send(), await send(), await send()]).toEqual(['info', 'ok', 'ok']);
+    expect(sent).toEqual(['1:0', '1:0', '2:0', '2:1']);
+  });
+
+  test('does not know what became of a commit that brought an error, and goes on as another producer', async () => {
+    const { send, sent } = producerOf({ transactions: true }, ['NOT_COORDINATOR'], endTxnV3);
+    expect([await send(), await send()]).toEqual(['info', 'ok']);
+    expect(sent).toEqual(['1:0', '2:0']);
+  });
+});
+
+describe('a read', () => {
+  const batch = (offset: number, producerId: bigint, attributes = 0, value: Buffer = Buffer.from('1')) =>
+    ({
+      firstOffset: BigInt(offset),
+      lastOffsetDelta: 0,
+      producerId,
+      attributes,
+      records: [{ offsetDelta: 0, key: null, value }],
+    }) as RecordsBatch;
+
+  test('leaves out aborted transactions that overlap, and keeps what their producers committed before and after', () => {
+    const end = (offset: number, producer: bigint) => batch(offset, producer, IS_CONTROL);
+    const all = [
+      batch(0, 1n),
+      end(1, 1n),
+      batch(2, 1n),
+      batch(3, 2n),
+      end(4, 1n),
+      batch(5, 1n),
+      batch(6, 2n),
+      end(7, 2n),
+      end(8, 1n),
+    ];
+    const abortedTransactions = [
+      { producerId: 2n, firstOffset: 3n },
+      { producerId: 1n, firstOffset: 2n },
+    ];
+    const { records, next } = visibleIn({ records: all, abortedTransactions }, 0);
+    expect([records.map(({ offset }) => offset), next]).toEqual([[0, 5], 9]);
+  });
+
+  test('of everything goes on until its own mark, and gives nothing where the replica lacks that', async () => {
+    const read = (isReplicated: boolean) => {
+      const log = [batch(0, 1n), batch(1, 1n)];
+      const leader = brokerOf((_, words) => {
+        if (isReplicated) log.push(batch(2, -1n, 0, (words[2] as [{ value: Buffer }])[0].value));
+        return produced;
+      });
+      const replica = brokerOf(() => ({
+        responses: [{ partitions: [{ records: log.splice(0, 1), abortedTransactions: [] }] }],
+      }));
+      return readAll(leader, replica, { partition: 0, committedOnly: true });
+    };
+    expect(await read(true)).toHaveLength(2);
+    await expect(read(false)).rejects.toThrow('nothing from offset 2 on');
+  });
+});

@@ -1,0 +1,273 @@
+/**
+ * The target `kafka`: three real brokers from Maven Central. What they keep of what they acknowledged is said by options of the topic, of
+ * producers and of consumers, so these are the flaws.
+ */
+import { availability } from '../../../checkers/availability.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
+import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
+import type { JsonObject, VariantSettings } from '../../../harness/core/types.ts';
+import { installOf } from '../parts/library.ts';
+import { allOfRole, clockJumps, faultsInTurn } from '../parts/scenarios.ts';
+import { appendClient, logClient, publishClient } from './client.ts';
+import { leads, system } from './cluster.ts';
+import { library } from './connection.ts';
+
+const appends = (duration: number, faults: Scenario['faults'], settings: VariantSettings = {}): Scenario => ({
+  workload: 'append',
+  workloadOptions: { readShare: 0.02, operationsPerKey: 1000, linearizable: false },
+  concurrency: 9,
+  rate: 50,
+  duration: seconds(duration),
+  settle: seconds(5),
+  observeEvery: seconds(1),
+  faults,
+  checkers: [availability()],
+  // Kafka's default: it relies on replicas, not on disks.
+  settings: { flushes: false, ...settings },
+});
+
+const between = (from: number, until: number, nemesis: string, options: JsonObject): FaultRule => ({
+  nemesis,
+  options: { ...options, patienceMs: 5000 },
+  first: seconds(from),
+  lasts: seconds(until - from),
+});
+
+const leader = { target: 'primary' };
+const leaderAlone = { shape: 'isolate-primary' };
+const cutOff = appends(15, [between(3, 14, 'partition', leaderAlone)]);
+
+const lostAtFailover = definePattern({
+  id: 'kafka/lost-at-failover',
+  title: 'Acknowledged by the leader alone, and gone when a follower takes over',
+  card: {
+    section: 'Kafka: Producer Configs, `acks`',
+    symptoms: 'Acknowledged records are gone after a change of leader',
+    causes: 'The leader acknowledges what no follower has yet, and cuts it from its log when it follows another',
+    prevention: '`acks=all` with `min.insync.replicas=2`',
+  },
+  worlds: ['docker'],
+  flaws: [
+    defineFlaw({
+      name: 'cut-off',
+      about: 'producers wait for the leader alone (`acks=1`), which is cut off and serves them on',
+      switches: { acks: '1' },
+      expect: ['lost-write'],
+      scenario: cutOff,
+    }),
+    defineFlaw({
+      name: 'unacknowledged',
+      about: 'producers wait for nobody (`acks=0`), and the leader is cut off',
+      switches: { acks: '0' },
+      expect: ['lost-write'],
+      scenario: cutOff,
+    }),
+    defineFlaw({
+      name: 'killed',
+      about: 'producers wait for the leader alone (`acks=1`), which is killed while its followers are behind',
+      switches: { acks: '1' },
+      expect: ['lost-write'],
+      scenario: appends(11, [between(3, 7, 'partition', leaderAlone), between(4.8, 10, 'kill', leader)]),
+    }),
+  ],
+});
+
+/** Two replicas, so that the controllers still have a majority while all followers are away. */
+const lastInSyncKilled = (settings: VariantSettings): Scenario =>
+  appends(24, [between(3, 15, 'pause', { target: 'n2' }), between(13, 23, 'kill', { target: 'n1' })], {
+    replicas: 2,
+    ...settings,
+  });
+
+const uncleanElection = definePattern({
+  id: 'kafka/unclean-election',
+  title: 'A replica that has fallen behind becomes the leader',
+  card: {
+    section: 'Kafka: Topic Configs, `unclean.leader.election.enable`',
+    symptoms: 'Records are gone that were acknowledged with `acks=all`',
+    causes:
+      '“All” are the replicas in sync, which may be the leader alone; when it dies, one that is not in sync is elected',
+    prevention: '`unclean.leader.election.enable=false`, or `min.insync.replicas=2`',
+  },
+  worlds: ['docker'],
+  flaws: [
+    defineFlaw({
+      name: 'allowed',
+      about: 'any replica may be elected, and the leader is killed while it alone is in sync (`min.insync.replicas=1`)',
+      switches: { uncleanElections: true },
+      expect: ['lost-write'],
+      scenario: lastInSyncKilled({ minInSync: 1 }),
+    }),
+  ],
+  controls: [
+    {
+      name: 'two-in-sync',
+      about: 'any replica may be elected, but a leader that is alone acknowledges nothing (`min.insync.replicas=2`)',
+      // It is meant to refuse everything from the first fault on.
+      scenario: { ...lastInSyncKilled({ uncleanElections: true }), leastSuccess: 0.01 },
+    },
+  ],
+});
+
+const duplicates = definePattern({
+  id: 'kafka/duplicates',
+  title: 'A record that is sent again is in the log twice',
+  card: {
+    section: 'Kafka: Producer Configs, `enable.idempotence`',
+    symptoms: 'Consumers get a record several times, at different offsets',
+    causes: 'The acknowledgement does not come in time, and the producer sends again what the leader has appended',
+    prevention: '`enable.idempotence=true`',
+  },
+  worlds: ['docker'],
+  flaws: [
+    defineFlaw({
+      name: 'no-idempotence',
+      about: 'producers retry without sequence numbers, while a follower that stands still holds acknowledgements back',
+      switches: { idempotence: false },
+      expect: ['duplicated-write'],
+      scenario: appends(
+        13,
+        [2, 6, 10].map((from) => between(from, from + 2.5, 'pause', { spare: 'primary' })),
+        { retries: 12 },
+      ),
+    }),
+  ],
+});
+
+const outage = (nemesis: string, target: string, settings?: VariantSettings): Scenario =>
+  appends(6, [between(4, 5, nemesis, { target })], settings);
+
+const powerFailure = definePattern({
+  id: 'kafka/power-failure',
+  title: 'Acknowledged by all replicas, and on the disk of none',
+  card: {
+    section: 'Kafka: Topic Configs, `flush.messages`',
+    symptoms: 'Acknowledged records are gone after all brokers have lost their power at once',
+    causes: 'By default the operating system decides when a log is synced',
+    prevention: '`flush.messages=1`, or replicas that do not lose their power together',
+  },
+  worlds: ['docker'],
+  flaws: [
+    defineFlaw({
+      name: 'no-flush',
+      about: 'logs are not synced before a record is acknowledged, which is the default',
+      switches: { flushes: false },
+      expect: ['lost-write'],
+      scenario: outage('power', 'all', { flushes: true }),
+    }),
+  ],
+  controls: [
+    { name: 'all-killed', about: 'logs are not synced, and all brokers are killed', scenario: outage('kill', 'all') },
+    {
+      name: 'leader-alone',
+      about: 'logs are not synced, and only the leader loses its power',
+      scenario: outage('power', 'primary'),
+    },
+  ],
+});
+
+/** More comes than the consumer can do, so that it has its hands full when it is killed. */
+const consumerKilled: Scenario = {
+  ...appends(5, [between(4, 4.5, 'kill', { target: 'n1' })], { consumer: true }),
+  nodes: 1,
+  workload: 'publish',
+  workloadOptions: { producer: 'broker', consumer: 'broker' },
+  rate: 70,
+};
+
+const consumerCrash = definePattern({
+  id: 'kafka/consumer-crash',
+  title: 'A consumer dies between its work and the commit of its offset',
+  card: {
+    section: 'Kafka: Design, Message Delivery Semantics',
+    symptoms: 'Records that are in the log are never worked on, or twice',
+    causes: 'The next member of the group goes on at the committed offset, however far the work had come',
+    prevention: 'Committing after the work, and work that does no harm when it is repeated',
+  },
+  worlds: ['docker'],
+  flaws: [
+    defineFlaw({
+      name: 'commit-before-work',
+      about: 'the consumer commits what it has polled, and then works on it',
+      switches: { commitsFirst: true },
+      expect: ['lost-event'],
+      scenario: consumerKilled,
+    }),
+    defineFlaw({
+      name: 'repeated-work',
+      about: 'the consumer commits after the work, and does not look whether it has done a record before',
+      switches: { skipsRepeats: false },
+      expect: ['duplicate-effect'],
+      scenario: consumerKilled,
+    }),
+  ],
+});
+
+const abortedRead = definePattern({
+  id: 'kafka/aborted-read',
+  title: 'Consumers get the records of aborted transactions',
+  card: {
+    section: 'Kafka: Consumer Configs, `isolation.level`',
+    symptoms: 'A record is consumed whose transaction was aborted',
+    causes: 'Aborted records stay in the log, and by default a consumer gets all of it',
+    prevention: '`isolation.level=read_committed`',
+  },
+  worlds: ['docker'],
+  flaws: [
+    defineFlaw({
+      name: 'read-uncommitted',
+      about: 'consumers read what is not committed, which is the default',
+      switches: { readCommitted: false },
+      expect: ['phantom-read'],
+      scenario: appends(10, [], { transactions: true }),
+    }),
+  ],
+});
+
+const polled = { workload: 'kafka', workloadOptions: { writesPerKey: 200 } };
+/** Each lasts long enough for another leader to be elected. */
+const everything = faultsInTurn(seconds(7));
+
+const consistency = definePattern({
+  id: 'kafka/consistency',
+  title: 'Three brokers under partitions, kills, pauses and clocks that jump',
+  card: { ...lostAtFailover.card, symptoms: 'Records are lost, moved, doubled or skipped' },
+  worlds: ['docker'],
+  flaws: [],
+  controls: [
+    {
+      name: 'log',
+      about: 'sends, polls and commits under partitions, kills and pauses',
+      scenario: { ...appends(45, everything), ...polled },
+    },
+    {
+      name: 'transactions',
+      about: 'transactions that are committed or aborted, under partitions, kills and pauses',
+      scenario: appends(45, everything, { transactions: true }),
+    },
+    {
+      name: 'clocks',
+      about: 'sends, polls and commits while clocks jump',
+      scenario: { ...appends(12, clockJumps), ...polled },
+    },
+  ],
+});
+
+export const kafka = defineTarget({
+  name: 'kafka',
+  kind: 'system',
+  // The later ones need Node 22.
+  install: installOf(library, '1'),
+  worlds: ['docker'],
+  roles: allOfRole('broker'),
+  defaultNodes: 3,
+  reference: {
+    ...{ replicas: 3, minInSync: 2, uncleanElections: false, flushes: true },
+    ...{ acks: 'all', idempotence: true, retries: 0, transactions: false },
+    ...{ readCommitted: true, consumer: false, commitsFirst: false, skipsRepeats: true },
+  },
+  system,
+  clients: { append: appendClient, kafka: logClient, publish: publishClient },
+  leads,
+  patterns: [lostAtFailover, uncleanElection, duplicates, powerFailure, consumerCrash, abortedRead, consistency],
+});
