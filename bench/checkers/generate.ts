@@ -38,6 +38,9 @@ export const kinds = {
   set: (random: Random) => uniqueSet(random),
 } satisfies Record<string, (random: Random) => unknown>;
 
+/** Few values and lost operations: only the search can decide that. */
+export const SEARCHED: GeneratedKind = 'cas-register';
+
 export const kindNames = Object.keys(kinds) as GeneratedKind[];
 
 export function generate({ kind, operations, clients, seed, mutated }: Plan): Generated {

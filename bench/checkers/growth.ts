@@ -4,7 +4,7 @@
  * larger one.
  */
 import { inFreshProcess, type MeasuredPlan } from './fresh-process.ts';
-import { type GeneratedKind, generate, kindNames, type Plan } from './generate.ts';
+import { generate, kindNames, type Plan, SEARCHED } from './generate.ts';
 import { startPorcupineGo, writeForPorcupine } from './porcupine-go.ts';
 import { type Grown, keepsPromises } from './promises.ts';
 import { openTable, shown } from './table.ts';
@@ -14,8 +14,6 @@ const CLIENTS = [4, 50];
 /** Of the histories that have no fast path. */
 const SEEDS = [1, 2, 3, 4, 5];
 const GO_LIMIT_MS = 5_000;
-/** Few values and lost operations: only the search can decide that. */
-const LARGEST: Partial<Record<GeneratedKind, number>> = { 'cas-register': 100_000 };
 const AGAIN = { milliseconds: 400, most: 20 };
 
 const HEAD = [
@@ -65,14 +63,12 @@ interface Series {
 function* series(): Generator<Series> {
   const forms = CLIENTS.flatMap((clients) => [false, true].map((mutated) => ({ clients, mutated })));
   for (const kind of kindNames) {
-    const largest = LARGEST[kind] ?? Number.POSITIVE_INFINITY;
-    const sizes = SIZES.filter((size) => size <= largest);
     for (const form of forms) {
-      yield { plans: sizes.map((operations) => ({ kind, operations, seed: 1, ...form })), isTimedInGo: true };
+      yield { plans: SIZES.map((operations) => ({ kind, operations, seed: 1, ...form })), isTimedInGo: true };
     }
-    if (!Number.isFinite(largest)) continue;
+    if (kind !== SEARCHED) continue;
     for (const form of forms) {
-      const plans = SEEDS.slice(1).map((seed) => ({ kind, operations: largest, seed, ...form }));
+      const plans = SEEDS.slice(1).map((seed) => ({ kind, operations: 100_000, seed, ...form }));
       yield { plans, isTimedInGo: false };
     }
   }

@@ -6,7 +6,7 @@
  */
 import { availableParallelism, loadavg } from 'node:os';
 import type { MeasuredPlan } from './fresh-process.ts';
-import { type GeneratedKind, kindNames, type Plan } from './generate.ts';
+import { type GeneratedKind, type Plan, SEARCHED } from './generate.ts';
 import { shown } from './table.ts';
 
 export interface Grown {
@@ -33,8 +33,7 @@ function verdicts(all: readonly Grown[]): boolean {
 
 /** Valid ones are fitted, for a contradiction may be found early or late; but none may take longer than to find that there is none. */
 function growthOfFastPaths(all: readonly Grown[]): boolean {
-  const fast = kindNames.filter((kind) => all.some(({ plan }) => plan.kind === kind && plan.operations > 100_000));
-  const large = all.filter(({ plan }) => fast.includes(plan.kind) && plan.operations >= FITTED_FROM);
+  const large = all.filter(({ plan }) => plan.kind !== SEARCHED && plan.operations >= FITTED_FROM);
   const fits = [...grouped(large.filter(({ plan }) => !plan.mutated)).entries()].map(([name, series]) => ({
     name,
     power: fitted(series),
@@ -75,7 +74,8 @@ function largeRegisters(all: readonly Grown[]): boolean {
 }
 
 function largeCasRegisters(all: readonly Grown[]): boolean {
-  return limited(all, 'cas-register', 100_000, { milliseconds: 5_000 });
+  const isQuick = limited(all, SEARCHED, 100_000, { milliseconds: 1_000 });
+  return limited(all, SEARCHED, 1_000_000, { milliseconds: 12_000, megabytes: 1_000 }) && isQuick;
 }
 
 /** The first check of a process counts, and the peak of the whole of it. */

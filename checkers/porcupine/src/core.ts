@@ -1,8 +1,10 @@
 // The smallest run that is still wrong. Operations are forgotten, many at once and then fewer, as long as what is left has
 // no order (delta debugging: Zeller and Hildebrandt 2002). One pass over single operations is enough at the end.
 // To forget never makes a history wrong, so an operation that was needed once is needed in whatever is left later.
+
 import { type Forgetting, makeForgetting } from './forgetting.ts';
 import { canonicalKey } from './key.ts';
+import { groupBy } from './lists.ts';
 import type { Model, Operation } from './types.ts';
 
 export interface Core {
@@ -39,15 +41,11 @@ export function minimalCore<S, I, O>(
 
 /** What is read-only first, for it is least often needed; then what asks for the same, for it is needed or not together. */
 function inGroups<S, I, O>(start: readonly number[], model: Model<S, I, O>, operations: readonly Operation<I, O>[]) {
-  const groups = new Map<string, number[]>();
-  for (const op of start) {
+  const groups = groupBy(start, (op) => {
     const { input, output, return: returned } = operations[op] as Operation<I, O>;
     const isRead = returned !== undefined && model.readOnly?.(input, output) === true;
-    const key = isRead ? 'read-only' : canonicalKey(input);
-    const group = groups.get(key);
-    if (group) group.push(op);
-    else groups.set(key, [op]);
-  }
+    return isRead ? 'read-only' : canonicalKey(input);
+  });
   const reads = groups.get('read-only') ?? [];
   groups.delete('read-only');
   return [...reads, ...[...groups.values()].flat()];

@@ -26,10 +26,9 @@ function explained<S, I, O>({ model, ...kind }: Kind<S, I, O>): void {
       fc.property(histories({ model, ...kind }, 8), (all) => {
         const partition = model.partition?.(all[0]?.input as I);
         const operations = all.filter(({ input }) => model.partition?.(input) === partition);
-        const indices = [...operations.keys()];
         const decision = model.decide?.(operations);
         if (decision?.verdict !== 'invalid') return;
-        const told = explainDecision(model, partition, indices, operations, decision.core);
+        const told = explainDecision({ model, partition, operations }, decision.core, 'core');
         expectTrue(model, operations, told);
         expect(told.minimal).toBe(true);
         expect(verifyCore(model, operations, told.core)).toBeUndefined();

@@ -1,13 +1,16 @@
 // Why there is no order, told by the first return that no order can satisfy. Whoever convicted cannot always
 // say it. A search that looked ahead (`restrict`, `growth`, `pin`) gave up at the write whose value a later read misses, while
 // the write itself was possible; so the shortest prefix of the history that has no order is sought first.
+
 import { type Core, minimalCore } from './core.ts';
-import { describeAny, describeOperation, describeValue } from './model.ts';
-import { byReturn, isUnderWay, longestPossible, type PrefixResult } from './prefix.ts';
+import { describeAny, operationText, outputOf, stateText } from './model.ts';
+import type { Partition } from './partition.ts';
+import { cut, isUnderWay, longestPossible, posed } from './prefix.ts';
 import { retrace } from './retrace.ts';
 import { breadthFirst, type Search } from './search.ts';
-import { DUE, LEVEL, LOST, type Space, STATE } from './space.ts';
-import type { CheckOptions, Counterexample, Model, Operation } from './types.ts';
+import { DUE, furthest, LEVEL, LOST, STATE } from './space.ts';
+import { byReturn } from './timeline.ts';
+import type { CheckOptions, Counterexample, Operation } from './types.ts';
 
 const MOST_STATES = 32;
 /** Configurations to spend on finding out in which states the object may have been, beyond those of the verdict. */
@@ -19,34 +22,23 @@ const LARGE = 4_000_000;
 /** Longer linearizations do not keep their states, but work them out when asked: each may be as long as the history. */
 const MOST_KEPT_STATES = 10_000;
 
+type Depth = CheckOptions['explain'];
+
 /** `failed` is a search that ran to its end and found nothing. */
-export function explain<S, I, O>(failed: Search<S, I, O>, depth: CheckOptions['explain'] = 'core'): Counterexample<S> {
-  const { problem, space } = failed;
-  const { model } = problem;
+export function explain<S, I, O>(part: Partition<S, I, O>, failed: Search<S, I, O>, depth: Depth): Counterexample<S> {
+  const { model, timeline } = failed.problem;
   const isPlain = !model.restrict && !model.growth && !model.pin;
-  const reach = isPlain
-    ? furthest(failed)
-    : reachOf(problem, highestLevel(space), problem.timeline.levels - 1, false, depth);
-  return tell(problem, reach, depth, undefined);
+  // A search that came to a level has found an order for all returns before it.
+  const reach = isPlain ? longest(failed) : reachOf(part, furthest(failed.space), timeline.levels - 1, false, depth);
+  return tell(part, reach, depth, undefined);
 }
 
-/**
- * The same for a verdict of `model.decide`, whose `core` it is. `operations` are those of the partition, `indices` their
- * numbers among all that are checked.
- */
-export function explainDecision<S, I, O>(
-  model: Model<S, I, O>,
-  partition: string | undefined,
-  indices: readonly number[],
-  operations: readonly Operation<I, O>[],
-  core: readonly number[],
-  depth: CheckOptions['explain'] = 'core',
-): Counterexample<S> {
-  const result = { model, partition, indices, operations };
+/** The same for a verdict that came with a `core`, as those of `model.decide` do. */
+export function explainDecision<S, I, O>(part: Partition<S, I, O>, core: readonly number[], depth: Depth) {
   const inCore = new Set(core);
   // All of the core has returned by then, and nothing else can save it.
-  const impossible = byReturn(operations).findLastIndex((op) => inCore.has(op));
-  return tell(result, reachOf(result, 0, impossible, true, depth), depth, core);
+  const impossible = byReturn(part.operations).findLastIndex((op) => inCore.has(op));
+  return tell(part, reachOf(part, 0, impossible, true, depth), depth, core);
 }
 
 /** How far one can come without looking ahead. */
@@ -59,22 +51,22 @@ interface Reach<S> {
 }
 
 function reachOf<S, I, O>(
-  result: PrefixResult<S, I, O>,
+  part: Partition<S, I, O>,
   possible: number,
   impossible: number,
   fromAbove: boolean,
-  depth: CheckOptions['explain'],
+  depth: Depth,
 ): Reach<S> {
-  const { stuck, order, plain } = longestPossible(result, possible, impossible, fromAbove);
+  const { stuck, order } = longestPossible(part, possible, impossible, fromAbove);
   // Where there are many operations, states may be large as well.
-  const effort = Math.min(depth === 'brief' ? BRIEF_EFFORT : EFFORT, Math.floor(LARGE / result.operations.length));
-  if (result.operations.length <= effort) {
-    const search = breadthFirst(plain());
+  const effort = Math.min(depth === 'brief' ? BRIEF_EFFORT : EFFORT, Math.floor(LARGE / part.operations.length));
+  if (part.operations.length <= effort) {
+    const prefix = cut(part, stuck);
+    const search = breadthFirst(posed(part, prefix, false));
     if (search.run(effort) === false) {
-      const reach = furthest(search);
+      const reach = longest(search);
       // In the shorter problem the operations have other numbers.
-      const numbers = new Map(result.indices.map((index, op) => [index, op]));
-      const own = (op: number): number => numbers.get(search.problem.indices[op] as number) as number;
+      const own = (op: number): number => prefix.kept[op] as number;
       return { ...reach, stuck: own(reach.stuck), order: reach.order.map(own) };
     }
   }
@@ -82,9 +74,10 @@ function reachOf<S, I, O>(
   return { stuck, order, states: undefined };
 }
 
-function furthest<S, I, O>({ problem, space }: Search<S, I, O>): Reach<S> {
+function longest<S, I, O>(search: Search<S, I, O>): Reach<S> {
+  const { problem, space } = search;
   const { words, stride, size } = space;
-  const level = highestLevel(space);
+  const level = furthest(space);
   const states = new Set<number>();
   let best = -1;
   let bestTaken = -1;
@@ -99,33 +92,27 @@ function furthest<S, I, O>({ problem, space }: Search<S, I, O>): Reach<S> {
       bestTaken = taken;
     }
   }
-  const { order } = retrace(problem, space, best);
+  const order = retrace(search, best);
   const reached = [...states].slice(0, MOST_STATES).map((id) => problem.transitions.states[id] as S);
   return { stuck: problem.timeline.target[level] as number, order, states: reached };
 }
 
-/** A search that came to a level has found an order for all returns before it. */
-function highestLevel({ words, stride, size }: Space): number {
-  let level = 0;
-  for (let id = 0; id < size; id++) level = Math.max(level, words[id * stride + LEVEL] as number);
-  return level;
-}
-
 function tell<S, I, O>(
-  result: PrefixResult<S, I, O>,
+  part: Partition<S, I, O>,
   { stuck, order: found, states: reached }: Reach<S>,
-  depth: CheckOptions['explain'],
+  depth: Depth,
   hint: readonly number[] | undefined,
 ): Counterexample<S> {
-  const { model, partition, operations, indices } = result;
+  const { model, partition, operations, indices } = part;
+  const index = (op: number): number => indices?.[op] ?? op;
   const order = [...found];
   const taken = new Set(order);
   const underWay = operations.flatMap((operation, op) =>
     operation.return !== undefined && !taken.has(op) && isUnderWay(operations, op, stuck) ? [op] : [],
   );
   const step = (before: S, op: number): S | undefined => {
-    const { input, output, return: returned } = operations[op] as Operation<I, O>;
-    return model.step(before, input, returned === undefined ? model.supposeLost?.(input) : output);
+    const operation = operations[op] as Operation<I, O>;
+    return model.step(before, operation.input, outputOf(model, operation));
   };
   let state = order.reduce((before, op) => step(before, op) as S, model.init);
   // The search may have left out what is no use to it; the longest order takes all that is possible.
@@ -139,31 +126,31 @@ function tell<S, I, O>(
     i = -1;
   }
   const states = reached ?? [order.slice(0, found.length).reduce((before, op) => step(before, op) as S, model.init)];
-  const inWords = (value: S): string => model.describeState?.(value) ?? describeValue(value);
-  const name = (op: number): string => described(model, operations[op] as Operation<I, O>);
+  const inWords = (value: S): string => stateText(model, value);
+  const name = (op: number): string => operationText(model, operations[op] as Operation<I, O>);
   const because = (op: number): string => `${name(op)} is not possible in the state ${inWords(state)}`;
   const where = partition === undefined ? '' : ` of ${JSON.stringify(partition)}`;
-  const core = coreOf(result, stuck, depth, hint);
+  const core = coreOf(part, stuck, depth, hint);
   return {
     partition,
-    linearization: replayed(model.init, order, step, indices),
+    linearization: replayed(model.init, order, step, index),
     state,
-    stuck: indices[stuck] as number,
+    stuck: index(stuck),
     blocked: [stuck, ...underWay.filter((op) => op !== stuck)].map((op) => ({
-      operation: indices[op] as number,
+      operation: index(op),
       because: because(op),
     })),
     states,
     message: `${name(stuck)} by process ${operations[stuck]?.process} cannot be explained: before it returned, the state${where} could be ${describeAny(states.map(inWords))}`,
-    core: core.operations.map((op) => indices[op] as number),
+    core: core.operations.map(index),
     minimal: core.minimal,
   };
 }
 
 function coreOf<S, I, O>(
-  { model, operations }: PrefixResult<S, I, O>,
+  { model, operations }: Partition<S, I, O>,
   stuck: number,
-  depth: CheckOptions['explain'],
+  depth: Depth,
   hint: readonly number[] | undefined,
 ): Core {
   const core =
@@ -179,26 +166,21 @@ function replayed<S>(
   init: S,
   order: readonly number[],
   step: (state: S, op: number) => S | undefined,
-  indices: readonly number[],
+  index: (op: number) => number,
 ): Counterexample<S>['linearization'] {
   if (order.length <= MOST_KEPT_STATES) {
     let state = init;
     return order.map((op) => {
       state = step(state, op) as S;
-      return { operation: indices[op] as number, state };
+      return { operation: index(op), state };
     });
   }
   return order.map((op, i) => ({
-    operation: indices[op] as number,
+    operation: index(op),
     get state() {
       return order.slice(0, i + 1).reduce((before, one) => step(before, one) as S, init);
     },
   }));
-}
-
-function described<S, I, O>(model: Model<S, I, O>, { input, output, return: returned }: Operation<I, O>): string {
-  const shown = returned === undefined ? undefined : output;
-  return model.describe?.(input, shown) ?? describeOperation(input, shown);
 }
 
 function ones(word: number): number {

@@ -70,7 +70,7 @@ export function makeForgetting<S, I, O>(
     }
     const decision = model.decide?.(given);
     if (decision) return decision.verdict === 'valid';
-    const problem = pose(withoutOutgrown(model, given), undefined, [...given.keys()], given, { pruned: true });
+    const problem = pose(withoutOutgrown(model, given), given, { pruned: true });
     // Where there are few, or where they make states without end, all are counted at once.
     const all = new Set(problem.lost.map(({ classId }) => classId));
     const ways = problem.lost.reduce((product, { ops }) => product * (ops.length + 1), 1);
@@ -111,9 +111,9 @@ function unlimited<S, I, O>(problem: Problem<S, I, O>, known: number, scarce: Re
 }
 
 /** The classes of which the order found in the unlimited problem used more than there are. */
-function usedUp<S, I, O>({ problem, space, found }: Search<S, I, O>, exact: Problem<S, I, O>, known: number): number[] {
+function usedUp<S, I, O>(relaxed: Search<S, I, O>, exact: Problem<S, I, O>, known: number): number[] {
   const uses = new Map<number, number>();
-  for (const op of retrace(problem, space, found).order) {
+  for (const op of retrace(relaxed)) {
     const classId = exact.classOf[op] as number;
     if (exact.timeline.returnLevel[op] === -1) uses.set(classId, (uses.get(classId) ?? 0) + 1);
   }

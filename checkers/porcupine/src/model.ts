@@ -1,7 +1,7 @@
 // How a model is written down, and two ways to say things about one. A model is a plain object; `defineModel` only lets
 // TypeScript find its three types.
 import { canonicalKey } from './key.ts';
-import type { Model } from './types.ts';
+import type { Model, Operation } from './types.ts';
 
 /** Returns the model as it is; for the inference of its types. */
 export function defineModel<S, I, O>(model: Model<S, I, O>): Model<S, I, O> {
@@ -43,6 +43,23 @@ export function nondeterministic<S, I, O>(model: NondeterministicModel<S, I, O>)
     ...(partition ? { partition } : {}),
     ...(supposeLost ? { supposeLost } : {}),
   };
+}
+
+/** What the operation returned; of a lost one, what to suppose. */
+export function outputOf<S, I, O>(model: Model<S, I, O>, operation: Operation<I, O>): O | undefined {
+  return operation.return === undefined ? model.supposeLost?.(operation.input) : operation.output;
+}
+
+export function stateKey<S, I, O>(model: Model<S, I, O>, state: S): string | number {
+  return model.key ? model.key(state) : canonicalKey(state);
+}
+
+export function stateText<S, I, O>(model: Model<S, I, O>, state: S): string {
+  return model.describeState?.(state) ?? describeValue(state);
+}
+
+export function operationText<S, I, O>(model: Model<S, I, O>, its: Pick<Operation<I, O>, 'input' | 'output'>): string {
+  return model.describe?.(its.input, its.output) ?? describeOperation(its.input, its.output);
 }
 
 /** `cas(1, 2) → false` for `{ action: 'cas', from: 1, to: 2 }` and `false`; JSON for inputs of another shape. */

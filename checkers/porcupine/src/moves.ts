@@ -5,7 +5,7 @@
 import { grown, ints } from './ints.ts';
 import type { LostClass, Problem } from './problem.ts';
 import { admit, BY, DUE, draft, LEVEL, LOST, makeSpace, PARENT, type Space, STATE } from './space.ts';
-import { type Class, IMPOSSIBLE, leadsTo, next } from './transitions.ts';
+import { IMPOSSIBLE, leadsTo, next } from './transitions.ts';
 
 /** What both strategies share. */
 export interface Core<S, I, O> {
@@ -19,8 +19,6 @@ export interface Core<S, I, O> {
   readBits: Int32Array<ArrayBuffer>;
   /** The first `listed` are what `listMoves` found: a due operation, or the complement (~) of an index into `problem.lost`. */
   readonly moves: number[];
-  /** For each of `moves`, whether it ends the level. */
-  readonly ends: boolean[];
   listed: number;
 }
 
@@ -35,7 +33,6 @@ export function makeCore<S, I, O>(problem: Problem<S, I, O>): Core<S, I, O> {
     readLevel: ints(16, -1),
     readBits: ints(16 * problem.timeline.words),
     moves: [],
-    ends: [],
     listed: 0,
   };
 }
@@ -52,27 +49,22 @@ export function begin<S, I, O>(core: Core<S, I, O>): number {
 
 /** Fills `moves` with the operations, one of each kind, that are possible in the configuration and not useless. */
 export function listMoves<S, I, O>(core: Core<S, I, O>, id: number): void {
-  const { problem, space, considered, moves, ends } = core;
+  const { problem, space, considered, moves } = core;
   const { timeline, transitions, classOf, lost } = problem;
-  const { movers, slot, callLevel } = timeline;
+  const { movers, callLevel } = timeline;
   const { words } = space;
   const from = id * space.stride;
   const level = words[from + LEVEL] as number;
   const state = words[from + STATE] as number;
-  const target = timeline.target[level] as number;
-  const targetClass = classOf[target] as number;
-  // What makes the operation that is due possible is worth a try before all else; a write always is.
-  const isWaiting = (transitions.classes[targetClass] as Class<I, O>).overwrites === false;
   // Something is called later that needs this state, and there is no coming back to it.
-  const isPinned = (transitions.pinnedUntil[state] as number) > level;
+  const isPinned = (problem.pins?.get(transitions.keys[state] as string | number) ?? -1) > level;
   const now = ++core.expansion;
   let listed = 0;
 
   const end = movers.from[level + 1] as number;
   for (let i = movers.from[level] as number; i < end; i++) {
     const op = movers.items[i] as number;
-    const itsSlot = slot[op] as number;
-    if ((((words[from + DUE + (itsSlot >>> 5)] as number) >>> (itsSlot & 31)) & 1) === 1) continue;
+    if (hasTaken(core, from, op)) continue;
     const classId = classOf[op] as number;
     // Of operations that do the same, the one that is due first may as well be first: to exchange two of them in any
     // order that has it otherwise breaks nothing. `movers` has them by return.
@@ -80,8 +72,7 @@ export function listMoves<S, I, O>(core: Core<S, I, O>, id: number): void {
     considered[classId] = now;
     const after = next(transitions, state, classId);
     if (after === IMPOSSIBLE || (isPinned && after !== state)) continue;
-    moves[listed] = op;
-    ends[listed++] = op === target || (isWaiting && next(transitions, after, targetClass) !== IMPOSSIBLE);
+    moves[listed++] = op;
   }
 
   for (let i = 0; i < lost.length; i++) {
@@ -92,8 +83,7 @@ export function listMoves<S, I, O>(core: Core<S, I, O>, id: number): void {
     if (used >= ops.length || (callLevel[ops[used] as number] as number) > level) continue;
     const after = next(transitions, state, classId);
     if (isPinned || after === IMPOSSIBLE || after === state) continue; // nobody asks for it, so it need not have done nothing
-    moves[listed] = ~i;
-    ends[listed++] = isWaiting && next(transitions, after, targetClass) !== IMPOSSIBLE;
+    moves[listed++] = ~i;
   }
   core.listed = listed;
 }
@@ -205,7 +195,7 @@ function takeReads<S, I, O>(core: Core<S, I, O>, at: number, level: number): voi
   for (let i = 0; i < dueWords; i++) words[at + DUE + i] = (words[at + DUE + i] as number) | (bits[own + i] as number);
 }
 
-/** Takes along whatever can take effect on a detour from the draft's state and back; see `boldSearch`. */
+/** Takes along whatever can take effect on a detour from the draft's state and back; see `relaxedSearch`. */
 function takeDetours<S, I, O>({ problem, space }: Core<S, I, O>, at: number, level: number): void {
   const { detours, timeline, classOf } = problem;
   if (detours === undefined) return;

@@ -2,27 +2,26 @@
 // and what can be foreseen of its reads. Much is thrown away here. A lost read never matters, nor does a
 // lost operation that was called after the last return.
 
-import { classify } from './classes.ts';
 import { ints } from './ints.ts';
+import { groupBy } from './lists.ts';
 import type { Detours } from './relaxed.ts';
 import { layOut, type Timeline } from './timeline.ts';
-import { type Class, makeTransitions, type Transitions } from './transitions.ts';
+import { type Class, classify, makeTransitions, type Transitions } from './transitions.ts';
 import type { Model, Operation } from './types.ts';
 
 export interface Problem<S, I, O> {
   readonly model: Model<S, I, O>;
-  readonly partition: string | undefined;
-  /** By operation of this problem: its index among the checked ones. Everything below counts in this problem's own. */
-  readonly indices: readonly number[];
   readonly operations: readonly Operation<I, O>[];
   readonly timeline: Timeline;
   readonly transitions: Transitions<S, I, O>;
-  readonly classOf: Int32Array;
+  readonly classOf: readonly number[];
   readonly lost: readonly LostClass[];
   /** By word of lost counters: the bits above the counters. */
   readonly guards: Int32Array;
+  /** By the key of a state: the level of the last call of a due operation that needs it. See `Model.pin`. */
+  readonly pins: ReadonlyMap<string | number, number> | undefined;
   readonly foresight: Foresight | undefined;
-  /** Only where lost operations are not counted; see `boldSearch`. */
+  /** Only where lost operations are not counted; see `relaxedSearch`. */
   readonly detours?: Detours | undefined;
 }
 
@@ -65,92 +64,47 @@ export interface PoseOptions {
 
 export function pose<S, I, O>(
   model: Model<S, I, O>,
-  partition: string | undefined,
-  indices: readonly number[],
   operations: readonly Operation<I, O>[],
   { pruned, pinned = pruned, unnoticed = pruned, isCut }: PoseOptions,
 ): Problem<S, I, O> {
-  const { classes, classOf } = classify(model, operations);
-  const isReader = (op: number): boolean => (classes[classOf[op] as number] as Class<I, O>).readOnly;
-  const isOverwriter = (op: number): boolean => (classes[classOf[op] as number] as Class<I, O>).overwrites;
-  const timeline = layOut(operations, isCut, isReader, unnoticed ? isOverwriter : undefined);
   const asKnown = isCut
     ? operations.map((operation, op) => (isCut(op) ? { ...operation, return: undefined } : operation))
     : operations;
-  const restriction = pruned ? model.restrict?.(asKnown) : undefined;
-  const { lost, guards } = countLost(operations.length, timeline, classOf, classes);
-  return {
-    model,
-    partition,
-    indices,
-    operations,
-    timeline,
-    transitions: makeTransitions(model, classes, restriction, pinned ? pinsOf(model, asKnown, timeline) : undefined),
-    classOf,
-    lost,
-    guards,
-    foresight: pruned && model.growth ? foresee(operations.length, timeline, classOf, classes) : undefined,
-  };
+  const transitions = makeTransitions(model, pruned ? model.restrict?.(asKnown) : undefined);
+  const classOf = classify(transitions, operations);
+  const { classes } = transitions;
+  const isReader = (op: number): boolean => (classes[classOf[op] as number] as Class<I, O>).readOnly;
+  const isOverwriter = (op: number): boolean => (classes[classOf[op] as number] as Class<I, O>).overwrites;
+  const timeline = layOut(asKnown, isReader, unnoticed ? isOverwriter : undefined);
+  const { lost, guards } = countLost(timeline, classOf, isReader);
+  const pins = pinned ? pinsOf(model, asKnown, timeline) : undefined;
+  const foresight = pruned && model.growth ? foresee(timeline, classOf, classes) : undefined;
+  return { model, operations, timeline, transitions, classOf, lost, guards, pins, foresight };
 }
 
-const NONE_LOST: readonly LostClass[] = [];
-const NO_GUARDS = new Int32Array(0);
-
-function countLost<I, O>(
-  count: number,
-  { levels, callLevel, returnLevel }: Timeline,
-  classOf: Int32Array,
-  classes: readonly Class<I, O>[],
-) {
-  if (levels === count) return { lost: NONE_LOST, guards: NO_GUARDS };
-  const lostOf = ints(classes.length, -1); // by class: its index in `groups`
-  const groups: Group[] = [];
-  for (let op = 0; op < count; op++) {
-    if ((returnLevel[op] as number) >= 0 || (callLevel[op] as number) >= levels) continue;
-    const classId = classOf[op] as number;
-    if (classes[classId]?.readOnly) continue;
-    if (lostOf[classId] === -1) {
-      lostOf[classId] = groups.length;
-      groups.push({ classId, ops: [op] });
-    } else {
-      groups[lostOf[classId] as number]?.ops.push(op);
-    }
-  }
-  if (groups.length === 0) return { lost: NONE_LOST, guards: NO_GUARDS };
+function countLost(timeline: Timeline, classOf: readonly number[], isReader: (op: number) => boolean) {
+  const { levels, callLevel, returnLevel } = timeline;
+  const byCall = classOf
+    .map((_, op) => op)
+    .filter((op) => returnLevel[op] === -1 && (callLevel[op] as number) < levels && !isReader(op))
+    .sort((a, b) => (callLevel[a] as number) - (callLevel[b] as number));
   let word = 0;
   let shift = 0;
-  const guards = [0];
+  const guards: number[] = [];
   const lost: LostClass[] = [];
-  // Operations come by call, nearly always.
-  const byCall = (a: number, b: number): number => (callLevel[a] as number) - (callLevel[b] as number);
-  for (const { ops } of groups) if (!isSorted(ops, byCall)) ops.sort(byCall);
-  const byFirst = (a: Group, b: Group): number => byCall(a.ops[0] as number, b.ops[0] as number);
-  if (!isSorted(groups, byFirst)) groups.sort(byFirst);
-  for (const { classId, ops } of groups) {
+  for (const [classId, ops] of groupBy(byCall, (op) => classOf[op] as number)) {
     const bits = 32 - Math.clz32(ops.length);
     if (shift + bits + 1 > 32) {
       word++;
       shift = 0;
-      guards.push(0);
     }
     lost.push({ classId, ops, from: callLevel[ops[0] as number] as number, word, shift, mask: (1 << bits) - 1 });
-    guards[word] = (guards[word] as number) | (1 << (shift + bits));
+    guards[word] = (guards[word] ?? 0) | (1 << (shift + bits));
     shift += bits + 1;
   }
   return { lost, guards: new Int32Array(guards) };
 }
 
-interface Group {
-  readonly classId: number;
-  readonly ops: number[];
-}
-
-function isSorted<T>(list: readonly T[], compare: (a: T, b: T) => number): boolean {
-  for (let i = 1; i < list.length; i++) if (compare(list[i - 1] as T, list[i] as T) > 0) return false;
-  return true;
-}
-
-/** By the key of a state: the level of the last call of a due operation that needs it. */
 function pinsOf<S, I, O>(model: Model<S, I, O>, operations: readonly Operation<I, O>[], timeline: Timeline) {
   const pin = model.pin?.(operations);
   if (pin === undefined) return undefined;
@@ -163,16 +117,15 @@ function pinsOf<S, I, O>(model: Model<S, I, O>, operations: readonly Operation<I
 }
 
 function foresee<I, O>(
-  count: number,
   { levels, callLevel, returnLevel }: Timeline,
-  classOf: Int32Array,
+  classOf: readonly number[],
   classes: readonly Class<I, O>[],
 ): Foresight {
   const goal = ints(levels + 1, -1);
   const nextShrink = ints(levels + 1, levels);
   let lostShrink = levels;
   // First by the level of the call itself …
-  for (let op = 0; op < count; op++) {
+  for (let op = 0; op < classOf.length; op++) {
     const from = callLevel[op] as number;
     const due = returnLevel[op] as number;
     const { readOnly, shrinks } = classes[classOf[op] as number] as Class<I, O>;

@@ -50,8 +50,7 @@ describe.each([
     const convicted = { relaxed: 0, free: 0 };
     fc.assert(
       fc.property(fc.array(operation, { minLength: 3, maxLength: 10, size: 'max' }), (operations) => {
-        const indices = operations.map((_each, index) => index);
-        const problem = pose(model, undefined, indices, operations, { pruned: true });
+        const problem = pose(model, operations, { pruned: true });
         const freedom = freedomOf(problem);
         if (freedom === undefined) return;
         const isRelaxed = relaxedSearch(problem, freedom).run(5000) === false;
@@ -87,7 +86,7 @@ describe.each([
     ];
     for (const operations of cases) {
       expect(isLinearizable(model, operations)).toBe(true);
-      const problem = pose(model, undefined, [...operations.keys()], operations, { pruned: true });
+      const problem = pose(model, operations, { pruned: true });
       const freedom = freedomOf(problem);
       if (freedom === undefined) continue;
       expect(freedom.stuck).toBe(-1);

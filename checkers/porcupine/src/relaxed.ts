@@ -6,7 +6,7 @@ import type { Freedom } from './freedom.ts';
 import { ints } from './ints.ts';
 import type { LostClass, Problem } from './problem.ts';
 import { breadthFirst, type Search } from './search.ts';
-import { LEVEL } from './space.ts';
+import { furthest } from './space.ts';
 import { IMPOSSIBLE, next } from './transitions.ts';
 
 /** By the level from which on. In a state of `from`, and by operations of `classes`, one can come back to where one was. */
@@ -27,20 +27,11 @@ export function relaxedSearch<S, I, O>(problem: Problem<S, I, O>, freedom: Freed
   let looked = 0;
   search.run = (limit) => {
     const outcome = run(limit);
-    if (outcome !== undefined) return outcome;
-    for (; looked < space.size; looked++) {
-      if ((space.words[looked * space.stride + LEVEL] as number) >= freedom.level) return true;
-    }
-    return undefined;
+    const isFree = furthest(space, looked) >= freedom.level;
+    looked = space.size;
+    return outcome ?? (isFree || undefined);
   };
   return search;
-}
-
-/** Operations that have no order by themselves, judged by a relaxed search that found none. */
-export function convicted<S, I, O>({ problem, space }: Search<S, I, O>): number[] {
-  let last = 0;
-  for (let id = 0; id < space.size; id++) last = Math.max(last, space.words[id * space.stride + LEVEL] as number);
-  return calledBy(problem, last);
 }
 
 /** The operations that a conviction at this level may rest on. */

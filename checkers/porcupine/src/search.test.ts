@@ -1,5 +1,6 @@
 // The strategies one by one: in `checkOperations` the first that answers hides the other, and short histories never get
 // to the second. And histories too long for brute force, on which they must at least agree with each other.
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkOperations } from './check.ts';
@@ -12,6 +13,7 @@ import { breadthFirst, depthFirst, type Search } from './search.ts';
 import { sweep } from './sweep.ts';
 import { histories, type Kind } from './testing/histories.ts';
 import { kinds } from './testing/kinds.ts';
+import { seeded } from './testing/random-histories.ts';
 import type { Model, Operation } from './types.ts';
 import { verifyLinearization } from './verify.ts';
 
@@ -31,11 +33,10 @@ function agree<S, I, O>(kind: Kind<S, I, O>): void {
         const partition = kind.model.partition?.(all[0]?.input as I);
         const operations = all.filter(({ input }) => kind.model.partition?.(input) === partition);
         const verdicts = combinations.map(({ strategy, pruned }) => {
-          const indices = operations.map((_, index) => index);
-          const search = strategy(pose(kind.model, partition, indices, operations, { pruned }));
+          const search = strategy(pose(kind.model, operations, { pruned }));
           const verdict = stepwise(search);
           if (verdict) {
-            const { order } = retrace(search.problem, search.space, search.found);
+            const order = retrace(search);
             expect(verifyLinearization(kind.model, operations, [{ partition, order }])).toBeUndefined();
           }
           return verdict;
@@ -48,7 +49,7 @@ function agree<S, I, O>(kind: Kind<S, I, O>): void {
           if (order) expect(verifyLinearization(kind.model, byCall, [{ partition, order }])).toBeUndefined();
         }
         for (const pruned of [true, false]) {
-          const problem = pose(kind.model, partition, [...operations.keys()], operations, { pruned, unnoticed: true });
+          const problem = pose(kind.model, operations, { pruned, unnoticed: true });
           const freedom = freedomOf(problem);
           if (freedom === undefined) continue;
           // That an order is found there means nothing.
@@ -205,6 +206,21 @@ describe('what must not change a verdict', () => {
 describe('long histories', () => {
   // One real register, so every history is valid by construction; a read of what was never written makes it invalid.
   const model = casRegister<number | null>({ initial: null, failedCas: 'observation' });
+  it('fifty clients that compare and set five values take less than a configuration for each operation', () => {
+    const random = seeded(1);
+    let state: number | null = null;
+    const operations = Array.from({ length: 3000 }, (_, at) => {
+      const [from, to] = [random(5), random(5)];
+      const inputs = [{ action: 'read' }, { action: 'write', value: to }, { action: 'cas', from, to }] as const;
+      const input = inputs[random(3) as 0 | 1 | 2];
+      const output = { read: state, write: undefined, cas: state === from }[input.action];
+      state = model.step(state, input, output) ?? null;
+      const wait = (): number => -17 * Math.log((1 + random(1000)) / 1000);
+      return { process: at, input, output, call: at - wait(), return: random(100) === 0 ? undefined : at + wait() };
+    });
+    expect(checkOperations(model, operations, { budget: { configurations: 3000 } }).verdict).toBe('valid');
+  });
+
   it.each([1, 2, 3])('300 operations with crashes, seed %i', (seed) => {
     const honest = { ...kinds['cas-register, failure observed'], lie: fc.constant(undefined) };
     const [operations] = fc.sample(histories(honest, 300, 300), { seed, numRuns: 1 });

@@ -2,9 +2,12 @@
 // Depth first and breadth first are the same search over the same configurations, and differ only in which
 // comes next. Depth first finds an order quickly where there is one; breadth first meets the smallest use of lost
 // operations first, and so is far quicker to see that there is none. Neither alone is enough.
+
 import { begin, listMoves, make, makeCore } from './moves.ts';
 import type { Problem } from './problem.ts';
-import { isCovered, LEVEL, LINK, LOST, type Space } from './space.ts';
+import { retrace } from './retrace.ts';
+import { isCovered, LEVEL, LINK, LOST, type Space, STATE } from './space.ts';
+import { IMPOSSIBLE, next } from './transitions.ts';
 
 export interface Search<S, I, O> {
   readonly problem: Problem<S, I, O>;
@@ -17,33 +20,64 @@ export interface Search<S, I, O> {
 
 export function depthFirst<S, I, O>(problem: Problem<S, I, O>): Search<S, I, O> {
   const core = makeCore(problem);
-  const { space, moves, ends } = core;
+  const { space, moves } = core;
   const search: Search<S, I, O> = { problem, space, found: begin(core), run };
-  // Moves not yet made: a configuration and a move from it. To make them only when their turn comes saves most of them.
-  const stack: number[] = [];
-  if (space.size > 0 && search.found < 0) push(0);
+  // Configurations, each with how many of its moves were made. The others are listed again when their turn comes, which is seldom.
+  const stack = space.size > 0 ? [0, 0] : [];
+  const ranks: number[] = [];
   return search;
 
   function run(limit: number): boolean | undefined {
-    if (search.found >= 0) return true;
-    while (stack.length > 0) {
+    while (search.found < 0 && stack.length > 0) {
       if (space.size >= limit) return undefined;
-      const move = stack.pop() as number;
+      let made = stack.pop() as number;
       const from = stack.pop() as number;
-      const id = space.size;
-      search.found = make(core, from, move);
-      if (search.found >= 0) return true;
-      for (let child = id; child < space.size; child++) push(child);
+      const first = space.size;
+      listMoves(core, from);
+      sortMoves(from);
+      while (made < core.listed && space.size === first) search.found = make(core, from, moves[made++] as number);
+      if (made < core.listed) stack.push(from, made);
+      for (let child = first; child < space.size; child++) stack.push(child, 0);
     }
-    return false;
+    return search.found >= 0;
   }
 
-  function push(id: number): void {
-    listMoves(core, id);
-    // Last in, first out: on top what ends this level, and of these what uses the operation that is due first.
-    for (let i = core.listed - 1; i >= 0; i--) if (!ends[i]) stack.push(id, moves[i] as number);
-    for (let i = core.listed - 1; i >= 0; i--) if (ends[i]) stack.push(id, moves[i] as number);
+  /** The most promising first, and of equals the one that is due first. */
+  function sortMoves(id: number): void {
+    const state = space.words[id * space.stride + STATE] as number;
+    const target = problem.timeline.target[space.words[id * space.stride + LEVEL] as number] as number;
+    for (let i = 0; i < core.listed; i++) {
+      const move = moves[i] as number;
+      const rank = rankOf(problem, state, target, move);
+      let at = i;
+      for (; at > 0 && (ranks[at - 1] as number) > rank; at--) {
+        moves[at] = moves[at - 1] as number;
+        ranks[at] = ranks[at - 1] as number;
+      }
+      moves[at] = move;
+      ranks[at] = rank;
+    }
   }
+}
+
+/**
+ * What ends the level comes first. But before the state is overwritten, whatever needs it and is under way takes effect: left until
+ * it is due, each would use up a write to bring the state back, and the lack of that shows only thousands of choices later.
+ */
+function rankOf<S, I, O>(problem: Problem<S, I, O>, state: number, target: number, move: number): number {
+  const { transitions, classOf, lost } = problem;
+  const due = classOf[target] as number;
+  const own = (move < 0 ? lost[~move]?.classId : classOf[move]) as number;
+  const overwrites = transitions.classes[own]?.overwrites;
+  // A write that is due waits for nothing.
+  const isAwaited = !transitions.classes[due]?.overwrites;
+  const ends = move === target || (isAwaited && next(transitions, next(transitions, state, own), due) !== IMPOSSIBLE);
+  // What grows takes an addition in any state.
+  if (!problem.model.overwrites || problem.model.growth) return ends ? 0 : 1;
+  if (move >= 0 && !overwrites) return ends ? 0 : 1;
+  if (!ends) return 5;
+  // Lost operations are never too late, and so are kept for last; of them the writes, which fit everywhere.
+  return move >= 0 ? 2 : overwrites ? 4 : 3;
 }
 
 export function breadthFirst<S, I, O>(problem: Problem<S, I, O>): Search<S, I, O> {
@@ -118,4 +152,17 @@ export function breadthFirst<S, I, O>(problem: Problem<S, I, O>): Search<S, I, O
     }
     return true;
   }
+}
+
+/** Depth first for a short while, then breadth first up to `most` configurations. `false`: there is no order; `undefined`: not found out. */
+export function findOrder<S, I, O>(problem: Problem<S, I, O>, most: number) {
+  let search = depthFirst(problem);
+  let outcome = search.run(4 * problem.operations.length + 64);
+  let configurations = search.space.size;
+  if (outcome === undefined && most > configurations) {
+    search = breadthFirst(problem);
+    outcome = search.run(most - configurations);
+    configurations += search.space.size;
+  }
+  return { order: outcome && retrace(search), configurations };
 }

@@ -63,9 +63,9 @@ export function draft(space: Space): number {
   return at;
 }
 
-/** The last level that a configuration from `from` on has come to, or -1. */
+/** The last level that a configuration from `from` on has come to, or 0. */
 export function furthest({ words, stride, size }: Space, from = 0): number {
-  let level = -1;
+  let level = 0;
   for (let id = from; id < size; id++) level = Math.max(level, words[id * stride + LEVEL] as number);
   return level;
 }
@@ -83,11 +83,7 @@ export function admit(space: Space): boolean {
   const { words, heads, stride } = space;
   const at = space.size * stride;
   const bucket = hash(space, at) & (heads.length - 1);
-  let looked = 0;
-  for (let other = heads[bucket] as number; other >= 0; other = words[other * stride + CHAIN] as number) {
-    if (covers(space, other * stride, at)) return false;
-    if (++looked === MOST_COMPARED) break;
-  }
+  if (isCoveredFrom(space, at, bucket, 0)) return false;
   words[at + CHAIN] = heads[bucket] as number;
   heads[bucket] = space.size++;
   return true;
@@ -95,12 +91,16 @@ export function admit(space: Space): boolean {
 
 /** True when another configuration, met later, makes this one needless. */
 export function isCovered(space: Space, id: number): boolean {
+  const at = id * space.stride;
+  // Whatever is older let this one in.
+  return isCoveredFrom(space, at, hash(space, at) & (space.heads.length - 1), id + 1);
+}
+
+/** Chains run from new to old. */
+function isCoveredFrom(space: Space, at: number, bucket: number, oldest: number): boolean {
   const { words, heads, stride } = space;
-  const at = id * stride;
-  const bucket = hash(space, at) & (heads.length - 1);
-  // Chains run from new to old, and whatever is older let this one in.
   let looked = 0;
-  for (let other = heads[bucket] as number; other > id; other = words[other * stride + CHAIN] as number) {
+  for (let other = heads[bucket] as number; other >= oldest; other = words[other * stride + CHAIN] as number) {
     if (covers(space, other * stride, at)) return true;
     if (++looked === MOST_COMPARED) break;
   }

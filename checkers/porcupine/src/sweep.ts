@@ -1,7 +1,7 @@
 // The first look at a small partition, and nearly always enough: depth first through time, as in `search.ts`, with nothing made ready
 // for it. What is under way is found out return by return, so a history that goes wrong early is read no further, and all numbers
 // lie in arrays that the next look uses again. Where this takes too long it gives up, and others decide.
-import { canonicalKey } from './key.ts';
+import { stateKey } from './model.ts';
 import type { Model, Operation } from './types.ts';
 
 export interface Swept {
@@ -69,7 +69,7 @@ function isByCall(operations: readonly { readonly call: number }[]): boolean {
 
 function walk<S, I, O>(model: Model<S, I, O>, operations: readonly Operation<I, O>[], most: number): Swept | undefined {
   const states: S[] = [model.init];
-  const keys: (string | number | undefined)[] = [isPlain(model.init) ? undefined : keyOf(model.init)];
+  const keys: (string | number | undefined)[] = [isPlain(model.init) ? undefined : stateKey(model, model.init)];
   let called = 0;
   let underWay = 0;
   let usedSlots = 0;
@@ -268,16 +268,12 @@ function walk<S, I, O>(model: Model<S, I, O>, operations: readonly Operation<I, 
     const after = model.step(now, input, returned === undefined ? model.supposeLost?.(input) : output);
     if (after === undefined) return -1;
     if (after === now) return before;
-    const key = isPlain(after) ? undefined : keyOf(after);
+    const key = isPlain(after) ? undefined : stateKey(model, after);
     let id = states.length - 1;
     while (id >= 0 && (key === undefined ? states[id] !== after : keys[id] !== key)) id--;
     if (id >= 0) return id;
     keys.push(key);
     return states.push(after) - 1;
-  }
-
-  function keyOf(its: S): string | number {
-    return model.key?.(its) ?? canonicalKey(its);
   }
 
   /** False where the same was met before with no lost operation more: that one can do whatever this one can. */

@@ -1,27 +1,22 @@
-// The model as two tables that fill themselves: states become small integers, operations with equal input and output
-// become one class, and `next` answers "class c in state s" from memory. The class is all that the search
+// The model as a table that fills itself: states become small integers, operations with equal input and output
+// become one class, and `next` answers "class c in state s" from memory. The class is all that a search
 // knows of an operation, so two operations are interchangeable exactly when model.step cannot tell them apart.
-
-import { grown, ints } from './ints.ts';
 import { canonicalKey } from './key.ts';
-import { describeOperation } from './model.ts';
-import type { Model } from './types.ts';
+import { idOf } from './lists.ts';
+import { operationText, outputOf, stateKey } from './model.ts';
+import type { Model, Operation } from './types.ts';
 
 export interface Transitions<S, I, O> {
   readonly model: Model<S, I, O>;
-  readonly classes: readonly Class<I, O>[];
+  readonly classes: Class<I, O>[];
+  /** What is a name for a read says nothing of what is not one, and the model's names say nothing of ours. */
+  readonly classIds: Record<'reads' | 'moves' | 'json', Map<string | number, number>>;
+  /** The first is the initial one. */
   readonly states: S[];
+  readonly keys: (string | number)[];
   readonly stateIds: Map<string | number, number>;
+  /** See `Model.restrict`. */
   readonly allowed: ((state: S, input: I, output: O | undefined) => boolean) | undefined;
-  /** By state key: the last level at whose beginning an operation is called that needs the state. See `Model.pin`. */
-  readonly pins: ReadonlyMap<string | number, number> | undefined;
-  /** The same by state; -1 where there is none. */
-  readonly pinnedUntil: number[];
-  readonly next: Table;
-  /** By class that overwrites: the state that it leaves, UNSET until it is known. */
-  readonly leaves: Int32Array;
-  /** Only for models that grow. */
-  readonly leads: Table | undefined;
   /** An estimate of what states and tables hold. */
   bytes: number;
 }
@@ -32,78 +27,100 @@ export interface Class<I, O> {
   readonly readOnly: boolean;
   readonly shrinks: boolean;
   readonly overwrites: boolean;
-}
-
-/** Class and state to a number. Dense while that is small; beyond, an open-addressing hash table (unique values make it sparse). */
-interface Table {
-  readonly width: number;
-  dense: Int32Array<ArrayBuffer> | undefined;
-  keys: Float64Array<ArrayBuffer>;
-  values: Int32Array<ArrayBuffer>;
-  size: number;
+  /** Where it overwrites: the state that it leaves, once that is known. */
+  leaves: number | undefined;
+  /** By state: the state after. Objects of few states are asked most, and an array answers sooner than a map. */
+  readonly near: number[];
+  far: Map<number, number> | undefined;
+  /** By state: see `leadsTo`. */
+  leads: Map<number, boolean> | undefined;
 }
 
 /** `next`: the operation is not possible in this state. */
 export const IMPOSSIBLE = -1;
-const UNSET = -2;
-const DENSE_CELLS = 1 << 21;
-/** What a cell of a table takes, and a state beside its key, about. */
-const CELL_BYTES = 24;
+const NEAR = 16;
+/** What an entry of a map takes, and a state beside its key, about. */
+const CELL_BYTES = 40;
 const STATE_BYTES = 200;
 
 export function makeTransitions<S, I, O>(
   model: Model<S, I, O>,
-  classes: readonly Class<I, O>[],
-  allowed: Transitions<S, I, O>['allowed'],
-  pins: Transitions<S, I, O>['pins'],
+  allowed?: Transitions<S, I, O>['allowed'],
 ): Transitions<S, I, O> {
-  const width = Math.max(1, classes.length);
-  const transitions: Transitions<S, I, O> = {
-    model,
-    classes,
-    states: [],
-    stateIds: new Map(),
-    allowed,
-    pins,
-    pinnedUntil: [],
-    next: makeTable(width),
-    leaves: ints(width, UNSET),
-    leads: model.growth && makeTable(width),
-    bytes: 0,
-  };
-  stateId(transitions, model.init);
+  const classIds = { reads: new Map(), moves: new Map(), json: new Map() };
+  const transitions = { model, classes: [], classIds, states: [], keys: [], stateIds: new Map(), allowed, bytes: 0 };
+  idOfState(transitions, model.init);
   return transitions;
+}
+
+export function idOfState<S, I, O>(transitions: Transitions<S, I, O>, state: S): number {
+  const { model, states, keys, stateIds } = transitions;
+  const key = stateKey(model, state);
+  const id = idOf(stateIds, key);
+  if (id === states.length) {
+    states.push(state);
+    keys.push(key);
+    // A state is taken to be as large as its key.
+    transitions.bytes += STATE_BYTES + (typeof key === 'string' ? 4 * key.length : 0);
+  }
+  return id;
+}
+
+export function idOfClass<S, I, O>(transitions: Transitions<S, I, O>, input: I, output: O | undefined): number {
+  const { model, classes, classIds } = transitions;
+  const readOnly = model.readOnly?.(input, output) === true;
+  const name = model.classKey?.(input, output);
+  const ids = name === undefined ? classIds.json : readOnly ? classIds.reads : classIds.moves;
+  const id = idOf(ids, name ?? `${canonicalKey(input)}→${canonicalKey(output)}`, classes.length);
+  if (id < classes.length) return id;
+  const shrinks = !readOnly && model.growth?.shrinks(input) === true;
+  const overwrites = model.overwrites?.(input, output) === true;
+  classes.push({
+    input,
+    output,
+    readOnly,
+    shrinks,
+    overwrites,
+    leaves: undefined,
+    near: [],
+    far: undefined,
+    leads: undefined,
+  });
+  return id;
+}
+
+/** By operation: its class. */
+export function classify<S, I, O>(transitions: Transitions<S, I, O>, operations: readonly Operation<I, O>[]): number[] {
+  return operations.map((operation) => idOfClass(transitions, operation.input, outputOf(transitions.model, operation)));
 }
 
 /** The state after an operation of `classId` in `state`, or IMPOSSIBLE. */
 export function next<S, I, O>(transitions: Transitions<S, I, O>, state: number, classId: number): number {
-  const known = lookUp(transitions.next, state, classId);
-  return known === UNSET ? workOut(transitions, state, classId) : known;
+  const its = transitions.classes[classId] as Class<I, O>;
+  return (state < NEAR ? its.near[state] : its.far?.get(state)) ?? workOut(transitions, state, its);
 }
 
-function workOut<S, I, O>(transitions: Transitions<S, I, O>, state: number, classId: number): number {
-  const { classes, states, allowed } = transitions;
-  const { input, output } = classes[classId] as Class<I, O>;
+function workOut<S, I, O>(transitions: Transitions<S, I, O>, state: number, its: Class<I, O>): number {
+  const { model, states, allowed } = transitions;
   const before = states[state] as S;
   let id = IMPOSSIBLE;
-  if (allowed === undefined || allowed(before, input, output)) {
-    const after = transitions.model.step(before, input, output);
-    if (after !== undefined) id = stateId(transitions, after);
-    expectKept(transitions, state, classId, id);
+  if (allowed === undefined || allowed(before, its.input, its.output)) {
+    const after = model.step(before, its.input, its.output);
+    if (after !== undefined) id = after === before ? state : idOfState(transitions, after);
+    expectKept(model, its, state, id);
   }
-  remember(transitions.next, state, classId, id);
+  if (state < NEAR) its.near[state] = id;
+  else its.far = (its.far ?? new Map()).set(state, id);
   transitions.bytes += CELL_BYTES;
   return id;
 }
 
 /** Throws when the model breaks its word about the operation. */
-function expectKept<S, I, O>(transitions: Transitions<S, I, O>, state: number, classId: number, after: number): void {
-  const { model, classes, leaves } = transitions;
-  const { input, output, readOnly, overwrites } = classes[classId] as Class<I, O>;
-  const isKept = !readOnly || after === IMPOSSIBLE || after === state;
-  if (overwrites && leaves[classId] === UNSET) leaves[classId] = after;
-  if (isKept && (!overwrites || (after !== IMPOSSIBLE && leaves[classId] === after))) return;
-  const operation = model.describe?.(input, output) ?? describeOperation(input, output);
+function expectKept<S, I, O>(model: Model<S, I, O>, its: Class<I, O>, state: number, after: number): void {
+  const isKept = !its.readOnly || after === IMPOSSIBLE || after === state;
+  its.leaves ??= after;
+  if (isKept && (!its.overwrites || (after !== IMPOSSIBLE && its.leaves === after))) return;
+  const operation = operationText(model, its);
   throw new Error(
     isKept
       ? `model ${model.name} declares that ${operation} overwrites, but what its step leaves depends on the state`
@@ -113,112 +130,11 @@ function expectKept<S, I, O>(transitions: Transitions<S, I, O>, state: number, c
 
 /** False when a read of `classId` is out of reach from `state`, unless something shrinks. */
 export function leadsTo<S, I, O>(transitions: Transitions<S, I, O>, state: number, classId: number): boolean {
-  const { leads: table } = transitions;
-  const { growth } = transitions.model;
-  if (growth === undefined || table === undefined) return true;
-  const known = lookUp(table, state, classId);
-  if (known !== UNSET) return known === 1;
-  const { input, output } = transitions.classes[classId] as Class<I, O>;
-  const leads = growth.leadsTo(transitions.states[state] as S, input, output);
-  remember(table, state, classId, leads ? 1 : 0);
+  const its = transitions.classes[classId] as Class<I, O>;
+  let leads = its.leads?.get(state);
+  if (leads === undefined) {
+    leads = transitions.model.growth?.leadsTo(transitions.states[state] as S, its.input, its.output) ?? true;
+    its.leads = (its.leads ?? new Map()).set(state, leads);
+  }
   return leads;
-}
-
-function stateId<S, I, O>(transitions: Transitions<S, I, O>, state: S): number {
-  const { model, states, stateIds, pins, pinnedUntil } = transitions;
-  // A number is its own key, and no other value has a number for one.
-  const key = model.key ? model.key(state) : typeof state === 'number' ? state : canonicalKey(state);
-  let id = stateIds.get(key);
-  if (id === undefined) {
-    id = states.length;
-    states.push(state);
-    pinnedUntil.push(pins?.get(model.key ? key : canonicalKey(state)) ?? -1);
-    stateIds.set(key, id);
-    // A state is taken to be as large as its key.
-    transitions.bytes += STATE_BYTES + (typeof key === 'string' ? 4 * key.length : 0);
-  }
-  return id;
-}
-
-const NO_KEYS = new Float64Array(0);
-const NO_VALUES = new Int32Array(0);
-
-function makeTable(width: number): Table {
-  return {
-    width,
-    dense: ints(width * 16, UNSET),
-    keys: NO_KEYS,
-    values: NO_VALUES,
-    size: 0,
-  };
-}
-
-function lookUp(table: Table, state: number, classId: number): number {
-  const cell = state * table.width + classId;
-  const { dense } = table;
-  if (dense !== undefined) return cell < dense.length ? (dense[cell] as number) : UNSET;
-  const at = find(table.keys, cell);
-  return table.keys[at] === cell ? (table.values[at] as number) : UNSET;
-}
-
-function remember(table: Table, state: number, classId: number, value: number): void {
-  const cell = state * table.width + classId;
-  if (table.dense !== undefined && cell >= table.dense.length) {
-    if (cell < DENSE_CELLS) {
-      const before = table.dense.length;
-      table.dense = grown(table.dense, cell + table.width).fill(UNSET, before);
-    } else {
-      spill(table);
-    }
-  }
-  if (table.dense !== undefined) {
-    table.dense[cell] = value;
-    return;
-  }
-  if (2 * table.size >= table.keys.length) rehash(table, 2 * table.keys.length);
-  const at = find(table.keys, cell);
-  if (table.keys[at] !== cell) table.size++;
-  table.keys[at] = cell;
-  table.values[at] = value;
-}
-
-function spill(table: Table): void {
-  const dense = table.dense as Int32Array;
-  let filled = 0;
-  for (const value of dense) if (value !== UNSET) filled++;
-  let capacity = 1 << 12;
-  while (capacity < 4 * filled) capacity *= 2;
-  table.keys = new Float64Array(capacity).fill(-1);
-  table.values = new Int32Array(capacity);
-  dense.forEach((value, cell) => {
-    if (value === UNSET) return;
-    const at = find(table.keys, cell);
-    table.keys[at] = cell;
-    table.values[at] = value;
-  });
-  table.size = filled;
-  table.dense = undefined;
-}
-
-function rehash(table: Table, capacity: number): void {
-  const { keys, values } = table;
-  table.keys = new Float64Array(capacity).fill(-1);
-  table.values = new Int32Array(capacity);
-  for (let i = 0; i < keys.length; i++) {
-    const key = keys[i] as number;
-    if (key < 0) continue;
-    const at = find(table.keys, key);
-    table.keys[at] = key;
-    table.values[at] = values[i] as number;
-  }
-}
-
-/** Where the key is, or the empty cell (-1) where it belongs. Cells pass 2^32, so both halves are mixed. */
-function find(keys: Float64Array, key: number): number {
-  const mask = keys.length - 1;
-  let hash = Math.imul((key % 4294967296) ^ Math.imul(key / 4294967296, 0x85ebca6b), 0x9e3779b1);
-  hash ^= hash >>> 15;
-  let at = hash & mask;
-  while (keys[at] !== key && keys[at] !== -1) at = (at + 1) & mask;
-  return at;
 }

@@ -1,7 +1,7 @@
 // All that a history so far allows, as a set of configurations, and how one more return narrows it. What an
 // operation returned is not known while others return, and may change what they meant. So the frontiers at the returns
 // since its call are kept, and passed once more when it is known.
-import { idOfClass, isReadOnly, NOT_POSSIBLE, stateAfter, type Tables } from './watch-tables.ts';
+import { IMPOSSIBLE, idOfClass, next, type Transitions } from './transitions.ts';
 
 export interface Configuration {
   readonly state: number;
@@ -12,7 +12,7 @@ export interface Configuration {
 }
 
 /** An operation that was called and is not yet known to be lost. */
-export interface Pending<I, O> {
+export interface Pending<I> {
   readonly input: I;
   readonly slot: number;
   /** The number of returns before its call. */
@@ -21,18 +21,17 @@ export interface Pending<I, O> {
   classId: number;
   /** The number of returns before its own; endless while it is under way. */
   due: number;
-  output: O | undefined;
 }
 
 /** One return, and all that there is to know to pass it again. */
-export interface Level<I, O> {
+export interface Level<I> {
   readonly before: readonly Configuration[];
   /** Operations that were lost since the return before: from here on they are counted. */
   readonly folds: readonly Fold[];
   /** By class of lost operations, how many there are. */
   readonly lost: readonly LostCount[];
-  readonly underWay: readonly Pending<I, O>[];
-  readonly target: Pending<I, O>;
+  readonly underWay: readonly Pending<I>[];
+  readonly target: Pending<I>;
 }
 
 export interface Fold {
@@ -51,23 +50,23 @@ export const VANISHED = -1;
 export const MOST_SLOTS = 53;
 
 /** The class of an operation of which only the input is known. */
-export function supposedClass<S, I, O>(tables: Tables<S, I, O>, input: I): number {
+export function supposedClass<S, I, O>(tables: Transitions<S, I, O>, input: I): number {
   const classId = idOfClass(tables, input, tables.model.supposeLost?.(input));
-  return isReadOnly(tables, classId) ? VANISHED : classId;
+  return tables.classes[classId]?.readOnly ? VANISHED : classId;
 }
 
 /** The configurations after the return; none if nothing explains it; `undefined` if there are more than `most`. */
 export function pass<S, I, O>(
-  tables: Tables<S, I, O>,
-  { before, folds, lost, underWay, target }: Level<I, O>,
+  tables: Transitions<S, I, O>,
+  { before, folds, lost, underWay, target }: Level<I>,
   most: number,
   spend: (configurations: number) => void,
 ): readonly Configuration[] | undefined {
   // Of operations that do the same, the one that is due first may as well be first.
-  const movers: Pending<I, O>[] = [];
-  const readers: Pending<I, O>[] = [];
+  const movers: Pending<I>[] = [];
+  const readers: Pending<I>[] = [];
   for (const one of underWay) {
-    if (one.classId !== VANISHED) (isReadOnly(tables, one.classId) ? readers : movers).push(one);
+    if (one.classId !== VANISHED) (tables.classes[one.classId]?.readOnly ? readers : movers).push(one);
   }
   movers.sort((a, b) => a.due - b.due);
   const met = makeSet();
@@ -83,7 +82,7 @@ export function pass<S, I, O>(
       return undefined;
     }
     const here = met.all[head] as Configuration;
-    if (met.size > 1 && met.isSuperseded(here)) continue;
+    if (met.isSuperseded(here)) continue;
     expand(here);
   }
   spend(met.all.length);
@@ -92,7 +91,7 @@ export function pass<S, I, O>(
   function reach(state: number, before: number, used: readonly number[]): void {
     let taken = before;
     for (const { slot, classId } of readers) {
-      if (!has(taken, slot) && stateAfter(tables, state, classId) !== NOT_POSSIBLE) taken += 2 ** slot;
+      if (!has(taken, slot) && next(tables, state, classId) !== IMPOSSIBLE) taken += 2 ** slot;
     }
     if (has(taken, target.slot)) passed.add({ state, taken: taken - bit, used });
     else met.add({ state, taken, used });
@@ -100,23 +99,23 @@ export function pass<S, I, O>(
 
   function expand({ state, taken, used }: Configuration): void {
     for (let i = 0; i < movers.length; i++) {
-      const { slot, classId } = movers[i] as Pending<I, O>;
+      const { slot, classId } = movers[i] as Pending<I>;
       if (has(taken, slot) || isTried(i, taken, classId, true)) continue;
-      const after = stateAfter(tables, state, classId);
-      if (after !== NOT_POSSIBLE) reach(after, taken + 2 ** slot, used);
+      const after = next(tables, state, classId);
+      if (after !== IMPOSSIBLE) reach(after, taken + 2 ** slot, used);
     }
     for (let i = 0; i < lost.length; i++) {
       const { classId, count } = lost[i] as LostCount;
       if ((used[i] ?? 0) >= count || isTried(movers.length, taken, classId, false)) continue;
-      const after = stateAfter(tables, state, classId);
-      if (after !== NOT_POSSIBLE && after !== state) reach(after, taken, withOneMore(used, i));
+      const after = next(tables, state, classId);
+      if (after !== IMPOSSIBLE && after !== state) reach(after, taken, withOneMore(used, i));
     }
   }
 
   /** Of two that have not returned it is not known which will be due first. */
   function isTried(before: number, taken: number, classId: number, isDueKnown: boolean): boolean {
     for (let j = 0; j < before; j++) {
-      const { classId: other, slot, due } = movers[j] as Pending<I, O>;
+      const { classId: other, slot, due } = movers[j] as Pending<I>;
       if (other === classId && !has(taken, slot) && (!isDueKnown || due < Number.POSITIVE_INFINITY)) return true;
     }
     return false;
@@ -157,9 +156,8 @@ function makeSet() {
   const byKey = new Map<number | string, Configuration[]>();
   const all: Configuration[] = [];
   let hasSuperseded = false;
-  const set = {
+  return {
     all,
-    size: 0,
     add(one: Configuration): void {
       const key = keyOf(one);
       const same = byKey.get(key);
@@ -173,12 +171,10 @@ function makeSet() {
         byKey.set(key, kept);
       }
       all.push(one);
-      set.size = all.length;
     },
     isSuperseded: (one: Configuration): boolean => hasSuperseded && !byKey.get(keyOf(one))?.includes(one),
     live: (): readonly Configuration[] => (hasSuperseded ? [...byKey.values()].flat() : all),
   };
-  return set;
 }
 
 function keyOf({ state, taken }: Configuration): number | string {

@@ -1,7 +1,10 @@
 // One partition of a history that is watched: its operations under way, its frontier, and the returns that may have to be
 // passed again. Everything that grows is cut back: returns to the oldest call under way, tables to what is still in use, and
 // the operations kept for a counterexample to a window.
+
+import { idOfClass, idOfState, makeTransitions } from './transitions.ts';
 import type { Model, Operation } from './types.ts';
+import type { WatchSize } from './watch.ts';
 import {
   type Configuration,
   type Fold,
@@ -14,7 +17,6 @@ import {
   supposedClass,
   VANISHED,
 } from './watch-frontier.ts';
-import { idOfClass, idOfState, makeTables } from './watch-tables.ts';
 import { type Kept, makeKeeper, type Record } from './watch-window.ts';
 
 export interface Part<S, I, O> {
@@ -30,20 +32,12 @@ export interface Part<S, I, O> {
   /** What is kept of the operations. */
   readonly kept: Kept<S, I, O> | undefined;
   /** For tests: what is held in memory. */
-  size(): Size;
+  size(): WatchSize;
 }
 
 export interface Handle<I, O> {
-  readonly pending: Pending<I, O>;
+  readonly pending: Pending<I>;
   readonly record: Record<I, O>;
-}
-
-export interface Size {
-  readonly configurations: number;
-  readonly returns: number;
-  readonly operations: number;
-  readonly states: number;
-  readonly classes: number;
 }
 
 export interface Limits {
@@ -60,16 +54,16 @@ export function makePart<S, I, O>(
   limits: Limits,
   spend: (configurations: number) => void,
 ): Part<S, I, O> {
-  let tables = makeTables(model);
+  let tables = makeTransitions(model);
   let frontier: readonly Configuration[] = [{ state: idOfState(tables, model.init), taken: 0, used: [] }];
   let before = frontier;
   /** The returns from number `first` on. */
-  let levels: Level<I, O>[] = [];
+  let levels: Level<I>[] = [];
   let first = 0;
   let folds: Fold[] = [];
   let lost: readonly LostCount[] = [];
-  const underWay = new Set<Pending<I, O>>();
-  const slots: (Pending<I, O> | undefined)[] = [];
+  const underWay = new Set<Pending<I>>();
+  const slots: (Pending<I> | undefined)[] = [];
   let cutAt = LEAST_CUT;
   const keeper = makeKeeper<S, I, O>(model.init, limits.window);
   let excuse = '';
@@ -81,7 +75,7 @@ export function makePart<S, I, O>(
       if (slot < 0) slot = slots.length;
       const classId = supposedClass(tables, input);
       const since = first + levels.length;
-      const pending = { input, slot, since, classId, due: Number.POSITIVE_INFINITY, output: undefined };
+      const pending = { input, slot, since, classId, due: Number.POSITIVE_INFINITY };
       slots[slot] = pending;
       underWay.add(pending);
       const record = { index, operation: { process, input, call: time } as Operation<I, O> };
@@ -98,7 +92,6 @@ export function makePart<S, I, O>(
       const now = first + levels.length;
       const supposed = pending.classId;
       pending.due = now;
-      pending.output = output;
       pending.classId = idOfClass(tables, pending.input, output);
       const again = supposed !== pending.classId && pending.since < now;
       if (again && pending.since < first) {
@@ -147,7 +140,7 @@ export function makePart<S, I, O>(
 
   function passFrom(number: number): boolean | undefined {
     for (let i = number - first; i < levels.length; i++) {
-      const level = levels[i] as Level<I, O>;
+      const level = levels[i] as Level<I>;
       const own = i > number - first ? { ...level, before: frontier } : level;
       levels[i] = own;
       const after = pass(tables, own, limits.configurations, spend);
@@ -185,7 +178,7 @@ export function makePart<S, I, O>(
   /** New tables with only what is in use. */
   function cutTables(): void {
     const old = tables;
-    tables = makeTables(model);
+    tables = makeTransitions(model);
     const renewed = new Map<readonly Configuration[], readonly Configuration[]>();
     const renew = (configurations: readonly Configuration[]): readonly Configuration[] => {
       let now = renewed.get(configurations);
@@ -199,7 +192,7 @@ export function makePart<S, I, O>(
       const its = old.classes[classId];
       return its === undefined ? VANISHED : idOfClass(tables, its.input, its.output);
     };
-    const pendings = new Set<Pending<I, O>>(underWay);
+    const pendings = new Set<Pending<I>>(underWay);
     for (const level of levels) for (const one of level.underWay) pendings.add(one);
     for (const one of pendings) one.classId = classOf(one.classId);
     const renewLost = (counts: readonly LostCount[]): readonly LostCount[] =>

@@ -2,7 +2,7 @@
 // It is as strict as the checker of whole histories, at every moment, and forgets nearly everything: once no operation
 // is under way, all that a history was is the states in which it may have left the object.
 import { checkOperations } from './check.ts';
-import { describeAny, describeOperation, describeValue } from './model.ts';
+import { describeAny, operationText, stateText } from './model.ts';
 import type { Counterexample, Model, Operation } from './types.ts';
 import { type Handle, makePart, type Part } from './watch-partition.ts';
 
@@ -214,10 +214,10 @@ interface Stuck<I, O> {
 }
 
 function convict<S, I, O>(model: Model<S, I, O>, part: Part<S, I, O>, stuck: Stuck<I, O>): WatchInvalid<S, I, O> {
-  const { index, process, input, output, events, configurations } = stuck;
+  const { index, process, events, configurations } = stuck;
   const states = part.states();
-  const name = model.describe?.(input, output) ?? describeOperation(input, output);
-  const among = states.slice(0, 32).map((state) => model.describeState?.(state) ?? describeValue(state));
+  const name = operationText(model, stuck);
+  const among = states.slice(0, 32).map((state) => stateText(model, state));
   const where = part.key === undefined ? '' : ` of ${JSON.stringify(part.key)}`;
   let evidence: WatchEvidence<S, I, O> | undefined | 'not yet' = 'not yet';
   return {

@@ -1,9 +1,12 @@
 // Operations put into an order that is there already. That this is always possible for a read that saw
 // nothing. In an order that keeps to calls and returns, each operation has a moment, which is the latest call so far;
 // the read joins at the moment of its own call.
+import { countWhile } from '../lists.ts';
+import { inBuckets } from './positions.ts';
+import { ascending, sortBy } from './sort.ts';
 
 /** By place in the order: the latest call up to there. None of the operations from there on returned earlier. */
-export function moments(order: Int32Array, call: Float64Array): Float64Array {
+export function moments(order: ArrayLike<number>, call: Float64Array): Float64Array {
   const moment = new Float64Array(order.length);
   let latest = Number.NEGATIVE_INFINITY;
   for (let place = 0; place < order.length; place++) {
@@ -13,40 +16,28 @@ export function moments(order: Int32Array, call: Float64Array): Float64Array {
   return moment;
 }
 
-/** For each of `extras`, which are sorted by call: how many operations of the order have their moment before its call. */
-export function gapsByCall(moment: Float64Array, extras: Int32Array, call: Float64Array): Int32Array {
-  const gaps = new Int32Array(extras.length);
-  let gap = 0;
-  for (let i = 0; i < extras.length; i++) {
-    const called = call[extras[i] as number] as number;
-    while (gap < moment.length && (moment[gap] as number) < called) gap++;
-    gaps[i] = gap;
-  }
-  return gaps;
-}
-
 /** The order with each extra after as many of the order's operations as its gap says; within a gap as they are given. */
-export function insert(order: Int32Array, extras: Int32Array, gaps: Int32Array): Int32Array {
-  const from = new Int32Array(order.length + 2);
-  for (let i = 0; i < gaps.length; i++) from[(gaps[i] as number) + 1] = (from[(gaps[i] as number) + 1] as number) + 1;
-  for (let gap = 0; gap <= order.length; gap++) from[gap + 1] = (from[gap + 1] as number) + (from[gap] as number);
-  const whole = new Int32Array(order.length + extras.length);
-  // What precedes an operation: those before it in the order, and the extras of the gaps up to it.
-  for (let place = 0; place < order.length; place++) {
-    whole[place + (from[place + 1] as number)] = order[place] as number;
-  }
-  const next = from;
-  for (let i = 0; i < extras.length; i++) {
-    const gap = gaps[i] as number;
-    whole[gap + (next[gap] as number)] = extras[i] as number;
-    next[gap] = (next[gap] as number) + 1;
-  }
-  return whole;
+export function insert(order: ArrayLike<number>, extras: ArrayLike<number>, gaps: ArrayLike<number>): number[] {
+  return inBuckets(order.length + 1, (put) => {
+    for (let i = 0; i < extras.length; i++) put(gaps[i] as number, extras[i] as number);
+    for (let place = 0; place < order.length; place++) put(place, order[place] as number);
+  });
 }
 
-/** As an array, several times faster than `Array.from`. */
-export function toArray(numbers: Int32Array): number[] {
-  const array = new Array<number>(numbers.length);
-  for (let i = 0; i < numbers.length; i++) array[i] = numbers[i] as number;
-  return array;
+/**
+ * The order, and each read after at least as many of its operations as it must, or more if they took effect before it was
+ * called. (Where it must be after exactly as many, that is so: no later one took effect before its call.)
+ */
+export function withReads(
+  { order, moment }: { readonly order: ArrayLike<number>; readonly moment: Float64Array },
+  call: Float64Array,
+  reads: readonly number[],
+  counts: readonly number[] = [],
+): number[] {
+  const calls = new Float64Array(reads.map((op) => call[op] as number));
+  const byCall = sortBy(calls, ascending(reads.length));
+  const before = (read: number): number => countWhile(moment, (at) => at < (calls[read] as number));
+  const gaps = byCall.map((read) => Math.max(before(read), counts[read] ?? 0));
+  const sorted = byCall.map((read) => reads[read] as number);
+  return insert(order, sorted, gaps);
 }

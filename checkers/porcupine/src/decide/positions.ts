@@ -13,17 +13,27 @@ export interface Positions {
   readonly end: number;
 }
 
-export function positionsOf(operations: readonly Operation<unknown, unknown>[]): Positions {
+/** By operation. The return of a lost one is infinity. */
+export interface Times {
+  readonly call: Float64Array;
+  readonly return: Float64Array;
+}
+
+/** @param size with more than there are operations, the last are before all time */
+export function timesOf(operations: readonly Operation[], size = operations.length): Times {
+  const call = new Float64Array(size).fill(Number.NEGATIVE_INFINITY);
+  const returns = call.slice();
+  operations.forEach((operation, op) => {
+    call[op] = operation.call;
+    returns[op] = operation.return ?? Number.POSITIVE_INFINITY;
+  });
+  return { call, return: returns };
+}
+
+export function positionsOf(operations: readonly Operation[]): Positions {
   const count = operations.length;
-  const calls = new Float64Array(count);
-  const returns = new Float64Array(count);
-  let lost = 0;
-  for (let op = 0; op < count; op++) {
-    const { call, return: returned } = operations[op] as Operation;
-    calls[op] = call;
-    returns[op] = returned ?? Number.POSITIVE_INFINITY;
-    if (returned === undefined) lost++;
-  }
+  const { call: calls, return: returns } = timesOf(operations);
+  const lost = operations.filter((operation) => operation.return === undefined).length;
   const byCall = sortBy(calls, ascending(count));
   const byReturn = sortBy(returns, ascending(count)); // the lost ones are last
   const end = 2 * count - lost;
@@ -46,12 +56,7 @@ export function positionsOf(operations: readonly Operation<unknown, unknown>[]):
 
 /** Indices in ascending order of keys that are positions from 0 to `end`. Stable. */
 export function byPosition(keys: Int32Array, end: number): Int32Array {
-  const next = new Int32Array(end + 2);
-  for (let i = 0; i < keys.length; i++) addTo(next, (keys[i] as number) + 1, 1);
-  addUp(next);
-  const order = new Int32Array(keys.length);
-  for (let i = 0; i < keys.length; i++) order[takeFrom(next, keys[i] as number)] = i;
-  return order;
+  return new Int32Array(inBuckets(end + 1, (put) => keys.forEach(put)));
 }
 
 /**
@@ -66,7 +71,8 @@ export function inBuckets(end: number, fill: (put: (position: number, item: numb
   addUp(next);
   const items = new Array<number>(next[end] as number).fill(0);
   fill((position, item) => {
-    if (position < end) items[takeFrom(next, position)] = item;
+    if (position < end) items[next[position] as number] = item;
+    addTo(next, position, 1);
   });
   return items;
 }
@@ -82,10 +88,4 @@ export function addUp(counts: Int32Array): void {
     sum += counts[at] as number;
     counts[at] = sum;
   }
-}
-
-function takeFrom(next: Int32Array, at: number): number {
-  const taken = next[at] as number;
-  next[at] = taken + 1;
-  return taken;
 }

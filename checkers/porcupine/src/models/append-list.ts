@@ -1,5 +1,5 @@
 // A log: append to its end, read all of it. Like key-value's strings, but the elements of a read are already apart.
-import { decideAppendList } from '../decide/append-list.ts';
+import { decideAppendList } from '../decide-log/log.ts';
 import { canonicalKey, sameJson } from '../key.ts';
 import { defineModel } from '../model.ts';
 

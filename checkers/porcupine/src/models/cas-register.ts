@@ -1,11 +1,12 @@
 // A register with compare-and-set. Opinions differ on the failed one: Porcupine's etcd model holds that the value was then
 // not `from`, Jepsen and Knossos that the operation did not happen, which says nothing. Histories exist whose verdict
 // depends on it, so it is a choice, and the second, which claims less, is the default.
-import { decideCasRegister } from '../decide/cas-register.ts';
+
+import { decideCasRegister } from '../decide-register/cas-register.ts';
 import { canonicalKey, sameJson } from '../key.ts';
+import { groupBy } from '../lists.ts';
 import { defineModel } from '../model.ts';
 import { casKey, readKey, writeKey } from './class-keys.ts';
-import { singularValues } from './pins.ts';
 
 export type CasRegisterInput<V> =
   | { readonly action: 'read' }
@@ -35,18 +36,18 @@ export function casRegister<V>({ initial, failedCas = 'nothing' }: CasRegisterOp
     decide: (operations) => decideCasRegister({ initial, failedCas }, operations),
     overwrites: (input) => input.action === 'write',
     pin(operations) {
-      const written = operations.flatMap(({ input, output, return: returned }) => {
-        if (input.action === 'write') return [input.value];
-        return input.action === 'cas' && (returned === undefined || output === undefined || output === true)
-          ? [input.to]
-          : [];
-      });
-      const singular = singularValues(initial, written);
+      // A value is there during one stretch only if it is made once. Lost operations count, since each may have taken effect.
+      const made = [initial];
+      for (const { input, output, return: returned } of operations) {
+        if (input.action === 'write') made.push(input.value);
+        if (input.action === 'cas' && (returned === undefined || output !== false)) made.push(input.to);
+      }
+      const byKey = groupBy(made, canonicalKey);
       return (input, output) => {
         const needsState = input.action === 'read' ? output !== undefined : input.action === 'cas' && output === true;
         if (!needsState) return undefined;
         const key = canonicalKey(input.action === 'cas' ? input.from : output);
-        return singular.has(key) ? key : undefined;
+        return byKey.get(key)?.length === 1 ? key : undefined;
       };
     },
     classKey(input, output) {

@@ -1,5 +1,5 @@
 // A number that is added to. All additions of one amount are alike to the checker, so even hundreds of lost ones are cheap.
-import { decideCounter } from '../decide/counter.ts';
+import { decideCounter } from '../decide-log/counter.ts';
 import { defineModel } from '../model.ts';
 
 export type CounterInput = { readonly action: 'add'; readonly by: number } | { readonly action: 'read' };

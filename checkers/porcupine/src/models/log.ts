@@ -1,6 +1,6 @@
 // An ordered log, as of Kafka's partitions or etcd's revisions: an append is told its offset, and any offset can be read.
 // A read beyond the end returns null, which is an observation, that the log was no longer than that.
-import { decideLog } from '../decide/log.ts';
+import { decideLog } from '../decide-log/log.ts';
 import { canonicalKey, sameJson } from '../key.ts';
 import { defineModel } from '../model.ts';
 

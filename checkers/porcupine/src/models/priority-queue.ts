@@ -1,7 +1,7 @@
 // The smallest value leaves first, whoever came first. The state is sorted, so that equal contents are equal JSON: unlike in
 // a queue, the order of concurrent insertions is soon forgotten.
-import { decidePriorityQueue } from '../decide/priority-queue.ts';
-import { isSmaller } from '../decide/smaller.ts';
+import { decidePriorityQueue } from '../decide-collection/priority-queue.ts';
+import { isSmaller } from '../decide-collection/smaller.ts';
 import { defineModel } from '../model.ts';
 
 export type PriorityQueueInput<V extends number | string> =

@@ -1,5 +1,5 @@
 // A set of values. The state is a list without duplicates, sorted by key, so that equal sets are equal JSON.
-import { decideSet } from '../decide/set.ts';
+import { decideSet } from '../decide-set/set.ts';
 import { canonicalKey } from '../key.ts';
 import { defineModel } from '../model.ts';
 

@@ -1,6 +1,6 @@
 // Last in, first out. The state's last value is the top. Where pushed values repeat the search has to try every order of
 // concurrent pushes; only what was popped in between tells them apart.
-import { decideStack } from '../decide/stack.ts';
+import { decideStack } from '../decide-collection/stack.ts';
 import { sameJson } from '../key.ts';
 import { defineModel } from '../model.ts';
 

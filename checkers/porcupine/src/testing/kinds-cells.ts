@@ -1,6 +1,6 @@
 // Kinds whose values hardly ever repeat, so that the models mostly decide by themselves, and the log, which is new with them.
 import fc from 'fast-check';
-import { decideAppendList } from '../decide/append-list.ts';
+import { decideAppendList } from '../decide-log/log.ts';
 import {
   type AppendListInput,
   appendList,

@@ -72,7 +72,7 @@ export function judgeShortcuts({ model, operations }: LostHeavy): LostHeavyOutco
   };
   let shortcuts = 0;
   for (const way of ways) {
-    const posed = () => pose(model, undefined, [...operations.keys()], operations, way);
+    const posed = () => pose(model, operations, way);
     const how = JSON.stringify(way);
     const problem = posed();
     const freedom = freedomOf(problem);

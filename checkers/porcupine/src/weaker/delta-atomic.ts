@@ -1,6 +1,8 @@
 // Bounded staleness, counted in time: a read may return what was right up to delta earlier. It is
 // linearizability of the same history in which every read was called delta earlier, so only finitely many deltas matter.
+
 import { checkOperations } from '../check.ts';
+import { countWhile } from '../lists.ts';
 import { type RegisterInput, register } from '../models/register.ts';
 import type { CheckOptions, Operation, Result } from '../types.ts';
 import type { Smallest } from './k-atomic.ts';
@@ -75,7 +77,7 @@ function readsEarlier<V>(operations: readonly Operation<RegisterInput<V>, V>[], 
   return operations.map((one) => {
     if (one.input.action !== 'read') return one;
     // With rounding, `call - (call - return)` may be later than that return, which should just be concurrent.
-    const reached = returns[firstFrom(returns, (returned) => one.call - returned <= delta)];
+    const reached = returns[countWhile(returns, (returned) => one.call - returned > delta)];
     return { ...one, call: Math.min(one.call - delta, reached ?? one.call) };
   });
 }
@@ -89,8 +91,8 @@ function middleDifference(calls: readonly number[], returns: Float64Array, low: 
   const medians: { at: number; weight: number }[] = [];
   let total = 0;
   for (const call of calls) {
-    const from = firstFrom(returns, (returned) => call - returned < high);
-    const to = firstFrom(returns, (returned) => call - returned <= low);
+    const from = countWhile(returns, (returned) => call - returned >= high);
+    const to = countWhile(returns, (returned) => call - returned > low);
     if (from >= to) continue;
     medians.push({ at: call - (returns[(from + to) >> 1] as number), weight: to - from });
     total += to - from;
@@ -102,16 +104,4 @@ function middleDifference(calls: readonly number[], returns: Float64Array, low: 
     if (2 * before >= total) return at;
   }
   return undefined;
-}
-
-/** The first place from which `holds` is true; it must stay so. */
-function firstFrom(sorted: Float64Array, holds: (value: number) => boolean): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (holds(sorted[middle] as number)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }

@@ -2,6 +2,7 @@
 // another stretch of the same object, all of the first stretch has to come before the second begins (Gibbons and Korach 1997,
 // of registers whose writes are distinct). Drawn again and again until nothing new follows, or a circle closes, which convicts
 // in polynomial time what the search could only exhaust.
+import { countWhile, groupBy } from '../lists.ts';
 import type { ProgramOrder } from './program-order.ts';
 import type { Stretch } from './stretches.ts';
 
@@ -58,7 +59,7 @@ export function findForced(program: ProgramOrder, stretches: readonly Stretch[])
       for (const later of stretchesOf[op] as number[]) {
         const { partition } = stretches[later] as Stretch;
         for (let process = 0; process < due.length; process++) {
-          const other = latest(related.get(process)?.get(partition), before[op]?.[process] as number, placeOf);
+          const other = latest(related[process]?.get(partition), before[op]?.[process] as number, placeOf);
           if (other < 0) continue;
           for (const earlier of stretchesOf[other] as number[]) {
             if (precede(earlier, later)) isNew = true;
@@ -83,33 +84,13 @@ export function findForced(program: ProgramOrder, stretches: readonly Stretch[])
 
 /** By process and partition: the operations that returned and belong to a stretch of it, in order. */
 function byProcess(program: ProgramOrder, stretches: readonly Stretch[], stretchesOf: readonly number[][]) {
-  return new Map(
-    program.due.map((ops, process) => {
-      const byPartition = new Map<number, number[]>();
-      for (const op of ops) {
-        const [stretch] = stretchesOf[op] as number[];
-        if (stretch === undefined) continue;
-        const { partition } = stretches[stretch] as Stretch;
-        const its = byPartition.get(partition);
-        if (its) its.push(op);
-        else byPartition.set(partition, [op]);
-      }
-      return [process, byPartition] as const;
-    }),
-  );
+  const partitionOf = (op: number): number | undefined => stretches[stretchesOf[op]?.[0] ?? -1]?.partition;
+  return program.due.map((ops) => groupBy(ops, partitionOf));
 }
 
 /** The last of `ops` at a place below `bound`, or -1. */
 function latest(ops: readonly number[] | undefined, bound: number, placeOf: Int32Array): number {
-  if (ops === undefined) return -1;
-  let low = 0;
-  let high = ops.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((placeOf[ops[middle] as number] as number) < bound) low = middle + 1;
-    else high = middle;
-  }
-  return low === 0 ? -1 : (ops[low - 1] as number);
+  return ops?.[countWhile(ops, (op) => (placeOf[op] as number) < bound) - 1] ?? -1;
 }
 
 /** By node and process, how many operations come before it along the links; or a circle of nodes. */

@@ -1,6 +1,8 @@
 // What each process did, in its own order, and nothing of what real time says about two of them. A process may
 // have several operations under way at once, and a lost one may take effect at any later time; neither precedes the other
 // operations that it overlaps, so a process is not always a chain.
+import { countWhile, groupBy, idOf } from '../lists.ts';
+import { byReturn } from '../timeline.ts';
 import type { Operation } from '../types.ts';
 
 export interface ProgramOrder {
@@ -18,22 +20,12 @@ export interface ProgramOrder {
 
 export function programOrder(operations: readonly Operation[]): ProgramOrder {
   const ids = new Map<number | string, number>();
-  const processOf = new Int32Array(operations.length);
-  const byProcess: number[][] = [];
-  operations.forEach(({ process, return: returned }, op) => {
-    let id = ids.get(process);
-    if (id === undefined) {
-      id = ids.size;
-      ids.set(process, id);
-      byProcess.push([]);
-    }
-    processOf[op] = id;
-    if (returned !== undefined) byProcess[id]?.push(op);
-  });
+  const processOf = Int32Array.from(operations, ({ process }) => idOf(ids, process));
+  const byProcess = groupBy(byReturn(operations), (op) => processOf[op]);
   const returnOf = (op: number): number => operations[op]?.return as number;
-  const due = byProcess.map((ops) => Int32Array.from(ops).sort((a, b) => returnOf(a) - returnOf(b) || a - b));
+  const due = [...ids.values()].map((id) => Int32Array.from(byProcess.get(id) ?? []));
   const needs = Int32Array.from(operations, ({ call }, op) =>
-    countBefore(due[processOf[op] as number] as Int32Array, returnOf, call),
+    countWhile(due[processOf[op] as number] as Int32Array, (other) => returnOf(other) < call),
   );
   const leastNeeds = due.map((ops) => {
     const least = Int32Array.from(ops, (op) => needs[op] as number);
@@ -42,16 +34,4 @@ export function programOrder(operations: readonly Operation[]): ProgramOrder {
   });
   const isChain = due.map((ops) => ops.every((op, i) => needs[op] === i));
   return { due, isChain, leastNeeds, processOf, needs };
-}
-
-/** How many of `ops` returned before `time`. */
-function countBefore(ops: Int32Array, returnOf: (op: number) => number, time: number): number {
-  let low = 0;
-  let high = ops.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (returnOf(ops[middle] as number) < time) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -1,6 +1,8 @@
 // Regular and safe registers, with any number of writers. Each read is judged by itself. Two reads may see two
 // writes in opposite orders and both be right, which is why this takes n log n where linearizability needs a search.
+
 import { canonicalKey } from '../key.ts';
+import { countWhile } from '../lists.ts';
 import { describeOperation } from '../model.ts';
 import type { RegisterInput } from '../models/register.ts';
 import type { Operation } from '../types.ts';
@@ -118,14 +120,6 @@ function latest(ops: readonly number[], by: (op: number) => number, of: (op: num
     greatest.push(before === undefined || of(op) > of(before) ? op : before);
   }
   return (bound: number, orEqual: boolean): number | undefined => {
-    let low = 0;
-    let high = sorted.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      const at = by(sorted[middle] as number);
-      if (at < bound || (orEqual && at === bound)) low = middle + 1;
-      else high = middle;
-    }
-    return greatest[low - 1];
+    return greatest[countWhile(sorted, (op) => by(op) < bound || (orEqual && by(op) === bound)) - 1];
   };
 }

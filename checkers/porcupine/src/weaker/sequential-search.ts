@@ -1,7 +1,9 @@
 // The search behind `checkSequential`: depth first over how far each process has come, which lost operations took effect, and
 // the state of every partition. There is no time here, so nothing is ever too late; a dead end is only found
 // when no process can go on. What real time would have done first is tried first, for most histories nearly kept to it.
+
 import { canonicalKey } from '../key.ts';
+import { groupBy } from '../lists.ts';
 import type { Model, Operation } from '../types.ts';
 import { type Configurations, makeConfigurations } from './configurations.ts';
 import { findForced } from './forced.ts';
@@ -61,14 +63,8 @@ export function poseSequential<S, I, O>(
       if ((program.needs[op] as number) < place) bitOf[op] = bits++;
     });
   }
-  const byClass = new Map<string, number[]>();
-  operations.forEach(({ input, return: returned }, op) => {
-    if (returned !== undefined || steps.isReadOnly(op)) return;
-    const key = canonicalKey(input);
-    const alike = byClass.get(key);
-    if (alike) alike.push(op);
-    else byClass.set(key, [op]);
-  });
+  const optional = [...operations.keys()].filter((op) => operations[op]?.return === undefined && !steps.isReadOnly(op));
+  const byClass = groupBy(optional, (op) => canonicalKey(operations[op]?.input));
   const stretches =
     program.isChain.every(Boolean) && operations.length * program.due.length <= MOST_CLOCKS
       ? findStretches(operations, steps)

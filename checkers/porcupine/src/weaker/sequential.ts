@@ -1,7 +1,7 @@
 // Sequential consistency: one order that explains all, in which each process finds its own operations in its own order. What
 // real time says about two processes is nothing. It is not compositional. Two objects that are each sequentially
 // consistent may not be so together, so the whole history is searched at once, whatever partitions the model has.
-import { describeOperation, describeValue } from '../model.ts';
+import { operationText, stateText } from '../model.ts';
 import type { CheckOptions, Model, Operation, Unknown } from '../types.ts';
 import { findLinearOrder } from './linear-order.ts';
 import { type Ended, poseSequential, searchSequential } from './sequential-search.ts';
@@ -104,11 +104,8 @@ function told<S, I, O>(
   { order, heads, stateOf }: Ended<S>,
   circle: readonly number[] | undefined,
 ): SequentialCounterexample<S> {
-  const inWords = (state: S): string => model.describeState?.(state) ?? describeValue(state);
-  const name = (op: number): string => {
-    const { input, output } = operations[op] as Operation<I, O>;
-    return model.describe?.(input, output) ?? describeOperation(input, output);
-  };
+  const inWords = (state: S): string => stateText(model, state);
+  const name = (op: number): string => operationText(model, operations[op] as Operation<I, O>);
   const whose = (op: number): string => `${name(op)} by process ${operations[op]?.process}`;
   const partitionOf = (op: number): string | undefined => model.partition?.((operations[op] as Operation<I, O>).input);
   const partitions = [...new Set(heads.map(partitionOf))];

@@ -1,6 +1,7 @@
 // For objects that are overwritten as a whole: in which states each operation is possible, and which states the object can be in
 // during one stretch only, since one operation alone leads there. No word of the model is taken for it. All states
 // that any order could reach are tried, which for a register are as many as there are writes; where there are more, it gives up.
+import { groupBy } from '../lists.ts';
 import type { Operation } from '../types.ts';
 import type { Steps } from './steps.ts';
 
@@ -26,8 +27,7 @@ const MOST_STEPS = 1_000_000;
 /** `undefined`: the object has too many states for this. */
 export function findStretches(operations: readonly Operation[], steps: Steps<unknown>): Stretches | undefined {
   const all: Stretch[] = [];
-  for (let partition = 0; partition < steps.partitions; partition++) {
-    const own = [...operations.keys()].filter((op) => steps.partitionOf[op] === partition);
+  for (const own of groupBy(operations.keys(), (op) => steps.partitionOf[op]).values()) {
     const its = ofPartition(own);
     if (its === undefined) return undefined;
     if (its.impossible) return its;
@@ -37,13 +37,7 @@ export function findStretches(operations: readonly Operation[], steps: Steps<unk
 
   function ofPartition(own: readonly number[]): Stretches | undefined {
     const partition = steps.partitionOf[own[0] as number] as number;
-    const classes = new Map<number, number[]>();
-    for (const op of own) {
-      const classId = steps.classOf[op] as number;
-      const alike = classes.get(classId);
-      if (alike) alike.push(op);
-      else classes.set(classId, [op]);
-    }
+    const classes = groupBy(own, (op) => steps.classOf[op]);
     const states = reachable([...classes.values()].map(([op]) => op as number));
     if (states === undefined) return undefined;
     const leading = new Map<number, number[]>(states.map((state) => [state, []]));

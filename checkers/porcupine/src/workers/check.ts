@@ -1,10 +1,10 @@
 // Many partitions at once, each in the next worker that is free. The answer does not depend on how many workers
 // there are nor on which is faster. Partitions are searched in rounds with a limit of configurations that is fixed before the
 // round, and of several that have no order the first in line is the one that is told.
-import { checkOperations } from '../check.ts';
+import { checkOperations, expectTimed } from '../check.ts';
 import { DEFAULT_CONFIGURATIONS } from '../meter.ts';
+import { linearizationOf, type Partition as PartitionOf, partitioned } from '../partition.ts';
 import type { CheckOptions, Counterexample, Linearization, Operation, Result } from '../types.ts';
-import { byPartition } from '../weaker/linear-order.ts';
 import { makePool, type Pool } from './pool.ts';
 import { type AnyModel, asTaskModel, importModel, type Limits, type ModelReference, optionsOf } from './protocol.ts';
 import { processors, spawnWorker, type WorkerHandle } from './spawn.ts';
@@ -39,11 +39,12 @@ export async function checkInWorkers(
 ): Promise<Result<unknown>> {
   const task = asTaskModel(reference);
   const model = await importModel(task);
-  const partitions = partitionsOf(model, operations);
+  const partitions = partitioned(model, operations);
   const most = options.budget?.configurations ?? DEFAULT_CONFIGURATIONS;
   const milliseconds = options.budget?.milliseconds;
   // What checkOperations throws for should name operations by their own numbers, so it is asked here.
-  if (partitions.length < 2 || operations.some(isMistimed)) return checkOperations(model, operations, options);
+  expectTimed(operations);
+  if (partitions.length < 2) return checkOperations(model, operations, options);
   const deadline = milliseconds === undefined ? undefined : Date.now() + milliseconds;
   const limits: Limits = { deadline, megabytes: options.budget?.megabytes, explain: options.explain };
   const progress: Progress = {
@@ -57,9 +58,6 @@ export async function checkInWorkers(
   if (!options.keepFree) {
     const end = settle(progress, triedHere(model, partitions, most, limits));
     if (end) return end;
-    if (progress.open.length === 0) {
-      return { verdict: 'valid', linearizations: progress.linearizations, configurations: progress.spent };
-    }
   }
   const pool = makePool(options.spawn ?? spawnWorker, Math.max(1, options.workers ?? processors()), task, limits);
   try {
@@ -80,11 +78,7 @@ interface Progress {
   readonly linearizations: Linearization[];
 }
 
-export interface Partition {
-  readonly key: string | undefined;
-  readonly indices: readonly number[];
-  readonly operations: readonly Operation[];
-}
+export type Partition = PartitionOf<unknown, unknown, unknown>;
 
 async function inRounds(pool: Pool, progress: Progress): Promise<Result<unknown>> {
   const { most, deadline, total } = progress;
@@ -120,9 +114,7 @@ function settle(progress: Progress, results: readonly Result<unknown>[]): Result
       const counterexample = relocated(result.counterexample, one);
       return { verdict: 'invalid', counterexample, configurations: progress.spent };
     }
-    for (const { order } of result.linearizations) {
-      linearizations.push({ partition: one.key, order: order.map((op) => one.indices[op] as number) });
-    }
+    for (const { order } of result.linearizations) linearizations.push(linearizationOf(one, order));
   }
   progress.open = still;
   return undefined;
@@ -141,23 +133,9 @@ function triedHere(model: AnyModel, partitions: readonly Partition[], most: numb
   return results;
 }
 
-/** The smallest first, as in `checkOperations`. */
-function partitionsOf(model: AnyModel, operations: readonly Operation[]): Partition[] {
-  const all = [...byPartition(model, operations)].map(([key, indices]) => ({
-    key,
-    indices,
-    operations: indices.map((index) => operations[index] as Operation),
-  }));
-  return all.sort((a, b) => a.indices.length - b.indices.length);
-}
-
-function isMistimed({ call, return: returned }: Operation): boolean {
-  return !Number.isFinite(call) || (returned !== undefined && !(returned >= call && Number.isFinite(returned)));
-}
-
 /** A partition numbers its own operations from 0. */
 function relocated(its: Counterexample<unknown>, { indices }: Partition): Counterexample<unknown> {
-  const all = (op: number): number => indices[op] as number;
+  const all = (op: number): number => indices?.[op] ?? op;
   return {
     ...its,
     linearization: its.linearization.map((one) => ({ ...one, operation: all(one.operation) })),

@@ -1,11 +1,12 @@
 // A set that only grows, with reads of the whole. The larger read comes later and contains the smaller one, so that reads and
 // additions follow each other in blocks: what is new in a read was added after all reads before it. `contains`
 // never has to be placed; what it saw is as if the addition itself had been called or had returned then.
+
+import { withReads } from '../decide/insert.ts';
+import { ascending, sortBy } from '../decide/sort.ts';
 import type { Decision } from '../types.ts';
 import { ABSENT, PRESENT, type SetCalls, type SetOperation, SILENT } from './set.ts';
 import { type Chain, gatherChain } from './set-chain.ts';
-import { withReads } from './slots.ts';
-import { sortBy } from './sort.ts';
 
 /**
  * In O(n log n + the size of all reads). Nothing is removed, and no element is added twice.
@@ -53,8 +54,7 @@ export function decideGrowth(calls: SetCalls, operations: readonly SetOperation[
  * `silent` those that saw nothing, or no element.
  */
 function timesOfAdditions({ call, return: returns, meaning, element, adder }: SetCalls) {
-  const start = new Int32Array(meaning.length);
-  for (let op = 0; op < meaning.length; op++) start[op] = op;
+  const start = ascending(meaning.length);
   const end = start.slice();
   const silent: number[] = [];
   const seers: number[] = [];

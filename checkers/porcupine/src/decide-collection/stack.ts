@@ -2,10 +2,11 @@
 // are certainly inside, one value must lie below all of it, from before its beginning until after its end; any that can may.
 // What is left once that value is taken away falls apart at every moment that nothing covers any more, and the
 // pieces never meet again (decrease and conquer is from Lee and Mathur 2025; how the pieces are found here is our own).
+
+import { addTo, addUp, byPosition, inBuckets } from '../decide/positions.ts';
 import type { Decision, Operation } from '../types.ts';
 import { decideCollection, type Placement, type Stays } from './collection.ts';
 import { emptyMoments } from './emptiness.ts';
-import { addTo, addUp, byPosition, inBuckets } from './positions.ts';
 import { largestIn, makeCounts, makeLargest, NONE, setLargest } from './segment-tree.ts';
 
 type StackOperation = Operation<{ readonly action: 'push' | 'pop'; readonly value?: unknown }, unknown>;

@@ -1,11 +1,12 @@
 // Smallest first. A value is in the way only of larger ones and of removals that find nothing, so the smallest is placed
 // first, and each is removed as early as those before it allow. Nothing else need be tried, since a value that
 // leaves earlier is in the way for less long. (Lee and Mathur 2025 are the first with O(n log n); this way is our own.)
+
+import { inBuckets } from '../decide/positions.ts';
+import { ascending, sortBy } from '../decide/sort.ts';
 import type { Decision, Operation } from '../types.ts';
 import { decideCollection, type Placement, type Stays } from './collection.ts';
-import { inBuckets } from './positions.ts';
 import { isSmaller } from './smaller.ts';
-import { ascending, sortBy } from './sort.ts';
 
 type Value = number | string;
 type PriorityQueueOperation = Operation<

@@ -1,8 +1,9 @@
 // Which value a removal took that nobody saw: a guess, but a good one. It is good because whoever had to
 // wait for a value to be gone says by when it was, and the first to be gone were taken by the first who were called.
+
+import { ascending, sortBy } from '../decide/sort.ts';
 import type { Placement, Stays } from './collection.ts';
 import { largestIn, makeLargest, NONE, setLargest } from './segment-tree.ts';
-import { ascending, sortBy } from './sort.ts';
 
 /**
  * By value. A removal of `v` that comes after the insertion of `u` must also come after the removal of `u`, if

@@ -1,10 +1,12 @@
 // Compare-and-sets that failed, where that is an observation: the value was another one at that moment. This may
 // leave the question open. Each can go before or after the stretch of its value, and stretches could often be
 // in another order than in the three that are tried here.
+
+import { insert, moments } from '../decide/insert.ts';
+import { ascending, sortBy } from '../decide/sort.ts';
+import { groupBy } from '../lists.ts';
 import { type Arrangement, type Cells, lineUp } from './cells.ts';
-import { insert, moments } from './insert.ts';
 import { postpone } from './postpone.ts';
-import { ascending, sortBy } from './sort.ts';
 import type { Conviction } from './sources.ts';
 
 /** An order of all, the refused operations too, none of which meets its value. `undefined`: none was found, and there may be one. */
@@ -13,7 +15,7 @@ export function placeRefused(
   arrangement: Arrangement,
   refused: readonly number[],
   values: readonly number[],
-): Int32Array | Conviction | undefined {
+): number[] | Conviction | undefined {
   for (let i = 0; i < refused.length; i++) {
     const conviction = convict(cells, arrangement, refused[i] as number, values[i] as number);
     if (conviction) return conviction;
@@ -34,10 +36,10 @@ export function placeRefused(
 function placeInOrder(
   cells: Cells,
   { clusters }: Arrangement,
-  order: Int32Array,
+  order: readonly number[],
   refused: readonly number[],
   values: readonly number[],
-): Int32Array | undefined {
+): number[] | undefined {
   const call = Float64Array.from(refused, (op) => cells.call[op] as number);
   const returns = Float64Array.from(refused, (op) => cells.return[op] as number);
   const byCall = sortBy(call, ascending(refused.length));
@@ -81,24 +83,15 @@ function placeInOrder(
     extras.push(refused[i] as number);
     extraGaps.push(gap);
   }
-  return insert(order, Int32Array.from(extras), Int32Array.from(extraGaps));
+  return insert(order, extras, extraGaps);
 }
 
 /** Lost operations that nobody needed, each to be had once: one that leaves another value than `value`, called up to `until`. */
 function makeSpares({ call, return: returns, finds, makes }: Cells, of: Int32Array) {
-  const spares: number[] = [];
-  for (let op = 0; op < of.length; op++) {
-    if ((of[op] as number) < 0 && (makes[op] as number) >= 0 && returns[op] === Number.POSITIVE_INFINITY)
-      spares.push(op);
-  }
+  const isLost = (op: number): boolean => returns[op] === Number.POSITIVE_INFINITY;
+  const spares = ascending(of.length).filter((op) => of[op] === -1 && makes[op] !== -1 && isLost(op));
   /** By the value that they have to find, -1 for writes, the last to be called first. */
-  const byFind = new Map<number, number[]>();
-  for (const op of sortBy(call, Int32Array.from(spares)).reverse()) {
-    const key = finds[op] as number;
-    const same = byFind.get(key);
-    if (same) same.push(op);
-    else byFind.set(key, [op]);
-  }
+  const byFind = groupBy(sortBy(call, spares).reverse(), (op) => finds[op]);
   return (value: number, until: number): number => {
     for (const key of [value, -1]) {
       const stock = byFind.get(key) ?? [];
@@ -123,7 +116,7 @@ function convict(
   if (cluster < 0) return undefined;
   const first = clusters.first[cluster] as number;
   let last = clusters.last[cluster] as number;
-  const next = clusters.next?.[cluster] ?? -1;
+  const next = clusters.next[cluster] as number;
   const swap = next < 0 ? last : (clusters.maker[next] as number);
   if ((call[swap] as number) > (call[last] as number)) last = swap;
   const surrounded =
@@ -135,7 +128,7 @@ function convict(
  * By gap, which is how many of the order's operations are before it: the first return of those after it, the value that the cell
  * holds there, and the next gap where it holds another.
  */
-function describeGaps({ makes, return: returns }: Cells, order: Int32Array) {
+function describeGaps({ makes, return: returns }: Cells, order: readonly number[]) {
   const count = order.length;
   const firstReturn = new Float64Array(count + 1).fill(Number.POSITIVE_INFINITY);
   const held = new Int32Array(count + 1);

@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { appendList, counter, log, set } from '../index.ts';
 import { decide } from '../testing/decisions.ts';
-import { decideAppendList } from './append-list.ts';
 
 const read = { action: 'read' } as const;
 const add = { action: 'add', by: 1 } as const;
@@ -114,7 +113,7 @@ describe('log and list', () => {
   });
 
   it('a list is read as a beginning of what it becomes', () => {
-    const model = { ...appendList<string>(), decide: (operations: never) => decideAppendList([], operations) };
+    const model = appendList<string>();
     const appends = [
       [append('a'), 0, 9],
       [append('b'), 0, 9],

@@ -1,9 +1,11 @@
 // Another order of blocks, for the sake of compare-and-sets that failed. Those that need no time are kept back until they are
 // due, and one of them is brought forward when a failed one is about to return and has met nothing but its value.
 // Nothing here must be right but the order: whether it serves its purpose is found out afterwards.
+
+import { makeHeap } from '../decide/heap.ts';
+import { ascending, sortBy } from '../decide/sort.ts';
+import { countWhile } from '../lists.ts';
 import type { Arrangement, Cells } from './cells.ts';
-import { makeHeap } from './heap.ts';
-import { ascending, sortBy } from './sort.ts';
 
 /** How many blocks that are to be released next are looked at, to let one begin early. */
 const LOOK_AHEAD = 16;
@@ -30,7 +32,7 @@ export function postpone(
   const from = Float64Array.from(holding, firstReturn);
   const to = Float64Array.from(holding, lastCall);
   const zoneAround = (time: number): number => {
-    const zone = countBelow(from, time) - 1;
+    const zone = countWhile(from, (begin) => begin < time) - 1;
     return zone >= 0 && time < (to[zone] as number) ? zone : -1;
   };
   const due = new Float64Array(clusters.maker.length); // by head
@@ -158,21 +160,9 @@ export function postpone(
 /** By head: the last cluster of its block. */
 function tailsOf(heads: Int32Array, { maker, next }: Arrangement['clusters']): Int32Array {
   const tails = ascending(maker.length);
-  if (!next) return tails;
   for (let i = 0; i < heads.length; i++) {
     const head = heads[i] as number;
     for (let at = head; at >= 0; at = next[at] as number) tails[head] = at;
   }
   return tails;
-}
-
-/** How many of the ascending numbers are below `limit`. */
-function countBelow(numbers: Float64Array, limit: number): number {
-  let [low, high] = [0, numbers.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((numbers[middle] as number) < limit) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

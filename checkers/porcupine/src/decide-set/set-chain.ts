@@ -1,9 +1,10 @@
 // The reads of a set that only grows, the smallest first: each must contain the one before. What is new in a read got
 // there between the two. Sizes are enough to sort them, since of two sets that contain each other in
 // turn the smaller one is contained, or they are equal.
+
+import { ascending, sortBy } from '../decide/sort.ts';
 import type { Decision } from '../types.ts';
 import { READS, type SetCalls, type SetOperation } from './set.ts';
-import { ascending, sortBy } from './sort.ts';
 
 export interface Chain {
   /** The reads, by size, and the *level* of each, which is how many smaller sizes were read. */

@@ -1,15 +1,15 @@
 // The set's decision, for which its operations are first said in one of eight ways. There are two
 // decisions: without reads of the whole set each element is an object by itself, and with them none is, but then,
 // if nothing is ever removed, the reads must grow, and so tell the order.
+
+import { type Intern, makeIntern } from '../decide/intern.ts';
+import { type Times, timesOf } from '../decide/positions.ts';
+import type { SetInput } from '../models/set.ts';
 import type { Decision, Operation } from '../types.ts';
-import { type Intern, makeIntern } from './intern.ts';
 import { decideElements } from './set-elements.ts';
 import { decideGrowth } from './set-growth.ts';
 
-export type SetOperation = Operation<
-  { readonly action: 'add' | 'remove' | 'contains'; readonly value: unknown } | { readonly action: 'read' },
-  unknown
->;
+export type SetOperation = Operation<SetInput<unknown>>;
 
 /** What an operation tells, or does. */
 export const ADDS = 1;
@@ -26,10 +26,7 @@ export const READS = 7;
 /** It returned and tells nothing. What is lost and tells nothing is 0. */
 export const SILENT = 8;
 
-export interface SetCalls {
-  readonly call: Float64Array;
-  /** Infinity for what was lost. */
-  readonly return: Float64Array;
+export interface SetCalls extends Times {
   readonly meaning: Uint8Array;
   /** By operation: the element that it is about, -1 for none. */
   readonly element: Int32Array;
@@ -54,17 +51,13 @@ function understand(
   operations: readonly SetOperation[],
 ): SetCalls | Extract<Decision, { verdict: 'invalid' }> | undefined {
   const count = operations.length;
-  const call = new Float64Array(count);
-  const returns = new Float64Array(count).fill(Number.POSITIVE_INFINITY);
   const meaning = new Uint8Array(count);
   const element = new Int32Array(count).fill(-1);
   const adder = new Int32Array(count).fill(-1);
   const intern = makeIntern(count);
   let impossible = -1;
   for (let op = 0; op < count; op++) {
-    const { input, output, call: calledAt, return: returned } = operations[op] as SetOperation;
-    call[op] = calledAt;
-    if (returned !== undefined) returns[op] = returned;
+    const { input, output, return: returned } = operations[op] as SetOperation;
     if (input.action !== 'read') {
       const its = intern.of(input.value);
       element[op] = its;
@@ -79,7 +72,7 @@ function understand(
   }
   if (impossible >= 0) return { verdict: 'invalid', core: [impossible] };
   const elements = intern.size();
-  return { call, return: returns, meaning, element, elements, adder: adder.subarray(0, elements), intern };
+  return { ...timesOf(operations), meaning, element, elements, adder: adder.subarray(0, elements), intern };
 }
 
 /** `undefined`: no set with unique additions gives this output. */

@@ -2,15 +2,12 @@
 // what was read bounds when it did. Those whose slot is not known are then jobs with a release (their call) and a deadline
 // (their return), to be given one slot each. Slots are in time order themselves, so that to give each slot
 // to the open job with the earliest deadline is not a heuristic but exact (Glover 1967, convex bipartite matching).
-import { makeHeap } from './heap.ts';
-import { gapsByCall, insert, toArray } from './insert.ts';
-import { ascending, sortBy } from './sort.ts';
+import { makeHeap } from '../decide/heap.ts';
+import type { Times } from '../decide/positions.ts';
+import { sortBy } from '../decide/sort.ts';
 
-/** All arrays but the last three are by slot, of which there are as many as additions. Times are as of the operations. */
-export interface Slots {
-  /** By operation; the return of a lost one is infinity. */
-  readonly call: Float64Array;
-  readonly return: Float64Array;
+/** All arrays but the times and the last two are by slot, of which there are as many as additions. */
+export interface Slots extends Times {
   /** So many slots were filled for certain. */
   readonly filled: number;
   /** An operation that was called while at most this many slots were filled, so that the slot was filled after its call; or -1. */
@@ -82,19 +79,6 @@ export function fillSlots(slots: Slots): Filling {
   return { order: order.subarray(0, slot), moment: momentsOf(order.subarray(0, slot), call, earliest) };
 }
 
-/** Slots of which nothing is known. */
-export function emptySlots(operations: number, slots: number): Omit<Slots, 'filled' | 'open'> {
-  const none = (count: number): Int32Array => new Int32Array(count).fill(-1);
-  return {
-    call: new Float64Array(operations),
-    return: new Float64Array(operations).fill(Number.POSITIVE_INFINITY),
-    before: none(slots),
-    after: none(slots),
-    known: none(slots),
-    teller: none(operations),
-  };
-}
-
 /** Notes that the operation was called before the slot was filled. Slots that there are not are never filled. */
 export function notFilledBefore({ call, before }: Pick<Slots, 'call' | 'before'>, slot: number, op: number): void {
   const known = before[slot];
@@ -107,24 +91,6 @@ export function filledBefore(slots: Pick<Slots, 'return' | 'after'>, slot: numbe
   const { return: returns } = slots;
   if (known !== undefined && (known < 0 || (returns[op] as number) < (returns[known] as number)))
     slots.after[slot] = op;
-}
-
-/**
- * The additions in order, and each read after at least as many of them as it must, or more if they took effect before it was
- * called. (Where it must be after exactly as many, that is so: no later one took effect before its call.)
- */
-export function withReads(
-  { order, moment }: { readonly order: Int32Array; readonly moment: Float64Array },
-  call: Float64Array,
-  reads: readonly number[],
-  counts: readonly number[],
-): number[] {
-  const calls = Float64Array.from(reads, (op) => call[op] as number);
-  const byCall = sortBy(calls, ascending(reads.length));
-  const sorted = byCall.map((read) => reads[read] as number);
-  const gaps = gapsByCall(moment, sorted, call);
-  for (let i = 0; i < gaps.length; i++) gaps[i] = Math.max(gaps[i] as number, counts[byCall[i] as number] as number);
-  return toArray(insert(order, sorted, gaps));
 }
 
 /**
@@ -154,13 +120,13 @@ function bounds({ call, return: returns, before, after, known }: Slots) {
     a < 0 || (b >= 0 && (call[b] as number) > (call[a] as number)) ? b : a;
   const sooner = (a: number, b: number): number =>
     a < 0 || (b >= 0 && (returns[b] as number) < (returns[a] as number)) ? b : a;
-  for (let slot = 0, so_far = -1; slot < count; slot++) {
-    so_far = later(later(so_far, before[slot] as number), known[slot] as number);
-    earliest[slot] = so_far;
+  for (let slot = 0, soFar = -1; slot < count; slot++) {
+    soFar = later(later(soFar, before[slot] as number), known[slot] as number);
+    earliest[slot] = soFar;
   }
-  for (let slot = count - 1, so_far = -1; slot >= 0; slot--) {
-    so_far = sooner(sooner(so_far, after[slot] as number), known[slot] as number);
-    latest[slot] = so_far;
+  for (let slot = count - 1, soFar = -1; slot >= 0; slot--) {
+    soFar = sooner(sooner(soFar, after[slot] as number), known[slot] as number);
+    latest[slot] = soFar;
   }
   return { earliest, latest };
 }

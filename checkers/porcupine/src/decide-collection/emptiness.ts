@@ -1,7 +1,8 @@
 // When a queue or a stack can have been empty: at every position that lies within no value's certain stay. That
 // is enough for each such moment by itself, whatever else is asked of the order.
+
+import { addTo, byPosition } from '../decide/positions.ts';
 import type { Placement, Stays } from './collection.ts';
-import { addTo, byPosition } from './positions.ts';
 
 /**
  * By removal that found nothing: the first position at which nothing need have been inside. Otherwise one that has none,

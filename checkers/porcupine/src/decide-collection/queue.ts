@@ -2,10 +2,11 @@
 // Any circle of such musts contains two values that contradict each other directly, so that it is enough to take
 // away, again and again, a value that need not come after any other (Henzinger, Sezgin and Vafeiadis 2013; the removal of
 // one value after the other is from Lee and Mathur 2025).
+
+import { byPosition } from '../decide/positions.ts';
 import type { Decision, Operation } from '../types.ts';
 import { decideCollection, type Placement, type Stays } from './collection.ts';
 import { emptyMoments } from './emptiness.ts';
-import { byPosition } from './positions.ts';
 
 type QueueOperation = Operation<{ readonly action: 'enqueue' | 'dequeue'; readonly value?: unknown }, unknown>;
 

@@ -2,9 +2,10 @@
 // a *stay*, from its insertion to its removal, and only what may lie inside what differs.
 // Removals that nobody saw are the difficulty. If the stays have no order even where each of those may remove all that it
 // likes, or if there are too few of them, there is none; if a guess at what they removed has an order, that is one.
+
+import { type Positions, positionsOf } from '../decide/positions.ts';
+import { sortBy } from '../decide/sort.ts';
 import type { Decision, Operation } from '../types.ts';
-import { type Positions, positionsOf } from './positions.ts';
-import { sortBy } from './sort.ts';
 import { guessRemovals, type Precedence } from './unseen.ts';
 import { readValues, type ValueIndex } from './value-index.ts';
 

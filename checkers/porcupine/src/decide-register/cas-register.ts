@@ -1,14 +1,13 @@
-// The decision of a register with compare-and-set. Lost ones need not be guessed: where values are made
+// The decision of a register with or without compare-and-set. Lost ones need not be guessed: where values are made
 // once, a lost compare-and-set took effect if its value was needed, and may be left out if it was not.
-import type { Decision, Operation } from '../types.ts';
-import { decideCells, emptyCells, withSilent } from './cells.ts';
-import { makeIntern } from './intern.ts';
-import { placeRefused } from './refused.ts';
 
-type CasRegisterInput =
-  | { readonly action: 'read' }
-  | { readonly action: 'write'; readonly value: unknown }
-  | { readonly action: 'cas'; readonly from: unknown; readonly to: unknown };
+import { moments, withReads } from '../decide/insert.ts';
+import { makeIntern } from '../decide/intern.ts';
+import { type Times, timesOf } from '../decide/positions.ts';
+import type { CasRegisterInput } from '../models/cas-register.ts';
+import type { Decision, Operation } from '../types.ts';
+import { decideCells } from './cells.ts';
+import { placeRefused } from './refused.ts';
 
 /**
  * Decides in O(n log n) where no value that was read or that a compare-and-set found was made by two operations: writes,
@@ -20,19 +19,17 @@ type CasRegisterInput =
  */
 export function decideCasRegister(
   { initial, failedCas }: { readonly initial: unknown; readonly failedCas: 'observation' | 'nothing' },
-  operations: readonly Operation<CasRegisterInput, unknown>[],
+  operations: readonly Operation<CasRegisterInput<unknown>, unknown>[],
 ): Decision | undefined {
   const count = operations.length;
   const intern = makeIntern(count);
-  const cells = emptyCells(count);
-  const mightMake = new Int32Array(count + 1).fill(-1);
+  const none = (): Int32Array => new Int32Array(count + 1).fill(-1);
+  const cells = { ...timesOf(operations, count + 1), finds: none(), makes: none(), mightMake: none() };
   const refused: number[] = [];
   const refusedValues: number[] = [];
   cells.makes[count] = intern.of(initial);
   for (let op = 0; op < count; op++) {
-    const { input, output, call, return: returned } = operations[op] as Operation<CasRegisterInput, unknown>;
-    cells.call[op] = call;
-    if (returned !== undefined) cells.return[op] = returned;
+    const { input, output, return: returned } = operations[op] as Operation<CasRegisterInput<unknown>, unknown>;
     if (input.action === 'write') {
       if (Number.isNaN(input.value)) return undefined;
       cells.makes[op] = intern.of(input.value);
@@ -48,7 +45,7 @@ export function decideCasRegister(
         if (from !== to) cells.makes[op] = to;
         if (from !== to || returned !== undefined) cells.finds[op] = from;
       } else if (output !== undefined) {
-        if (from !== to) mightMake[op] = to;
+        if (from !== to) cells.mightMake[op] = to;
         if (failedCas === 'observation') {
           refused.push(op);
           refusedValues.push(from);
@@ -56,11 +53,20 @@ export function decideCasRegister(
       } else if (from !== to) return undefined;
     }
   }
-  const whole = { ...cells, mightMake, values: intern.size() };
+  const whole = { ...cells, values: intern.size() };
   const decision = decideCells(whole);
   if (decision?.verdict !== 'valid') return decision;
   if (refused.length === 0) return { verdict: 'valid', order: withSilent(cells, decision.order) };
   const placed = placeRefused(whole, decision, refused, refusedValues);
   if (placed === undefined || 'verdict' in placed) return placed;
   return { verdict: 'valid', order: withSilent(cells, placed) };
+}
+
+/** The order with all operations that returned and are not in it yet: they said nothing. */
+function withSilent({ call, return: returns }: Times, order: readonly number[]): readonly number[] {
+  const present = new Uint8Array(call.length);
+  for (const op of order) present[op] = 1;
+  const silent: number[] = [];
+  for (let op = 0; op < call.length; op++) if (present[op] === 0 && Number.isFinite(returns[op])) silent.push(op);
+  return silent.length === 0 ? order : withReads({ order, moment: moments(order, call) }, call, silent);
 }

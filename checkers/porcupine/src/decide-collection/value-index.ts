@@ -1,7 +1,8 @@
 // Who inserted and who removed which value, where values are distinct. Two wrongs are seen here already,
 // without a look at the time: a value that nobody inserted, and one that two removed.
+
+import { makeIntern } from '../decide/intern.ts';
 import type { Decision, Operation } from '../types.ts';
-import { makeIntern } from './intern.ts';
 
 export interface ValueIndex {
   /** By value: the operation. An insertion that was lost, and whose value nobody was seen to remove, is left out. */

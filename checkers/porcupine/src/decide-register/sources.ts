@@ -95,7 +95,7 @@ function gather(
     for (argued[at] = 1; at !== value; argued[at] = 1) at = finds[maker[at] as number] as number;
   }
   for (let op = 0; op < initialWrite; op++) {
-    const value = (makes[op] as number) >= 0 ? (makes[op] as number) : (mightMake?.[op] ?? -1);
+    const value = (makes[op] as number) >= 0 ? (makes[op] as number) : (mightMake[op] as number);
     if (value >= 0 && argued[value] && (witness[value] as number) >= 0 && maker[value] !== op) core.add(op);
   }
   core.delete(initialWrite);

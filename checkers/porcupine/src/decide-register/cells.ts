@@ -3,24 +3,21 @@
 // legal order, and a compare-and-set ties its cluster to the one before: they are one *block*. A block must precede
 // another if one of its operations returned before one of the other's was called. No longer
 // cycle of this relation has to be looked for: if there is any, two blocks precede each other.
-import { gapsByCall, insert, moments, toArray } from './insert.ts';
-import { ascending, sortBy } from './sort.ts';
+import { inBuckets, type Times } from '../decide/positions.ts';
+import { ascending, sortBy } from '../decide/sort.ts';
 import { type Conviction, findSources, type Sources } from './sources.ts';
 
 /**
  * What operations do to the cell, with values as numbers (0 is the initial one) and -1 for none. The last entry of each
  * array is the initial write: it makes 0, and its call and return are at minus infinity.
  */
-export interface Cells {
-  readonly call: Float64Array;
-  /** Infinity for a lost operation. */
-  readonly return: Float64Array;
+export interface Cells extends Times {
   /** The value that it found. Lost reads, which say nothing, have found none. */
   readonly finds: Int32Array;
   /** The value that it left, if that was not the one that it found. A lost compare-and-set leaves its new value if it took effect. */
   readonly makes: Int32Array;
   /** The value that it would have left if it were lost, although it is known to have left none (a failed compare-and-set). */
-  readonly mightMake?: Int32Array;
+  readonly mightMake: Int32Array;
   readonly values: number;
 }
 
@@ -34,15 +31,15 @@ export interface Clusters {
   readonly first: Int32Array;
   /** The one that was called last: the value was still to come, or still there. */
   readonly last: Int32Array;
-  /** The clusters that compare-and-sets made of these, and of which they made these; -1 for none. `undefined`: no links at all. */
-  readonly next: Int32Array | undefined;
-  readonly previous: Int32Array | undefined;
+  /** The clusters that compare-and-sets made of these, and of which they made these; -1 for none. */
+  readonly next: Int32Array;
+  readonly previous: Int32Array;
 }
 
 export interface Arrangement {
   readonly verdict: 'valid';
   /** Of the operations that belong to clusters; the initial write is left out. */
-  readonly order: Int32Array;
+  readonly order: readonly number[];
   readonly clusters: Clusters;
   readonly blocks: Blocks;
   readonly sources: Sources;
@@ -94,18 +91,16 @@ function formClusters(cells: Cells, sources: Sources): Clusters | Conviction {
   const count = call.length;
   const of = new Int32Array(count).fill(-1);
   let size = 0;
-  let linked = false;
   for (let op = 0; op < count; op++) {
     if ((makes[op] as number) < 0 || !sources.happened(op)) continue;
     of[op] = size++;
-    if ((finds[op] as number) >= 0) linked = true;
   }
   const maker = new Int32Array(size);
   for (let op = 0; op < count; op++) if ((of[op] as number) >= 0) maker[of[op] as number] = op;
   const first = maker.slice();
   const last = maker.slice();
-  const next = linked ? new Int32Array(size).fill(-1) : undefined;
-  const previous = linked ? new Int32Array(size).fill(-1) : undefined;
+  const next = new Int32Array(size).fill(-1);
+  const previous = new Int32Array(size).fill(-1);
   for (let op = 0; op < count; op++) {
     const value = finds[op] as number;
     if (value < 0) continue;
@@ -116,7 +111,7 @@ function formClusters(cells: Cells, sources: Sources): Clusters | Conviction {
       of[op] = found;
       if ((returns[op] as number) < (returns[first[found] as number] as number)) first[found] = op;
       if ((call[op] as number) > (call[last[found] as number] as number)) last[found] = op;
-    } else if (next && previous && (of[op] as number) >= 0) {
+    } else if ((of[op] as number) >= 0) {
       const rival = next[found] as number;
       if (rival >= 0) return sources.convict([maker[rival] as number, op], [value]);
       next[found] = of[op] as number;
@@ -130,10 +125,6 @@ function formBlocks(cells: Cells, clusters: Clusters, sources: Sources): Blocks 
   const { call, return: returns } = cells;
   const { next, previous, maker } = clusters;
   const size = maker.length;
-  if (!next || !previous) {
-    const { first, last } = clusters;
-    return { first, last, heads: inOrder(cells, ascending(size), first, last) };
-  }
   const first = clusters.first.slice();
   const last = clusters.last.slice();
   const heads = new Int32Array(size);
@@ -163,7 +154,7 @@ function convictCircle(cells: Cells, clusters: Clusters, sources: Sources): Conv
   const { previous, maker } = clusters;
   const inCircle = new Uint8Array(maker.length).fill(1);
   for (let head = 0; head < maker.length; head++) {
-    if ((previous?.[head] ?? -1) < 0) for (const cluster of chain(clusters, head)) inCircle[cluster] = 0;
+    if ((previous[head] as number) < 0) for (const cluster of chain(clusters, head)) inCircle[cluster] = 0;
   }
   const start = inCircle.indexOf(1);
   return sources.convict([maker[start] as number], valuesOf(cells, clusters, [start]));
@@ -192,44 +183,25 @@ function inOrder({ call, return: returns }: Cells, heads: Int32Array, first: Int
 }
 
 /** Block by block, each cluster its maker first and then the others by call. */
-export function lineUp({ call, makes }: Cells, { of, maker, next }: Clusters, heads: Int32Array): Int32Array {
-  const initialWrite = call.length - 1;
-  const sizes = new Int32Array(maker.length);
-  for (let op = 0; op < call.length; op++) {
-    const cluster = of[op] as number;
-    if (cluster >= 0) sizes[cluster] = (sizes[cluster] as number) + 1;
-  }
-  const place = sizes;
-  let at = 0;
-  for (let i = 0; i < heads.length; i++) {
-    for (let cluster = heads[i] as number; cluster >= 0; cluster = next ? (next[cluster] as number) : -1) {
-      const size = sizes[cluster] as number;
-      place[cluster] = at;
-      at += size;
+export function lineUp({ call, makes }: Cells, { of, maker, next }: Clusters, heads: Int32Array): number[] {
+  const rank = new Int32Array(maker.length);
+  let ranked = 0;
+  for (const head of heads) for (let at = head; at >= 0; at = next[at] as number) rank[at] = ranked++;
+  const byCall = sortBy(call, ascending(call.length - 1));
+  return inBuckets(2 * ranked, (put) => {
+    for (let i = 0; i < byCall.length; i++) {
+      const op = byCall[i] as number;
+      const cluster = of[op] as number;
+      if (cluster >= 0) put(2 * (rank[cluster] as number) + (makes[op] === -1 ? 1 : 0), op);
     }
-  }
-  // The initial write has a place too, the very first: it is cut off in the end.
-  const order = new Int32Array(at);
-  for (let cluster = 0; cluster < maker.length; cluster++) {
-    order[place[cluster] as number] = maker[cluster] as number;
-    place[cluster] = (place[cluster] as number) + 1;
-  }
-  const byCall = sortBy(call, ascending(initialWrite));
-  for (let i = 0; i < initialWrite; i++) {
-    const op = byCall[i] as number;
-    const cluster = of[op] as number;
-    if (cluster < 0 || (makes[op] as number) >= 0) continue;
-    order[place[cluster] as number] = op;
-    place[cluster] = (place[cluster] as number) + 1;
-  }
-  return order.subarray(1);
+  });
 }
 
 function* chain({ next }: Clusters, head: number): Generator<number> {
   let at = head;
   do {
     yield at;
-    at = next ? (next[at] as number) : -1;
+    at = next[at] as number;
   } while (at >= 0 && at !== head);
 }
 
@@ -237,27 +209,4 @@ function valuesOf({ makes }: Cells, clusters: Clusters, heads: readonly number[]
   return heads.flatMap((head) =>
     Array.from(chain(clusters, head), (cluster) => makes[clusters.maker[cluster] as number] as number),
   );
-}
-
-/** Cells of which no operation says anything. */
-export function emptyCells(count: number): Omit<Cells, 'values'> {
-  const call = new Float64Array(count + 1);
-  const returns = new Float64Array(count + 1).fill(Number.POSITIVE_INFINITY);
-  call[count] = Number.NEGATIVE_INFINITY;
-  returns[count] = Number.NEGATIVE_INFINITY;
-  const none = (): Int32Array => new Int32Array(count + 1).fill(-1);
-  return { call, return: returns, finds: none(), makes: none() };
-}
-
-/** The order with all operations that returned and are not in it yet: they said nothing. */
-export function withSilent({ call, return: returns }: Omit<Cells, 'values'>, order: Int32Array): number[] {
-  const present = new Uint8Array(call.length);
-  for (let i = 0; i < order.length; i++) present[order[i] as number] = 1;
-  const silent: number[] = [];
-  for (let op = 0; op < call.length - 1; op++) {
-    if (present[op] === 0 && (returns[op] as number) < Number.POSITIVE_INFINITY) silent.push(op);
-  }
-  if (silent.length === 0) return toArray(order);
-  const extras = sortBy(call, Int32Array.from(silent));
-  return toArray(insert(order, extras, gapsByCall(moments(order, call), extras, call)));
 }
