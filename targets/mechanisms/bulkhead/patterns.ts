@@ -1,4 +1,5 @@
 /** The bulkhead as a target, and its pattern: a service that hangs and takes the calls to all others with it. */
+import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
 import { crashes } from '../../../checkers/crashes.ts';
 import { deadline } from '../../../checkers/deadline.ts';
 import { goodput } from '../../../checkers/goodput.ts';
@@ -7,7 +8,7 @@ import { okShare } from '../../../checkers/ok-share.ts';
 import { permits } from '../../../checkers/permits.ts';
 import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
-import type { Scenario } from '../../../harness/core/target.ts';
+import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
 import { callClient } from '../parts/clients.ts';
 import { within } from '../parts/scenario.ts';
 import { bulkheadNode, reference } from './bulkhead.ts';
@@ -15,6 +16,16 @@ import { poolSize } from './checkers/pool-size.ts';
 import { completeIsolation, exhausted, queueOrReject } from './patterns/document.ts';
 
 const { waitMs, callTimeoutMs } = reference;
+
+const hangs: FaultRule = {
+  nemesis: 'dependency',
+  options: { target: 'random', latencyMs: 5000 },
+  first: within(1000, 1500),
+  lasts: within(2000, 3000),
+};
+
+/** What holds however slow the machine is. */
+const always = [permits({ eachCall: true }), crashes()];
 
 const scenario: Scenario = {
   workload: 'calls',
@@ -24,20 +35,26 @@ const scenario: Scenario = {
   settle: milliseconds(500),
   observeEvery: milliseconds(250),
   leastSuccess: 0.1,
-  faults: [
-    {
-      nemesis: 'dependency',
-      options: { target: 'random', latencyMs: 5000 },
-      first: within(1000, 1500),
-      lasts: within(2000, 3000),
-    },
-  ],
+  faults: [hangs],
   checkers: [
     isolation({ withinMs: 100 }),
     deadline({ withinMs: waitMs + callTimeoutMs }),
     goodput({ afterMs: 1000 }),
-    permits({ eachCall: true }),
-    crashes(),
+    ...always,
+  ],
+};
+
+/** Fewer calls and longer waits: a moment without a processor must not fill a healthy pool. */
+const inDocker: Partial<Scenario> = {
+  rate: 60,
+  duration: seconds(9),
+  settings: { poolSize: 3, waitMs: 300, callTimeoutMs: 1000 },
+  faults: [{ ...hangs, lasts: within(3500, 4000) }],
+  checkers: [
+    unlessTooBusy(isolation({ withinMs: 600 })),
+    unlessTooBusy(deadline({ withinMs: 1300, slackMs: 600 })),
+    unlessTooBusy(goodput({ afterMs: 1500 })),
+    ...always,
   ],
 };
 
@@ -60,6 +77,7 @@ const exhaustion = definePattern({
       switches: { isPartitioned: false },
       expect: ['spread-failure'],
       scenario,
+      inDocker,
       signal: exhausted,
     }),
     defineFlaw({
@@ -68,6 +86,7 @@ const exhaustion = definePattern({
       switches: { isBounded: false },
       expect: ['late-answer'],
       scenario,
+      inDocker,
       signal: exhausted,
     }),
     defineFlaw({
@@ -76,6 +95,7 @@ const exhaustion = definePattern({
       switches: { returnsPermits: false },
       expect: ['leaked-permits', 'metastable-failure'],
       scenario,
+      inDocker,
       signal: exhausted,
     }),
   ],
@@ -90,8 +110,9 @@ const exhaustion = definePattern({
         observeEvery: milliseconds(100),
         settings: { serviceMs: 60, queueLength: 60, waitMs: 400 },
         faults: [],
-        checkers: [onlyAsPlanned(okShare({ least: 0.98 })), poolSize(), permits(), crashes()],
+        checkers: [onlyAsPlanned(unlessTooBusy(okShare({ least: 0.98 }), 100)), poolSize(), permits(), crashes()],
       },
+      inDocker: { rate: 80, settings: { serviceMs: 240, queueLength: 60, waitMs: 900, callTimeoutMs: 1000 } },
     },
   ],
 });

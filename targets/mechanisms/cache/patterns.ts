@@ -1,12 +1,13 @@
 /** The cache as a target, and its patterns: stampedes, stale data, evictions, hot keys. */
+
+import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
 import { crashes } from '../../../checkers/crashes.ts';
 import { deadline } from '../../../checkers/deadline.ts';
 import { staleness } from '../../../checkers/staleness.ts';
 import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { Scenario } from '../../../harness/core/target.ts';
 import { field } from '../parts/fields.ts';
-import { often, usual, within } from '../parts/scenario.ts';
+import { often, within } from '../parts/scenario.ts';
 import { above, faster } from '../parts/signals.ts';
 import { cacheNode } from './cache.ts';
 import { hitRate } from './checkers/hit-rate.ts';
@@ -21,51 +22,28 @@ import {
   typicalHitRate,
   warming,
 } from './patterns/document.ts';
+import {
+  crawled,
+  cutOffInDocker,
+  overtakenInDocker,
+  patient,
+  reads,
+  slowStore,
+  slowStoreInDocker,
+  staleWithinMs,
+  warmed,
+  warmedInDocker,
+} from './patterns/scenarios.ts';
 import { reference } from './settings.ts';
 import { pages } from './workloads/pages.ts';
 
 const recovery = { detectionTime: '1-5s', recoveryTime: '1-10s' };
-
-/** Whatever is lost on the way: a value lives so long, and may be under way before and after. */
-const staleWithinMs = reference.ttlMs + 1200;
-
-/** Reads, mostly, of few keys. */
-const reads: Scenario = {
-  ...usual,
-  workload: 'register',
-  workloadOptions: { readShare: 0.97, keys: 3, operationsPerKey: 100_000, staleWithinMs },
-  concurrency: 60,
-  rate: 300,
-  leastSuccess: 0.1,
-  faults: [],
-  checkers: [stampede(), crashes()],
-};
-const slowStore = { ...often('dependency', { role: 'store', latencyMs: 250 }), lasts: within(1000, 2000) };
 
 const crowdedStore = (fromMs: number) =>
   above('store-load', 'Backend latency spikes, cache miss rate increases', {
     ...{ metric: 'cache_store_queue_length', limit: 9, fromMs },
     what: 'queries waited',
   });
-
-/** A hundred keys that are loaded anew together, before they expire. */
-const warmed: Scenario = {
-  ...reads,
-  workloadOptions: { ...reads.workloadOptions, readShare: 1, keys: 100 },
-  rate: 400,
-  duration: seconds(7),
-  // Time enough to fill a cold cache.
-  settings: { ttlMs: 3000, jitter: 0.5, loadMs: 80, timeoutMs: 1500, leaseMs: 1500 },
-  faults: [
-    {
-      nemesis: 'operator',
-      options: { role: 'front', target: 'random', command: { warm: true } },
-      first: within(2000, 2300),
-      lasts: within(100, 200),
-    },
-  ],
-  checkers: [onlyAsPlanned(stampede({ inAll: 28, fromMs: 2000 })), crashes()],
-};
 
 const stampedes = definePattern({
   id: 'cache/stampede',
@@ -89,6 +67,7 @@ const stampedes = definePattern({
       switches: { refresh: 'none' },
       expect: ['cache-stampede'],
       scenario: { ...reads, faults: [slowStore] },
+      inDocker: slowStoreInDocker,
       signal: crowdedStore(0),
     }),
     defineFlaw({
@@ -97,6 +76,7 @@ const stampedes = definePattern({
       switches: { refresh: 'document' },
       expect: ['cache-stampede'],
       scenario: { ...reads, faults: [slowStore] },
+      inDocker: slowStoreInDocker,
       signal: crowdedStore(0),
     }),
     defineFlaw({
@@ -105,6 +85,7 @@ const stampedes = definePattern({
       switches: { jitter: 0 },
       expect: ['cache-stampede'],
       scenario: warmed,
+      inDocker: warmedInDocker,
       signal: crowdedStore(2000),
     }),
   ],
@@ -118,7 +99,7 @@ const stampedes = definePattern({
         workloadOptions: { pages: 3 },
         settings: { refresh: 'document', loadMs: 30 },
         // Any other fault makes queries slower than that.
-        checkers: [onlyAsPlanned(whereQueriesAreQuick(stampede({ fromMs: 500 }))), crashes()],
+        checkers: [onlyAsPlanned(whereQueriesAreQuick(unlessTooBusy(stampede({ fromMs: 500 }), 20))), crashes()],
       },
     },
   ],
@@ -151,6 +132,7 @@ const staleData = definePattern({
         faults: [{ ...slowStore, lasts: within(2500, 3500) }],
         checkers: [...reads.checkers, onlyAsPlanned(staleness({ withinMs: 800 }))],
       },
+      inDocker: overtakenInDocker,
       signal: above('late-fills', 'Stale data', {
         ...{ metric: 'cache_late_fills_total', limit: 0 },
         what: 'values were stored that a write had replaced',
@@ -167,6 +149,7 @@ const staleData = definePattern({
         duration: seconds(8),
         faults: [{ ...often('loss', { target: 'all', share: 0.5 }), lasts: within(2000, 3000) }],
       },
+      inDocker: cutOffInDocker,
       signal: above('old-values', 'Stale data', {
         ...{ metric: 'cache_served_age_milliseconds', limit: staleWithinMs },
         what: 'ms old was a value that was served',
@@ -188,15 +171,6 @@ const staleData = definePattern({
   ],
 });
 
-/** Pages that many read fit into the cache, and the archive does not. */
-const crawled: Scenario = {
-  ...reads,
-  workload: 'pages',
-  workloadOptions: { pages: 60, crawlerShare: 0.7 },
-  duration: seconds(6),
-  settings: { capacity: 30, loadMs: 10, ttlMs: 60_000 },
-  checkers: [onlyAsPlanned(hitRate()), crashes()],
-};
 const evictions = faster('eviction-rate', 'Monitor eviction rates, memory usage', {
   ...{ metric: 'cache_evictions_total', limit: 40 },
   what: 'values had to make room',
@@ -224,6 +198,7 @@ const eviction = definePattern({
       switches: { weighsNewcomers: false },
       expect: ['low-hit-rate'],
       scenario: crawled,
+      inDocker: { rate: 200, duration: seconds(8), settings: { ...crawled.settings, ...patient } },
       signal: evictions,
     }),
   ],
@@ -270,6 +245,11 @@ const hotKeys = definePattern({
         rate: 400,
         settings: { lookupMs: 3 },
         checkers: [deadline({ withinMs: 200 }), crashes()],
+      },
+      inDocker: {
+        rate: 80,
+        settings: { lookupMs: 22, timeoutMs: 1500, leaseMs: 1500 },
+        checkers: [unlessTooBusy(deadline({ withinMs: 200, slackMs: 1100 }), 300), crashes()],
       },
       signal: above('busy-node', 'Per-node metrics showing imbalance', {
         ...{ metric: 'cache_queue_length', limit: 20 },

@@ -1,13 +1,15 @@
 /** The database behind the cache: slow, and with room for a few queries at a time. It says when many ask it for the same. */
+
 import type { Environment, Node } from '../../../harness/core/node.ts';
 import type { Json, JsonObject } from '../../../harness/core/types.ts';
+import { countedDisk } from '../parts/counted-disk.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { type Journal, openJournal } from '../parts/journal.ts';
 import { createService } from '../parts/service.ts';
 import type { Settings } from './settings.ts';
 
 export function createStore(environment: Environment, { loadMs, workers }: Settings): Node {
-  const { disk, network, metrics } = environment;
+  const { network, metrics } = environment;
   const service = createService(environment, { workers });
   const values = new Map<string, Json>();
   const loading = new Map<string, number>();
@@ -19,7 +21,7 @@ export function createStore(environment: Environment, { loadMs, workers }: Setti
   const keep = (record: Json): void => void values.set(String(field(record, 'key')), field(record, 'value'));
   return {
     start() {
-      const opened = openJournal(disk, 'values', () => {
+      const opened = openJournal(countedDisk(environment), 'values', () => {
         journal = opened.journal;
       });
       for (const record of opened.records) keep(record);

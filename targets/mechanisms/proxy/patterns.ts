@@ -1,14 +1,14 @@
 /** The proxy as a target, and its patterns: flapping health checks, cascades under overload, costly handshakes, one proxy for all. */
+
+import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
 import { crashes } from '../../../checkers/crashes.ts';
-import { goodput } from '../../../checkers/goodput.ts';
-import { okShare } from '../../../checkers/ok-share.ts';
 import { permits } from '../../../checkers/permits.ts';
 import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
 import { defineFlaw, definePattern, defineSignal, defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
+import type { FaultRule } from '../../../harness/core/target.ts';
 import type { NodeId } from '../../../harness/core/types.ts';
 import { askOnce, callCompletion } from '../parts/clients.ts';
-import { usual, within } from '../parts/scenario.ts';
+import { within } from '../parts/scenario.ts';
 import { above, faster, portion } from '../parts/signals.ts';
 import { capacity } from './checkers/capacity.ts';
 import { deadBackends } from './checkers/dead-backends.ts';
@@ -22,61 +22,26 @@ import {
   scaling,
   sessionCaching,
 } from './patterns/document.ts';
+import {
+  backends,
+  deadBackend,
+  mostAreServed,
+  overload,
+  overloadInDocker,
+  scenario,
+  steady,
+  unhurried,
+} from './patterns/scenarios.ts';
 import { mostWaiting, proxyNode } from './proxy.ts';
 import { reference } from './settings.ts';
 
-const backends = 4;
 const recovery = { detectionTime: '1-10s', recoveryTime: '1-30s' };
 
-/** Under faults of another plan backends may well come and go. */
-const steady = onlyAsPlanned(flapping());
-
-const scenario: Scenario = {
-  ...usual,
-  workload: 'calls',
-  workloadOptions: { from: 'proxy', to: 'proxy' },
-  concurrency: 40,
-  rate: 200,
-  duration: seconds(7),
-  leastSuccess: 0.1,
-  faults: [],
-  checkers: [steady, goodput({ afterMs: 1500 }), deadBackends(), permits(), crashes()],
-};
-const overloaded = (from: number, lasts: number): FaultRule => ({
-  nemesis: 'overload',
-  options: { factor: 4 },
-  first: within(from, from + 500),
-  lasts: within(lasts, lasts + 400),
-});
-const overload: Scenario = {
-  ...scenario,
-  faults: [overloaded(1000, 1800)],
-  // Who was taken out stays out for a second.
-  settings: { rise: 5 },
-  checkers: [...scenario.checkers, capacity({ backends, atLeast: 0.6 })],
-};
-/** A quarter of the requests, each of which takes four times as long: else the machine that all backends share is overloaded first. */
-const overloadInDocker: Partial<Scenario> = {
-  rate: 50,
-  duration: seconds(11),
-  faults: [{ ...overloaded(1000, 5000), options: { factor: 3 } }],
-  settings: {
-    ...{ serviceMs: 40, requestMs: 2, handshakeMs: 24, mostRequests: 5 },
-    ...{ checkEveryMs: 500, rise: 5, fall: 2 },
-  },
-  checkers: [...scenario.checkers, capacity({ backends, atLeast: 0.5 })],
-};
-/** One backend is dead for long enough to be told from one that stumbles. */
-const deadBackend: Scenario = {
-  ...scenario,
-  faults: [
-    {
-      nemesis: 'kill',
-      options: { role: 'backend', target: 'random' },
-      first: within(1000, 1500),
-      lasts: within(3000, 3500),
-    },
-  ],
+const failingBackends: FaultRule = {
+  nemesis: 'dependency',
+  options: { role: 'backend', failureRate: 0.2 },
+  first: within(1000, 1500),
+  lasts: within(1500, 2000),
 };
 
 const busyProxy = (quote: string) =>
@@ -113,6 +78,7 @@ const healthFlapping = definePattern({
           },
         ],
       },
+      inDocker: unhurried(),
       signal: defineSignal({
         name: 'state-changes',
         quote: 'Health check logs showing frequent state changes',
@@ -130,15 +96,9 @@ const healthFlapping = definePattern({
       expect: ['metastable-failure'],
       scenario: {
         ...scenario,
-        faults: [
-          {
-            nemesis: 'dependency',
-            options: { role: 'backend', failureRate: 0.2 },
-            first: within(1000, 1500),
-            lasts: within(1500, 2000),
-          },
-        ],
+        faults: [failingBackends],
       },
+      inDocker: { ...unhurried(), faults: [{ ...failingBackends, lasts: seconds(4) }], duration: seconds(9) },
       signal: portion('refused-requests', 'Review error rates and failed health checks', {
         ...{ metric: 'proxy_shed_total', of: 'proxy_requests_total', limit: 0.1 },
         what: 'the requests were refused',
@@ -150,6 +110,7 @@ const healthFlapping = definePattern({
       switches: { checks: false },
       expect: ['dead-backend'],
       scenario: deadBackend,
+      inDocker: unhurried(),
     }),
   ],
   controls: [
@@ -187,13 +148,14 @@ const healthFlapping = definePattern({
             lasts: seconds(19),
           },
         ],
-        checkers: [onlyAsPlanned(flapping({ withinMs: 20_000 })), permits(), crashes()],
+        checkers: [onlyAsPlanned(unlessTooBusy(flapping({ withinMs: 20_000 }), 50)), permits(), crashes()],
       },
     },
     ...(['round-robin', 'two-choices', 'consistent-hash'] as const).map((algorithm) => ({
       name: algorithm,
       about: `another way to choose the backend: ${algorithm}`,
       scenario: { ...deadBackend, settings: { algorithm } },
+      inDocker: unhurried({ algorithm }),
     })),
   ],
 });
@@ -258,7 +220,8 @@ const handshakes = definePattern({
       about: 'every request begins with a whole handshake, which costs so much that there is no time for others',
       switches: { resumesSessions: false },
       expect: ['unavailable'],
-      scenario: { ...scenario, checkers: [onlyAsPlanned(okShare({ least: 0.9 })), crashes()] },
+      scenario: { ...scenario, checkers: [mostAreServed, crashes()] },
+      inDocker: { ...unhurried({ handshakeMs: 35 }), concurrency: 15 },
       signal: busyProxy('Monitor TLS handshake times and CPU usage'),
     }),
   ],
@@ -287,8 +250,9 @@ const bottleneck = definePattern({
         ...scenario,
         nodes: backends + 3,
         settings: { requestMs: 6.5 },
-        checkers: [onlyAsPlanned(okShare({ least: 0.9 })), steady, crashes()],
+        checkers: [mostAreServed, steady, crashes()],
       },
+      inDocker: unhurried({ requestMs: 30 }),
       signal: busyProxy('Proxy bottleneck'),
     }),
   ],

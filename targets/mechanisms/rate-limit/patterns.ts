@@ -1,5 +1,7 @@
 /** Rate limiting as a target, and its patterns: users who are refused below their limit, and more let in than the limit allows. */
+
 import { admission } from '../../../checkers/admission.ts';
+import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
 import { crashes } from '../../../checkers/crashes.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
 import type { DocumentCard, Scenario } from '../../../harness/core/target.ts';
@@ -22,10 +24,12 @@ const calm: Scenario = {
   leastSuccess: 0.1,
   faults: [],
   checkers: [
-    admission({
-      ...{ rate, burst, slack: limiters * (share - 1) },
-      keepers: ({ header: { nodes } }) => nodes.filter((node) => node.startsWith('q')),
-    }),
+    unlessTooBusy(
+      admission({
+        ...{ rate, burst, slack: limiters * (share - 1) },
+        keepers: ({ header: { nodes } }) => nodes.filter((node) => node.startsWith('q')),
+      }),
+    ),
     crashes(),
   ],
 };

@@ -1,5 +1,7 @@
 /** Timeout and retry as a target, and its pattern: retries that keep a dependency down after it is well again. */
+
 import { amplification, amplificationOf } from '../../../checkers/amplification.ts';
+import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
 import { crashes } from '../../../checkers/crashes.ts';
 import { goodput } from '../../../checkers/goodput.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
@@ -52,7 +54,12 @@ const layered: Scenario = {
   faults: [
     { nemesis: 'dependency', options: { failureRate: 1 }, first: within(1000, 1500), lasts: within(2000, 3000) },
   ],
-  checkers: [goodput({ afterMs: 1000 }), amplification({ ...retries, atMost: 3 }), effects(), crashes()],
+  checkers: [
+    unlessTooBusy(goodput({ afterMs: 1000 })),
+    unlessTooBusy(amplification({ ...retries, atMost: 3 }), 500),
+    effects(),
+    crashes(),
+  ],
 };
 
 const lossy: Scenario = {
@@ -65,6 +72,20 @@ const lossy: Scenario = {
     { nemesis: 'loss', options: { target: 'all', share: 0.3 }, first: within(1000, 1500), lasts: within(2000, 3000) },
   ],
   checkers: [effects(), crashes()],
+};
+
+/** On containers fewer calls take longer each: the dependency's capacity must be its own, and not that of the machine. */
+const unhurried = { serviceMs: 16, attemptTimeoutMs: 400, deadlineMs: 1800, backoffMs: 10, budgetBurst: 3 };
+const inDocker: Partial<Scenario> = {
+  rate: 32,
+  settings: unhurried,
+  faults: [{ ...slow, options: { latencyMs: 80 } }],
+  checkers: [unlessTooBusy(goodput()), unlessTooBusy(amplification(retries), 500), effects(), crashes()],
+};
+const layeredInDocker: Partial<Scenario> = {
+  rate: 32,
+  duration: seconds(7),
+  settings: { ...unhurried, serviceMs: 2, ...layered.settings },
 };
 
 const amplified = (atMost: number): Signal => ({
@@ -95,6 +116,7 @@ const retryStorm = definePattern({
       switches: { backsOff: false, hasBudget: false, propagatesDeadline: false },
       expect: ['metastable-failure'],
       scenario,
+      inDocker,
       signal: amplified(2),
     }),
     defineFlaw({
@@ -103,6 +125,7 @@ const retryStorm = definePattern({
       switches: { hasBudget: false },
       expect: ['retry-storm'],
       scenario,
+      inDocker,
       signal: amplified(2),
     }),
     defineFlaw({
@@ -112,6 +135,7 @@ const retryStorm = definePattern({
       switches: { hasBudget: false },
       expect: ['metastable-failure'],
       scenario: outlasting,
+      inDocker,
       signal: amplified(2),
     }),
     defineFlaw({
@@ -120,6 +144,7 @@ const retryStorm = definePattern({
       switches: { layers: 3 },
       expect: ['retry-storm'],
       scenario: layered,
+      inDocker: layeredInDocker,
       signal: amplified(3),
     }),
     defineFlaw({
@@ -128,6 +153,7 @@ const retryStorm = definePattern({
       switches: { honoursKeys: false },
       expect: ['double-effect'],
       scenario: lossy,
+      inDocker: { rate: 32 },
       signal: above('repeated-effects', 'Retry storm', {
         ...{ metric: 'retry_dependency_repeated_total', limit: 0 },
         what: 'calls were performed once more',

@@ -2,8 +2,10 @@
  * The dependency of callers that retry. Each call has an effect, which is durable before it is answered, together with the call's key;
  * so even after a crash it knows what it has done. Its answers say how often they have been performed.
  */
+
 import type { Environment, Node } from '../../../harness/core/node.ts';
 import type { JsonObject } from '../../../harness/core/types.ts';
+import { countedDisk } from '../parts/counted-disk.ts';
 import { createDependency } from '../parts/dependency.ts';
 import { field } from '../parts/fields.ts';
 import { type Journal, openJournal } from '../parts/journal.ts';
@@ -47,7 +49,7 @@ export function createService(environment: Environment, { serviceMs, honoursKeys
     ...dependency,
     inspect: () => ({ ...(dependency.inspect() as JsonObject), performed }),
     start() {
-      const opened = openJournal(environment.disk, 'effects', () => {
+      const opened = openJournal(countedDisk(environment), 'effects', () => {
         journal = opened.journal;
       });
       for (const record of opened.records) perform(String(field(record, 'key')));

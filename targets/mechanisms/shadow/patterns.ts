@@ -1,4 +1,5 @@
 /** Shadow traffic as a target, and its pattern: a shadow that production notices, or whose differences are told wrongly. */
+import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
 import { crashes } from '../../../checkers/crashes.ts';
 import { deadline } from '../../../checkers/deadline.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
@@ -43,7 +44,7 @@ const inDocker: Partial<Scenario> = {
     },
     { ...killedShadow, first: within(4500, 5000) },
   ],
-  checkers: [comparison(), deadline({ withinMs: 100, slackMs: 1200 }), crashes()],
+  checkers: [comparison(), unlessTooBusy(deadline({ withinMs: 100, slackMs: 1200 }), 500), crashes()],
 };
 
 const divergence = definePattern({
@@ -111,7 +112,7 @@ const divergence = definePattern({
             lasts: within(2000, 2500),
           },
         ],
-        checkers: [copies(), comparison(), deadline({ withinMs: 100, slackMs: 1200 }), crashes()],
+        checkers: [copies(), comparison(), unlessTooBusy(deadline({ withinMs: 100, slackMs: 1200 }), 500), crashes()],
       },
     },
     {

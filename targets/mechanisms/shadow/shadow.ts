@@ -3,11 +3,13 @@
  * thrown away. Production must not notice: copies are sent beside the request, so many at a time and no more, and what the new version
  * writes goes to a store of its own.
  */
+
 import type { Environment, Node, NodeFactory } from '../../../harness/core/node.ts';
 import { readSettings, type SettingsOf } from '../../../harness/core/settings.ts';
 import type { Json, NodeId, VariantSettings } from '../../../harness/core/types.ts';
 import { adjustable } from '../parts/adjustable.ts';
 import { createCalls } from '../parts/calls.ts';
+import { countedDisk } from '../parts/counted-disk.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { type Journal, openJournal } from '../parts/journal.ts';
 import { differs, receiptOf } from './versions.ts';
@@ -107,7 +109,7 @@ function createMirror(environment: Environment, settings: Settings): Node {
 
 /** A store of registers, in production or in the shadow: the same program, in two versions. */
 function createStore(environment: Environment, { serviceMs, isFenced }: Settings): Node {
-  const { self, roles, clock, disk, network, timers, metrics } = environment;
+  const { self, roles, clock, network, timers, metrics } = environment;
   const role = roles[self] ?? 'production';
   const isNew = role === 'shadow';
   const values = new Map<string, Json>();
@@ -142,7 +144,7 @@ function createStore(environment: Environment, { serviceMs, isFenced }: Settings
 
   return {
     start() {
-      const opened = openJournal(disk, 'requests', () => {
+      const opened = openJournal(countedDisk(environment), 'requests', () => {
         journal = opened.journal;
         for (const serve of early.splice(0)) serve();
       });

@@ -1,5 +1,7 @@
 /** What the document recommends and claims of bulkheads, for runs to show. */
+
 import { quantile } from '../../../../harness/core/series.ts';
+import { readSettings } from '../../../../harness/core/settings.ts';
 import type { Claim, Resolution, Signal } from '../../../../harness/core/target.ts';
 import type { History, Operation } from '../../../../harness/core/types.ts';
 import { field, numberField } from '../../parts/fields.ts';
@@ -24,13 +26,12 @@ export const queueOrReject: Resolution = {
     wellAgain((call) => (isForHealthy(history, call) ? call.completion.type === 'ok' : undefined))(history, since),
 };
 
-const { poolSize, queueLength } = reference;
-
 /** What an operator sees of a pool that has nothing left, whatever took it. */
 export const exhausted: Signal = {
   name: 'exhausted-pools',
   quote: 'Pool exhaustion',
   fires({ header, observations }) {
+    const { poolSize, queueLength } = readSettings(reference, header.variant);
     const services = header.nodes.length - 1;
     for (const { at, node, metrics, state } of observations) {
       const [inUse, waiting] = [metrics.bulkhead_permits_in_use ?? 0, metrics.bulkhead_queue_length ?? 0];

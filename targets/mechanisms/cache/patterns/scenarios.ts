@@ -1,0 +1,93 @@
+/** The loads, faults and checks of the cache's patterns, and what differs on containers. */
+import { unlessTooBusy } from '../../../../checkers/busy-machine.ts';
+import { crashes } from '../../../../checkers/crashes.ts';
+import { staleness } from '../../../../checkers/staleness.ts';
+import { onlyAsPlanned } from '../../../../harness/core/as-planned.ts';
+import { seconds } from '../../../../harness/core/define.ts';
+import type { Scenario } from '../../../../harness/core/target.ts';
+import { often, usual, within } from '../../parts/scenario.ts';
+import { hitRate } from '../checkers/hit-rate.ts';
+import { stampede } from '../checkers/stampede.ts';
+import { reference } from '../settings.ts';
+
+/** Whatever is lost on the way: a value lives so long, and may be under way before and after. */
+export const staleWithinMs = reference.ttlMs + 1200;
+
+/** Reads, mostly, of few keys. */
+export const reads: Scenario = {
+  ...usual,
+  workload: 'register',
+  workloadOptions: { readShare: 0.97, keys: 3, operationsPerKey: 100_000, staleWithinMs },
+  concurrency: 60,
+  rate: 300,
+  leastSuccess: 0.1,
+  faults: [],
+  checkers: [unlessTooBusy(stampede(), 400), crashes()],
+};
+export const slowStore = { ...often('dependency', { role: 'store', latencyMs: 250 }), lasts: within(1000, 2000) };
+
+const warmUp = {
+  nemesis: 'operator',
+  options: { role: 'front', target: 'random', command: { warm: true } },
+  first: within(2000, 2300),
+  lasts: within(100, 200),
+};
+
+/** A hundred keys that are loaded anew together, before they expire. */
+export const warmed: Scenario = {
+  ...reads,
+  workloadOptions: { ...reads.workloadOptions, readShare: 1, keys: 100 },
+  rate: 400,
+  duration: seconds(7),
+  // Time enough to fill a cold cache.
+  settings: { ttlMs: 3000, jitter: 0.5, loadMs: 80, timeoutMs: 1500, leaseMs: 1500 },
+  faults: [warmUp],
+  checkers: [onlyAsPlanned(stampede({ inAll: 28, fromMs: 2000 })), crashes()],
+};
+
+/** Pages that many read fit into the cache, and the archive does not. */
+export const crawled: Scenario = {
+  ...reads,
+  workload: 'pages',
+  workloadOptions: { pages: 60, crawlerShare: 0.7 },
+  duration: seconds(6),
+  settings: { capacity: 30, loadMs: 10, ttlMs: 60_000 },
+  checkers: [onlyAsPlanned(unlessTooBusy(hitRate(), 400)), crashes()],
+};
+
+/** On containers a moment without a processor must not look like a cache that is down. */
+export const patient = { timeoutMs: 1000, leaseMs: 1500 };
+
+export const slowStoreInDocker: Partial<Scenario> = {
+  rate: 100,
+  settings: patient,
+  faults: [{ ...slowStore, first: within(500, 1000), lasts: seconds(3) }],
+};
+
+/** All at half the speed. */
+export const warmedInDocker: Partial<Scenario> = {
+  rate: 200,
+  duration: seconds(13),
+  settings: { ...warmed.settings, ttlMs: 6000, loadMs: 160 },
+  faults: [{ ...warmUp, first: within(4000, 4300) }],
+  checkers: [onlyAsPlanned(unlessTooBusy(stampede({ inAll: 28, fromMs: 4000 }))), crashes()],
+};
+
+export const overtakenInDocker: Partial<Scenario> = {
+  rate: 120,
+  duration: seconds(10),
+  workloadOptions: { ...reads.workloadOptions, readShare: 0.85, keys: 40, staleWithinMs: 7000 },
+  settings: { ...patient, workers: 40, ttlMs: 4000 },
+  faults: [{ ...slowStore, options: { role: 'store', latencyMs: 450 }, first: within(300, 600), lasts: seconds(7) }],
+  checkers: [...reads.checkers, onlyAsPlanned(unlessTooBusy(staleness({ withinMs: 1800 }), 500))],
+};
+
+/** TCP repeats what is lost: only a cut loses a message for good. */
+export const cutOffInDocker: Partial<Scenario> = {
+  rate: 100,
+  duration: seconds(10),
+  workloadOptions: { ...reads.workloadOptions, readShare: 0.92, keys: 40, staleWithinMs: reference.ttlMs + 2500 },
+  faults: [
+    { nemesis: 'loss', options: { role: 'cache', target: 'all', share: 1 }, first: seconds(2), lasts: seconds(2.5) },
+  ],
+};

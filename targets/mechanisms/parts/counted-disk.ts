@@ -1,0 +1,13 @@
+/** A disk whose syncs are counted, so that `unlessTooBusy` can tell a slow disk of the machine from a slow mechanism. */
+import type { Disk, Environment } from '../../../harness/core/node.ts';
+
+export const countedDisk = ({ disk, metrics }: Pick<Environment, 'disk' | 'metrics'>): Disk => ({
+  ...disk,
+  sync(file, done) {
+    metrics.add('disk_syncs_begun_total');
+    disk.sync(file, (error) => {
+      metrics.add('disk_syncs_done_total');
+      done(error);
+    });
+  },
+});

@@ -1,0 +1,75 @@
+/** The loads, faults and checks that the proxy's patterns have in common. */
+import { unlessTooBusy } from '../../../../checkers/busy-machine.ts';
+import { crashes } from '../../../../checkers/crashes.ts';
+import { goodput } from '../../../../checkers/goodput.ts';
+import { okShare } from '../../../../checkers/ok-share.ts';
+import { permits } from '../../../../checkers/permits.ts';
+import { onlyAsPlanned } from '../../../../harness/core/as-planned.ts';
+import { seconds } from '../../../../harness/core/define.ts';
+import type { FaultRule, Scenario } from '../../../../harness/core/target.ts';
+import type { VariantSettings } from '../../../../harness/core/types.ts';
+import { usual, within } from '../../parts/scenario.ts';
+import { capacity } from '../checkers/capacity.ts';
+import { deadBackends } from '../checkers/dead-backends.ts';
+import { flapping } from '../checkers/flapping.ts';
+
+export const backends = 4;
+
+export const mostAreServed = onlyAsPlanned(unlessTooBusy(okShare({ least: 0.9 })));
+
+/** Under faults of another plan backends may well come and go. */
+export const steady = onlyAsPlanned(unlessTooBusy(flapping()));
+
+export const scenario: Scenario = {
+  ...usual,
+  workload: 'calls',
+  workloadOptions: { from: 'proxy', to: 'proxy' },
+  concurrency: 40,
+  rate: 200,
+  duration: seconds(7),
+  leastSuccess: 0.1,
+  faults: [],
+  checkers: [steady, unlessTooBusy(goodput({ afterMs: 1500 })), unlessTooBusy(deadBackends()), permits(), crashes()],
+};
+const overloaded = (from: number, lasts: number): FaultRule => ({
+  nemesis: 'overload',
+  options: { factor: 4 },
+  first: within(from, from + 500),
+  lasts: within(lasts, lasts + 400),
+});
+export const overload: Scenario = {
+  ...scenario,
+  faults: [overloaded(1000, 1800)],
+  // Who was taken out stays out for a second.
+  settings: { rise: 5 },
+  checkers: [...scenario.checkers, capacity({ backends, atLeast: 0.6 })],
+};
+/** An eighth of the requests, each of which takes eight times as long: else the machine that all backends share is overloaded first. */
+export const overloadInDocker: Partial<Scenario> = {
+  rate: 25,
+  duration: seconds(11),
+  faults: [overloaded(1000, 5000)],
+  settings: {
+    ...{ serviceMs: 80, handshakeMs: 1, mostRequests: 6, timeoutMs: 900 },
+    ...{ checkEveryMs: 600, checkTimeoutMs: 350, rise: 5, fall: 2 },
+  },
+  checkers: [...scenario.checkers, unlessTooBusy(capacity({ backends, atLeast: 0.5 }))],
+};
+/** One backend is dead for long enough to be told from one that stumbles. */
+export const deadBackend: Scenario = {
+  ...scenario,
+  faults: [
+    {
+      nemesis: 'kill',
+      options: { role: 'backend', target: 'random' },
+      first: within(1000, 1500),
+      lasts: within(3000, 3500),
+    },
+  ],
+};
+
+/** For containers: fewer requests and more patience, so that a moment without a processor is no failure of a backend. */
+export const unhurried = (settings: VariantSettings = {}): Partial<Scenario> => ({
+  rate: 50,
+  settings: { timeoutMs: 800, checkTimeoutMs: 400, ...settings },
+});
