@@ -14,7 +14,7 @@ import { type Checker, unknown } from '../harness/core/verdict.ts';
  *
  * @param lostMs so much a node may lose within two seconds: well below the checker's own slack, since a call passes several
  */
-export const unlessTooBusy = (checker: Checker, lostMs = 200): Checker => ({
+export const unlessTooBusy = (checker: Checker, lostMs = 250): Checker => ({
   name: checker.name,
   check(history) {
     const verdict = checker.check(history);

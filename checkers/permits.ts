@@ -18,7 +18,7 @@ export const permits = (options: PermitsOptions = {}): Checker => ({
   name,
   check(history) {
     const looks = looksAt(history);
-    const wrong = looks.filter(({ inUse, open }) => inUse > open || (options.eachCall === true && inUse < open));
+    const wrong = looks.filter(({ inUse, open }) => inUse > open || inUse < (options.eachCall === true ? open : 0));
     const text = `${looks.length} looks at what is in use`;
     if (looks.length === 0) return unknown(name, 'no node says what is `inUse` and `open`');
     if (wrong.length === 0) return valid(name, text);

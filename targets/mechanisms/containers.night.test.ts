@@ -1,9 +1,11 @@
 /** Every mechanism and system on containers: each flaw is convicted within three runs, and the reference is acquitted of all three. */
+
 import { describe, expect, test } from 'vitest';
 import type { Flaw, Target } from '../../harness/core/target.ts';
 import { flawsOf, isControl, scenarioOf, variantOf } from '../../harness/run/circumstances.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { nemeses, targets, workloads } from '../../harness/shipped.ts';
+import { isSame, testOf } from '../../harness/suite/repeats.ts';
 
 const seeds = [1, 2, 3];
 const tried: readonly Target[] = Object.values(targets).filter(({ kind }: Target) => kind !== 'library');
@@ -21,7 +23,10 @@ const flaws = tried.flatMap((target) =>
     ),
 );
 
-describe.each(flaws)('$name', ({ target, pattern, flaw }) => {
+describe.each(flaws)('$name', (named) => {
+  const { target, pattern, flaw } = named;
+  // Flaws of one scenario have one reference: it is run with the first of them.
+  const isRepeat = flaws.find((other) => isSame(testOf(other, 'docker', {}), testOf(named, 'docker', {}))) !== named;
   const run = (twin: 'flawed' | 'fixed', seed: number) => {
     const scenario = scenarioOf(flaw, 'docker');
     const variant = variantOf(target, flaw, scenario, twin);
@@ -32,14 +37,15 @@ describe.each(flaws)('$name', ({ target, pattern, flaw }) => {
   test.skipIf(isControl(flaw))('the flaw is convicted', async () => {
     const seen: string[] = [];
     for (const seed of seeds) {
-      const { anomalies } = await run('flawed', seed);
-      seen.push(...anomalies);
+      const { anomalies, verdicts } = await run('flawed', seed);
+      // Why a run could not be judged, such as a busy machine, belongs into the failure.
+      seen.push(...anomalies, ...verdicts.filter(({ valid }) => valid === 'unknown').map(({ summary }) => summary));
       if (flaw.expect.some((name) => seen.includes(name))) return;
     }
-    expect(seen).toContain(flaw.expect[0]);
+    expect(seen, seen.join('\n')).toContain(flaw.expect[0]);
   });
 
-  test.each(seeds)('the reference is acquitted, run %i', async (seed) => {
+  test.skipIf(isRepeat).each(seeds)('the reference is acquitted, run %i', async (seed) => {
     const { valid, doubts, verdicts } = await run('fixed', seed);
     // In words: a run on containers is never made again.
     const others = verdicts.filter((verdict) => verdict.valid !== 'valid').map(({ summary }) => summary);

@@ -95,6 +95,7 @@ function createCaller(environment: Environment, settings: Settings): Node {
     },
     inspect: () => ({
       ...{ role: 'caller', inUse: sum((pool) => pool.inUse()), open: calls.open() },
+      longestQueue: Math.max(0, ...[...pools.values()].map((pool) => pool.waiting())),
       fullest: Math.max(0, ...[...pools.values()].map((pool) => pool.inUse())),
     }),
   };

@@ -1,4 +1,5 @@
 /** The bulkhead as a target, and its pattern: a service that hangs and takes the calls to all others with it. */
+
 import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
 import { crashes } from '../../../checkers/crashes.ts';
 import { deadline } from '../../../checkers/deadline.ts';
@@ -6,6 +7,7 @@ import { goodput } from '../../../checkers/goodput.ts';
 import { isolation } from '../../../checkers/isolation.ts';
 import { okShare } from '../../../checkers/ok-share.ts';
 import { permits } from '../../../checkers/permits.ts';
+import { refusals } from '../../../checkers/refusals.ts';
 import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
@@ -13,6 +15,7 @@ import { callClient } from '../parts/clients.ts';
 import { within } from '../parts/scenario.ts';
 import { bulkheadNode, reference } from './bulkhead.ts';
 import { poolSize } from './checkers/pool-size.ts';
+import { queueLength } from './checkers/queue-length.ts';
 import { completeIsolation, exhausted, queueOrReject } from './patterns/document.ts';
 
 const { waitMs, callTimeoutMs } = reference;
@@ -25,7 +28,7 @@ const hangs: FaultRule = {
 };
 
 /** What holds however slow the machine is. */
-const always = [permits({ eachCall: true }), crashes()];
+const always = [permits({ eachCall: true }), queueLength(), refusals(['rejected', 'error']), crashes()];
 
 const scenario: Scenario = {
   workload: 'calls',
@@ -127,6 +130,6 @@ export const bulkhead = defineTarget({
   reference,
   node: bulkheadNode,
   clients: { calls: callClient },
-  checkers: { 'pool-size': poolSize },
+  checkers: { 'pool-size': poolSize, 'queue-length': queueLength },
   patterns: [exhaustion],
 });

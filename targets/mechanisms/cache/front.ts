@@ -56,7 +56,7 @@ export function createFront(environment: Environment, settings: Settings): Node 
   /** The document's `get_with_lock`, line by line. */
   const getWithLock = (key: string, lease: Json, done: Done): void =>
     ask(cacheOf(key), 'lock', key, {}, (answer) => {
-      if (answer !== undefined && field(answer, 'locked') === true) {
+      if (field(answer ?? null, 'locked') === true) {
         loadAndFill(key, lease, (found) => ask(cacheOf(key), 'unlock', key, {}, () => done(found)));
         return;
       }
@@ -94,17 +94,15 @@ export function createFront(environment: Environment, settings: Settings): Node 
     });
   };
 
-  const read = (key: string, done: Done): void => {
-    if (popular.size < mostPopular) popular.add(key);
-    const near = settings.edgeMs > 0 ? edge.get(key) : undefined;
+  const readAtEdge = (key: string, done: Done): void => {
+    const near = edge.get(key);
     const now = clock.monotonic() / 1e6;
     if (near !== undefined && now < near.expires) {
       done({ value: near.value, tier: 'edge' });
       return;
     }
     lookUpOnce(key, (found) => {
-      if (found !== undefined && settings.edgeMs > 0)
-        edge.put(key, { value: found.value, since: now, expires: now + settings.edgeMs });
+      if (found !== undefined) edge.put(key, { value: found.value, since: now, expires: now + settings.edgeMs });
       done(found);
     });
   };
@@ -117,6 +115,8 @@ export function createFront(environment: Environment, settings: Settings): Node 
     onRequest(body, reply) {
       const key = String(field(body, 'key'));
       if (field(body, 'action') !== 'write') {
+        if (popular.size < mostPopular) popular.add(key);
+        const read = settings.edgeMs === 0 ? lookUpOnce : readAtEdge;
         read(key, (found) => {
           metrics.add(`cache_served_from_${found?.tier ?? 'nowhere'}_total`);
           reply(found === undefined ? { outcome: 'timeout' } : { outcome: 'ok', ...found });

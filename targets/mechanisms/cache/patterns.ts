@@ -3,6 +3,7 @@
 import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
 import { crashes } from '../../../checkers/crashes.ts';
 import { deadline } from '../../../checkers/deadline.ts';
+import { okShare } from '../../../checkers/ok-share.ts';
 import { staleness } from '../../../checkers/staleness.ts';
 import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
@@ -12,6 +13,7 @@ import { above, faster } from '../parts/signals.ts';
 import { cacheNode } from './cache.ts';
 import { hitRate } from './checkers/hit-rate.ts';
 import { stampede, whereQueriesAreQuick } from './checkers/stampede.ts';
+import { texts } from './checkers/texts.ts';
 import { browser } from './client.ts';
 import {
   getWithLock,
@@ -23,8 +25,10 @@ import {
   warming,
 } from './patterns/document.ts';
 import {
+  always,
   crawled,
   cutOffInDocker,
+  keptWarm,
   overtakenInDocker,
   patient,
   reads,
@@ -99,7 +103,11 @@ const stampedes = definePattern({
         workloadOptions: { pages: 3 },
         settings: { refresh: 'document', loadMs: 30 },
         // Any other fault makes queries slower than that.
-        checkers: [onlyAsPlanned(whereQueriesAreQuick(unlessTooBusy(stampede({ fromMs: 500 }), 20))), crashes()],
+        checkers: [
+          onlyAsPlanned(whereQueriesAreQuick(unlessTooBusy(stampede({ fromMs: 500 }), 20))),
+          ...[texts(500), okShare({ least: 0.998 })].map((checker) => onlyAsPlanned(unlessTooBusy(checker, 100))),
+          ...always,
+        ],
       },
     },
   ],
@@ -158,6 +166,11 @@ const staleData = definePattern({
   ],
   controls: [
     {
+      name: 'kept-warm',
+      about: 'a front warms the cache before its values end: no reader has to wait for the store',
+      scenario: keptWarm,
+    },
+    {
       name: 'three-tiers-stale',
       about: 'browsers and fronts keep values too: a value is as old as all tiers together allow, and no older',
       scenario: {
@@ -211,6 +224,7 @@ const eviction = definePattern({
         workloadOptions: { pages: 200, distribution: 'zipf' },
         concurrency: 10,
         settings: { browserMs: 400, edgeMs: 1000, ttlMs: 5000, loadMs: 10 },
+        checkers: [...crawled.checkers, onlyAsPlanned(unlessTooBusy(hitRate({ tier: 'edge', atLeast: 0.1 })))],
       },
       // Latencies are measured here: those of the tiers, and not of a queue before them.
       inDocker: { rate: 100, duration: seconds(10), workloadOptions: { pages: 60, distribution: 'zipf' } },

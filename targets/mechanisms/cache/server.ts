@@ -15,8 +15,8 @@ interface Lease {
 }
 
 export function createServer(environment: Environment, settings: Settings): Node {
-  const { clock, network, metrics, random } = environment;
-  const service = createService(environment, { workers: 1 });
+  const { clock, network, metrics, random, note } = environment;
+  const service = createService(environment, { workers: settings.lookupWorkers });
   const shelf = createShelf(settings);
   const leases = new Map<string, Lease>();
   const locks = new Map<string, number>();
@@ -35,7 +35,10 @@ export function createServer(environment: Environment, settings: Settings): Node
       const lease = leases.get(key);
       if (lease !== undefined && now < lease.until) {
         if (settings.refresh !== 'lease') return { lease: lease.id };
-        return entry !== undefined && now < entry.expires + settings.staleMs ? { value: entry.value } : { wait: true };
+        if (entry === undefined) return { wait: true };
+        const isServed = now < entry.expires + settings.staleMs;
+        note('expired', { key, sinceMs: now - entry.expires, isServed });
+        return isServed ? { value: entry.value } : { wait: true };
       }
       leases.set(key, { id: ++lastLease, until: now + settings.leaseMs });
       return { lease: lastLease };

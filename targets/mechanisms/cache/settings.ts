@@ -14,10 +14,11 @@ export const reference = {
   /** Who loads a value has so long to bring it; then another may. */
   leaseMs: 500,
   timeoutMs: 300,
-  /** Of the store, which has so many workers, and of a cache node, which has one. */
+  /** Of the store, and of a cache node: each has so many workers. */
   loadMs: 60,
   workers: 8,
   lookupMs: 0.5,
+  lookupWorkers: 1,
   /** So many values fit into a cache node. */
   capacity: 10_000,
   /** For so long clients and fronts themselves keep what they were answered: two more tiers. */

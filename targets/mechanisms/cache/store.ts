@@ -19,6 +19,7 @@ export function createStore(environment: Environment, { loadMs, workers }: Setti
   const saved = new Set<string>();
 
   const keep = (record: Json): void => void values.set(String(field(record, 'key')), field(record, 'value'));
+  const query = (done: () => void): void => void service.submit((loadMs + latencyMs) * 1e6, done);
   return {
     start() {
       const opened = openJournal(countedDisk(environment), 'values', () => {
@@ -44,7 +45,8 @@ export function createStore(environment: Environment, { loadMs, workers }: Setti
       if (type === 'load-all') {
         const keys = field(body, 'keys');
         const all = (Array.isArray(keys) ? keys : []).map((each) => [String(each), values.get(String(each)) ?? null]);
-        service.submit((loadMs + latencyMs) * 1e6, () => answer({ values: Object.fromEntries(all) as JsonObject }));
+        environment.note('load-all', { keys: all.length });
+        query(() => answer({ values: Object.fromEntries(all) as JsonObject }));
         return;
       }
       const value = values.get(key) ?? null;
@@ -52,8 +54,9 @@ export function createStore(environment: Environment, { loadMs, workers }: Setti
       loading.set(key, same);
       metrics.add('cache_store_loads_total');
       underWay++;
-      environment.note('load', { key, same, all: underWay });
-      service.submit((loadMs + latencyMs) * 1e6, () => {
+      environment.note('load', { key, id, same, all: underWay });
+      query(() => {
+        environment.note('loaded', { key, id });
         underWay--;
         loading.set(key, (loading.get(key) ?? 1) - 1);
         answer({ value });

@@ -1,6 +1,8 @@
 /** What histories tell of a cache: the queries that reached the store, and where readers were answered. */
+
 import type { History, Operation } from '../../../harness/core/types.ts';
 import { field } from '../parts/fields.ts';
+import { notesOf } from '../parts/notes.ts';
 
 export interface Load {
   readonly at: number;
@@ -10,10 +12,7 @@ export interface Load {
   readonly all: number;
 }
 
-export const loadsOf = ({ events }: History): readonly Load[] =>
-  events
-    .filter((event) => event.kind === 'note' && event.name === 'load')
-    .map(({ at, data }) => ({ at, ...(data as unknown as Omit<Load, 'at'>) }));
+export const loadsOf = (history: History): readonly Load[] => notesOf<Omit<Load, 'at'>>(history, 'load');
 
 /** Where a reader's request was answered; undefined for a crawler's, and without an answer. */
 export function tierOf({ input, completion }: Operation): string | undefined {

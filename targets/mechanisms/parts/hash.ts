@@ -13,6 +13,8 @@ export const hashText = (text: string): number => hashNumber(encodeJson(text).ch
 
 /** Who of these has the key, and keeps it when others come or go (rendezvous hashing; Thaler and Ravishankar, 1998). */
 export const ownerOf = <Node extends string>(nodes: readonly Node[], key: string): Node =>
-  nodes
-    .map((node) => ({ node, weight: hashText(`${node} ${key}`) }))
-    .reduce((best, one) => (one.weight > best.weight ? one : best)).node;
+  nodes.length === 1
+    ? (nodes[0] as Node)
+    : nodes
+        .map((node) => ({ node, weight: hashText(`${node} ${key}`) }))
+        .reduce((best, one) => (one.weight > best.weight ? one : best)).node;

@@ -66,6 +66,7 @@ export function createBackends({ nodes, roles, random, clock, note }: Environmen
       return free.length === 0 ? undefined : algorithms[algorithm](free, { number: turn++, session, random });
     },
     checked(backend, isWell) {
+      note('check', { backend: backend.id, isWell, wasUp: backend.isUp });
       backend.against = isWell === backend.isUp ? 0 : backend.against + 1;
       if (backend.against < (backend.isUp ? settings.fall : settings.rise)) return;
       backend.isUp = isWell;

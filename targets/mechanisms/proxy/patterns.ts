@@ -2,7 +2,7 @@
 
 import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
 import { crashes } from '../../../checkers/crashes.ts';
-import { permits } from '../../../checkers/permits.ts';
+import { masking } from '../../../checkers/masking.ts';
 import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
 import { defineFlaw, definePattern, defineSignal, defineTarget, seconds } from '../../../harness/core/define.ts';
 import type { FaultRule } from '../../../harness/core/target.ts';
@@ -12,6 +12,7 @@ import { within } from '../parts/scenario.ts';
 import { above, faster, portion } from '../parts/signals.ts';
 import { capacity } from './checkers/capacity.ts';
 import { deadBackends } from './checkers/dead-backends.ts';
+import { ejection } from './checkers/ejection.ts';
 import { flapping, flappingOf } from './checkers/flapping.ts';
 import {
   addedLatency,
@@ -23,6 +24,7 @@ import {
   sessionCaching,
 } from './patterns/document.ts';
 import {
+  always,
   backends,
   deadBackend,
   mostAreServed,
@@ -46,6 +48,19 @@ const failingBackends: FaultRule = {
 
 const busyProxy = (quote: string) =>
   faster('proxy-cpu', quote, { metric: 'proxy_busy_milliseconds_total', limit: 900, what: 'ms of work' });
+
+const waitingAt = (metric: string, limit: number) =>
+  above('waiting-requests', 'Monitor proxy resource utilization and response times', {
+    metric,
+    limit,
+    what: 'requests waited',
+  });
+const forProxy = waitingAt('proxy_queue_length', mostWaiting);
+const forBackends = waitingAt('proxy_active_connections', backends * reference.mostRequests);
+const waitingRequests = defineSignal({
+  ...forProxy,
+  fires: (history) => forProxy.fires(history) ?? forBackends.fires(history),
+});
 
 const healthFlapping = definePattern({
   id: 'proxy/health-flapping',
@@ -148,8 +163,44 @@ const healthFlapping = definePattern({
             lasts: seconds(19),
           },
         ],
-        checkers: [onlyAsPlanned(unlessTooBusy(flapping({ withinMs: 20_000 }), 50)), permits(), crashes()],
+        checkers: [
+          onlyAsPlanned(unlessTooBusy(flapping({ withinMs: 20_000 }), 50)),
+          onlyAsPlanned(unlessTooBusy(masking(0.985))),
+          onlyAsPlanned(ejection()),
+          ...always,
+        ],
       },
+    },
+    {
+      name: 'short-ejections',
+      about: 'no checks, and a backend that fails often: three failures within a second take it out for a second',
+      scenario: {
+        ...scenario,
+        rate: 60,
+        duration: seconds(10),
+        settings: { checks: false, maxFails: 3, failTimeoutMs: 1000, timeoutMs: 1000, algorithm: 'round-robin' },
+        faults: [
+          { ...failingBackends, options: { role: 'backend', target: 'random', failureRate: 0.2 }, lasts: seconds(8) },
+        ],
+        checkers: [onlyAsPlanned(unlessTooBusy(ejection(), 20)), ...always],
+      },
+    },
+    {
+      name: 'failing-backends',
+      about: 'half of all requests fail for a while: few of them are tried again',
+      scenario: {
+        ...scenario,
+        duration: seconds(3),
+        faults: [
+          {
+            ...failingBackends,
+            options: { role: 'backend', failureRate: 0.5 },
+            first: within(200, 300),
+            lasts: seconds(1),
+          },
+        ],
+      },
+      inDocker: unhurried(),
     },
     ...(['round-robin', 'two-choices', 'consistent-hash'] as const).map((algorithm) => ({
       name: algorithm,
@@ -181,10 +232,7 @@ const overloadCascade = definePattern({
       expect: ['goodput-collapse', 'metastable-failure'],
       scenario: overload,
       inDocker: overloadInDocker,
-      signal: above('waiting-requests', 'Monitor proxy resource utilization and response times', {
-        ...{ metric: 'proxy_queue_length', limit: mostWaiting },
-        what: 'requests waited',
-      }),
+      signal: waitingRequests,
     }),
     defineFlaw({
       name: 'no-floor',
@@ -221,7 +269,7 @@ const handshakes = definePattern({
       switches: { resumesSessions: false },
       expect: ['unavailable'],
       scenario: { ...scenario, checkers: [mostAreServed, crashes()] },
-      inDocker: { ...unhurried({ handshakeMs: 35 }), concurrency: 15 },
+      inDocker: { ...unhurried({ handshakeMs: 170 }), concurrency: 10 },
       signal: busyProxy('Monitor TLS handshake times and CPU usage'),
     }),
   ],
@@ -252,7 +300,7 @@ const bottleneck = definePattern({
         settings: { requestMs: 6.5 },
         checkers: [mostAreServed, steady, crashes()],
       },
-      inDocker: unhurried({ requestMs: 30 }),
+      inDocker: unhurried({ requestMs: 160 }),
       signal: busyProxy('Proxy bottleneck'),
     }),
   ],

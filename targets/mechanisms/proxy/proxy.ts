@@ -21,7 +21,7 @@ export const proxyNode: NodeFactory = (environment, variant) => {
 };
 
 /** Each request earns so much of a second attempt, and so many are saved at most. */
-const [retryShare, mostRetries] = [0.1, 10];
+export const [retryShare, mostRetries] = [0.1, 10];
 
 /** Requests that wait for the proxy itself. */
 export const mostWaiting = 50;
@@ -30,15 +30,15 @@ export const mostWaiting = 50;
 const restMs = 1000;
 
 function createProxy(environment: Environment, settings: Settings): Node {
-  const { self, nodes, roles, clock, network, timers, metrics } = environment;
+  const { self, nodes, roles, clock, network, timers, metrics, note } = environment;
   const backends = createBackends(environment, settings);
   const calls = createCalls<Json>(environment);
-  const processor = createService(environment, { workers: 1 });
+  const processor = createService(environment, { workers: settings.workers });
   const sessions = new Set<string>();
   const restsUntil = new Map<NodeId, number>();
   let retries = mostRetries;
 
-  const isWell = (answer: Json | undefined): boolean => answer !== undefined && field(answer, 'outcome') === 'ok';
+  const isWell = (answer: Json | undefined): boolean => field(answer ?? null, 'outcome') === 'ok';
   const check = (): void => {
     for (const backend of settings.checks ? backends.all : []) {
       calls.ask(
@@ -56,12 +56,7 @@ function createProxy(environment: Environment, settings: Settings): Node {
     metrics.add('proxy_shed_total');
     reply({ outcome: 'rejected' });
   };
-  const forward = (session: string, reply: (body: Json) => void, before?: Backend): void => {
-    const backend = backends.pick(session, before);
-    if (backend === undefined) {
-      refuse(reply);
-      return;
-    }
+  const forward = (backend: Backend, session: string, reply: (body: Json) => void, attempt: number): void => {
     const since = clock.monotonic();
     backend.sent++;
     backend.requests++;
@@ -73,13 +68,18 @@ function createProxy(environment: Environment, settings: Settings): Node {
       (answer) => {
         backend.requests--;
         metrics.set('proxy_active_connections', underWay());
+        const outcome = answer === undefined ? 'timeout' : field(answer, 'outcome');
+        if (outcome !== 'ok') note('failure', { backend: backend.id });
         backends.answered(backend, isWell(answer));
-        if (!isWell(answer) && before === undefined && retries >= 1) {
+        // Where no other has room the client hears of this attempt: `rejected` would say that nothing was done.
+        const other = !isWell(answer) && attempt === 1 && retries >= 1 ? backends.pick(session, backend) : undefined;
+        if (other !== undefined) {
           retries--;
-          forward(session, reply, backend);
+          metrics.add('proxy_retries_total');
+          note('retry', { from: backend.id, to: other.id, outcome, attempt });
+          forward(other, session, reply, attempt + 1);
           return;
         }
-        const outcome = answer === undefined ? 'timeout' : field(answer, 'outcome');
         reply({ outcome, backend: backend.id, tookMs: (clock.monotonic() - since) / 1e6 });
       },
     );
@@ -96,15 +96,17 @@ function createProxy(environment: Environment, settings: Settings): Node {
     }
     const costMs = settings.requestMs + (isKnown ? 0 : settings.handshakeMs);
     processor.submit(costMs * 1e6, () => {
-      metrics.add('proxy_busy_milliseconds_total', costMs);
-      forward(session, reply);
+      metrics.add('proxy_busy_milliseconds_total', costMs / settings.workers);
+      const backend = backends.pick(session, undefined);
+      if (backend === undefined) refuse(reply);
+      else forward(backend, session, reply, 1);
     });
     metrics.set('proxy_queue_length', processor.waiting());
   };
 
   /** Who serves a session: this proxy, or a spare one. */
   const proxyFor = (session: string): NodeId => {
-    const spares = settings.scalesOut ? nodes.filter((node) => node !== self && roles[node] === 'spare') : [];
+    const spares = settings.scalesOut ? nodes.filter((node) => roles[node] === 'spare') : [];
     const awake = spares.filter((node) => (restsUntil.get(node) ?? 0) <= clock.monotonic());
     return ownerOf([self, ...awake], session);
   };
@@ -138,6 +140,7 @@ function createProxy(environment: Environment, settings: Settings): Node {
       role: 'proxy',
       inUse: underWay(),
       open: calls.open(),
+      fullest: Math.max(...backends.all.map(({ requests }) => requests)),
       up: backends.all.filter(({ isUp }) => isUp).map(({ id }) => id),
       sent: Object.fromEntries(backends.all.map(({ id, sent }) => [id, sent])),
     }),

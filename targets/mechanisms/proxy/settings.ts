@@ -26,6 +26,8 @@ export const reference = {
   /** What the proxy itself spends on a request, and on a new session with a client. */
   requestMs: 0.5,
   handshakeMs: 6,
+  /** It works on so many at a time. */
+  workers: 1,
 
   /** Requests for which no backend has room are refused at once. */
   sheds: true,

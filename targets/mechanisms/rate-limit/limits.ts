@@ -24,7 +24,7 @@ export const createLimit: Readonly<Record<Algorithm, (rate: number, burst: numbe
     let tokens = burst;
     let counted = Number.NEGATIVE_INFINITY;
     const fill = (now: number): number => {
-      if (now > counted) tokens = Math.min(burst, tokens + (now - Math.max(counted, now - burst / rate)) * rate);
+      if (now > counted) tokens = Math.min(burst, tokens + (now - counted) * rate);
       counted = Math.max(counted, now);
       return tokens;
     };

@@ -3,10 +3,13 @@
 import { admission } from '../../../checkers/admission.ts';
 import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
 import { crashes } from '../../../checkers/crashes.ts';
+import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
 import type { DocumentCard, Scenario } from '../../../harness/core/target.ts';
 import { callClient } from '../parts/clients.ts';
 import { within } from '../parts/scenario.ts';
+import { books } from './checkers/books.ts';
+import { shares } from './checkers/shares.ts';
 import { fairSharing, quotaRefresh } from './patterns/document.ts';
 import { admittedTooMany, refusedModestUsers } from './patterns/signals.ts';
 import { limiters, rateLimitNode, reference } from './rate-limit.ts';
@@ -19,7 +22,8 @@ const calm: Scenario = {
   concurrency: 60,
   rate: 300,
   duration: seconds(6),
-  settle: milliseconds(300),
+  // Until all shares are back, and that was seen.
+  settle: milliseconds(900),
   observeEvery: milliseconds(200),
   leastSuccess: 0.1,
   faults: [],
@@ -30,6 +34,8 @@ const calm: Scenario = {
         keepers: ({ header: { nodes } }) => nodes.filter((node) => node.startsWith('q')),
       }),
     ),
+    unlessTooBusy(books(), 50),
+    onlyAsPlanned(shares()),
     crashes(),
   ],
 };
@@ -139,5 +145,6 @@ export const rateLimit = defineTarget({
   node: rateLimitNode,
   clients: { requests: callClient },
   workloads: [requests],
+  checkers: { books, shares },
   patterns: [falseLimiting, overAdmission],
 });

@@ -87,6 +87,7 @@ function createQuota(environment: Environment, settings: Settings): Node {
     const limit = limits.of(user);
     const left = limit.left(limits.now());
     const count = Math.max(0, Math.min(wanted, Math.floor(left)));
+    metrics.add('rate_limit_lent_total', count);
     if (settings.isAtomic) {
       limit.use(limits.now(), count);
       answer(count);
@@ -110,7 +111,8 @@ function createQuota(environment: Environment, settings: Settings): Node {
       }
       const count = Math.min(numberField(body, 'count', 0), lent.get(`${from} ${id}`) ?? 0);
       lent.set(`${from} ${id}`, 0);
-      if (count > 0) limits.of(user).use(limits.now(), -count);
+      metrics.add('rate_limit_returned_total', count);
+      limits.of(user).use(limits.now(), -count);
     },
     onRequest: (_, reply) => reply({ outcome: 'error' }),
     inspect: () => ({ role: 'quota' }),

@@ -4,12 +4,16 @@ import { amplification, amplificationOf } from '../../../checkers/amplification.
 import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
 import { crashes } from '../../../checkers/crashes.ts';
 import { goodput } from '../../../checkers/goodput.ts';
+import { masking } from '../../../checkers/masking.ts';
+import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
 import type { FaultRule, Scenario, Signal } from '../../../harness/core/target.ts';
 import { callClient } from '../parts/clients.ts';
-import { within } from '../parts/scenario.ts';
+import { often, within } from '../parts/scenario.ts';
 import { above } from '../parts/signals.ts';
+import { answers } from './checkers/answers.ts';
 import { effects } from './checkers/effects.ts';
+import { backoff, retryLimits } from './checkers/schedule.ts';
 import { addedLatency, breaker, successFormula } from './patterns/document.ts';
 import { reference, retryNode } from './retry.ts';
 
@@ -23,6 +27,9 @@ const slow: FaultRule = {
   lasts: within(2000, 3000),
 };
 
+/** What holds under any fault, however slow the machine is. */
+const always = [effects(), answers(), retryLimits(), crashes()];
+
 const scenario: Scenario = {
   workload: 'calls',
   // Every call may take the whole deadline: rate × deadline, and room for chance.
@@ -32,7 +39,7 @@ const scenario: Scenario = {
   settle: milliseconds(500),
   observeEvery: milliseconds(250),
   faults: [slow],
-  checkers: [goodput(), amplification(retries), effects(), crashes()],
+  checkers: [goodput(), amplification(retries), ...always],
 };
 
 /** Long enough to see that goodput does not come back by itself; fewer and longer calls, so that a run is no longer than it must be. */
@@ -57,8 +64,7 @@ const layered: Scenario = {
   checkers: [
     unlessTooBusy(goodput({ afterMs: 1000 })),
     unlessTooBusy(amplification({ ...retries, atMost: 3 }), 500),
-    effects(),
-    crashes(),
+    ...always,
   ],
 };
 
@@ -71,16 +77,16 @@ const lossy: Scenario = {
   faults: [
     { nemesis: 'loss', options: { target: 'all', share: 0.3 }, first: within(1000, 1500), lasts: within(2000, 3000) },
   ],
-  checkers: [effects(), crashes()],
+  checkers: always,
 };
 
 /** On containers fewer calls take longer each: the dependency's capacity must be its own, and not that of the machine. */
-const unhurried = { serviceMs: 16, attemptTimeoutMs: 400, deadlineMs: 1800, backoffMs: 10, budgetBurst: 3 };
+const unhurried = { workers: 4, serviceMs: 80, attemptTimeoutMs: 400, deadlineMs: 1800, backoffMs: 10, budgetBurst: 3 };
 const inDocker: Partial<Scenario> = {
   rate: 32,
   settings: unhurried,
-  faults: [{ ...slow, options: { latencyMs: 80 } }],
-  checkers: [unlessTooBusy(goodput()), unlessTooBusy(amplification(retries), 500), effects(), crashes()],
+  faults: [{ ...slow, options: { latencyMs: 400 } }],
+  checkers: [unlessTooBusy(goodput()), unlessTooBusy(amplification(retries), 500), ...always],
 };
 const layeredInDocker: Partial<Scenario> = {
   rate: 32,
@@ -170,7 +176,38 @@ const retryStorm = definePattern({
         duration: seconds(16),
         settings: { maxAttempts: 3, hasBudget: false },
         faults: [{ nemesis: 'dependency', options: { failureRate: 0.4 }, first: within(400, 500), lasts: seconds(15) }],
-        checkers: [effects(), crashes()],
+        checkers: [
+          onlyAsPlanned(unlessTooBusy(masking(0.9), 50)),
+          onlyAsPlanned(unlessTooBusy(backoff(), 20)),
+          ...always,
+        ],
+      },
+    },
+    {
+      name: 'rare-errors',
+      about: 'one attempt of twenty fails: calls earn enough of a budget for each of those to be tried again',
+      scenario: {
+        ...scenario,
+        rate: 80,
+        concurrency: 20,
+        duration: seconds(10),
+        settings: { serviceMs: 1, attemptTimeoutMs: 400, budgetShare: 0.3, budgetBurst: 5 },
+        faults: [
+          { nemesis: 'dependency', options: { failureRate: 0.05 }, first: within(100, 200), lasts: seconds(9.5) },
+        ],
+        checkers: [onlyAsPlanned(unlessTooBusy(masking(0.995))), ...always],
+      },
+    },
+    {
+      name: 'restarts-and-duplicates',
+      about: 'the dependency loses its power, and attempts come twice: it forgets nothing, and does nothing again',
+      scenario: {
+        ...lossy,
+        faults: [
+          often('power', { role: 'dependency', target: 'all' }),
+          often('duplicate', { target: 'all', share: 0.3 }, within(1000, 2000)),
+          often('disk-slow', { role: 'dependency', target: 'all' }),
+        ],
       },
     },
   ],
@@ -186,6 +223,6 @@ export const retry = defineTarget({
   reference,
   node: retryNode,
   clients: { calls: callClient },
-  checkers: { effects },
+  checkers: { effects, answers, backoff, 'retry-limits': retryLimits },
   patterns: [retryStorm],
 });

@@ -25,7 +25,8 @@ export const reference = {
   /** Each call earns so much of a retry; so many can be saved. */
   budgetShare: 0.1,
   budgetBurst: 10,
-  /** The dependency has one worker, who takes so long. */
+  /** The dependency has so many workers, and each takes so long. */
+  workers: 1,
   serviceMs: 5,
   /** Attempts go through a circuit breaker: what the document recommends when the storm is there. */
   hasBreaker: false,
@@ -60,16 +61,16 @@ type Done = (answer: Json | undefined) => void;
 type Try = (call: Call, done: Done) => void;
 
 function createCaller(environment: Environment, settings: Settings): Node {
-  const { self, clock, timers, metrics, random } = environment;
+  const { self, clock, timers, metrics, random, note } = environment;
   const calls = createCalls<Json>(environment);
   const breakers = createBreakers(environment);
   let budget: number = settings.budgetBurst;
-  let waits = 0;
   // Begins anywhere: after a restart no key may come again.
   let keys = random.int(0, 2 ** 40);
 
   const attempt: Try = (call, done) => {
-    const left = Math.min(settings.attemptTimeoutMs * 1e6, call.deadline - clock.monotonic());
+    const now = clock.monotonic();
+    const left = Math.min(settings.attemptTimeoutMs * 1e6, call.deadline - now);
     const record = settings.hasBreaker ? breakers.admit(call.to) : () => {};
     if (left <= 0 || record === undefined) {
       done(undefined);
@@ -77,10 +78,12 @@ function createCaller(environment: Environment, settings: Settings): Node {
     }
     call.attempts++;
     metrics.add('retry_attempts_total');
+    if (call.attempts > 1)
+      note('retry', { key: call.key, attempts: call.attempts, left: call.deadline - now, patience: left });
     const leftMs = settings.propagatesDeadline ? left / 1e6 : null;
     const request = (id: number): Json => ({ type: 'call', id, key: call.key, leftMs });
     calls.ask(call.to, request, left, (answer) => {
-      const isOk = answer !== undefined && field(answer, 'outcome') === 'ok';
+      const isOk = field(answer ?? null, 'outcome') === 'ok';
       record(isOk);
       done(isOk ? answer : undefined);
     });
@@ -96,14 +99,17 @@ function createCaller(environment: Environment, settings: Settings): Node {
         once(call, (answer) => (answer === undefined ? again() : done(answer)));
       };
       const again = (): void => {
-        const isOver = tries >= settings.maxAttempts || clock.monotonic() >= call.deadline;
+        const left = call.deadline - clock.monotonic();
+        const isOver = tries >= settings.maxAttempts || left <= 0;
         if (isOver || (settings.hasBudget && budget < 1)) {
           done(undefined);
           return;
         }
         budget--;
         const most = Math.min(settings.backoffCapMs, settings.backoffMs * 2 ** tries);
-        timers.set(`again ${waits++}`, settings.backsOff ? Math.round(random.unit() * most * 1e6) : 0, next);
+        const pause = settings.backsOff ? Math.round(random.unit() * most * 1e6) : 0;
+        note('pause', { key: call.key, tries, left });
+        timers.set(`again ${call.key}`, Math.min(pause, left), next);
       };
       next();
     };

@@ -11,7 +11,7 @@ import { field } from '../parts/fields.ts';
 import { type Journal, openJournal } from '../parts/journal.ts';
 import type { Settings } from './retry.ts';
 
-export function createService(environment: Environment, { serviceMs, honoursKeys }: Settings): Node {
+export function createService(environment: Environment, { serviceMs, workers, honoursKeys }: Settings): Node {
   const effects = new Map<string, number>();
   const underWay = new Set<string>();
   let journal: Journal | undefined;
@@ -25,7 +25,7 @@ export function createService(environment: Environment, { serviceMs, honoursKeys
   };
   const dependency = createDependency(environment, {
     prefix: 'retry_dependency',
-    ...{ serviceMs, workers: 1 },
+    ...{ serviceMs, workers },
     perform(body, done) {
       const key = String(field(body, 'key'));
       const before = effects.get(key);
@@ -47,7 +47,7 @@ export function createService(environment: Environment, { serviceMs, honoursKeys
   });
   return {
     ...dependency,
-    inspect: () => ({ ...(dependency.inspect() as JsonObject), performed }),
+    inspect: () => ({ ...(dependency.inspect() as JsonObject), performed, keys: effects.size }),
     start() {
       const opened = openJournal(countedDisk(environment), 'effects', () => {
         journal = opened.journal;

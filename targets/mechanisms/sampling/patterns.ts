@@ -1,9 +1,12 @@
 /** Sampling as a target, and its pattern: samples that do not speak for all. */
+
 import { crashes } from '../../../checkers/crashes.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
 import type { Scenario } from '../../../harness/core/target.ts';
 import { callClient } from '../parts/clients.ts';
+import { within } from '../parts/scenario.ts';
 import { estimate } from './checkers/estimate.ts';
+import { sampleSize } from './checkers/sample-size.ts';
 import { accuracy } from './patterns/accuracy.ts';
 import { otherRate, wrongEstimate } from './patterns/document.ts';
 import { reference, samplingNode } from './sampling.ts';
@@ -19,7 +22,7 @@ const scenario: Scenario = {
   leastSuccess: 0.1,
   // None is needed: the events themselves are uneven.
   faults: [],
-  checkers: [estimate(), crashes()],
+  checkers: [estimate(), sampleSize(), crashes()],
 };
 
 const flaw = (name: string, about: string, switches: Readonly<Record<string, string | boolean>>) =>
@@ -49,6 +52,11 @@ const biasedSample = definePattern({
       about: 'events are kept by a hash of their id, so that all nodes keep the same traces',
       scenario: { ...scenario, settings: { method: 'hash' } },
     },
+    {
+      name: 'dead-sampler',
+      about: 'a node is dead for a while: nobody estimates without its sample',
+      scenario: { ...scenario, faults: [{ nemesis: 'kill', first: within(4500, 5000), lasts: within(1200, 1500) }] },
+    },
   ],
 });
 
@@ -63,6 +71,6 @@ export const sampling = defineTarget({
   node: samplingNode,
   clients: { events: callClient },
   workloads: [events],
-  checkers: { estimate },
+  checkers: { estimate, 'sample-size': sampleSize },
   patterns: [biasedSample],
 });

@@ -66,7 +66,7 @@ function createMirror(environment: Environment, settings: Settings): Node {
     metrics.add('shadow_compared_total');
     if (isReported) metrics.add('shadow_divergences_total');
     if (failed) metrics.add(isReported ? 'shadow_errors_reported_total' : 'shadow_errors_dropped_total');
-    environment.note('compared', { input: field(request, 'input'), isReported });
+    environment.note('compared', { input: field(request, 'input'), isReported, failed });
   };
 
   return {

@@ -6,21 +6,23 @@ import { readersOf, tierOf } from '../traces.ts';
 
 export interface HitRateOptions {
   readonly atLeast?: number;
+  /** Only what this tier answers counts; where absent, all but the store do. */
+  readonly tier?: string;
   /** A cache needs time to fill. */
   readonly filledAfterMs?: number;
 }
 
-export const hitRate = ({ atLeast = 0.8, filledAfterMs = 2000 }: HitRateOptions = {}): Checker =>
+export const hitRate = ({ atLeast = 0.8, tier, filledAfterMs = 2000 }: HitRateOptions = {}): Checker =>
   rates({
-    name: 'hit-rate',
+    name: tier === undefined ? 'hit-rate' : `hit-rate-${tier}`,
     anomaly: 'low-hit-rate',
-    events: 'requests of readers answered from a cache',
+    events: `requests of readers answered from ${tier === undefined ? 'a cache' : `the ${tier}`}`,
     because: 'though they ask for the same pages all the time',
     claim: { atLeast },
     alpha: 1e-6,
     samples(history) {
       const all = readersOf(history, milliseconds(filledAfterMs));
-      const missed = all.filter((one) => tierOf(one) === 'store');
+      const missed = all.filter((one) => (tier === undefined ? tierOf(one) === 'store' : tierOf(one) !== tier));
       if (all.length === 0) return [];
       return [
         {

@@ -1,4 +1,5 @@
 /** The loads, faults and checks of the cache's patterns, and what differs on containers. */
+
 import { unlessTooBusy } from '../../../../checkers/busy-machine.ts';
 import { crashes } from '../../../../checkers/crashes.ts';
 import { staleness } from '../../../../checkers/staleness.ts';
@@ -6,12 +7,18 @@ import { onlyAsPlanned } from '../../../../harness/core/as-planned.ts';
 import { seconds } from '../../../../harness/core/define.ts';
 import type { Scenario } from '../../../../harness/core/target.ts';
 import { often, usual, within } from '../../parts/scenario.ts';
+import { bounds } from '../checkers/bounds.ts';
 import { hitRate } from '../checkers/hit-rate.ts';
+import { queries } from '../checkers/queries.ts';
 import { stampede } from '../checkers/stampede.ts';
+import { texts } from '../checkers/texts.ts';
+import { warmth } from '../checkers/warmth.ts';
 import { reference } from '../settings.ts';
 
 /** Whatever is lost on the way: a value lives so long, and may be under way before and after. */
 export const staleWithinMs = reference.ttlMs + 1200;
+
+export const always = [bounds(), onlyAsPlanned(unlessTooBusy(queries(), 50)), crashes()];
 
 /** Reads, mostly, of few keys. */
 export const reads: Scenario = {
@@ -22,7 +29,7 @@ export const reads: Scenario = {
   rate: 300,
   leastSuccess: 0.1,
   faults: [],
-  checkers: [unlessTooBusy(stampede(), 400), crashes()],
+  checkers: [unlessTooBusy(stampede(), 400), ...always],
 };
 export const slowStore = { ...often('dependency', { role: 'store', latencyMs: 250 }), lasts: within(1000, 2000) };
 
@@ -42,7 +49,20 @@ export const warmed: Scenario = {
   // Time enough to fill a cold cache.
   settings: { ttlMs: 3000, jitter: 0.5, loadMs: 80, timeoutMs: 1500, leaseMs: 1500 },
   faults: [warmUp],
-  checkers: [onlyAsPlanned(stampede({ inAll: 28, fromMs: 2000 })), crashes()],
+  checkers: [onlyAsPlanned(stampede({ atMost: 1, inAll: 28, fromMs: 2000 })), ...always],
+};
+
+/** A few pages that would all expire within the run, were they not warmed before. */
+export const keptWarm: Scenario = {
+  ...reads,
+  workload: 'pages',
+  workloadOptions: { pages: 6 },
+  concurrency: 10,
+  rate: 40,
+  duration: seconds(4.5),
+  settings: { ttlMs: 3000, jitter: 0, timeoutMs: 1000 },
+  faults: [warmUp],
+  checkers: [...[warmth(), texts(1500)].map((checker) => onlyAsPlanned(unlessTooBusy(checker))), ...always],
 };
 
 /** Pages that many read fit into the cache, and the archive does not. */
@@ -52,11 +72,11 @@ export const crawled: Scenario = {
   workloadOptions: { pages: 60, crawlerShare: 0.7 },
   duration: seconds(6),
   settings: { capacity: 30, loadMs: 10, ttlMs: 60_000 },
-  checkers: [onlyAsPlanned(unlessTooBusy(hitRate(), 400)), crashes()],
+  checkers: [onlyAsPlanned(unlessTooBusy(hitRate(), 400)), ...always],
 };
 
 /** On containers a moment without a processor must not look like a cache that is down. */
-export const patient = { timeoutMs: 1000, leaseMs: 1500 };
+export const patient = { lookupWorkers: 20, timeoutMs: 1000, leaseMs: 1500 };
 
 export const slowStoreInDocker: Partial<Scenario> = {
   rate: 100,
@@ -68,9 +88,9 @@ export const slowStoreInDocker: Partial<Scenario> = {
 export const warmedInDocker: Partial<Scenario> = {
   rate: 200,
   duration: seconds(13),
-  settings: { ...warmed.settings, ttlMs: 6000, loadMs: 160 },
+  settings: { ...patient, ...warmed.settings, ttlMs: 6000, loadMs: 160 },
   faults: [{ ...warmUp, first: within(4000, 4300) }],
-  checkers: [onlyAsPlanned(unlessTooBusy(stampede({ inAll: 28, fromMs: 4000 }))), crashes()],
+  checkers: [onlyAsPlanned(unlessTooBusy(stampede({ inAll: 28, fromMs: 4000 }), 400)), ...always],
 };
 
 export const overtakenInDocker: Partial<Scenario> = {

@@ -1,17 +1,22 @@
 /** The loads, faults and checks that the proxy's patterns have in common. */
+
 import { unlessTooBusy } from '../../../../checkers/busy-machine.ts';
 import { crashes } from '../../../../checkers/crashes.ts';
 import { goodput } from '../../../../checkers/goodput.ts';
 import { okShare } from '../../../../checkers/ok-share.ts';
 import { permits } from '../../../../checkers/permits.ts';
+import { refusals } from '../../../../checkers/refusals.ts';
 import { onlyAsPlanned } from '../../../../harness/core/as-planned.ts';
 import { seconds } from '../../../../harness/core/define.ts';
 import type { FaultRule, Scenario } from '../../../../harness/core/target.ts';
 import type { VariantSettings } from '../../../../harness/core/types.ts';
 import { usual, within } from '../../parts/scenario.ts';
 import { capacity } from '../checkers/capacity.ts';
+import { costs } from '../checkers/costs.ts';
 import { deadBackends } from '../checkers/dead-backends.ts';
 import { flapping } from '../checkers/flapping.ts';
+import { riseAndFall, wellBackendsPass } from '../checkers/health-checks.ts';
+import { restraint } from '../checkers/restraint.ts';
 
 export const backends = 4;
 
@@ -19,6 +24,16 @@ export const mostAreServed = onlyAsPlanned(unlessTooBusy(okShare({ least: 0.9 })
 
 /** Under faults of another plan backends may well come and go. */
 export const steady = onlyAsPlanned(unlessTooBusy(flapping()));
+
+/** What holds however slow the machine is. */
+export const always = [
+  permits(),
+  riseAndFall(),
+  restraint(),
+  onlyAsPlanned(costs()),
+  refusals(['rejected', 'error']),
+  crashes(),
+];
 
 export const scenario: Scenario = {
   ...usual,
@@ -29,7 +44,13 @@ export const scenario: Scenario = {
   duration: seconds(7),
   leastSuccess: 0.1,
   faults: [],
-  checkers: [steady, unlessTooBusy(goodput({ afterMs: 1500 })), unlessTooBusy(deadBackends()), permits(), crashes()],
+  checkers: [
+    steady,
+    unlessTooBusy(goodput({ afterMs: 1500 })),
+    unlessTooBusy(deadBackends()),
+    onlyAsPlanned(unlessTooBusy(wellBackendsPass())),
+    ...always,
+  ],
 };
 const overloaded = (from: number, lasts: number): FaultRule => ({
   nemesis: 'overload',
@@ -50,7 +71,7 @@ export const overloadInDocker: Partial<Scenario> = {
   duration: seconds(11),
   faults: [overloaded(1000, 5000)],
   settings: {
-    ...{ serviceMs: 80, handshakeMs: 1, mostRequests: 6, timeoutMs: 900 },
+    ...{ serviceMs: 80, workers: 20, mostRequests: 6, timeoutMs: 900 },
     ...{ checkEveryMs: 600, checkTimeoutMs: 350, rise: 5, fall: 2 },
   },
   checkers: [...scenario.checkers, unlessTooBusy(capacity({ backends, atLeast: 0.5 }))],
@@ -68,8 +89,11 @@ export const deadBackend: Scenario = {
   ],
 };
 
-/** For containers: fewer requests and more patience, so that a moment without a processor is no failure of a backend. */
+/**
+ * For containers: fewer requests and more patience, so that a moment without a processor is no failure of a backend.
+ * Several workers, since each loses a turn of the event loop for each request, and on a busy machine those are long.
+ */
 export const unhurried = (settings: VariantSettings = {}): Partial<Scenario> => ({
   rate: 50,
-  settings: { timeoutMs: 800, checkTimeoutMs: 400, ...settings },
+  settings: { workers: 5, timeoutMs: 800, checkTimeoutMs: 400, ...settings },
 });

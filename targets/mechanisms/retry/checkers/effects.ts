@@ -44,6 +44,16 @@ function surplus({ operations, observations }: History): readonly Anomaly[] {
   for (const { at, node, state } of observations) {
     const performedThere = numberField(state, 'performed', -1);
     if (performedThere < 0) continue;
+    const keys = numberField(state, 'keys', performedThere);
+    if (keys < performedThere)
+      return [
+        {
+          name: 'double-effect',
+          because: `${node} performed ${keys} calls ${performedThere} times.`,
+          operations: [],
+          at,
+        },
+      ];
     performedBy.set(node, performedThere);
     while ((operations[calls]?.calledAt ?? Number.POSITIVE_INFINITY) <= at) calls++;
     const all = [...performedBy.values()].reduce((sum, count) => sum + count, 0);

@@ -6,10 +6,11 @@ import { type Anomaly, abstained, type Checker, invalid, unknown, valid } from '
 const name = 'comparison';
 
 /** Not asked of the versions: whatever they did would be right then. */
-function differs(input: Json): boolean {
-  const number = Number(Array.isArray(input) ? input[1] : input);
-  return number % 7 === 0 || number % 11 === 0;
-}
+const fails = (input: Json): boolean => Number(input) % 11 === 0;
+const differs = (input: Json): boolean => Number(input) % 7 === 0 || fails(input);
+
+/** What the mirror notes of a write. Older histories do not say whether the shadow `failed`. */
+type Compared = { readonly input: Json; readonly isReported: boolean; readonly failed?: boolean };
 
 /** So many writes cannot all have come at a time when the shadow was ill. */
 const manyWrites = 50;
@@ -19,8 +20,8 @@ export const comparison = (): Checker => ({
   check(history) {
     const compared = history.events
       .filter((event) => event.kind === 'note' && event.name === 'compared')
-      .map(({ at, data }) => ({ at, ...(data as { readonly input: Json; readonly isReported: boolean }) }));
-    const anomalies = compared
+      .map(({ at, data }) => ({ at, ...(data as Compared) }));
+    const misjudged = compared
       .filter(({ input, isReported }) => isReported !== differs(input))
       .map(({ at, input, isReported }) => ({
         name: isReported ? 'false-divergence' : 'missed-divergence',
@@ -30,6 +31,15 @@ export const comparison = (): Checker => ({
         operations: [],
         at,
       }));
+    const misnamed = compared
+      .filter(({ input, failed = fails(input) }) => failed !== fails(input))
+      .map(({ at, input, failed }) => ({
+        name: failed ? 'false-divergence' : 'missed-divergence',
+        because: `The shadow is said to have ${failed ? 'failed at' : 'performed'} the write ${JSON.stringify(input)}, which the new version does not.`,
+        operations: [],
+        at,
+      }));
+    const anomalies = [...misjudged, ...misnamed];
     const reported = compared.filter(({ isReported }) => isReported).length;
     const text = `${compared.length} answers compared, ${reported} differences reported, ${anomalies.length} of all wrongly judged`;
     if (anomalies.length > 0) return invalid(name, anomalies.slice(0, 20), `${text}. ${anomalies[0]?.because}`);

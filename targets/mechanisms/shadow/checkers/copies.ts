@@ -1,4 +1,5 @@
 /** A shadow that hangs gets no more copies than it may have: the mirror that waits for all of them would fail with it. */
+import { isAsPlanned } from '../../../../harness/core/as-planned.ts';
 import { type Anomaly, type Checker, invalid, unknown, valid } from '../../../../harness/core/verdict.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { reference } from '../shadow.ts';
@@ -20,6 +21,8 @@ export const copies = (): Checker => ({
       const anomaly: Anomaly = { name: 'too-many-copies', because, operations: [], at: wrong.at };
       return invalid(name, [anomaly], because);
     }
-    return looks.length === 0 ? unknown(name, 'not judged: nobody saw the mirror') : valid(name, text);
+    if (looks.length === 0) return unknown(name, 'not judged: nobody saw the mirror');
+    const isUntried = most < atMost && isAsPlanned(header.changed);
+    return isUntried ? unknown(name, `not judged: ${text}, so the limit was never reached`) : valid(name, text);
   },
 });

@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import { fault, note, ok } from '../../../checkers/history.fixture.ts';
+import { outcomeOf } from '../testing/outcome.ts';
+import { bounds } from './checkers/bounds.ts';
+import { queries } from './checkers/queries.ts';
+import { texts } from './checkers/texts.ts';
+import { warmth } from './checkers/warmth.ts';
+
+const read = (value: string) => ok('get', 'reader', { value, tier: 'cache' }, 10, 11, { key: 'a' });
+
+test('an expired value is served for as long as is set', () => {
+  const of = (sinceMs: number, isServed: boolean) =>
+    outcomeOf(bounds(), { events: [note('k1', 'expired', { key: 'a', sinceMs, isServed }, 0)] });
+  expect([of(100, true), of(300, true), of(100, false)]).toEqual(['valid', 'out-of-bounds', 'out-of-bounds']);
+});
+
+test('the store counts its queries, and takes its time for them', () => {
+  const of = (same: number, until: number) =>
+    outcomeOf(queries(), {
+      events: [
+        note('s1', 'load', { key: 'a', id: 1, same, all: 1 }, 0),
+        note('s1', 'loaded', { key: 'a', id: 1 }, until),
+      ],
+    });
+  expect([of(1, 60), of(0, 60), of(1, 30)]).toEqual(['valid', 'wrong-store', 'wrong-store']);
+});
+
+test('a reader gets what was written', () => {
+  const of = (value: string) =>
+    outcomeOf(texts(5), { operations: [ok('write', 'text', null, 0, 1, { key: 'a' }), read(value)] });
+  expect([of('text'), of('other')]).toEqual(['valid', 'wrong-value']);
+});
+
+test('what was warmed is not loaded before its end', () => {
+  const of = (loadedAt: number) =>
+    outcomeOf(warmth(), {
+      operations: [read('text')],
+      faults: [fault('operator', ['n1'], 1000, 1100, { options: { command: { warm: true } } })],
+      events: [note('s1', 'load-all', {}, 1010), note('s1', 'load', { key: 'a' }, loadedAt)],
+    });
+  expect([of(2500), of(1500), outcomeOf(warmth(), {})]).toEqual(['valid', 'cold-cache', 'abstained']);
+});

@@ -1,0 +1,31 @@
+/** Once all pages are written, a reader gets a page's own text from whichever tier: for histories of the workload `pages`. */
+
+import { breaches } from '../../../../checkers/breaches.ts';
+import { milliseconds } from '../../../../harness/core/define.ts';
+import type { Checker } from '../../../../harness/core/verdict.ts';
+import { field } from '../../parts/fields.ts';
+import { readersOf } from '../traces.ts';
+
+/** @param fromMs until then a tier may keep that a page was not there yet */
+export const texts = (fromMs: number): Checker =>
+  breaches({
+    ...{ name: 'texts', anomaly: 'wrong-value', what: 'answers to readers' },
+    cases(history) {
+      const writes = history.operations.filter(
+        ({ action, completion }) => action === 'write' && completion.type === 'ok',
+      );
+      const written = new Map(writes.map(({ key, input }) => [key, input]));
+      return readersOf(history, milliseconds(fromMs)).flatMap(({ index, key, calledAt, completion }) => {
+        if (completion.type !== 'ok' || !written.has(key)) return [];
+        const [read, text] = [field(completion.output, 'value'), written.get(key)];
+        return [
+          {
+            at: calledAt,
+            operations: [index],
+            breach:
+              read === text ? undefined : `${key} was read as ${JSON.stringify(read)}, and is ${JSON.stringify(text)}.`,
+          },
+        ];
+      });
+    },
+  });

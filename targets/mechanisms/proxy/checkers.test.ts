@@ -1,0 +1,46 @@
+import { expect, test } from 'vitest';
+import { fault, note, ok } from '../../../checkers/history.fixture.ts';
+import { outcomeOf } from '../testing/outcome.ts';
+import { costs } from './checkers/costs.ts';
+import { ejection } from './checkers/ejection.ts';
+import { riseAndFall, wellBackendsPass } from './checkers/health-checks.ts';
+import { restraint } from './checkers/restraint.ts';
+
+const check = (isWell: boolean, wasUp: boolean) => note('p1', 'check', { backend: 'n1', isWell, wasUp }, 1);
+
+test('a backend is down after three failed checks, no sooner and no later', () => {
+  const of = (failed: number) =>
+    outcomeOf(riseAndFall(), {
+      events: [...Array.from({ length: failed }, () => check(false, true)), check(false, false)],
+    });
+  expect([2, 3, 4].map(of)).toEqual(['wrong-health', 'valid', 'wrong-health']);
+});
+
+test('checks may all fail only under a fault', () => {
+  const events = Array.from({ length: 40 }, () => check(false, false));
+  expect(outcomeOf(wellBackendsPass(), { events })).toBe('wrong-health');
+  expect(outcomeOf(wellBackendsPass(), { events, faults: [fault('kill', ['n1'], 0, 9)] })).toBe('abstained');
+});
+
+test('a backend is left alone after just as many failures as is set', () => {
+  const of = (failed: number) =>
+    outcomeOf(ejection(), {
+      header: { variant: { maxFails: 3 } },
+      events: [...Array<string>(failed).fill('failure'), 'left-alone'].map((name, at) =>
+        note('p1', name, { backend: 'n1' }, at),
+      ),
+    });
+  expect([2, 3, 4].map(of)).toEqual(['wrong-ejection', 'valid', 'wrong-ejection']);
+});
+
+test('a request is tried again once, and elsewhere', () => {
+  const of = (to: string, attempt: number) =>
+    outcomeOf(restraint(), { events: [note('p1', 'retry', { from: 'b1', to, outcome: 'error', attempt }, 0)] });
+  expect([of('b2', 1), of('b1', 1), of('b2', 2)]).toEqual(['valid', 'added-load', 'added-load']);
+});
+
+test("only a client's first request must have waited for a handshake", () => {
+  const of = (...times: number[]) =>
+    outcomeOf(costs(), { operations: times.map((ms) => ok('call', null, { tookMs: 10 }, 0, ms)) });
+  expect([of(17, 11), of(11, 17)]).toEqual(['valid', 'skipped-work']);
+});

@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { ok } from '../../../checkers/history.fixture.ts';
+import { outcomeOf } from '../testing/outcome.ts';
+import { sampleSize } from './checkers/sample-size.ts';
+
+function of(method: string, sampled: number, nodes = ['n1', 'n2', 'n3']): string {
+  const parts = nodes.map((node) => ({ node, seen: 1000, sampled, errors: 0 }));
+  return outcomeOf(sampleSize(), {
+    header: { variant: { method } },
+    operations: [ok('estimate', null, { parts }, 0, 1)],
+  });
+}
+
+test('a reservoir is full, and a hash keeps about its share', () => {
+  expect([of('reservoir', 400), of('hash', 230)]).toEqual(['valid', 'valid']);
+  expect([of('reservoir', 399), of('hash', 400)]).toEqual(['wrong-sample', 'wrong-sample']);
+});
+
+test('no node is left out of an estimate', () => {
+  expect(of('reservoir', 400, ['n1', 'n2'])).toBe('wrong-sample');
+});

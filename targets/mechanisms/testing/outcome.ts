@@ -1,0 +1,8 @@
+/** What a checker makes of a history that a test has written, in one word. */
+import { historyOf } from '../../../checkers/history.fixture.ts';
+import type { Checker } from '../../../harness/core/verdict.ts';
+
+export function outcomeOf(checker: Checker, parts: Parameters<typeof historyOf>[0]): string {
+  const { valid, abstained, anomalies } = checker.check(historyOf(parts));
+  return abstained ? 'abstained' : (anomalies[0]?.name ?? valid);
+}
