@@ -1,9 +1,13 @@
 /** The wait until the nodes of a system work together, and by what that was seen. */
+
+import type { Agent } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import { HarnessError, wordsOf } from '../core/errors.ts';
 import type { NodeId } from '../core/types.ts';
 import type { WorldOptions } from '../core/world.ts';
 import type { ContainerNode } from './container-node.ts';
+import { ports } from './entry/settings.ts';
+import { asking } from './http.ts';
 
 const assembledWithinMs = 90_000;
 const answerWithinMs = 10_000;
@@ -54,6 +58,26 @@ export async function untilAssembled(assembly: Assembly): Promise<string | undef
     await pause(pollMs);
   }
   throw apart(name, `after ${assembledWithinMs / 1000} s: ${lacking}`);
+}
+
+/**
+ * Our own nodes drop what they send before they have dialled their peer: a load that began sooner would lose messages without any fault.
+ * Where one has died there is nothing to wait for, and the history tells of it.
+ *
+ * @throws HarnessError where they do not reach each other in time
+ */
+export async function untilLinked({ target, signal, nodes }: Omit<Assembly, 'mainPort'>, agent: Agent): Promise<void> {
+  if (target.system !== undefined) return;
+  const deadline = performance.now() + assembledWithinMs;
+  for (const node of nodes) {
+    const port = node.port(ports.clients);
+    while (port !== undefined && signal?.aborted !== true && nodes.every((one) => one.running())) {
+      const reply = await asking({ agent, port, method: 'GET', path: '/unreached', timeoutMs: answerWithinMs });
+      if (reply.kind === 'answer' && Array.isArray(reply.body) && reply.body.length === 0) break;
+      if (performance.now() > deadline) throw apart(target.name, `${node.id} does not reach all its peers`);
+      await pause(pollMs);
+    }
+  }
 }
 
 const apart = (target: string, why: string): HarnessError =>

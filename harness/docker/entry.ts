@@ -47,6 +47,12 @@ export function runNode(factory: NodeFactory, settings: NodeSettings = readSetti
     }
   };
   const began = process.hrtime.bigint();
+  const links = createLinks({
+    self,
+    addresses,
+    port: ports.peers,
+    deliver: (from, body) => take(() => node?.onMessage(from, body)),
+  });
   const environment: Environment = {
     self,
     nodes: Object.keys(addresses),
@@ -56,12 +62,7 @@ export function runNode(factory: NodeFactory, settings: NodeSettings = readSetti
       monotonic: () => Number(process.hrtime.bigint() - began),
     },
     timers: createTimers(take),
-    network: createLinks({
-      self,
-      addresses,
-      port: ports.peers,
-      deliver: (from, body) => take(() => node?.onMessage(from, body)),
-    }),
+    network: { send: links.send },
     disk: createFiles(folder, take),
     // A restarted process must not draw the same numbers again: two that do so in step never break a tie.
     random: createRandom(seed).split(`node:${self}@${began}`),
@@ -101,6 +102,7 @@ export function runNode(factory: NodeFactory, settings: NodeSettings = readSetti
         if (node?.control === undefined) answer.status(404);
         else answer.json(node.control(freeze(body)));
       }),
+    'GET /unreached': (_, answer) => answer.json(links.unreached()),
     'GET /metrics': (_, answer) => answer.text(exposition(metrics)),
   };
   const server = createServer((request, response) => {

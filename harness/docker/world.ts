@@ -12,7 +12,7 @@ import { createRandom } from '../core/random.ts';
 import { assembledNote, type NodeId } from '../core/types.ts';
 import type { World, WorldOptions } from '../core/world.ts';
 import type { AgentLink } from './agent-link.ts';
-import { untilAssembled } from './assembly.ts';
+import { untilAssembled, untilLinked } from './assembly.ts';
 import { createCluster } from './cluster.ts';
 import type { ContainerNode } from './container-node.ts';
 import { connectEngine, type Engine, ownerLabel, reasonOf, requireEngine, runLabel, statusOf } from './engine.ts';
@@ -84,6 +84,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     standing = [...nodes, ...started.helpers];
     const mainPort = (id: NodeId): number | undefined => setting(id).ports[0];
     const proof = await untilAssembled({ ...options, nodes, mainPort });
+    await untilLinked({ ...options, nodes }, http);
     clock.begin();
     for (const { id: node } of nodes) recorder.event({ at: 0, node, kind: 'started' });
     if (proof !== undefined && nodes[0] !== undefined) {

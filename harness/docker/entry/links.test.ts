@@ -46,12 +46,15 @@ test.skipIf(process.platform !== 'linux')(
     expect(numbers).toEqual(Array.from({ length: 50 }, (_, index) => index + 1));
     expect(got.every(({ at, body }) => at === 'n2' && Object.isFrozen(body))).toBe(true);
 
+    expect(first.unreached()).toEqual(['n3']);
+
     // Once it is there, its peers find it by themselves.
     node('n3');
     greeting = setInterval(() => first.send('n3', { hello: true }), 10);
     await until(() => got.some(({ at }) => at === 'n3'));
     clearInterval(greeting);
     expect(got.some(({ body }) => 'lost' in (body as object))).toBe(false);
+    expect(first.unreached()).toEqual([]);
     expect(() => first.send('n9', null)).toThrow('there is no node n9');
   },
 );

@@ -19,20 +19,32 @@ export interface LinkOptions {
   deliver(from: NodeId, body: Json): void;
 }
 
+export interface Links {
+  send(to: NodeId, body: Json): void;
+  /** Peers to which there has never been a connection. */
+  unreached(): readonly NodeId[];
+}
+
 /** Milliseconds: how often a pulse is sent, how long its echo may take, how long a dial, and the rest between two. */
 const times = { pulse: 200, silence: 1000, dial: 250, rest: 50 };
 /** Unsent bytes that a connection may hold before messages are dropped. */
 const roomiest = 1 << 20;
 const [pulse, echo] = ['.', ','];
 
-export function createLinks({ self, addresses, port, deliver }: LinkOptions): { send(to: NodeId, body: Json): void } {
+export function createLinks({ self, addresses, port, deliver }: LinkOptions): Links {
+  const unreached = new Set(Object.keys(addresses).filter((node) => node !== self));
   const senders = new Map<NodeId, (line: string) => void>();
   for (const [node, address] of Object.entries(addresses)) {
-    if (node !== self) senders.set(node, dial(self, address, port));
+    if (node !== self)
+      senders.set(
+        node,
+        dial(self, address, port, () => unreached.delete(node)),
+      );
   }
   // Only on the private network's own address.
   createServer({ noDelay: true }, (socket) => receive(socket, deliver)).listen(port, addresses[self]);
   return {
+    unreached: () => [...unreached],
     send(to, body) {
       const text = JSON.stringify(body);
       if (to === self) {
@@ -47,7 +59,7 @@ export function createLinks({ self, addresses, port, deliver }: LinkOptions): { 
 }
 
 /** Keeps one connection to a peer for ever, and returns how to send on it. */
-function dial(self: NodeId, host: string, port: number): (line: string) => void {
+function dial(self: NodeId, host: string, port: number, connected: () => void): (line: string) => void {
   let live: Socket | undefined;
   const attempt = (): void => {
     const socket = connect({ host, port, noDelay: true });
@@ -66,6 +78,7 @@ function dial(self: NodeId, host: string, port: number): (line: string) => void 
       .on('connect', () => {
         clearTimeout(deadline);
         live = socket;
+        connected();
         socket.write(`${self}\n`);
       })
       .on('data', () => {
