@@ -25,8 +25,11 @@ const scenario: Scenario = {
   checkers: [estimate(), sampleSize(), crashes()],
 };
 
+/** As many events at half the pace: those that are under way make the truth uncertain. */
+const inDocker: Partial<Scenario> = { rate: 200, duration: seconds(14) };
+
 const flaw = (name: string, about: string, switches: Readonly<Record<string, string | boolean>>) =>
-  defineFlaw({ name, about, switches, expect: ['biased-sample'], scenario, signal: wrongEstimate });
+  defineFlaw({ name, about, switches, expect: ['biased-sample'], scenario, inDocker, signal: wrongEstimate });
 
 const biasedSample = definePattern({
   id: 'sampling/biased-sample',
