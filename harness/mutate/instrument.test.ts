@@ -57,3 +57,13 @@ it('knows equal code by the comment beside it, which has to say why', async () =
     'does not say why',
   );
 });
+
+it('a restore that would leave the rest of the file without mutants is refused', async () => {
+  const [begin, restore, rest] = [
+    '{\n// Stryker disable all: equal\nlet a = 1 + 1;',
+    '// Stryker restore all',
+    'let b = 2 + 2;',
+  ];
+  await expect(mutantsOf(begin, restore, '}', rest)).rejects.toThrow(':4 ends a block');
+  expect((await mutantsOf(begin, '}', restore, rest)).at(-1)?.equal).toBeUndefined();
+});

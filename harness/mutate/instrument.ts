@@ -32,6 +32,7 @@ const excluded = ['StringLiteral', 'Regex'];
 
 /** @param named how a file is told */
 export async function instrument(files: readonly SourceFile[], named: (path: string) => string): Promise<Instrumented> {
+  for (const { path, text } of files) refuseLostRestore(text, named(path));
   const instrumenter = await loadInstrumenter();
   const { files: done, mutants } = await instrumenter.instrument(
     files.map(({ path, text }) => ({ name: path, content: text, mutate: true })),
@@ -54,6 +55,17 @@ export async function instrument(files: readonly SourceFile[], named: (path: str
         return { ...mutant, equal: reasonOf(statusReason, mutant) };
       }),
   };
+}
+
+/** The instrumenter reads only comments that stand before code: behind this one the rest of the file would count as equal. */
+function refuseLostRestore(text: string, file: string): void {
+  const lost = /\/\/ *Stryker restore.*\r?\n\s*[})\]]/.exec(text);
+  if (lost === null) return;
+  throw new HarnessError({
+    code: 'bad-input',
+    message: `The \`Stryker restore\` at ${file}:${text.slice(0, lost.index).split('\n').length} ends a block, where it has no effect.`,
+    hint: 'Move it before the next statement, or no mutant is tried in the rest of the file.',
+  });
 }
 
 /** The lines as they are and as they would be. */

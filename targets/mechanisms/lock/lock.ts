@@ -89,9 +89,9 @@ export function createLock(
       if (over.size <= remembered) break;
       over.delete(oldest);
     }
-    // Stryker restore all
   };
 
+  // Stryker restore all
   const grant = (key: string, { node, id, owner, ttlMs, since }: Waiting): void => {
     token++;
     isOver(node, id);
