@@ -6,9 +6,11 @@
  */
 import { crashes } from '../../../checkers/crashes.ts';
 import { overtaking } from '../../../checkers/overtaking.ts';
+import { served } from '../../../checkers/served.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
 import type { FaultPlan, FaultRule, Range, Scenario } from '../../../harness/core/target.ts';
 import type { NodeId } from '../../../harness/core/types.ts';
+import { abandoned, underLease } from './checkers/holders.ts';
 import { honoured } from './checkers/honoured.ts';
 import { leases } from './checkers/leases.ts';
 import { waiting } from './checkers/waiting.ts';
@@ -26,7 +28,7 @@ const scenario: Scenario = {
   settle: milliseconds(300),
   observeEvery: milliseconds(250),
   faults: [],
-  checkers: [leases, honoured, waiting, crashes()],
+  checkers: [leases, honoured, waiting, abandoned, underLease, crashes()],
 };
 
 /** Longer than a lease, so that another holder comes and goes meanwhile. */
@@ -124,6 +126,16 @@ const doubleGrant = definePattern({
       scenario: { ...scenario, concurrency: 16, rate: 80, duration: seconds(6) },
     },
     {
+      name: 'said-twice',
+      about: 'every message comes twice, and no request is granted twice',
+      scenario: {
+        ...scenario,
+        faults: [
+          { nemesis: 'duplicate', options: { target: 'all', share: 1 }, first: within(100, 200), lasts: seconds(4) },
+        ],
+      },
+    },
+    {
       name: 'forgets-nothing',
       about:
         'the lock and the resource restarted within milliseconds, while holders stand still and messages come late',
@@ -213,6 +225,18 @@ const deadlock = definePattern({
     }),
   ],
   controls: [
+    {
+      name: 'no-false-deadlock',
+      about: 'everybody takes the locks in the same order, and nobody is told of a deadlock',
+      scenario: {
+        ...pairs,
+        workloadOptions: { ordered: true },
+        checkers: [
+          ...pairs.checkers,
+          served({ isWell: ({ completion }) => completion.type === 'ok' || !completion.error.includes('deadlock') }),
+        ],
+      },
+    },
     {
       name: 'ordered',
       about:
