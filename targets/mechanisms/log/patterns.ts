@@ -8,6 +8,7 @@ import type { Claim, FaultRule, Scenario } from '../../../harness/core/target.ts
 import { kafkaClient } from '../../programs/kafka-client.ts';
 import { textKey } from '../../programs/keys.ts';
 import { often, usual, within } from '../parts/scenario.ts';
+import { commits } from './checkers/commits.ts';
 import { idempotentProducer } from './client.ts';
 import { logNode, reference } from './log.ts';
 
@@ -30,7 +31,7 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   ...usual,
   workload: 'kafka',
   faults,
-  checkers: [crashes(), served({ medianMs: 20, recoveryMs: 400 })],
+  checkers: [crashes(), commits, served({ medianMs: 20, recoveryMs: 400 })],
 });
 /** The only copy is damaged, which a log on one node has to bear. */
 const bitFlip = often('bit-flip', { unbounded: 'yes', bits: 3 });

@@ -58,7 +58,7 @@ export function openLog(disk: Disk, key: string, settings: Settings, ready: () =
   const remember = (offset: number, [, producer, number]: Message): void => {
     if (settings.knowsProducers && producer !== null) newest.set(producer, { number, offset });
   };
-  for (const [offset, message] of [...found].sort(([a], [b]) => a - b)) remember(offset, message);
+  for (const [offset, message] of found) remember(offset, message);
 
   let left = files.length + 1;
   const one = (): void => {
