@@ -6,7 +6,7 @@ import { originOf, replay } from '../harness/run/replay.ts';
 import { nemeses } from '../harness/shipped.ts';
 import { runScript, type ShrinkOptions, shrink } from '../harness/suite/shrink.ts';
 import { targets } from '../targets/index.ts';
-import { unsyncedLogPattern } from '../targets/mechanisms/consensus/patterns/durability.ts';
+import { unsyncedLogPattern } from '../targets/mechanisms/consensus/patterns/unsynced-log.ts';
 import { workloads } from '../workloads/index.ts';
 
 const registry = { targets, workloads, nemeses };

@@ -12,10 +12,12 @@ import { expelMajority } from './nemeses/expel-majority.ts';
 import { figureEight } from './nemeses/figure-eight.ts';
 import { isolateAndRestart } from './nemeses/isolate-and-restart.ts';
 import { consensusMembership } from './operator.ts';
-import { logCompactionPattern, quorumLossPattern, unsyncedLogPattern } from './patterns/durability.ts';
 import { electionStormPattern } from './patterns/election-storm.ts';
+import { logCompactionPattern } from './patterns/log-compaction.ts';
 import { overloadPattern } from './patterns/overload.ts';
+import { quorumLossPattern } from './patterns/quorum-loss.ts';
 import { splitBrainPattern } from './patterns/split-brain.ts';
+import { unsyncedLogPattern } from './patterns/unsynced-log.ts';
 import { reference } from './settings.ts';
 
 const commitOf = (state: Json): number => Number((state as { readonly commit?: Json }).commit ?? 0);

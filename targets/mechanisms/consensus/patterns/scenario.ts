@@ -33,3 +33,6 @@ export const commonInDocker = {
 
 /** From `min` to `max` milliseconds. */
 export const within = (min: number, max: number): Range => [milliseconds(min), milliseconds(max)];
+
+/** How clients see that a decision was forgotten. */
+export const lost = ['lost-write', 'nonlinearizable', 'stale-read'] as const;

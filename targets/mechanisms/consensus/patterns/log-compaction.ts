@@ -1,20 +1,11 @@
-/**
- * The patterns of what is kept: `consensus/log-compaction`, `consensus/quorum-loss`, `consensus/unsynced-log`.
- */
+/** `consensus/log-compaction`: logs that are never cut, and snapshots that lack something. */
 import { onlyAsPlanned } from '../../../../harness/core/as-planned.ts';
 import { defineFlaw, definePattern, milliseconds, seconds } from '../../../../harness/core/define.ts';
 import type { FaultPlan } from '../../../../harness/core/target.ts';
 import { often } from '../../parts/scenario.ts';
 import { logGrowth } from './log-growth.ts';
-import { common, commonInDocker, recoveryTimes, slowTimes, within } from './scenario.ts';
-import {
-  commitsWithoutQuorum,
-  diskUsage,
-  gapAfterSnapshot,
-  leaderLacksCommitted,
-  membersWentBack,
-  sessionTables,
-} from './signals.ts';
+import { common, commonInDocker, lost, recoveryTimes, slowTimes, within } from './scenario.ts';
+import { diskUsage, gapAfterSnapshot, membersWentBack, sessionTables } from './signals.ts';
 
 /** Members miss more than the log still holds, and come and go meanwhile. */
 const fallsBehind: FaultPlan = {
@@ -28,8 +19,6 @@ const fallsBehind: FaultPlan = {
     often('disk-slow', {}, within(300, 900)),
   ],
 };
-
-const lost = ['lost-write', 'nonlinearizable', 'stale-read'] as const;
 
 /**
  * Two nodes join the one with which the cluster began. Then that one is cut off, the others go on without it, and everybody is
@@ -202,137 +191,6 @@ export const logCompactionPattern = definePattern({
             first: within(1000, 1500),
             lasts: within(2000, 2500),
             gap: within(700, 900),
-          },
-        ],
-      },
-    },
-  ],
-});
-
-export const quorumLossPattern = definePattern({
-  id: 'consensus/quorum-loss',
-  title: 'Loss of quorum',
-  card: {
-    section:
-      'M5: Consensus (P5), Core Specification and Daily Operations; the document has no failure pattern of this name',
-    symptoms: 'Failure Mode: Loss of quorum, Split brain, Leader flapping',
-    detection: 'Validate quorum health across all nodes',
-    prevention: 'Requires: MajorityQuorum, StableStorage. Availability: N/2+1 nodes required',
-    resolution: 'Recovery: Wait for quorum, Force reconfigure',
-    ...recoveryTimes,
-  },
-  worlds: ['sim', 'docker'],
-  flaws: [
-    defineFlaw({
-      name: 'quorum-of-the-reachable',
-      about: 'the leader counts a majority of the nodes that it hears, and so goes on alone when the majority is gone',
-      switches: { quorum: 'reachable' },
-      expect: lost,
-      scenario: {
-        ...common,
-        workload: 'append',
-        duration: seconds(7),
-        faults: [
-          { nemesis: 'kill', options: { target: 'others' }, first: within(1200, 1400), lasts: within(1700, 1800) },
-          { nemesis: 'kill', options: { target: 'primary' }, first: within(2700, 2800), lasts: within(2000, 2100) },
-        ],
-      },
-      inDocker: {
-        ...commonInDocker,
-        duration: seconds(8),
-        settings: slowTimes,
-        faults: [
-          { nemesis: 'kill', options: { target: 'others' }, first: within(1200, 1300), lasts: within(3200, 3300) },
-          { nemesis: 'kill', options: { target: 'primary' }, first: within(4000, 4100), lasts: within(2200, 2300) },
-        ],
-      },
-      signal: commitsWithoutQuorum,
-    }),
-  ],
-});
-
-/** One after the other or several at once, aimed at what a replica must not forget. */
-const diesWhileWriting: FaultPlan = {
-  keep: 0.6,
-  swarm: [
-    often('crash-loop', { during: 'takeover', everyMs: 300 }, within(600, 1500)),
-    often('crash-loop', { everyMs: 100 }, within(300, 1200)),
-    often('disk-error', { target: 'minority', share: 0.3 }, within(200, 600)),
-    often('power', { target: 'majority' }, within(20, 300)),
-    often('partition', { shape: 'random' }, within(200, 900)),
-    often('slow', { meanMs: 40, target: 'all' }, within(300, 900)),
-    often('lull', {}, within(200, 700)),
-  ],
-};
-
-export const unsyncedLogPattern = definePattern({
-  id: 'consensus/unsynced-log',
-  title: 'Acknowledged before it is on the disk',
-  card: {
-    section:
-      'M5: Consensus (P5), Core Specification, Monitoring Metrics, Disaster Recovery 2; the document has no failure pattern of this name',
-    symptoms: 'Failure Mode: Loss of quorum, Split brain, Leader flapping',
-    detection: 'Monitoring Metrics: consensus_applied_index',
-    prevention: 'Requires: MajorityQuorum, StableStorage',
-    resolution: 'Majority Failure: Restore from snapshot + WAL replay',
-    ...recoveryTimes,
-  },
-  worlds: ['sim', 'docker'],
-  flaws: [
-    defineFlaw({
-      name: 'unsynced-ack',
-      about: 'entries are acknowledged when they are written, not when they are synced',
-      switches: { syncBeforeAck: false },
-      expect: lost,
-      scenario: {
-        ...common,
-        workload: 'append',
-        duration: seconds(5),
-        faults: [{ nemesis: 'power', options: { target: 'all' }, first: within(2000, 2500), lasts: within(300, 400) }],
-      },
-      inDocker: {
-        ...commonInDocker,
-        duration: seconds(6),
-        settings: slowTimes,
-        faults: [{ nemesis: 'power', options: { target: 'all' }, first: within(2500, 2800), lasts: within(300, 400) }],
-      },
-      signal: leaderLacksCommitted,
-    }),
-  ],
-  controls: [
-    {
-      name: 'dies-while-writing',
-      about: 'nodes that die in the middle of writing votes, entries and snapshots, and are back within milliseconds',
-      scenario: {
-        ...common,
-        workload: 'append',
-        duration: seconds(6),
-        faults: [diesWhileWriting],
-        varied: {
-          settings: {
-            sessionLimit: [4096, 12],
-            snapshotThreshold: [200, 5],
-            snapshotTrailing: [20, 0],
-            maxBatch: [64, 2],
-          },
-          concurrency: [common.concurrency, 25],
-        },
-      },
-      inDocker: {
-        ...commonInDocker,
-        duration: seconds(12),
-        settings: slowTimes,
-        varied: {},
-        faults: [
-          {
-            every: [seconds(2), seconds(3)],
-            of: {
-              mix: [
-                [1, { nemesis: 'power', options: { target: 'minority' }, lasts: within(200, 900) }],
-                [1, { nemesis: 'torn-write', lasts: within(200, 900) }],
-                [1, { nemesis: 'disk-error', lasts: within(500, 900) }],
-              ],
-            },
           },
         ],
       },

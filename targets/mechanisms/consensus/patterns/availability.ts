@@ -1,0 +1,38 @@
+/** Controls of "N/2+1 nodes required": with a majority up, however small the cluster and its limits, clients are served. */
+
+import { served } from '../../../../checkers/served.ts';
+import { seconds } from '../../../../harness/core/define.ts';
+import type { Control, Scenario } from '../../../../harness/core/target.ts';
+import { common, commonInDocker, slowTimes, within } from './scenario.ts';
+
+const serving = (...despite: readonly string[]): Scenario => ({
+  ...common,
+  workload: 'register',
+  duration: seconds(5),
+  faults: [],
+  checkers: [...common.checkers, served({ medianMs: 100, recoveryMs: 1500, despite })],
+});
+
+export const availabilityControls: readonly Control[] = [
+  {
+    name: 'bare-majority',
+    about: 'a follower that was far behind is needed for the majority, since the other one is gone',
+    scenario: {
+      ...serving('kill'),
+      nodes: 3,
+      duration: seconds(7),
+      varied: { settings: { snapshotThreshold: [200, 5], maxBatch: [64, 2] } },
+      settings: { snapshotTrailing: 0 },
+      faults: [
+        { nemesis: 'power', options: { target: 'n1' }, first: within(900, 1000), lasts: within(1400, 1500) },
+        { nemesis: 'kill', options: { target: 'n2' }, first: within(2300, 2400), lasts: seconds(5) },
+      ],
+    },
+    inDocker: { ...commonInDocker, settings: slowTimes },
+  },
+  {
+    name: 'alone',
+    about: 'a cluster of one is its own majority',
+    scenario: { ...serving(), nodes: 1, duration: seconds(3) },
+  },
+];

@@ -1,0 +1,47 @@
+import { defineFlaw, definePattern, seconds } from '../../../../harness/core/define.ts';
+import { availabilityControls } from './availability.ts';
+import { common, commonInDocker, lost, recoveryTimes, slowTimes, within } from './scenario.ts';
+import { commitsWithoutQuorum } from './signals.ts';
+
+export const quorumLossPattern = definePattern({
+  id: 'consensus/quorum-loss',
+  title: 'Loss of quorum',
+  card: {
+    section:
+      'M5: Consensus (P5), Core Specification and Daily Operations; the document has no failure pattern of this name',
+    symptoms: 'Failure Mode: Loss of quorum, Split brain, Leader flapping',
+    detection: 'Validate quorum health across all nodes',
+    prevention: 'Requires: MajorityQuorum, StableStorage. Availability: N/2+1 nodes required',
+    resolution: 'Recovery: Wait for quorum, Force reconfigure',
+    ...recoveryTimes,
+  },
+  worlds: ['sim', 'docker'],
+  flaws: [
+    defineFlaw({
+      name: 'quorum-of-the-reachable',
+      about: 'the leader counts a majority of the nodes that it hears, and so goes on alone when the majority is gone',
+      switches: { quorum: 'reachable' },
+      expect: lost,
+      scenario: {
+        ...common,
+        workload: 'append',
+        duration: seconds(7),
+        faults: [
+          { nemesis: 'kill', options: { target: 'others' }, first: within(1200, 1400), lasts: within(1700, 1800) },
+          { nemesis: 'kill', options: { target: 'primary' }, first: within(2700, 2800), lasts: within(2000, 2100) },
+        ],
+      },
+      inDocker: {
+        ...commonInDocker,
+        duration: seconds(8),
+        settings: slowTimes,
+        faults: [
+          { nemesis: 'kill', options: { target: 'others' }, first: within(1200, 1300), lasts: within(3200, 3300) },
+          { nemesis: 'kill', options: { target: 'primary' }, first: within(4000, 4100), lasts: within(2200, 2300) },
+        ],
+      },
+      signal: commitsWithoutQuorum,
+    }),
+  ],
+  controls: availabilityControls,
+});

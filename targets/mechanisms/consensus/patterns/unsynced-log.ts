@@ -1,0 +1,94 @@
+import { defineFlaw, definePattern, seconds } from '../../../../harness/core/define.ts';
+import type { FaultPlan } from '../../../../harness/core/target.ts';
+import { often } from '../../parts/scenario.ts';
+import { common, commonInDocker, lost, recoveryTimes, slowTimes, within } from './scenario.ts';
+import { leaderLacksCommitted } from './signals.ts';
+
+/** One after the other or several at once, aimed at what a replica must not forget. */
+const diesWhileWriting: FaultPlan = {
+  keep: 0.6,
+  swarm: [
+    often('crash-loop', { during: 'takeover', everyMs: 300 }, within(600, 1500)),
+    often('crash-loop', { everyMs: 100 }, within(300, 1200)),
+    often('disk-error', { target: 'minority', share: 0.3 }, within(200, 600)),
+    often('power', { target: 'majority' }, within(20, 300)),
+    often('partition', { shape: 'random' }, within(200, 900)),
+    often('slow', { meanMs: 40, target: 'all' }, within(300, 900)),
+    often('lull', {}, within(200, 700)),
+  ],
+};
+
+export const unsyncedLogPattern = definePattern({
+  id: 'consensus/unsynced-log',
+  title: 'Acknowledged before it is on the disk',
+  card: {
+    section:
+      'M5: Consensus (P5), Core Specification, Monitoring Metrics, Disaster Recovery 2; the document has no failure pattern of this name',
+    symptoms: 'Failure Mode: Loss of quorum, Split brain, Leader flapping',
+    detection: 'Monitoring Metrics: consensus_applied_index',
+    prevention: 'Requires: MajorityQuorum, StableStorage',
+    resolution: 'Majority Failure: Restore from snapshot + WAL replay',
+    ...recoveryTimes,
+  },
+  worlds: ['sim', 'docker'],
+  flaws: [
+    defineFlaw({
+      name: 'unsynced-ack',
+      about: 'entries are acknowledged when they are written, not when they are synced',
+      switches: { syncBeforeAck: false },
+      expect: lost,
+      scenario: {
+        ...common,
+        workload: 'append',
+        duration: seconds(5),
+        faults: [{ nemesis: 'power', options: { target: 'all' }, first: within(2000, 2500), lasts: within(300, 400) }],
+      },
+      inDocker: {
+        ...commonInDocker,
+        duration: seconds(6),
+        settings: slowTimes,
+        faults: [{ nemesis: 'power', options: { target: 'all' }, first: within(2500, 2800), lasts: within(300, 400) }],
+      },
+      signal: leaderLacksCommitted,
+    }),
+  ],
+  controls: [
+    {
+      name: 'dies-while-writing',
+      about: 'nodes that die in the middle of writing votes, entries and snapshots, and are back within milliseconds',
+      scenario: {
+        ...common,
+        workload: 'append',
+        duration: seconds(6),
+        faults: [diesWhileWriting],
+        varied: {
+          settings: {
+            sessionLimit: [4096, 12],
+            snapshotThreshold: [200, 5],
+            snapshotTrailing: [20, 0],
+            maxBatch: [64, 2],
+          },
+          concurrency: [common.concurrency, 25],
+        },
+      },
+      inDocker: {
+        ...commonInDocker,
+        duration: seconds(12),
+        settings: slowTimes,
+        varied: {},
+        faults: [
+          {
+            every: [seconds(2), seconds(3)],
+            of: {
+              mix: [
+                [1, { nemesis: 'power', options: { target: 'minority' }, lasts: within(200, 900) }],
+                [1, { nemesis: 'torn-write', lasts: within(200, 900) }],
+                [1, { nemesis: 'disk-error', lasts: within(500, 900) }],
+              ],
+            },
+          },
+        ],
+      },
+    },
+  ],
+});
