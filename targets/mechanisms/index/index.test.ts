@@ -1,7 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { createRandom } from '../../../harness/core/random.ts';
 import type { Json } from '../../../harness/core/types.ts';
+import { solitary } from '../parts/solitary.fixture.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
+import { pageBytes, sealPage } from './page-format.ts';
+import { openPages } from './pages.ts';
 import { index } from './patterns.ts';
 import { createTree, get, heightOf, put, range, remove, type Store } from './tree.ts';
 
@@ -39,4 +42,18 @@ describe('the tree', () => {
     expect(range(store, root, '', '\uffff')).toEqual([]);
     expect(pages.size).toBe(1);
   });
+});
+
+test('a damaged copy of the first page is written again, so that damage to the other one costs nothing', () => {
+  const {
+    environment: { disk },
+    sync,
+  } = solitary({ nodes: ['n1'] });
+  for (const place of [0, 1]) disk.write('pages', place * pageBytes, sealPage('first'));
+  for (const place of [1, 0, 1]) {
+    disk.write('pages', place * pageBytes + 100, Uint8Array.of(1));
+    const pages = openPages(disk, { writeAheadLog: true, checkpointEvery: 8 }, () => {});
+    sync();
+    expect(pages.read(0)).toBe('first');
+  }
 });

@@ -34,8 +34,16 @@ const copyOfFirst: PageNumber = 1;
 
 export function openPages(disk: Disk, { writeAheadLog, checkpointEvery }: PageOptions, ready: () => void): Pages {
   const pages = readPages(disk.read(file));
-  const copy = pages.get(copyOfFirst);
-  if (copy !== undefined && pages.get(0) instanceof DamagedPage) pages.set(0, copy);
+  // At once, or the next damage finds a single copy. The checkpoint with which the log begins syncs it.
+  for (const [place, other] of [
+    [0, copyOfFirst],
+    [copyOfFirst, 0],
+  ] as const) {
+    const copy = pages.get(other);
+    if (!(pages.get(place) instanceof DamagedPage) || copy === undefined || copy instanceof DamagedPage) continue;
+    pages.set(place, copy);
+    disk.write(file, place * pageBytes, sealPage(copy));
+  }
   /** Not yet in their places for certain. What an earlier process could not sync is among them, and so is written again. */
   const dirty = new Set<PageNumber>();
   let whole = true;

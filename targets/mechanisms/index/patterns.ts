@@ -16,7 +16,11 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   workload: 'rows',
   rate: 200,
   faults,
-  checkers: [crashes(), served({ medianMs: 20, recoveryMs: 200 }), backlog({ index_stray_entries: 0, index_files: 3 })],
+  checkers: [
+    crashes(),
+    served({ medianMs: 20, recoveryMs: 200 }),
+    backlog({ index_stray_entries: 0, index_files: 3 }, { recoveryMs: 200 }),
+  ],
 });
 const powerCuts = [often('power'), often('torn-write')];
 
