@@ -28,8 +28,10 @@ const scenario: Scenario = {
   settle: milliseconds(300),
   observeEvery: milliseconds(250),
   faults: [],
-  checkers: [leases, honoured, waiting, abandoned, underLease, crashes()],
+  checkers: [leases, honoured, waiting, crashes()],
 };
+
+const faultless: Scenario = { ...scenario, checkers: [...scenario.checkers, abandoned, underLease] };
 
 /** Longer than a lease, so that another holder comes and goes meanwhile. */
 const pauses: FaultRule = {
@@ -112,7 +114,7 @@ const doubleGrant = definePattern({
       name: 'quiet',
       about: 'few clients, whose leases run out: the lock has to wake by itself',
       scenario: {
-        ...scenario,
+        ...faultless,
         concurrency: 4,
         rate: 5,
         duration: seconds(20),
@@ -123,13 +125,22 @@ const doubleGrant = definePattern({
     {
       name: 'crowd',
       about: 'more clients than can be served: those who have given up are not granted the lock any more',
-      scenario: { ...scenario, concurrency: 16, rate: 80, duration: seconds(6) },
+      scenario: { ...faultless, concurrency: 16, rate: 80, duration: seconds(6) },
+    },
+    {
+      name: 'opens-again',
+      about: 'a lock that was restarted grants again as soon as its former leases have run out',
+      scenario: {
+        ...scenario,
+        duration: seconds(6),
+        faults: [{ nemesis: 'power', options: { role: 'lock' }, first: within(800, 1200), lasts: within(5, 20) }],
+      },
     },
     {
       name: 'said-twice',
       about: 'every message comes twice, and no request is granted twice',
       scenario: {
-        ...scenario,
+        ...faultless,
         faults: [
           { nemesis: 'duplicate', options: { target: 'all', share: 1 }, first: within(100, 200), lasts: seconds(4) },
         ],

@@ -27,17 +27,22 @@ const configurableRetention: Claim = {
   },
 };
 
+const isServing = served({ medianMs: 20, recoveryMs: 400 });
+
 const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   ...usual,
   workload: 'kafka',
   faults,
-  checkers: [crashes(), commits, served({ medianMs: 20, recoveryMs: 400 })],
+  checkers: [crashes(), commits, isServing],
 });
 /** The only copy is damaged, which a log on one node has to bear. */
 const bitFlip = often('bit-flip', { unbounded: 'yes', bits: 3 });
 
 /** The end of a log that was on the disk is gone. */
 const cutShort = often('cut-short', { unbounded: 'yes', bytes: 200 });
+
+/** Damage may take the last commits with it. */
+const damagedBy = (fault: FaultRule): Scenario => ({ ...scenario(fault), checkers: [crashes(), isServing] });
 
 const corruption = definePattern({
   id: 'log/corruption',
@@ -62,14 +67,14 @@ const corruption = definePattern({
       about: 'a record is served as it is read, whatever its checksum says',
       switches: { checksum: false },
       expect: ['phantom-read', 'inconsistent-offsets'],
-      scenario: scenario(bitFlip),
+      scenario: damagedBy(bitFlip),
     }),
     defineFlaw({
       name: 'gives-up-the-rest',
       about: 'recovery gives up everything behind the first bad record',
       switches: { readBehindDamage: false },
       expect: ['lost-write'],
-      scenario: scenario(bitFlip),
+      scenario: damagedBy(bitFlip),
     }),
     defineFlaw({
       name: 'gives-offsets-again',
@@ -78,7 +83,7 @@ const corruption = definePattern({
       expect: ['inconsistent-offsets', 'lost-write'],
       // One log of one segment, so that it is the last one whose end is gone.
       scenario: {
-        ...scenario(cutShort),
+        ...damagedBy(cutShort),
         settings: { segmentRecords: 1024 },
         workloadOptions: { keys: 1, writesPerKey: 1000 },
       },

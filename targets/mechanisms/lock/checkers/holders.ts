@@ -17,7 +17,7 @@ const tokenOf = ({ completion }: Operation): number =>
 
 /** Who gives up waiting says so: a lease that nobody has heard of is not left to run out. */
 export const abandoned = breaches({
-  ...{ name: 'abandoned', anomaly: 'granted-to-nobody', what: 'leases that ran out without a fault' },
+  ...{ name: 'abandoned', anomaly: 'granted-to-nobody', what: 'leases without a fault' },
   cases(history) {
     if (!isFaultless(history)) return [];
     const heard = new Set(history.operations.filter(({ action }) => action === 'acquire').map(tokenOf));
@@ -25,9 +25,10 @@ export const abandoned = breaches({
     return history.events.flatMap(({ name, at, data = null }) => {
       const token = numberField(data, 'token', 0);
       if (name === 'granted') grantedAt.set(token, at);
-      if (name !== 'expired' || at - (grantedAt.get(token) ?? at) < slackOf(history)) return [];
-      const breach = `Nobody heard of the lease with token ${token}, and it kept ${field(data, 'key')} locked to its end.`;
-      return [{ at, breach: heard.has(token) ? undefined : breach }];
+      if (name !== 'expired' && name !== 'released') return [];
+      const isBrief = at - (grantedAt.get(token) ?? at) < slackOf(history);
+      const breach = `Nobody heard of the lease with token ${token}, and it kept ${field(data, 'key')} locked all the same.`;
+      return [{ at, breach: heard.has(token) || isBrief ? undefined : breach }];
     });
   },
 });
