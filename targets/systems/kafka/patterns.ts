@@ -168,7 +168,11 @@ const powerFailure = definePattern({
 
 /** More comes than the consumer can do, so that it has its hands full when it is killed. */
 const consumerKilled: Scenario = {
-  ...appends(5, [between(4, 4.5, 'kill', { target: 'n1' })], { consumer: true }),
+  ...appends(
+    5,
+    [{ nemesis: 'kill', options: { target: 'n1' }, first: [seconds(2.5), seconds(4.5)], lasts: seconds(0.5) }],
+    { consumer: true },
+  ),
   nodes: 1,
   workload: 'publish',
   workloadOptions: { producer: 'broker', consumer: 'broker' },
