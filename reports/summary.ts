@@ -5,7 +5,15 @@
  * This shows less of the same run; it does not run a smaller one. What is left out is counted.
  */
 import { deathsOf } from '../harness/core/deaths.ts';
-import type { Fault, History, Json, Nanos, NodeId, Operation } from '../harness/core/types.ts';
+import {
+  assembledNote,
+  type Fault,
+  type History,
+  type Json,
+  type Nanos,
+  type NodeId,
+  type Operation,
+} from '../harness/core/types.ts';
 import type { Anomaly } from '../harness/core/verdict.ts';
 import { jsonText, wordsOf } from './text.ts';
 
@@ -156,7 +164,8 @@ export interface NodeLane {
 export function nodeLanes(history: History): NodeLane[] {
   const killers = new Map(deathsOf(history).map(({ event, of, fault }) => [event, of === 'fault' ? fault : undefined]));
   return history.header.nodes.flatMap((node) => {
-    const events = history.events.filter((event) => event.node === node);
+    // That the cluster was ready at first is no state of a node: it stands with the evidence.
+    const events = history.events.filter((event) => event.node === node && event.name !== assembledNote);
     const spans: Span[] = [...leadership(history, node)];
     const marks: { at: Nanos; label: string }[] = [];
     const states = new Map<string, Span[]>();
@@ -244,7 +253,10 @@ function leadership(history: History, node: NodeId): Span[] {
   // It was asked now and then: nothing says that it stopped.
   if (leads && last !== undefined) last.to = history.endedAt;
   const isElected = history.events.some((event) => event.node === node && event.name === 'leader');
-  const what = history.header.workload.startsWith('lock') && !isElected ? 'holds the lock, token' : 'leads, term';
+  // The locks of a real system are held by its clients.
+  const isSystem = history.events.some(({ name }) => name === assembledNote);
+  const what =
+    history.header.workload.startsWith('lock') && !isElected && !isSystem ? 'holds the lock, token' : 'leads, term';
   return spans.map(({ term, ...span }) => ({ ...span, label: `${what} ${term}` }));
 }
 

@@ -41,6 +41,14 @@ describe('the terminal', () => {
     expect(written.product).toMatch(/✓ \S+ +reproduced +flawed ✕ at seed 0x5eed1a7e +fixed ✓ 200/);
   });
 
+  it('says how many tries a conviction took in containers', () => {
+    const { written, options } = screens();
+    const reporter = createTerminalReporter(options);
+    reporter.start(begun);
+    reporter.finding({ ...fixtureFinding(), world: 'docker' });
+    expect(written.product).toContain('took 3 tries');
+  });
+
   it('shows control characters of a system under test, and obeys none', () => {
     const { written, options } = screens();
     const finding = fixtureFinding({ status: 'regressed', hostile: true });

@@ -193,7 +193,7 @@ function findingLine(finding: Finding, width: number, chalk: ChalkInstance): str
       ? `${noticed} of ${plural(lies.length, 'kind')} of lies  `
       : finding.world === 'process'
         ? ''
-        : `${variantsText(finding.flaws)}  `;
+        : `${variantsText(finding.flaws)}  ${triesText(finding)}`;
   // Where nothing was convicted, the acquittal is all that there is: it is worth as much as was served.
   const least = status === 'held' ? leastServedText(finding.flaws) : undefined;
   const served = least === undefined ? '' : `${least} served  `;
@@ -204,6 +204,13 @@ function findingLine(finding: Finding, width: number, chalk: ChalkInstance): str
   const time = status === 'skipped' ? '' : chalk.dim(durationText(finding.milliseconds * 1e6));
   return ` ${tint(statusGlyphs[status])} ${finding.pattern.id.padEnd(width)}  ${tint(word)} ${told}${time}`;
 }
+
+/** In containers no seed brings a conviction back, so it matters how much chance it took. */
+const triesText = ({ world, flaws }: Finding): string =>
+  flaws
+    .filter(({ flawed, flawedTried }) => world === 'docker' && flawed?.valid === 'invalid' && flawedTried > 1)
+    .map(({ flaw, flawedTried }) => `${flaw.name} took ${flawedTried} tries  `)
+    .join('');
 
 /** `flawed ✕ at seed 0x5eed1a7e  fixed ✓ 200`; of several flaws, how many. */
 function variantsText(flaws: readonly FlawFinding[]): string {

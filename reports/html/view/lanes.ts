@@ -5,9 +5,11 @@
  * Colour never speaks alone: an `ok` box is solid, a `fail` box hollow and dashed, an `info` box has a ragged right
  * edge, and the operation that must not be is heavy and bears a cross.
  */
+
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { Fault, Nanos, Operation } from '../../../harness/core/types.ts';
+import { membershipText, stepsText } from '../../gist.ts';
 import { type Axis, type NodeLane, orderAxis, type Span, timeAxis } from '../../summary.ts';
 import { answerText, faultText, momentText, requestText, rowsText } from '../../text.ts';
 import {
@@ -62,13 +64,16 @@ type Level = readonly [request: number, answer: number];
 const widest: Level = [30, 64];
 const levels: readonly Level[] = [widest, [30, 34], [18, 18], [12, 10], [8, 6]];
 
-function boxText(operation: Operation, level: Level, { wrong, about }: LanesProps): string {
+function boxText(operation: Operation, level: Level, { wrong, about, operations }: LanesProps): string {
+  const steps = stepsText(operation, about);
+  if (steps !== undefined) return `#${operation.index} ${steps}`;
   const isWrong = wrong.has(operation.index);
   // Where one answer is the whole failure, the others make room for it.
   const [request, answer] = isWrong && wrong.size === 1 ? widest : level;
   const least = isWrong && operation.completion.type !== 'ok' ? 24 : 0; // an error that is cut short tells nothing
   const rows = operation.input === null || (isWrong && wrong.size === 1) ? rowsText(operation, about) : undefined;
-  return `#${operation.index} ${requestText(operation, request)} ${rows ?? answerText(operation, Math.max(answer, least))}`;
+  const gist = membershipText(operation, operations, about) ?? rows;
+  return `#${operation.index} ${requestText(operation, request)} ${gist ?? answerText(operation, Math.max(answer, least))}`;
 }
 
 const textWidth = (text: string): number => text.length * characterWidth + 14;

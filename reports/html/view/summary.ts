@@ -6,6 +6,7 @@ import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { type History, type JsonObject, type Nanos, type Operation, stallNote } from '../../../harness/core/types.ts';
 import type { Anomaly, Counterexample } from '../../../harness/core/verdict.ts';
+import { occurrences } from '../../gist.ts';
 import type { FlawPage } from '../../model.ts';
 import { operationsByIndex, type RunPage } from '../../run-page.ts';
 import { isAcknowledgement, nodeLanes } from '../../summary.ts';
@@ -22,9 +23,13 @@ export function wrongOperations({ anomaly, history }: RunPage): ReadonlySet<numb
   if (anomaly.counterexample !== undefined)
     return new Set(anomaly.counterexample.blocked.map(({ operation }) => operation));
   const proof = new Set(anomaly.operations);
-  const answered = (history?.operations ?? []).filter(
-    (operation) => proof.has(operation.index) && !isAcknowledgement(operation),
-  );
+  const proving = (history?.operations ?? []).filter(({ index }) => proof.has(index));
+  // So is the read that still had it, and so are the grants that tell who held a lock.
+  const isRight = (operation: Operation): boolean =>
+    isAcknowledgement(operation) ||
+    (anomaly.name === 'lost-write' && occurrences(operation, proving)?.times === 1) ||
+    (anomaly.name === 'stale-token-write' && operation.action === 'acquire');
+  const answered = proving.filter((operation) => !isRight(operation));
   return answered.length === 0 ? proof : new Set(answered.map(({ index }) => index));
 }
 
