@@ -48,7 +48,7 @@ test('a damaged copy of the first page is written again, so that damage to the o
   const {
     environment: { disk },
     sync,
-  } = solitary({ nodes: ['n1'] });
+  } = solitary({ overwrites: true });
   for (const place of [0, 1]) disk.write('pages', place * pageBytes, sealPage('first'));
   for (const place of [1, 0, 1]) {
     disk.write('pages', place * pageBytes + 100, Uint8Array.of(1));
