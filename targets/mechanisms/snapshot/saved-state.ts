@@ -77,7 +77,8 @@ export function openSavedState(
     const replace = (): void => {
       disk.rename('new', snapshotFile(next));
       if (isWhole) kept = [...kept.filter((number) => number < next).slice(-1), next];
-      const oldest = kept[0] as number;
+      // Before there are two, the logs from the first on stand for the older one.
+      const oldest = kept.at(-2) ?? 0;
       const remove = (): void => {
         for (const number of snapshotsOn(disk)) if (number < oldest) disk.remove(snapshotFile(number));
         for (const number of logsOn(disk)) if (number < oldest) disk.remove(logFile(number));
@@ -101,7 +102,9 @@ function restore(disk: Disk, options: SavingOptions): { number: number; values: 
     const values = build(disk, number, options);
     if (values !== undefined) return { number, values };
   }
-  return options.refusesToStartEmpty ? undefined : { number: 0, values: new Map() };
+  const logs = logsOn(disk);
+  const hasAllLogs = logs.at(-1) === logs.length;
+  return options.refusesToStartEmpty && !hasAllLogs ? undefined : { number: 0, values: new Map() };
 }
 
 function build(disk: Disk, number: number, options: SavingOptions): Map<string, Json> | undefined {
