@@ -9,6 +9,8 @@ const pitchpole = (...words) => node('dist/harness/cli/main.js', ...words);
 const tsx = (...words) => node('node_modules/tsx/dist/cli.mjs', ...words);
 const first = (...statuses) => statuses.find((status) => status !== 0) ?? 0;
 
+const stores = ['log/corruption', 'snapshot/corruption', 'index/corruption'];
+
 runStages({
   build: () => node('scripts/build.mjs'),
   /** Every pattern in the simulator: each flaw convicted, the reference acquitted of all seeds. */
@@ -22,12 +24,17 @@ runStages({
     ),
   /** Consensus under everything at once, and whether it serves in the end. */
   hurricane: () => tsx('bench/hurricane.ts'),
-  /** The power fails at operations of the disks, all over a run. */
+  /** The power fails at operations of the disks, all over a run; and bits are flipped in what stores have written. */
   crash: () =>
     first(
-      ...['consensus/unsynced-log', 'log/corruption', 'lock/double-grant'].map((pattern) =>
-        pitchpole('crash', pattern),
-      ),
+      ...[
+        ...stores,
+        'consensus/unsynced-log',
+        'lock/double-grant',
+        'batch/batch-failure-affects-all',
+        'stream/state-loss',
+      ].map((pattern) => pitchpole('crash', pattern)),
+      ...stores.map((pattern) => pitchpole('crash', pattern, '--flip-bits')),
     ),
   /** Bugs that others have reported, in our references: nearly all must be convicted. */
   bugs: () => tsx('bench/published-bugs.ts'),
