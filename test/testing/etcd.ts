@@ -1,9 +1,9 @@
 /** One run of etcd on containers, for tests. */
-import { flawsOf, scenarioOf, variantOf } from '../../../harness/run/circumstances.ts';
-import { type FullRunResult, runOnce } from '../../../harness/run/run.ts';
-import { nemeses } from '../../../harness/shipped.ts';
-import { workloads } from '../../../workloads/index.ts';
-import { etcd } from './patterns.ts';
+import { flawsOf, scenarioOf, variantOf } from '../../harness/run/circumstances.ts';
+import { type FullRunResult, runOnce } from '../../harness/run/run.ts';
+import { nemeses } from '../../harness/shipped.ts';
+import { etcd } from '../../targets/systems/etcd/patterns.ts';
+import { workloads } from '../../workloads/index.ts';
 
 export async function run(
   patternId: string,
