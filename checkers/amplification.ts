@@ -15,6 +15,8 @@ export interface AmplificationOptions {
   readonly atMost?: number;
   /** Over how long they are counted; a single call may well be tried several times. */
   readonly windowMs?: number;
+  /** Retries that budgets may have saved up. They are not counted: in a window of few calls they would look like a storm. */
+  readonly saved?: number;
 }
 
 export interface Amplification {
@@ -28,7 +30,7 @@ const leastCalls = 20;
 /** Attempts for each call in each window, over all nodes. */
 export function amplificationOf(
   history: Pick<History, 'observations'>,
-  { windowMs = 1000, ...counters }: AmplificationOptions,
+  { windowMs = 1000, saved = 0, ...counters }: AmplificationOptions,
 ): readonly Amplification[] {
   const windows = new Map<number, { calls: number; attempts: number }>();
   const add = (metric: string, kind: 'calls' | 'attempts'): void => {
@@ -46,7 +48,10 @@ export function amplificationOf(
     .map(([place, { calls, attempts }]) => {
       // What is tried again was called before: where the load has just fallen, those calls are gone and their retries are not.
       const most = Math.max(calls, windows.get(place - 1)?.calls ?? 0);
-      return { at: (place + 1) * windowMs * 1e6, factor: attempts / most };
+      return {
+        at: (place + 1) * windowMs * 1e6,
+        factor: (attempts - Math.min(saved, Math.max(0, attempts - most))) / most,
+      };
     });
 }
 

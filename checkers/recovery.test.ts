@@ -51,6 +51,11 @@ test('attempts that multiply the load are convicted at their worst, and a few re
   expect(storm.summary).toContain('5.0 attempts');
 });
 
+test('retries that a budget had saved up are no storm', () => {
+  const sparing = amplification({ calls: 'calls', attempts: 'attempts', atMost: 2, saved: 20 });
+  expect([220, 221].map((attempts) => sparing.check(counted([0, attempts])).valid)).toEqual(['valid', 'invalid']);
+});
+
 test('a restarted node begins to count anew, which is no amplification', () => {
   const history = historyOf({
     observations: [

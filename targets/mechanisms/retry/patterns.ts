@@ -39,7 +39,7 @@ const scenario: Scenario = {
   settle: milliseconds(500),
   observeEvery: milliseconds(250),
   faults: [slow],
-  checkers: [goodput(), amplification(retries), ...always],
+  checkers: [goodput(), amplification({ ...retries, saved: 2 * reference.budgetBurst }), ...always],
 };
 
 /** Long enough to see that goodput does not come back by itself; fewer and longer calls, so that a run is no longer than it must be. */
