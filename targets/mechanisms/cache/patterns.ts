@@ -6,10 +6,10 @@ import { deadline } from '../../../checkers/deadline.ts';
 import { okShare } from '../../../checkers/ok-share.ts';
 import { staleness } from '../../../checkers/staleness.ts';
 import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
-import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
+import { defineFlaw, definePattern, defineSignal, defineTarget, seconds } from '../../../harness/core/define.ts';
 import { field } from '../parts/fields.ts';
 import { often, within } from '../parts/scenario.ts';
-import { above, faster } from '../parts/signals.ts';
+import { above, portion } from '../parts/signals.ts';
 import { cacheNode } from './cache.ts';
 import { hitRate } from './checkers/hit-rate.ts';
 import { stampede, whereQueriesAreQuick } from './checkers/stampede.ts';
@@ -27,10 +27,10 @@ import {
 import {
   always,
   crawled,
+  crawledInDocker,
   cutOffInDocker,
   keptWarm,
   overtakenInDocker,
-  patient,
   reads,
   slowStore,
   slowStoreInDocker,
@@ -48,6 +48,12 @@ const crowdedStore = (fromMs: number) =>
     ...{ metric: 'cache_store_queue_length', limit: 9, fromMs },
     what: 'queries waited',
   });
+
+/** A cold cache crowds its store too. */
+const crowdedWhenWarm = defineSignal({
+  ...crowdedStore(0),
+  fires: (history) => crowdedStore((history.header.schedule[0]?.at ?? 0) / 1e6).fires(history),
+});
 
 const stampedes = definePattern({
   id: 'cache/stampede',
@@ -90,7 +96,7 @@ const stampedes = definePattern({
       expect: ['cache-stampede'],
       scenario: warmed,
       inDocker: warmedInDocker,
-      signal: crowdedStore(2000),
+      signal: crowdedWhenWarm,
     }),
   ],
   controls: [
@@ -184,9 +190,9 @@ const staleData = definePattern({
   ],
 });
 
-const evictions = faster('eviction-rate', 'Monitor eviction rates, memory usage', {
-  ...{ metric: 'cache_evictions_total', limit: 40 },
-  what: 'values had to make room',
+const evictions = portion('eviction-rate', 'Monitor eviction rates, memory usage', {
+  ...{ metric: 'cache_evictions_total', of: 'cache_misses_total', limit: 0.8 },
+  what: 'all misses pushed a value out',
 });
 
 const eviction = definePattern({
@@ -211,7 +217,7 @@ const eviction = definePattern({
       switches: { weighsNewcomers: false },
       expect: ['low-hit-rate'],
       scenario: crawled,
-      inDocker: { rate: 200, duration: seconds(8), settings: { ...crawled.settings, ...patient } },
+      inDocker: crawledInDocker,
       signal: evictions,
     }),
   ],
@@ -221,7 +227,7 @@ const eviction = definePattern({
       about: 'browsers, fronts and cache nodes all keep what is popular, each for longer than the one before',
       scenario: {
         ...crawled,
-        workloadOptions: { pages: 200, distribution: 'zipf' },
+        workloadOptions: { pages: 200, distribution: 'zipf', rewriteShare: 0.005 },
         concurrency: 10,
         settings: { browserMs: 400, edgeMs: 1000, ttlMs: 5000, loadMs: 10 },
         checkers: [...crawled.checkers, onlyAsPlanned(unlessTooBusy(hitRate({ tier: 'edge', atLeast: 0.1 })))],

@@ -69,7 +69,8 @@ export const keptWarm: Scenario = {
 export const crawled: Scenario = {
   ...reads,
   workload: 'pages',
-  workloadOptions: { pages: 60, crawlerShare: 0.7 },
+  // A storm may take all the first writes, and a run in which none succeeds proves nothing.
+  workloadOptions: { pages: 60, crawlerShare: 0.7, rewriteShare: 0.005 },
   duration: seconds(6),
   settings: { capacity: 30, loadMs: 10, ttlMs: 60_000 },
   checkers: [onlyAsPlanned(unlessTooBusy(hitRate(), 400)), ...always],
@@ -84,13 +85,13 @@ export const slowStoreInDocker: Partial<Scenario> = {
   faults: [{ ...slowStore, first: within(500, 1000), lasts: seconds(3) }],
 };
 
-/** All at half the speed. */
+/** Half the load, before a store that is slower still. */
 export const warmedInDocker: Partial<Scenario> = {
   rate: 200,
-  duration: seconds(13),
-  settings: { ...patient, ...warmed.settings, ttlMs: 6000, loadMs: 160 },
-  faults: [{ ...warmUp, first: within(4000, 4300) }],
-  checkers: [onlyAsPlanned(unlessTooBusy(stampede({ inAll: 28, fromMs: 4000 }), 400)), ...always],
+  duration: seconds(16),
+  settings: { ...patient, ...warmed.settings, ttlMs: 8000, jitter: 0.7, loadMs: 260, timeoutMs: 1900, leaseMs: 3000 },
+  faults: [{ ...warmUp, first: within(5000, 5300) }],
+  checkers: [onlyAsPlanned(unlessTooBusy(stampede({ inAll: 28, fromMs: 5000 }), 400)), ...always],
 };
 
 export const overtakenInDocker: Partial<Scenario> = {
@@ -110,4 +111,13 @@ export const cutOffInDocker: Partial<Scenario> = {
   faults: [
     { nemesis: 'loss', options: { role: 'cache', target: 'all', share: 1 }, first: seconds(2), lasts: seconds(2.5) },
   ],
+};
+
+/** A third of the pages, and about a third of the load. */
+export const crawledInDocker: Partial<Scenario> = {
+  rate: 90,
+  duration: seconds(11),
+  workloadOptions: { pages: 20, crawlerShare: 0.7 },
+  settings: { ...crawled.settings, ...patient, capacity: 12 },
+  checkers: [onlyAsPlanned(unlessTooBusy(hitRate({ filledAfterMs: 4000 }), 600)), ...always],
 };

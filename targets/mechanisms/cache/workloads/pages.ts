@@ -4,7 +4,8 @@
  * Actions: `write` (input: the text), and `get` with `reader` or `crawler` as input; output: `{ value, tier }`, where the tier is `browser`,
  * `edge`, `cache` or `store`.
  *
- * Options: `pages` (60), `crawlerShare` of all requests (0), and `distribution` of the readers' (`workloads/keys.ts`).
+ * Options: `pages` (60), `crawlerShare` of all requests (0), `rewriteShare` of those that write a page again (0),
+ * and `distribution` of the readers' (`workloads/keys.ts`).
  */
 import { defineWorkload, milliseconds } from '../../../../harness/core/define.ts';
 import type { Generator } from '../../../../harness/core/generator.ts';
@@ -22,22 +23,24 @@ export const pages = defineWorkload({
 
 const countOf = ({ options }: WorkloadPlan): number => numberOption(options, 'pages', 60, 1);
 const nameOf = (page: number): string => `page ${page}`;
+const writeOf = (page: number) => ({ action: 'write', key: nameOf(page), input: `text ${page}` });
 
 const written = (plan: WorkloadPlan): Generator =>
   concat(
     // Not before all nodes are up.
     sleep(milliseconds(50)),
-    ...Array.from({ length: countOf(plan) }, (_, page) =>
-      once({ action: 'write', key: nameOf(page), input: `text ${page}` }),
-    ),
+    ...Array.from({ length: countOf(plan) }, (_, page) => once(writeOf(page))),
   );
 
 function readPages(plan: WorkloadPlan, crawled: number): Generator {
   const count = countOf(plan);
   const crawlerShare = numberOption(plan.options, 'crawlerShare', 0);
+  const rewriteShare = numberOption(plan.options, 'rewriteShare', 0);
   const skew = skewOf(plan.options);
   return {
     next(context) {
+      if (rewriteShare > 0 && context.random.chance(rewriteShare))
+        return { kind: 'invoke', invocation: writeOf(context.random.int(0, count - 1)), next: this };
       const isCrawler = context.random.chance(crawlerShare);
       const key = isCrawler ? `archive ${crawled}` : nameOf(drawKey(skew, context, count).place);
       const invocation = { action: 'get', key, input: isCrawler ? 'crawler' : 'reader' };
