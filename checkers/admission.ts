@@ -18,6 +18,8 @@ export interface AdmissionOptions {
   readonly burst: number;
   /** So many more or fewer may be admitted, where several limiters hold shares of one limit. */
   readonly slack?: number;
+  /** Answers that took longer say too little about when they were admitted (100). */
+  readonly uncertainMs?: number;
   /** The nodes whose restart forgets what was admitted. */
   readonly keepers?: (history: History) => readonly NodeId[];
 }
@@ -47,19 +49,16 @@ export const admission = (options: AdmissionOptions): Checker => ({
 const isRefused = ({ completion }: Operation): boolean =>
   completion.type === 'fail' && completion.error === limitedError;
 
-/** Answers that took longer say too little about when they were admitted. */
-const mostUncertain: Nanos = 100_000_000;
-
 /** The first stretch of time of each keeper's life in which more were admitted than may be. */
 function overAdmissions(its: readonly Operation[], history: History, options: AdmissionOptions): readonly Anomaly[] {
-  const { rate, burst, slack = 0, keepers } = options;
+  const { rate, burst, slack = 0, uncertainMs = 100, keepers } = options;
   const kept = keepers?.(history) ?? [];
   const restarts = history.events.filter(({ kind, node }) => kind === 'started' && kept.includes(node));
   const lifeOf = (at: Nanos): number => restarts.filter((restart) => restart.at <= at).length;
   const admitted = its
     .filter(({ completion, returnedAt }) => completion.type === 'ok' && returnedAt !== undefined)
     .map(({ index, calledAt, returnedAt = calledAt }) => ({ index, from: calledAt, to: returnedAt }))
-    .filter(({ from, to }) => to - from <= mostUncertain && lifeOf(from) === lifeOf(to))
+    .filter(({ from, to }) => to - from <= uncertainMs * 1e6 && lifeOf(from) === lifeOf(to))
     .toSorted((a, b) => a.from - b.from);
   // For each operation as the last: the first of the stretch that is worst for it. Only the best first so far is kept.
   let first = admitted[0];

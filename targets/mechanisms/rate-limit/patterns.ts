@@ -15,41 +15,42 @@ import { admittedTooMany, refusedModestUsers } from './patterns/signals.ts';
 import { limiters, rateLimitNode, reference } from './rate-limit.ts';
 import { requests } from './workloads/requests.ts';
 
-const { rate, burst, share } = reference;
+const { rate, burst, share, shareMs, timeoutMs } = reference;
 
-const calm: Scenario = {
-  workload: 'requests',
-  concurrency: 60,
-  rate: 300,
-  duration: seconds(6),
-  // Until all shares are back, and that was seen.
-  settle: milliseconds(900),
-  observeEvery: milliseconds(200),
-  leastSuccess: 0.1,
-  faults: [],
-  checkers: [
-    unlessTooBusy(
-      admission({
-        ...{ rate, burst, slack: limiters * (share - 1) },
-        keepers: ({ header: { nodes } }) => nodes.filter((node) => node.startsWith('q')),
-      }),
-    ),
-    unlessTooBusy(books(), 50),
-    onlyAsPlanned(shares()),
-    crashes(),
-  ],
-};
-const setBack: Scenario = {
-  ...calm,
-  faults: [
-    {
-      nemesis: 'clock',
-      options: { target: 'all', mode: 'jump', offsetMs: 3000, direction: 'backwards' },
-      first: within(1500, 2500),
-      lasts: within(2000, 3000),
-    },
-  ],
-};
+/** The two scenarios, with all in them so many times as slow. */
+function scenariosAt(slower: number): { readonly calm: Scenario; readonly setBack: Scenario } {
+  const admitted = admission({
+    ...{ rate: rate / slower, burst, slack: limiters * (share - 1), uncertainMs: 100 * slower },
+    keepers: ({ header: { nodes } }) => nodes.filter((node) => node.startsWith('q')),
+  });
+  const calm: Scenario = {
+    workload: 'requests',
+    workloadOptions: { burstMs: 200 * slower },
+    concurrency: 60,
+    rate: 300 / slower,
+    duration: seconds(6 * slower),
+    // Until all shares are back, and that was seen.
+    settle: milliseconds(500 + 400 * slower),
+    observeEvery: milliseconds(200 * slower),
+    leastSuccess: 0.1,
+    faults: [],
+    checkers: [unlessTooBusy(admitted, 150 * slower), unlessTooBusy(books(), 50), onlyAsPlanned(shares()), crashes()],
+  };
+  const jump = {
+    nemesis: 'clock',
+    options: { target: 'all', mode: 'jump', offsetMs: 3000 * slower, direction: 'backwards' },
+    first: within(1500 * slower, 2500 * slower),
+    lasts: within(2000 * slower, 3000 * slower),
+  };
+  return { calm, setBack: { ...calm, faults: [jump] } };
+}
+const { calm, setBack } = scenariosAt(1);
+
+/** On a busy machine containers do not keep up with 300 requests a second. */
+const slowdown = 4;
+const slowed = scenariosAt(slowdown);
+const settings = { rate: rate / slowdown, shareMs: shareMs * slowdown, timeoutMs: timeoutMs * slowdown };
+
 const card = (symptoms: string): DocumentCard => ({
   section: 'M15: Rate Limiting (P15), Specification',
   symptoms,
@@ -71,6 +72,7 @@ const falseLimiting = definePattern({
       switches: { isMonotonic: false },
       expect: ['false-limiting'],
       scenario: setBack,
+      inDocker: { ...slowed.setBack, settings },
       signal: refusedModestUsers,
     }),
     defineFlaw({
@@ -79,6 +81,7 @@ const falseLimiting = definePattern({
       switches: { isPerUser: false },
       expect: ['false-limiting'],
       scenario: calm,
+      inDocker: { ...slowed.calm, settings },
       signal: refusedModestUsers,
     }),
     defineFlaw({
@@ -87,6 +90,7 @@ const falseLimiting = definePattern({
       switches: { isShared: false },
       expect: ['false-limiting'],
       scenario: calm,
+      inDocker: { ...slowed.calm, settings },
       // Too few are refused for counts to show it.
     }),
     defineFlaw({
@@ -95,6 +99,7 @@ const falseLimiting = definePattern({
       switches: { algorithm: 'sliding-counter' },
       expect: ['false-limiting'],
       scenario: calm,
+      inDocker: { ...slowed.calm, settings },
       // Too few are refused for counts to show it.
     }),
   ],
@@ -103,6 +108,7 @@ const falseLimiting = definePattern({
       name: algorithm,
       about: `another algorithm that keeps the limit: ${algorithm}`,
       scenario: { ...setBack, settings: { algorithm } },
+      inDocker: { ...slowed.setBack, settings: { ...settings, algorithm } },
     })),
   ],
 });
@@ -121,6 +127,7 @@ const overAdmission = definePattern({
       switches: { algorithm: 'fixed-window' },
       expect: ['over-admission'],
       scenario: calm,
+      inDocker: { ...slowed.calm, settings },
       signal: admittedTooMany,
     }),
     defineFlaw({
@@ -129,6 +136,7 @@ const overAdmission = definePattern({
       switches: { isAtomic: false },
       expect: ['over-admission'],
       scenario: calm,
+      inDocker: { ...slowed.calm, settings },
       signal: admittedTooMany,
     }),
   ],

@@ -94,7 +94,7 @@ function createQuota(environment: Environment, settings: Settings): Node {
       return;
     }
     // The counter is written back a moment later, as it was read: what others took in between is forgotten.
-    timers.set(`write ${loan}`, 5e6, () => {
+    timers.set(`write ${loan}`, (settings.shareMs / 40) * 1e6, () => {
       limit.use(limits.now(), limit.left(limits.now()) - left + count);
       answer(count);
     });

@@ -7,7 +7,7 @@ import type { History, Json, Nanos, NodeId } from '../../../../harness/core/type
 import { field, numberField } from '../../parts/fields.ts';
 import { limiters, reference } from '../rate-limit.ts';
 
-const { rate, burst, share } = reference;
+const { burst, share } = reference;
 /** What limiters may hold of each other's shares. */
 const slack = limiters * (share - 1);
 
@@ -60,6 +60,7 @@ export const refusedModestUsers: Signal = {
   name: 'refused-modest-users',
   quote: 'False limiting',
   fires(history) {
+    const rate = numberField(history.header.variant, 'rate', reference.rate);
     const rounds = roundsOf(history);
     for (const [place, now] of rounds.entries()) {
       const last = rounds[place - 1];
@@ -84,6 +85,7 @@ export const admittedTooMany: Signal = {
   name: 'admitted-too-many',
   quote: 'FlowControl',
   fires(history) {
+    const rate = numberField(history.header.variant, 'rate', reference.rate);
     const rounds = roundsOf(history);
     for (const [place, now] of rounds.entries()) {
       for (const before of rounds.slice(Math.max(0, place - 3), place)) {
