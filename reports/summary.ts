@@ -82,9 +82,11 @@ export function summarize(history: History, anomaly: Anomaly | undefined, like?:
   };
 }
 
-/** A write that was told nothing but that it is done. */
+/** A write that was told nothing but that it is done, and perhaps `by` which node. */
 export const isAcknowledgement = ({ input, completion }: Operation): boolean =>
-  input !== null && completion.type === 'ok' && completion.output === null;
+  input !== null &&
+  completion.type === 'ok' &&
+  (completion.output === null || Object.keys(completion.output).join() === 'by');
 
 /** Reads alone show nothing wrong, nor do writes: to reads belong the last writes of their key, to writes the final read that tells of it. */
 function counterparts(operations: readonly Operation[], evidence: readonly number[]): number[] {
