@@ -124,6 +124,18 @@ describe('many operations under way', () => {
     expect(checkOperations(model, [...lost, read(7, 400), read(40, 402)]).verdict).toBe('invalid');
   });
 
+  it('a lost write that explains one failed compare-and-set can make the next impossible', () => {
+    const operations = [
+      { process: 0, input: { action: 'write', value: 1 }, call: 11, return: 14 },
+      { process: 1, input: { action: 'write', value: 1 }, call: 5 },
+      { process: 2, input: { action: 'cas', from: 0, to: 1 }, output: false, call: 8, return: 10 },
+      { process: 3, input: { action: 'cas', from: 1, to: 0 }, output: false, call: 11, return: 16 },
+    ] as const;
+    const observed = casRegister<number>({ initial: 0, failedCas: 'observation' });
+    expect(observed.decide?.(operations)?.verdict).not.toBe('valid');
+    expect(checkOperations(observed, operations).verdict).toBe('invalid');
+  });
+
   it('a lost write can be read once it was overwritten only if there is another one', () => {
     const write = (value: number, call: number) => ({
       process: call,
@@ -207,7 +219,7 @@ describe('long histories', () => {
   // One real register, so every history is valid by construction; a read of what was never written makes it invalid.
   const model = casRegister<number | null>({ initial: null, failedCas: 'observation' });
   it('fifty clients that compare and set five values take less than a configuration for each operation', () => {
-    const random = seeded(1);
+    const random = seeded(4);
     let state: number | null = null;
     const operations = Array.from({ length: 3000 }, (_, at) => {
       const [from, to] = [random(5), random(5)];

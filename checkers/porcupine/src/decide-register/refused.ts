@@ -78,7 +78,8 @@ function placeInOrder(
         }
       }
     }
-    if (isTooLate(gap)) return undefined;
+    // `change` knows nothing of the spares that were put in, so the value may be there again.
+    if (isTooLate(gap) || held[gap] === values[i]) return undefined;
     gaps[i] = gap;
     extras.push(refused[i] as number);
     extraGaps.push(gap);
