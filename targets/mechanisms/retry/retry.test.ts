@@ -14,3 +14,7 @@ test("the document's formula is right only where the first attempt counts as a r
 test('the formula is not judged where all attempts fail together', async () => {
   expect(await measureClaims(retry, 'three-layers')).toMatchObject({ 'retry/success-formula': undefined });
 });
+
+test('the formula is not judged where its readings cannot be told apart', async () => {
+  expect(await measureClaims(retry, 'rare-errors')).toMatchObject({ 'retry/success-formula': undefined });
+});

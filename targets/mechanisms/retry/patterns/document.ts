@@ -34,6 +34,8 @@ export const successFormula: Claim = {
     const formula = (p: number, retries: number): number => 1 - (1 - p) ** retries;
     const asWritten = formula(1 - failing, attempts - 1);
     const chance = 4 * Math.sqrt((asWritten * (1 - asWritten)) / calls.length);
+    // Where nearly all calls succeed, one attempt more or less does not show, and any reading would be confirmed.
+    if (formula(1 - failing, attempts) - asWritten <= chance) return undefined;
     const measured = [
       `${percent(failing)} of all attempts failed, up to ${attempts} were made, and ${percent(share)} of ${calls.length} calls succeeded`,
       `with p as the success of one attempt the formula gives ${percent(asWritten)} for ${attempts - 1} retries`,
