@@ -23,3 +23,9 @@ it('a transaction shows its steps on the keys of the anomaly, and the ends of lo
   const [transaction] = historyOf({ operations: [ok('txn', steps, steps, 0, 1)] }).operations;
   expect(stepsText(transaction as Operation, 'T0 saw "k2"')).toBe('txn read k2 […,2,3]; append k2 4 (and others)');
 });
+
+it('effects are told by whether the published event is among them', () => {
+  const done = [null, 1, 2, 3, 4, 5, 6].map((value) => ['k0', value]);
+  const { operations } = historyOf({ operations: [ok('publish', 9, null, 0, 1), ok('effects', null, done, 2, 3)] });
+  expect(membershipText(operations[1] as Operation, operations, 'Event 9')).toBe('→ 7 values, without 9');
+});

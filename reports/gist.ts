@@ -15,7 +15,7 @@ export function occurrences(read: Operation, among: readonly Operation[]) {
   const values = completion.output.map(
     (one: Json): Json => (action === 'effects' && Array.isArray(one) ? one[1] : one),
   );
-  if (values.some((value) => typeof value === 'object')) return undefined;
+  if (values.some((value) => value !== null && typeof value === 'object')) return undefined;
   return { value: write.input, times: values.filter((value) => value === write.input).length, of: values.length };
 }
 
