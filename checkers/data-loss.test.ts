@@ -24,6 +24,11 @@ describe('lost', () => {
     expect(verdict.anomalies[0]?.because).toContain('n2');
   });
 
+  test('not by a read during the load, though no other follows: a replica may lag', () => {
+    const read = ok('read', null, [], 20, 30, { ...key, phase: 'main' });
+    expect(check([ok('append', 1, null, 0, 10, key), read]).valid).toBe('unknown');
+  });
+
   test('by the node to which the client was sent on', () => {
     const { summary } = check([ok('add', 1, { by: 'n5' }, 0, 10, key), ok('read', null, [], 100, 110, final)]);
     expect(summary).toContain('n5 acknowledged 1');

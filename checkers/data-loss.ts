@@ -111,7 +111,8 @@ function judgeKey(key: string, operations: readonly Operation[], { anomalies, co
       continue;
     }
     count.acknowledged++;
-    const judges = finals.filter(({ operation }) => operation.calledAt >= acknowledgedAt);
+    // A read during the load that misses it may just be stale.
+    const judges = finals.filter(({ operation }) => operation.calledAt >= acknowledgedAt && operation.phase !== 'main');
     if (judges.length === 0) {
       if (!there) count.unread++;
       continue;
@@ -189,7 +190,7 @@ function acknowledgerOf({ node, completion }: Operation): string {
 const reasonOf = (write: Operation | undefined): string =>
   write?.completion.type === 'fail' && write.completion.error !== '' ? `: ${write.completion.error}` : '';
 
-/** The reads after all was healed; where a history has no such phase, every read that began when no write was left open. */
+/** The reads after all was healed; where there are none, the last one. */
 function lastReads(reads: readonly Read[]): readonly Read[] {
   const finals = reads.filter(({ operation }) => operation.phase === 'final');
   if (finals.length > 0) return finals;
