@@ -98,7 +98,7 @@ export interface FollowOptions {
   readonly retryPause: Nanos;
   /** An operation without effect may be repeated, and has failed where none of its attempts was answered. */
   readonly harmless: boolean;
-  hear(body: Json): Heard;
+  hear(body: Json, from: NodeId): Heard;
 }
 
 /** Redirections that are followed at once; after that even a hint waits its turn. */
@@ -140,7 +140,7 @@ export function followLeader(
       later(next);
       return;
     }
-    const heard = hear(reply.body);
+    const heard = hear(reply.body, node);
     switch (heard.kind) {
       case 'done':
         done(heard.completion);

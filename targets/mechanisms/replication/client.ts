@@ -32,11 +32,12 @@ const clientOf =
           attemptTimeout: 2 * leaseMs * 1e6,
           retryPause: 20_000_000,
           harmless: isRead,
-          hear(body: Json): Heard {
+          hear(body: Json, by: NodeId): Heard {
             const answer = body as Answer;
             if (answer.ok) newest = Math.max(newest, answer.position);
             else if ('primary' in answer) primary = answer.primary;
-            return heard(answer, isBound, isRead ? seen : (value) => value);
+            // A lost append is told with the primary that acknowledged it.
+            return heard(answer, isBound, isRead ? seen : () => (request.action === 'append' ? { by } : null));
           },
         };
         const near = invocation.node ?? connection.node;
