@@ -1,6 +1,6 @@
 /** etcd as a user gets it: the whole target, through the suite. */
 import { describe, expect, test } from 'vitest';
-import { run } from '../../../test/testing/etcd.ts';
+import { run } from '../../../test/testing/on-containers.ts';
 
 describe('with one follower isolated', () => {
   test('serializable reads are convicted of stale reads', async () => {

@@ -1,6 +1,6 @@
 /** etcd under every fault, for longer than a commit can wait. */
 import { expect, test } from 'vitest';
-import { run } from '../../../test/testing/etcd.ts';
+import { run } from '../../../test/testing/on-containers.ts';
 
 test('a long drive under partitions, kills and pauses is linearizable, and every fault was injected and healed', async () => {
   const { valid, anomalies, doubts, operations, history } = await run('etcd/split-brain', 'register', 'fixed', 1);

@@ -1,0 +1,15 @@
+/** One run of a real system on containers, for tests. */
+import type { Target } from '../../harness/core/target.ts';
+import { circumstancesOf, flawsOf, type VariantName } from '../../harness/run/circumstances.ts';
+import { type FullRunResult, runOnce } from '../../harness/run/run.ts';
+import { nemeses, targets, workloads } from '../../harness/shipped.ts';
+
+export function run(patternId: string, flawName: string, twin: VariantName, seed: number): Promise<FullRunResult> {
+  const named = Object.values<Target>(targets)
+    .flatMap((target) =>
+      target.patterns.flatMap((pattern) => flawsOf(pattern).map((flaw) => ({ target, pattern, flaw }))),
+    )
+    .find(({ pattern, flaw }) => pattern.id === patternId && flaw.name === flawName);
+  if (named === undefined) throw new Error(`there is no ${patternId} ${flawName}`);
+  return runOnce({ ...circumstancesOf(named, twin, 'docker'), seed, registries: { workloads, nemeses } });
+}
