@@ -134,7 +134,10 @@ function anomalyOf(
   const at = Math.max(...times);
   return {
     name: type,
-    because: message,
+    because:
+      cycle === undefined
+        ? message
+        : `No order explains what ${cycle.length} transactions saw: each must come before the next, in a circle. ${message}`,
     operations: transactions,
     ...(Number.isFinite(at) ? { at } : {}),
     ...(cycle === undefined

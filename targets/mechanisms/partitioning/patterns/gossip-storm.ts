@@ -26,7 +26,7 @@ const boundedTraffic = breaches({
       const at = seconds(place / 2);
       const sent = increases.reduce((sum, { from, to, by }) => sum + (from >= at && to <= at + seconds(1) ? by : 0), 0);
       const breach = `${length} nodes sent ${sent} messages about who is alive within one second; their probes need ${most} at most.`;
-      return { at, breach: sent > most ? breach : undefined };
+      return { at: Math.min(at + seconds(1), history.endedAt), breach: sent > most ? breach : undefined };
     });
   },
 });
