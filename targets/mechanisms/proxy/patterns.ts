@@ -154,7 +154,8 @@ const healthFlapping = definePattern({
         ...scenario,
         rate: 60,
         duration: seconds(20),
-        settings: { checkEveryMs: 50 },
+        // Patient enough for a node that stands still, or its checks would fail together.
+        settings: { checkEveryMs: 50, checkTimeoutMs: 400 },
         faults: [
           {
             nemesis: 'dependency',
