@@ -4,7 +4,7 @@ import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/d
 import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
-import { often, usual } from '../parts/scenario.ts';
+import { often, usual, within } from '../parts/scenario.ts';
 import { batchNode, reference } from './batch.ts';
 import { outcomes } from './checkers/outcomes.ts';
 import { improvement } from './document.ts';
@@ -53,6 +53,8 @@ const affectsAll = definePattern({
       switches: { namesBatches: false },
       expect: ['stored-twice'],
       scenario: scenario(often('loss', { target: 'all', share: 0.3 }), often('power', { role: 'store' })),
+      // TCP makes up for lost packets, so there the answer comes too late.
+      inDocker: { faults: [often('pause', { role: 'store' }, within(500, 900))] },
     }),
   ],
 });

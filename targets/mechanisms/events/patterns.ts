@@ -51,6 +51,8 @@ const eventLoss = definePattern({
       switches: { outbox: false },
       expect: ['lost-event'],
       scenario: scenario(lossy, often('kill', { role: 'producer' })),
+      // TCP makes up for lost packets: there a message is lost where its receiver is down.
+      inDocker: { faults: [often('kill', { role: 'broker' })] },
     }),
     defineFlaw({
       name: 'ack-before-handling',
@@ -142,6 +144,7 @@ const reordering = definePattern({
       switches: { keepsOrder: false },
       expect: ['reordered-events'],
       scenario: saidAgain,
+      inDocker: { faults: [often('kill', { role: 'consumer' })] },
     }),
   ],
 });
