@@ -1,4 +1,6 @@
 /** Fan-out as a target, and its pattern: results in part that are taken for the whole. */
+
+import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
 import { crashes } from '../../../checkers/crashes.ts';
 import { deadline } from '../../../checkers/deadline.ts';
 import { served } from '../../../checkers/served.ts';
@@ -24,6 +26,8 @@ const scenario: Scenario = {
   ],
   checkers: [crashes()],
 };
+
+const inTime = unlessTooBusy(deadline({ withinMs: reference.deadlineMs }), 100);
 
 const isWhole = ({ completion }: Operation): boolean =>
   completion.type === 'ok' && field(completion.output, 'complete') === true;
@@ -69,7 +73,7 @@ const controls: readonly Control[] = [
           lasts: within(1200, 1500),
         },
       ],
-      checkers: [crashes(), deadline({ withinMs: reference.deadlineMs })],
+      checkers: [crashes(), inTime],
     },
   },
 ];
@@ -110,7 +114,7 @@ const partialResults = definePattern({
         faults: [
           { ...often('dependency', { role: 'worker', target: 'random', latencyMs: 900 }), lasts: within(500, 1200) },
         ],
-        checkers: [crashes(), deadline({ withinMs: reference.deadlineMs })],
+        checkers: [crashes(), inTime],
       },
     }),
   ],

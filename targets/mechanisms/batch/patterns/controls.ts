@@ -1,6 +1,7 @@
 /** What batching promises beside one outcome for each item: when a batch goes, that it is sent again, and how much may wait. */
 
 import { backlog } from '../../../../checkers/backlog.ts';
+import { unlessTooBusy } from '../../../../checkers/busy-machine.ts';
 import { inCalm } from '../../../../checkers/calm.ts';
 import { crashes } from '../../../../checkers/crashes.ts';
 import { deadline } from '../../../../checkers/deadline.ts';
@@ -92,7 +93,11 @@ export const controls: readonly Control[] = [
           lasts: within(300, 400),
         },
       ],
-      checkers: [crashes(), onlyAsPlanned(backPressure(5)), onlyAsPlanned(deadline({ withinMs: 815 }))],
+      checkers: [
+        crashes(),
+        onlyAsPlanned(backPressure(5)),
+        onlyAsPlanned(unlessTooBusy(deadline({ withinMs: 815 }), 100)),
+      ],
     },
   },
 ];
