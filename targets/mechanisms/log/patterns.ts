@@ -115,6 +115,22 @@ const duplicates = definePattern({
   ],
   controls: [
     {
+      name: 'asks-again',
+      about: 'the disk is slower than producers are patient, and the message that comes again is answered',
+      scenario: {
+        ...scenario({
+          nemesis: 'disk-slow',
+          options: { byMs: 200 },
+          first: within(500, 600),
+          lasts: within(4500, 4500),
+        }),
+        concurrency: 30,
+        rate: 20,
+        workloadOptions: { keys: 1, writesPerKey: 1000 },
+        checkers: [crashes(), commits, served({ despite: ['disk-slow'] })],
+      },
+    },
+    {
       name: 'dies-while-writing',
       about: 'the log dies between a write and its answer, or its disk is slow or fails, and producers ask again',
       scenario: scenario(
