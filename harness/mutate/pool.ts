@@ -16,8 +16,11 @@ export class Stuck extends Error {}
 
 /** So much of the processor's time one run may take, in milliseconds; usual are some ten. */
 const mostForOneRun = 20_000;
-/** A mutant may collect things for ever: then the thread ends before the machine has no memory left. */
-const resourceLimits = { maxYoungGenerationSizeMb: 128, maxOldGenerationSizeMb: 1024 };
+/**
+ * A mutant may collect things for ever: then the thread ends before the machine has no memory left. The young generation is small, since
+ * a large one overshoots the limit by so much that V8 ends the whole process.
+ */
+const resourceLimits = { maxYoungGenerationSizeMb: 24, maxOldGenerationSizeMb: 1024 };
 /** Each evaluates the target's code anew, and what was evaluated stays in memory. */
 const mostTasks = 400;
 
