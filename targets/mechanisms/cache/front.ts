@@ -110,7 +110,7 @@ export function createFront(environment: Environment, settings: Settings): Node 
   return {
     start() {},
     onMessage(from, body) {
-      calls.hear(from, numberField(body, 'id', 0), field(body, 'answer'));
+      calls.hear(from, numberField(body, 'id', 0), field(body, 'answer') ?? undefined);
     },
     onRequest(body, reply) {
       const key = String(field(body, 'key'));

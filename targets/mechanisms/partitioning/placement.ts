@@ -31,6 +31,7 @@ export function createPlacement(
   settings: Settings,
   shards: readonly NodeId[],
   adjust: (command: Json) => Json,
+  open = openJournal,
 ): Node {
   const { nodes, roles, disk, network, timers, metrics, note } = environment;
   const routers = nodes.filter((node) => roles[node] === 'router');
@@ -117,7 +118,7 @@ export function createPlacement(
 
   return {
     start() {
-      const opened = openJournal(disk, 'placement', () => {
+      const opened = open(disk, 'placement', () => {
         journal = opened.journal;
         balance();
         tellAll();

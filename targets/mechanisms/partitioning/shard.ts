@@ -25,7 +25,12 @@ interface Slot {
 
 const reportEveryMs = 250;
 
-export function createShard(environment: Environment, settings: Settings, first: readonly NodeId[]): Node {
+export function createShard(
+  environment: Environment,
+  settings: Settings,
+  first: readonly NodeId[],
+  open = openJournal,
+): Node {
   const { self, disk, network } = environment;
   const service = createService(environment, { workers: 1 });
   const slots: Slot[] = ownersOf(first, settings).map((owner) => ({
@@ -134,7 +139,7 @@ export function createShard(environment: Environment, settings: Settings, first:
 
   return {
     start() {
-      const opened = openJournal(disk, 'commands', () => {
+      const opened = open(disk, 'commands', () => {
         journal = opened.journal;
         report();
       });

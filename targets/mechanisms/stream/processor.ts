@@ -5,8 +5,8 @@
  */
 import type { Environment, Node } from '../../../harness/core/node.ts';
 import type { NodeId } from '../../../harness/core/types.ts';
-import { reference as saving } from '../snapshot/bank.ts';
-import { openSavedState } from '../snapshot/saved-state.ts';
+import { reference as snapshots } from '../snapshot/bank.ts';
+import { openSavedState, type SavingOptions } from '../snapshot/saved-state.ts';
 import type { Event, Events, Fetch, Result, Stored } from './messages.ts';
 import type { Settings } from './settings.ts';
 import { assign } from './windowing.ts';
@@ -16,7 +16,13 @@ const sendEvery = 100_000_000;
 /** Without events for so long, all windows are over. */
 const idlePolls = 25;
 
-export function createProcessor(environment: Environment, source: NodeId, sink: NodeId, settings: Settings): Node {
+export function createProcessor(
+  environment: Environment,
+  source: NodeId,
+  sink: NodeId,
+  settings: Settings,
+  saving: SavingOptions = snapshots,
+): Node {
   const { disk, network, timers, metrics } = environment;
   const { state, log } = openSavedState(
     disk,
