@@ -23,7 +23,7 @@ export function createFront(environment: Environment, settings: Settings): Node 
   const { nodes, roles, timers, clock, metrics } = environment;
   const caches = nodes.filter((node) => roles[node] === 'cache');
   const store = nodes.find((node) => roles[node] === 'store') ?? environment.self;
-  const calls = createCalls<Json>(environment);
+  const calls = createCalls<Json | undefined>(environment);
   /** Who waits here for the same key. */
   const readers = new Map<string, Done[]>();
   const edge = createShelf({ capacity: mostPopular, weighsNewcomers: true });
