@@ -8,7 +8,7 @@ import { dirname, extname, join, relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build, type Loader, type Plugin } from 'esbuild';
 import { HarnessError } from '../core/errors.ts';
-import { switchFunctions } from './instrument.ts';
+import { switchVariable } from './rewrite.ts';
 import { switchName } from './switch.ts';
 
 /** What is built: a module whose default export is a config with the target. */
@@ -32,12 +32,11 @@ export interface Built {
 
 export async function bundle({ entry, texts = new Map() }: BuildOptions): Promise<Built> {
   const files: string[] = [];
-  const { isActive, cover } = switchFunctions;
   const result = await build({
     stdin: { contents: entry.text, resolveDir: entry.folder, loader: 'ts' },
     ...{ bundle: true, platform: 'node', target: 'node20', format: 'esm', write: false, logLevel: 'silent' },
     banner: {
-      js: `const { isActive: ${isActive}, cover: ${cover} } = globalThis[Symbol.for(${JSON.stringify(switchName)})];`,
+      js: `const ${switchVariable} = globalThis[Symbol.for(${JSON.stringify(switchName)})];`,
     },
     plugins: [outside, sources(texts, files)],
   }).catch((cause: Error) => {

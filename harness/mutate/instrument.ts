@@ -5,6 +5,7 @@
 import { HarnessError } from '../core/errors.ts';
 import type { Mutant, Place } from '../core/mutants.ts';
 import { notBehaviour, onlyTold } from './not-behaviour.ts';
+import { isComparable, withCoverage, withSwitch } from './rewrite.ts';
 
 export interface SourceFile {
   /** The whole path. */
@@ -17,15 +18,14 @@ export interface MarkedMutant extends Mutant {
   readonly equal?: string;
 }
 
+export type BuildName = 'coverage' | 'mutants';
+
 export interface Instrumented {
-  /** The new text of each file, by its path. */
-  readonly texts: ReadonlyMap<string, string>;
+  /** The new text of each file, by its path, for each of the two builds. */
+  readonly texts: Readonly<Record<BuildName, ReadonlyMap<string, string>>>;
   /** Without those that only change what a node tells. */
   readonly mutants: readonly MarkedMutant[];
 }
-
-/** The names of the two functions that the instrumented code calls. */
-export const switchFunctions = { isActive: 'stryMutAct_9fa48', cover: 'stryCov_9fa48' } as const;
 
 /** Texts are names that the compiler watches, or are for people. */
 const excluded = ['StringLiteral', 'Regex'];
@@ -40,8 +40,18 @@ export async function instrument(files: readonly SourceFile[], named: (path: str
     { plugins: null, excludedMutations: excluded, ignorers: [notBehaviour], noHeader: true },
   );
   const lines = new Map(files.map(({ path, text }) => [path, text.split('\n')]));
+  const comparable = new Map(
+    mutants
+      .filter(({ mutatorName, fileName, location }) =>
+        isComparable(mutatorName, codeAt(lines.get(fileName) ?? [], location)),
+      )
+      .map(({ id, replacement = '' }) => [id, replacement]),
+  );
   return {
-    texts: new Map(done.map(({ name, content }) => [name, content])),
+    texts: {
+      coverage: new Map(done.map(({ name, content }) => [name, withCoverage(content, comparable)])),
+      mutants: new Map(done.map(({ name, content }) => [name, withSwitch(content)])),
+    },
     mutants: mutants
       .filter(({ mutatorName, statusReason }) => !excluded.includes(mutatorName) && statusReason !== onlyTold)
       .map(({ id, fileName, location: { start, end }, mutatorName, replacement = '', statusReason }) => {
@@ -67,6 +77,9 @@ function refuseLostRestore(text: string, file: string): void {
     hint: 'Move it before the next statement, or no mutant is tried in the rest of the file.',
   });
 }
+
+const codeAt = (lines: readonly string[], { start, end }: StrykersMutant['location']): string =>
+  [...lines.slice(start.line, end.line), lines[end.line]?.slice(0, end.column)].join('\n').slice(start.column);
 
 /** The lines as they are and as they would be. */
 function changeOf(lines: readonly string[], place: Place, replacement: string): Pick<Mutant, 'before' | 'after'> {

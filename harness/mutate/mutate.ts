@@ -1,8 +1,8 @@
 /**
  * Mutation testing of node code: how many small bugs would the patterns of a target find?
  *
- * All mutants are in one build. A coverage of the unchanged reference tells which runs come by which of them; then each mutant is there in
- * those runs only, the cheapest first, until one convicts it. Everything is drawn from the seed, so the same code has the same score.
+ * All mutants are in one build. A coverage of the unchanged reference tells which runs each of them could change; then it is there in
+ * the most promising of those, until one convicts it. Everything is drawn from the seed, so the same code has the same score.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,7 @@ import { flawsOf, seedOf } from '../run/circumstances.ts';
 import type { NamedFlaw } from '../run/registry.ts';
 import { isSame, type Test, testOf } from '../suite/repeats.ts';
 import { bundle, type Entry } from './build.ts';
-import { instrument, type MarkedMutant } from './instrument.ts';
+import { type BuildName, instrument, type MarkedMutant } from './instrument.ts';
 import { createMutantPool, type MutantPool, Stuck } from './pool.ts';
 import { type CoveredRun, type Reached, reachedBy } from './reach.ts';
 import type { Attempted } from './runner.ts';
@@ -38,6 +38,8 @@ export interface MutateOptions {
   readonly baseSeed: number;
   /** Of each scenario. */
   readonly seeds: number;
+  /** Runs for one mutant at most; no fewer than two for each scenario where it is left out. */
+  readonly tries?: number;
   /** In milliseconds. */
   readonly timeLimit?: number;
   readonly signal?: AbortSignal;
@@ -62,21 +64,32 @@ export async function mutate(options: MutateOptions): Promise<MutationResult> {
   );
   const about = { pitchpole: version, target: target.name, baseSeed };
   if (!mutants.some(wanted)) return { ...about, files: [], mutants: [], milliseconds: performance.now() - began };
-  const { code } = await bundle({ entry, texts });
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-mutants-'));
-  const file = join(folder, 'build.mjs');
-  writeFileSync(file, code);
+  const addressOf = (build: BuildName): URL => pathToFileURL(join(folder, `${build}.mjs`));
+  const store = async (build: BuildName, paths: readonly string[]): Promise<void> => {
+    const { code } = await bundle({
+      entry,
+      texts: new Map([...texts[build]].filter(([path]) => paths.includes(path))),
+    });
+    writeFileSync(addressOf(build), code);
+  };
   const pool = createMutantPool(workers, {
     target: target.name,
-    build: pathToFileURL(file).href,
+    builds: { coverage: addressOf('coverage').href, mutants: addressOf('mutants').href },
     registry: registryUrl,
   });
   try {
+    await store('coverage', chosen);
     const reached = await covered(options, pool, mutants);
+    const mutated = new Set(reached.map(({ mutant }) => mutant.file));
+    await store(
+      'mutants',
+      chosen.filter((path) => mutated.has(named(path))),
+    );
     const results = await attempts(options, pool, reached, began);
     return {
       ...about,
-      files: [...new Set(reached.map(({ mutant }) => mutant.file))].sort(),
+      files: [...mutated].sort(),
       mutants: inOrderOfInterest(results),
       milliseconds: performance.now() - began,
       ...(results.some(({ status }) => status === 'untried') ? { unfinished: true } : {}),
@@ -130,8 +143,17 @@ async function covered(
   return reached.filter(({ mutant }) => wanted(mutant));
 }
 
+const usualTries = 30;
+
 async function attempts(
-  { workers, timeLimit = Number.POSITIVE_INFINITY, signal, progress }: MutateOptions,
+  {
+    target,
+    tries = Math.max(usualTries, 2 * scenariosOf(target).length),
+    workers,
+    timeLimit = Number.POSITIVE_INFINITY,
+    signal,
+    progress,
+  }: MutateOptions,
   pool: MutantPool,
   reached: readonly Reached<MarkedMutant>[],
   began: number,
@@ -143,8 +165,8 @@ async function attempts(
     const untold = { ...mutant, runs: 0, differed: 0 };
     // What is marked is not in the build, so no run can come by it.
     if (equal !== undefined) results.push({ ...untold, status: 'equal', because: equal });
-    else if (one.runs.length === 0) results.push({ ...untold, status: 'unreached' });
-    else trials.push(one);
+    else if (one.runs.length > 0) trials.push({ ...one, runs: one.runs.slice(0, tries) });
+    else results.push({ ...untold, status: one.inertIn > 0 ? 'survived' : 'unreached', runs: one.inertIn });
   }
   const isOver = (): boolean => signal?.aborted === true || performance.now() - began > timeLimit;
   let done = 0;

@@ -8,7 +8,7 @@ const mutant = (id: string, file: string, line: number, endLine = line): Mutant 
 });
 const run = (flaw: string, seed: number, events: number, inNodes: string[], elsewhere: string[] = []): CoveredRun => ({
   run: { pattern: 'p', flaw, seed },
-  coverage: { valid: 'valid', because: '', hash: '', events, milliseconds: 1, inNodes, elsewhere },
+  coverage: { valid: 'valid', because: '', hash: '', events, milliseconds: 1, inNodes, elsewhere, inert: [] },
 });
 const reached = (mutants: Mutant[], loaded: string[], runs: CoveredRun[]) =>
   reachedBy(mutants, new Set(loaded), runs).map(({ mutant: { id }, runs }) => [id, runs.length]);
@@ -38,13 +38,16 @@ it('takes of a mixed file what is inside of code that nodes come by', () => {
   ]);
 });
 
-it('begins with the cheapest run of each scenario', () => {
-  const runs = [run('a', 1, 30, ['m']), run('a', 2, 10, ['m']), run('b', 1, 20, ['m']), run('b', 2, 40, ['m'])];
+it('begins with the run in which most happens, and soon comes to each scenario', () => {
+  const runs = [run('a', 1, 10, ['m', 'x']), run('a', 2, 10, ['m', 'x', 'y']), run('b', 1, 10, ['m'])];
   const [found] = reachedBy([mutant('m', 'node.ts', 1)], new Set(), runs);
-  expect(found?.runs.map(({ flaw, events }) => [flaw, events])).toEqual([
-    ['a', 10],
-    ['b', 20],
-    ['a', 30],
-    ['b', 40],
-  ]);
+  expect(found?.runs.map(({ flaw, seed }) => flaw + seed)).toEqual(['a2', 'b1', 'a1']);
+});
+
+it('leaves out the runs in which a mutant changes no value, unless it is at work before them', () => {
+  const same = run('a', 1, 10, ['m']);
+  const runs = [{ ...same, coverage: { ...same.coverage, inert: ['m'] } }, run('a', 2, 10, ['m'])];
+  const mutants = [mutant('m', 'node.ts', 1)];
+  expect(reachedBy(mutants, new Set(), runs)).toMatchObject([{ runs: [{ seed: 2 }], inertIn: 1 }]);
+  expect(reached(mutants, ['m'], runs)).toEqual([['m', 2]]);
 });

@@ -16,8 +16,10 @@ export interface CoveredRun {
 
 export interface Reached<M> {
   readonly mutant: M;
-  /** Runs that come by it, the cheapest first; none where nothing reaches it. */
+  /** Runs that it may change, the most promising first. */
   readonly runs: readonly KnownRun[];
+  /** How many more come by it, and would be the same with it. Neither of the two where nothing reaches it. */
+  readonly inertIn: number;
   /** It is in code that runs when the target is loaded. */
   readonly isLoaded: boolean;
 }
@@ -28,31 +30,40 @@ export function reachedBy<M extends Mutant>(
   loaded: ReadonlySet<string>,
   covered: readonly CoveredRun[],
 ): Reached<M>[] {
-  const runsOf = new Map<string, KnownRun[]>();
-  for (const { run, coverage } of covered) {
-    const known = { ...run, hash: coverage.hash, events: coverage.events };
-    for (const id of coverage.inNodes) {
+  const all = covered.map(({ run, coverage: { hash, events, inNodes, inert } }) => ({
+    known: { ...run, hash, events },
+    inNodes,
+    inert: new Set(inert),
+  }));
+  // The run in which most happens is the likeliest to convict.
+  all.sort((a, b) => b.inNodes.length - b.inert.size - (a.inNodes.length - a.inert.size));
+  const runsOf = new Map<string, typeof all>();
+  for (const run of all) {
+    for (const id of run.inNodes) {
       const runs = runsOf.get(id);
-      if (runs === undefined) runsOf.set(id, [known]);
-      else runs.push(known);
+      if (runs === undefined) runsOf.set(id, [run]);
+      else runs.push(run);
     }
   }
   const elsewhere = new Set(covered.flatMap(({ coverage }) => coverage.elsewhere).filter((id) => !runsOf.has(id)));
-  const all = covered.map(({ run, coverage }) => ({ ...run, hash: coverage.hash, events: coverage.events }));
   const byFile = grouped(mutants, ({ file }) => file);
   return mutants.flatMap((mutant) => {
     const own = runsOf.get(mutant.id);
     const isLoaded = loaded.has(mutant.id);
-    if (own !== undefined) return [{ mutant, isLoaded, runs: inTurn(own) }];
+    const by = (runs: typeof all): Reached<M>[] => {
+      const changed = runs.filter(({ inert }) => isLoaded || !inert.has(mutant.id)).map(({ known }) => known);
+      return [{ mutant, isLoaded, runs: inTurn(changed), inertIn: runs.length - changed.length }];
+    };
+    if (own !== undefined) return by(own);
     if (elsewhere.has(mutant.id)) return [];
     const neighbours = byFile.get(mutant.file) ?? [];
     const isPure = neighbours.some(({ id }) => runsOf.has(id)) && !neighbours.some(({ id }) => elsewhere.has(id));
-    if (isLoaded) return isPure ? [{ mutant, isLoaded, runs: inTurn(all) }] : [];
+    if (isLoaded) return isPure ? by(all) : [];
     const around = smallestAround(
       mutant,
       neighbours.filter(({ id }) => runsOf.has(id) || elsewhere.has(id)),
     );
-    return (around === undefined ? isPure : runsOf.has(around.id)) ? [{ mutant, isLoaded, runs: [] }] : [];
+    return (around === undefined ? isPure : runsOf.has(around.id)) ? by([]) : [];
   });
 }
 
@@ -77,10 +88,10 @@ const encloses = (outer: Place, inner: Place): boolean =>
   (outer.line < inner.line || (outer.line === inner.line && outer.column <= inner.column)) &&
   (outer.endLine > inner.endLine || (outer.endLine === inner.endLine && outer.endColumn >= inner.endColumn));
 
-/** One of each scenario before the second of any, and the cheaper ones first: what one does not convict another kind may. */
+/** By turns the next best run of all, and that of the next scenario: what one does not convict another kind may. */
 function inTurn(runs: readonly KnownRun[]): KnownRun[] {
-  const rounds = [...grouped(runs, ({ pattern, flaw }) => `${pattern} ${flaw}`).values()].flatMap((alike) =>
-    alike.toSorted((a, b) => a.events - b.events).map((run, round) => ({ run, round })),
-  );
-  return rounds.toSorted((a, b) => a.round - b.round || a.run.events - b.run.events).map(({ run }) => run);
+  const byScenario = [...grouped(runs, ({ pattern, flaw }) => `${pattern} ${flaw}`).values()]
+    .flatMap((alike) => alike.map((run, round) => ({ run, round })))
+    .toSorted((a, b) => a.round - b.round);
+  return [...new Set(byScenario.flatMap(({ run }, place) => [run, runs[place] as KnownRun]))];
 }

@@ -16,7 +16,8 @@ import { findFlaw, type Registry } from '../run/registry.ts';
 import { type FullRunResult, runOnce } from '../run/run.ts';
 import { isInNode } from '../sim/guard.ts';
 import { createSimWorld, type SimWorld, TooManyEvents } from '../sim/world.ts';
-import { endless, type MutantSwitch } from './switch.ts';
+import type { BuildName } from './instrument.ts';
+import { endless, idsAt, type MutantSwitch } from './switch.ts';
 import { createTally, type KnownRun, type Outcome, reasonOf } from './tally.ts';
 
 /** One run of the reference without any mutant. */
@@ -29,6 +30,8 @@ export interface Coverage {
   /** Ids of the mutants that node code came by, and of those that only other code did. */
   readonly inNodes: readonly string[];
   readonly elsewhere: readonly string[];
+  /** Of those that would have changed no value in this run. */
+  readonly inert: readonly string[];
 }
 
 export interface Attempted {
@@ -48,8 +51,8 @@ export interface Runner {
 export interface RunnerOptions {
   readonly target: string;
   readonly mutants: MutantSwitch;
-  /** Evaluates the build anew. */
-  evaluate(): Promise<Config>;
+  /** Evaluates a build anew. */
+  evaluate(build: BuildName): Promise<Config>;
   registryOf(config: Config): Registry;
 }
 
@@ -85,7 +88,7 @@ export function createRunner({ target, mutants, evaluate, registryOf }: RunnerOp
   };
 
   const load = async (): Promise<Registry> => {
-    const registry = registryOf(await evaluate());
+    const registry = registryOf(await evaluate('coverage'));
     const watched = watch(registry.targets[target] as Target, (showing) => {
       isShowing = showing;
     });
@@ -94,38 +97,34 @@ export function createRunner({ target, mutants, evaluate, registryOf }: RunnerOp
 
   return {
     async load() {
-      const ids = new Set<string>();
-      mutants.listen((reached) => {
-        for (const id of reached) ids.add(id);
-      });
+      const places = new Set<string>();
+      mutants.listen((place) => places.add(place));
       unchanged = await load();
       mutants.listen(undefined);
-      return [...ids];
+      return [...places].flatMap(idsAt);
     },
     async coverage(asked) {
       unchanged ??= await load();
       const inNodes = new Set<string>();
       const elsewhere = new Set<string>();
-      mutants.listen((reached) => {
-        const place = isInNode() && !isShowing ? inNodes : elsewhere;
-        for (const id of reached) place.add(id);
-      });
+      mutants.listen((place) => (isInNode() && !isShowing ? inNodes : elsewhere).add(place));
       const { result, events } = await run(unchanged, asked, Number.POSITIVE_INFINITY);
+      const inert = mutants.inert();
       mutants.listen(undefined);
       return {
         ...{ valid: result.valid, because: reasonOf(result), hash: result.hash ?? '', events },
-        ...{ milliseconds: result.milliseconds, inNodes: [...inNodes] },
-        elsewhere: [...elsewhere].filter((id) => !inNodes.has(id)),
+        ...{ milliseconds: result.milliseconds, inNodes: [...inNodes].flatMap(idsAt), inert },
+        elsewhere: [...elsewhere].filter((place) => !inNodes.has(place)).flatMap(idsAt),
       };
     },
     async attempt({ id, isLoaded }, runs, ran) {
       const tally = createTally();
       let last: KnownRun | undefined;
-      let registry = isLoaded ? undefined : (kept ?? registryOf(await evaluate()));
-      kept = undefined;
+      let registry = isLoaded ? undefined : (kept ?? registryOf(await evaluate('mutants')));
+      if (!isLoaded) kept = undefined;
       mutants.choose(id);
       try {
-        registry ??= registryOf(await evaluate());
+        registry ??= registryOf(await evaluate('mutants'));
         for (last of runs) {
           mutants.restart();
           const { result } = await run(registry, last, last.events * mostTimesTheEvents + 10_000);

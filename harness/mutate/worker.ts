@@ -4,14 +4,15 @@ import type { Config } from '../config.ts';
 import { messageOf } from '../core/errors.ts';
 import type { MutantRun } from '../core/mutants.ts';
 import type { Registry } from '../run/registry.ts';
+import type { BuildName } from './instrument.ts';
 import { type Attempted, type Coverage, createRunner } from './runner.ts';
 import { createSwitch, switchName } from './switch.ts';
 import type { KnownRun, Outcome } from './tally.ts';
 
 export interface MutantWorkerData {
   readonly target: string;
-  /** Address of the build. */
-  readonly build: string;
+  /** Addresses of the builds. */
+  readonly builds: Readonly<Record<BuildName, string>>;
   /** Address of a module that exports `registryOf`. */
   readonly registry: string;
 }
@@ -29,7 +30,7 @@ export interface Answers {
 
 export type Told = { readonly ran: true } | { readonly answer: Answers[keyof Answers] } | { readonly error: string };
 
-const { target, build, registry } = workerData as MutantWorkerData;
+const { target, builds, registry } = workerData as MutantWorkerData;
 const mutants = createSwitch();
 (globalThis as Record<symbol, unknown>)[Symbol.for(switchName)] = mutants;
 const loading = import(registry) as Promise<{ registryOf(config: Config): Registry }>;
@@ -37,7 +38,7 @@ let evaluated = 0;
 const runner = loading.then(({ registryOf }) =>
   createRunner({
     ...{ target, mutants, registryOf },
-    evaluate: async () => ((await import(`${build}?${evaluated++}`)) as { default: Config }).default,
+    evaluate: async (build) => ((await import(`${builds[build]}?${evaluated++}`)) as { default: Config }).default,
   }),
 );
 

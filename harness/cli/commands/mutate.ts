@@ -26,6 +26,7 @@ interface Flags {
   readonly config?: string;
   readonly seed?: string;
   readonly seeds?: string;
+  readonly tries?: string;
   readonly files?: readonly string[];
   readonly changed?: string | true;
   readonly timeLimit?: string;
@@ -33,8 +34,8 @@ interface Flags {
   readonly [name: string]: unknown;
 }
 
-/** Of each scenario: what these do not convict, ten times as many seldom do. */
-const usualSeeds = 5;
+/** Of each scenario: each is run once, and the runs for a mutant are chosen among them. */
+const usualSeeds = 20;
 
 export async function mutate(context: Context, name: string, flags: Flags): Promise<number> {
   const project = await openProject(context.folder, flags.config);
@@ -53,6 +54,7 @@ export async function mutate(context: Context, name: string, flags: Flags): Prom
     named: (file) => relative(context.folder, file),
     baseSeed: read.seed(flags.seed ?? '1', '--seed'),
     seeds: read.wholeNumber(1, 10_000)(flags.seeds ?? String(usualSeeds), '--seeds'),
+    ...(flags.tries === undefined ? {} : { tries: read.wholeNumber(1, 1_000_000)(flags.tries, '--tries') }),
     ...(changed === undefined ? {} : { wanted: isChanged(context.folder, changed) }),
     ...(timeLimit === undefined ? {} : { timeLimit }),
     signal: context.signal,
@@ -118,7 +120,10 @@ function sourcesOf(
     return { entry: { text, folder: dirname(configFile) }, chosen: isAsked ?? (() => true) };
   }
   const home = join(ownFolder, 'targets', 'mechanisms', name);
-  return { entry: shippedEntry(home, name), chosen: isAsked ?? isIn(home) };
+  return {
+    entry: shippedEntry(home, name),
+    chosen: isAsked ?? ((file) => isIn(home)(file) && !isIn(join(home, 'checkers'))(file)),
+  };
 }
 
 /** A config that has one of our targets, built anew. */
