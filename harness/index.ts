@@ -24,6 +24,7 @@ export type { Generator, GeneratorContext, Step } from './core/generator.ts';
 export * from './core/generators.ts';
 export type * from './core/node.ts';
 export type { Random } from './core/random.ts';
+export type { Cause, DiskCall, NodeStep, Rules } from './core/rules.ts';
 export { readSettings } from './core/settings.ts';
 export type * from './core/target.ts';
 export type * from './core/types.ts';

@@ -1,6 +1,7 @@
 /**
  * A failure pattern: what the document says of a failure, the flaws that bring it about, and the scenario under which each must show.
  */
+import type { Rules } from './rules.ts';
 import type { History, Json, JsonObject, Nanos, VariantSettings, WorldKind } from './types.ts';
 import type { Checker } from './verdict.ts';
 
@@ -57,6 +58,8 @@ export interface Scenario {
   readonly settle: Nanos;
   /** How often every node is asked for its state. */
   readonly observeEvery: Nanos;
+  /** Held against each step of each node, in the simulator; the checker `invariants` has to be among the checkers. */
+  readonly rules?: Rules;
   readonly faults: readonly FaultPlan[];
   /**
    * After the load's time a majority of the nodes is healed, with all links among them; the others stay down or cut off. The

@@ -1,8 +1,10 @@
 /**
  * What a run needs of a world, be it simulated or real: a clock to schedule by, a cluster to hit, connections for clients.
  */
+
 import type { Cluster } from './cluster.ts';
 import type { Recorder } from './history.ts';
+import type { Rules } from './rules.ts';
 import type { Connection, Target } from './target.ts';
 import type { Nanos, NodeId, VariantSettings, WorldKind } from './types.ts';
 
@@ -40,6 +42,8 @@ export interface WorldOptions {
   readonly fork?: Fork;
   /** Nodes stand still in the middle of a handler now and then. Simulator only. */
   readonly stalls?: boolean;
+  /** Simulator only. */
+  readonly rules?: Rules;
   /** Containers only: what node `n1` writes is kept in `<logs>.n1.log`. */
   readonly logs?: string;
   /** Who interrupts the run does not wait for nodes that are still coming up. */

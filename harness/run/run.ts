@@ -122,6 +122,7 @@ export async function runOnce(given: RunOptions): Promise<FullRunResult> {
   const world = await createWorld({
     ...{ target, variant, roles, seed, recorder, messages: options.messages ?? false },
     ...defined({ fork: options.fork, signal: options.signal, logs: options.logs, stalls: header.stalls }),
+    ...defined({ rules: scenario.rules }),
   });
   const sabotage = options.twin === 'flawed' ? options.flaw?.sabotage : undefined;
   const saboteur = sabotage && createSaboteur(sabotage, workload, { random: random.split('sabotage'), recorder });

@@ -7,6 +7,7 @@
  */
 import type { Recorder } from '../core/history.ts';
 import type { Environment, Node } from '../core/node.ts';
+import type { NodeStep } from '../core/rules.ts';
 import { type Json, type Nanos, type NodeEvent, type NodeId, stallNote } from '../core/types.ts';
 import type { SimClock } from './clock.ts';
 import type { PowerLoss, SimDisk } from './disk.ts';
@@ -16,6 +17,7 @@ import { checksumText, eventCode, type Fingerprint } from './fingerprint.ts';
 import { enterNode, leaveNode, outside } from './guard.ts';
 import { createRequests, type OpenRequests } from './open-requests.ts';
 import type { Scheduler } from './scheduler.ts';
+import { createStepRecorder } from './steps.ts';
 
 /** One incarnation. */
 export interface Process {
@@ -92,6 +94,8 @@ export interface HostParts extends Omit<EnvironmentParts, 'process' | 'take' | '
   crashed(crash: Crash): void;
   /** Told after each handler of a running process what it shows of itself. */
   seen?: ((state: Json) => void) | undefined;
+  /** And what it has done. */
+  stepped?: ((step: NodeStep) => void) | undefined;
 }
 
 const asynchronous =
@@ -145,15 +149,19 @@ export function createHost(parts: HostParts): Host {
     parts.crashed({ node: id, error });
   };
 
-  const { seen } = parts;
+  const { seen, stepped } = parts;
+  const steps = stepped && createStepRecorder(id, clock.monotonic);
+  const wholeState = (): Json => shown(process as Process, (node) => node.inspect()) ?? null;
   const perform = <T>(action: (subject: T) => unknown, subject: T): void => {
     const before = enterNode(id);
     let state: Json | undefined;
+    let step: NodeStep | undefined;
     try {
       const result = action(subject);
       if (result !== undefined && result instanceof Promise) throw new Error(asynchronous);
       // What it shows is its own: a question that crashes it is not one of the simulator's events.
       if (seen !== undefined && process?.started === true) state = shown(process, whatChanged);
+      if (process !== undefined) step = steps?.take(wholeState);
     } catch (error) {
       leaveNode(before);
       // Who was killed on the way has left by an exception, and it is no crash.
@@ -162,6 +170,7 @@ export function createHost(parts: HostParts): Host {
     }
     leaveNode(before);
     if (seen !== undefined && state !== undefined) seen(state);
+    if (step !== undefined) stepped?.(step);
   };
 
   const take = <T>(action: (subject: T) => unknown, subject: T): void => {
@@ -232,7 +241,7 @@ export function createHost(parts: HostParts): Host {
     process = fresh;
     const environment = createEnvironment({ ...parts, process: fresh, witnesses, take, stall });
     perform(() => {
-      fresh.node = parts.create(environment);
+      fresh.node = steps?.watch(environment, parts.create) ?? parts.create(environment);
     }, undefined);
   };
 

@@ -6,6 +6,7 @@
  */
 import { assert } from '../core/errors.ts';
 import { createForkingRandom } from '../core/random.ts';
+import type { Violation } from '../core/target.ts';
 import { invariantNote, type Json, type Nanos, type NodeId } from '../core/types.ts';
 import type { World, WorldOptions } from '../core/world.ts';
 import { createClock } from './clock.ts';
@@ -112,10 +113,10 @@ export function createSimWorld(options: WorldOptions & SimOptions): SimWorld {
   };
 
   const invariants = target.invariants?.();
+  const rules = options.rules?.(variant, nodes);
   const broken = new Set<string>();
   /** Each invariant is told once: after that everything follows from it. */
-  const watch = (id: NodeId, state: Json): void => {
-    const violation = invariants?.see(id, state);
+  const report = (id: NodeId, violation: Violation | undefined): void => {
     if (violation === undefined || broken.has(violation.name)) return;
     broken.add(violation.name);
     const { name: invariant, because, onDisk = false } = violation;
@@ -144,7 +145,8 @@ export function createSimWorld(options: WorldOptions & SimOptions): SimWorld {
       stalls: stallsOf?.(id),
       create: (environment) => factory(environment, variant),
       crashed: (crash) => crashes.push(crash),
-      seen: invariants === undefined ? undefined : (state) => watch(id, state),
+      seen: invariants && ((state) => report(id, invariants.see(id, state))),
+      stepped: rules && ((step) => report(id, rules(step))),
     });
     if (options.diskOperation !== undefined) {
       host.witnesses.push((operation, file, extent) => {

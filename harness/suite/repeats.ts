@@ -58,6 +58,7 @@ export function isSame(one: Test, other: Test): boolean {
   const { checkers: others, ...otherScenario } = other.scenario;
   return (
     one.target === other.target &&
+    scenario.rules === otherScenario.rules &&
     JSON.stringify([scenario, one.variant]) === JSON.stringify([otherScenario, other.variant]) &&
     checkers.length === others.length &&
     checkers.every((checker, index) => checker === others[index])

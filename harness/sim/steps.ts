@@ -1,0 +1,113 @@
+/** Stands between a node and its environment, and writes down each step for a scenario's `rules`. It changes nothing of the run. */
+import type { Disk, Environment, Node } from '../core/node.ts';
+import type { Cause, DiskCall, NodeStep } from '../core/rules.ts';
+import type { Json, Nanos, NodeId } from '../core/types.ts';
+
+interface Draft extends NodeStep {
+  to: Nanos;
+  state: Json;
+  readonly sent: NodeStep['sent'][number][];
+  readonly answers: NodeStep['answers'][number][];
+  readonly disk: DiskCall[];
+}
+
+export interface StepRecorder {
+  watch(environment: Environment, create: (environment: Environment) => Node): Node;
+  /** The step that has just ended, once; undefined where the node was only looked at. */
+  take(show: () => Json): NodeStep | undefined;
+}
+
+export function createStepRecorder(node: NodeId, now: () => Nanos): StepRecorder {
+  let step: Draft | undefined;
+  const begin = <C extends Cause>(cause: C): C => {
+    const from = now();
+    step = { node, from, to: from, cause, sent: [], answers: [], disk: [], state: null };
+    return cause;
+  };
+  const called = (operation: DiskCall['operation'], file: string): DiskCall => {
+    const call = { operation, file };
+    step?.disk.push(call);
+    return call;
+  };
+  const synced = (call: DiskCall, done: (error?: Error) => void) => (error?: Error) => {
+    begin({ kind: 'sync', call, failed: error !== undefined });
+    return done(error);
+  };
+  const told =
+    <Rest extends unknown[]>(operation: DiskCall['operation'], act: (file: string, ...rest: Rest) => void) =>
+    (file: string, ...rest: Rest): void => {
+      act(file, ...rest);
+      called(operation, file);
+    };
+  const watchDisk = (disk: Disk): Disk => ({
+    ...disk,
+    append: told('append', disk.append),
+    write: told('write', disk.write),
+    truncate: told('truncate', disk.truncate),
+    remove: told('remove', disk.remove),
+    rename(from, to) {
+      disk.rename(from, to);
+      called('rename', to);
+    },
+    sync: (file, done) => disk.sync(file, synced(called('sync', file), done)),
+    syncDirectory: (done) => disk.syncDirectory(synced(called('sync-directory', ''), done)),
+  });
+  const watchEnvironment = ({ disk, network, timers, ...rest }: Environment): Environment => ({
+    ...rest,
+    disk: watchDisk(disk),
+    network: {
+      send(to, body) {
+        step?.sent.push({ to, body });
+        network.send(to, body);
+      },
+    },
+    timers: {
+      cancel: timers.cancel,
+      set: (name, after, handler) =>
+        timers.set(name, after, () => {
+          begin({ kind: 'timer', name });
+          return handler();
+        }),
+    },
+  });
+  const watchNode = (inner: Node): Node => ({
+    start() {
+      begin({ kind: 'start' });
+      return inner.start();
+    },
+    onMessage(from, body) {
+      begin({ kind: 'message', from, body });
+      return inner.onMessage(from, body);
+    },
+    onRequest(asked, reply) {
+      const request = begin({ kind: 'request', body: asked });
+      return inner.onRequest(asked, (body) => {
+        step?.answers.push({ request, body });
+        reply(body);
+      });
+    },
+    ...(inner.control && {
+      control(body: Json) {
+        begin({ kind: 'command', body });
+        return inner.control?.(body) ?? null;
+      },
+    }),
+    ...(inner.inspectChanged && { inspectChanged: () => inner.inspectChanged?.() }),
+    inspect: () => inner.inspect(),
+  });
+  return {
+    watch(environment, create) {
+      // The process before may have died in the middle of one.
+      step = undefined;
+      return watchNode(create(watchEnvironment(environment)));
+    },
+    take(show) {
+      const ended = step;
+      if (ended === undefined) return undefined;
+      step = undefined;
+      ended.to = now();
+      ended.state = show();
+      return ended;
+    },
+  };
+}
