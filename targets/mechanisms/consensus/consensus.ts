@@ -17,7 +17,7 @@ import type { Answer, Command, Message, Request } from './messages.ts';
 import { onOneProcessor } from './processor.ts';
 import { onRead } from './reads.ts';
 import { failProposal, note, type Replica } from './replica.ts';
-import { advanceCommit, appendOwn, onAppendReply, onInstallReply, pushEntries } from './replication.ts';
+import { advanceCommit, appendOwn, onReply, pushEntries } from './replication.ts';
 import { armElection } from './roles.ts';
 import { firstMembers, settingsOf } from './settings.ts';
 import { configurationOf, onInstall, readSnapshot } from './snapshot.ts';
@@ -136,7 +136,8 @@ function receive(replica: Replica, from: string, message: Message): void {
       onAppend(replica, from, message);
       break;
     case 'append-reply':
-      onAppendReply(replica, from, message);
+    case 'install-reply':
+      onReply(replica, from, message);
       break;
     case 'pre-vote':
     case 'vote':
@@ -151,9 +152,6 @@ function receive(replica: Replica, from: string, message: Message): void {
       break;
     case 'install':
       onInstall(replica, from, message);
-      break;
-    case 'install-reply':
-      onInstallReply(replica, from, message);
   }
 }
 

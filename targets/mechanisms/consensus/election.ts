@@ -12,7 +12,6 @@ import { lead } from './replication.ts';
 import { armElection, follow } from './roles.ts';
 
 export function onElectionDue(replica: Replica): void {
-  if (replica.role === 'leader') return;
   replica.leader = null;
   armElection(replica);
   if (!mayStand(replica)) return;
@@ -68,7 +67,7 @@ export function onVote(replica: Replica, from: NodeId, message: Vote): void {
   if (message.term > replica.term) follow(replica, message.term, null);
   if (message.term === replica.term && !isUpToDate(replica, message)) replica.environment.mark(marks.staleVote);
   const free = replica.vote === null || replica.vote === from;
-  if (message.term < replica.term || replica.role !== 'follower' || !free || !isUpToDate(replica, message)) {
+  if (message.term < replica.term || !free || !isUpToDate(replica, message)) {
     answer(replica, from, 'vote-reply', replica.term, false);
     return;
   }

@@ -5,14 +5,14 @@
 import type { NodeId } from '../../../harness/core/types.ts';
 import { applyCommitted, rewind } from './apply.ts';
 import { marks } from './marks.ts';
-import type { Append, AppendReply, Entry } from './messages.ts';
+import { type Append, type AppendReply, type Entry, noRound } from './messages.ts';
 import { note, type Replica, send } from './replica.ts';
 import { heardLeader } from './roles.ts';
 
 export function onAppend(replica: Replica, from: NodeId, message: Append): void {
   const { log, storage } = replica;
   if (message.term < replica.term) {
-    reject(replica, from, message, log.last + 1, 0);
+    reject(replica, from, { ...message, round: noRound }, 0, 0);
     return;
   }
   heardLeader(replica, from, message.term);
@@ -20,7 +20,7 @@ export function onAppend(replica: Replica, from: NodeId, message: Append): void 
   if (prev < log.base) {
     // What the snapshot covers is committed and so the same everywhere.
     entries = entries.slice(log.base - prev);
-    if (entries.length === 0 && prev + message.entries.length < log.base) {
+    if (prev + message.entries.length < log.base) {
       accept(replica, from, message, prev + message.entries.length);
       return;
     }
@@ -87,7 +87,7 @@ function takeOver(replica: Replica, entries: readonly Entry[]): void {
 
 function accept(replica: Replica, to: NodeId, { round }: Append, match: number): void {
   const reply: AppendReply = { type: 'append-reply', term: replica.term, ok: true, match, round };
-  if (match > replica.acknowledged) replica.acknowledged = match;
+  replica.acknowledged = Math.max(replica.acknowledged, match);
   send(replica, to, reply);
 }
 

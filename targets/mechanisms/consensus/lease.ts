@@ -31,6 +31,7 @@ export function beginRound(replica: Replica, leadership: Leadership): void {
 
 export function renewLease(replica: Replica, leadership: Leadership): void {
   const { lease } = leadership;
+  if (lease.rounds.length === 0) return;
   const confirmed = confirmedRound(replica, leadership);
   for (let [first] = lease.rounds; first !== undefined && first.round <= confirmed; [first] = lease.rounds) {
     lease.until = first.at + margin * replica.settings.electionTimeout;
@@ -41,6 +42,6 @@ export function renewLease(replica: Replica, leadership: Leadership): void {
 /** Whether the leader may read from its own state. Before an entry of its term is committed it may not know what others have committed. */
 export function hasLease(replica: Replica, { lease, firstIndex }: Leadership): boolean {
   const { settings, applied } = replica;
-  if (!settings.leaseReads || applied < firstIndex || (lease.isOver && settings.leaseEndsWithTransfer)) return false;
-  return timeOf(replica) < lease.until;
+  if (applied < firstIndex || (lease.isOver && settings.leaseEndsWithTransfer)) return false;
+  return settings.leaseReads && timeOf(replica) < lease.until;
 }

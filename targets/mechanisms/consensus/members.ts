@@ -54,14 +54,12 @@ export function createMembers(self: NodeId, first: Configuration, entries: reado
       reckon();
     },
     cut(from) {
-      if (from > members.current.index || all.length === 1) return;
       while (all.length > 1 && (all.at(-1) as Configuration).index >= from) all.pop();
       reckon();
     },
     at: (index) => all.findLast((configuration) => configuration.index <= index) ?? (all[0] as Configuration),
     compact(index) {
-      const oldest = all.indexOf(members.at(index));
-      if (oldest > 0) all = all.slice(oldest);
+      all = all.slice(all.indexOf(members.at(index)));
     },
     reset(configuration) {
       all = [configuration];

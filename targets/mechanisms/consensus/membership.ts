@@ -53,9 +53,8 @@ function teach(replica: Replica, leadership: Leadership, node: NodeId, reply: (a
   leadership.round++;
   const anew = beginning(replica, node, leadership.round);
   // Who has left may still be sent the log.
-  const before = progressOf(leadership, node);
-  if (before === undefined) leadership.progress = [...leadership.progress, anew];
-  else leadership.progress = leadership.progress.map((one) => (one === before ? anew : one));
+  forget(replica, leadership, node);
+  leadership.progress = [...leadership.progress, anew];
   const goalAt = replica.environment.clock.monotonic();
   leadership.learners.set(node, { round: 1, goal: replica.log.last, goalAt, reply });
   note(replica, 'learner', { node });
@@ -63,10 +62,9 @@ function teach(replica: Replica, leadership: Leadership, node: NodeId, reply: (a
 }
 
 /** A learner has answered. It may join when it has caught up in a round that was no longer than an election timeout. */
-export function considerLearner(replica: Replica, leadership: Leadership, node: NodeId): void {
+export function considerLearner(replica: Replica, leadership: Leadership, { peer: node, match }: Progress): void {
   const learner = leadership.learners.get(node);
-  const progress = progressOf(leadership, node);
-  if (learner === undefined || progress === undefined || progress.match < learner.goal) return;
+  if (learner === undefined || match < learner.goal) return;
   const now = replica.environment.clock.monotonic();
   if (now - learner.goalAt >= replica.settings.electionTimeout) {
     learner.round++;

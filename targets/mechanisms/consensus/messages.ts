@@ -52,6 +52,9 @@ export type Append = {
   readonly round: number;
 };
 
+/** In the answer to a message of an earlier term: its sender may lead again by now, and has counted its rounds anew. */
+export const noRound = -1;
+
 export type AppendReply = { readonly type: 'append-reply'; readonly term: number; readonly round: number } & (
   | { readonly ok: true; readonly match: number }
   /** `hint` is where to go on from: the first entry of `hintTerm`, the term in conflict, or the end of a short log. */

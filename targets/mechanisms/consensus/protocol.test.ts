@@ -343,3 +343,20 @@ test('a read that comes behind a heartbeat’s round does not wait for the next 
   answerRound(3);
   expect(second.answer).toEqual({ ok: true, value: null });
 });
+
+test('takes no answer to a heartbeat of an earlier term for one to a round of its present term', () => {
+  const [leader, follower] = [replica(), replica()];
+  leader.hear('n2', append(1, 0, 0));
+  const term = leader.win();
+  leader.sync();
+  for (const peer of ['n2', 'n3']) leader.hear(...acknowledge(peer, term, 1));
+  follower.hear('n2', append(term, 0, 0));
+  follower.hear('n2', append(term - 1, 0, 0, [], { round: 30 }));
+  const late = follower.said('append-reply').filter(({ ok }) => !ok);
+  expect(late).toHaveLength(1);
+  const read = leader.ask({ op: 'read', key: 'k' });
+  for (const peer of ['n2', 'n3']) for (const reply of late) leader.hear(peer, reply);
+  expect(read.answer).toBeUndefined();
+  for (const peer of ['n2', 'n3']) leader.hear(...acknowledge(peer, term, 1, 1));
+  expect(read.answer).toEqual({ ok: true, value: null });
+});

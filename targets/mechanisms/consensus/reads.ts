@@ -29,7 +29,7 @@ export function onRead(replica: Replica, key: string, reply: (answer: Answer) =>
 export function serveReads(replica: Replica): void {
   const { leadership, machine } = replica;
   if (leadership === undefined || replica.applied < leadership.firstIndex) return;
-  if (leadership.reads.length === 0 || !leadership.reads.some(({ round }) => round <= leadership.confirmed)) return;
+  if (leadership.reads.length === 0) return;
   const { confirmed, reads } = leadership;
   leadership.reads = reads.filter(({ round }) => round > confirmed);
   for (const { key, round, reply } of reads) if (round <= confirmed) reply({ ok: true, value: machine.read(key) });

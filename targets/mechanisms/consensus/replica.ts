@@ -57,7 +57,6 @@ export interface Campaign {
 }
 
 export interface Leadership {
-  readonly since: Nanos;
   /** What was known to be committed when this leadership began. */
   readonly commitBefore: number;
   /** Reads wait until this entry, the first of the term, is committed. */
@@ -96,7 +95,7 @@ export interface Progress {
   batchAt: Nanos;
   /** When anything was last sent: who has just heard the leader needs no heartbeat. */
   saidAt: Nanos;
-  installAt: Nanos | undefined;
+  installAt: Nanos;
 }
 
 /** Catching up goes in rounds: each is over when the node has what the leader had at the round's beginning (thesis, 4.2.1). */

@@ -28,13 +28,11 @@ import { considerSuccessor, dismissSuccessor } from './transfer.ts';
 /** The election is won. */
 export function lead(replica: Replica): void {
   const { environment, log, settings, term } = replica;
-  const now = environment.clock.monotonic();
   const progress = replica.members.peers.map((peer) => beginning(replica, peer, 0));
   replica.role = 'leader';
   replica.leader = environment.self;
   replica.campaign = undefined;
-  replica.leadership = {
-    since: now,
+  const leadership: Leadership = {
     commitBefore: replica.commit,
     firstIndex: settings.commitOnlyOwnTerm ? log.last + 1 : 0,
     progress,
@@ -48,11 +46,12 @@ export function lead(replica: Replica): void {
     successor: undefined,
     proposals: new Map(),
   };
+  replica.leadership = leadership;
   note(replica, 'leader', { term });
   // Entries of earlier terms become committed with this one, never by themselves.
   if (settings.commitOnlyOwnTerm) appendOwn(replica, { index: log.last + 1, term, command: null });
   broadcast(replica);
-  environment.timers.set('heartbeat', settings.heartbeat, () => beat(replica));
+  environment.timers.set('heartbeat', settings.heartbeat, () => beat(replica, leadership));
 }
 
 /** @param since the first round whose answers count */
@@ -69,7 +68,7 @@ export function beginning({ environment, log }: Replica, peer: NodeId, since: nu
     sentAt: undefined,
     batchAt: now,
     saidAt: Number.NEGATIVE_INFINITY,
-    installAt: undefined,
+    installAt: Number.NEGATIVE_INFINITY,
   };
 }
 
@@ -79,11 +78,10 @@ export function appendOwn(replica: Replica, entry: Entry): void {
   replica.environment.metrics.set('consensus_log_size_bytes', replica.storage.bytes);
 }
 
-function beat(replica: Replica): void {
-  const { leadership, environment, settings } = replica;
-  if (leadership === undefined) return;
+function beat(replica: Replica, leadership: Leadership): void {
+  const { environment, settings } = replica;
   const now = environment.clock.monotonic();
-  if (settings.checkQuorum && now - leadership.since >= settings.electionTimeout) {
+  if (settings.checkQuorum) {
     let heard = replica.members.counts ? 1 : 0;
     for (const progress of leadership.voters) if (now - progress.heardAt < settings.electionTimeout) heard++;
     if (heard < quorumOf(replica)) {
@@ -92,7 +90,7 @@ function beat(replica: Replica): void {
       return;
     }
   }
-  environment.timers.set('heartbeat', settings.heartbeat, () => beat(replica));
+  environment.timers.set('heartbeat', settings.heartbeat, () => beat(replica, leadership));
   // Whether or not anything is lost underway, a batch without an answer for two heartbeats goes again.
   for (const progress of leadership.progress) {
     if (progress.sentAt !== undefined && now - progress.sentAt >= 2 * settings.heartbeat) progress.sentAt = undefined;
@@ -105,7 +103,7 @@ function beat(replica: Replica): void {
     sendAppend(replica, leadership, progress, progress.saidAt <= quiet);
   }
   advanceCommit(replica);
-  if (leadership.learners.size > 0) dismissLearners(replica, leadership);
+  dismissLearners(replica, leadership);
   dismissSuccessor(replica, leadership);
 }
 
@@ -131,7 +129,7 @@ function sendAppend(replica: Replica, leadership: Leadership, progress: Progress
   const { peer } = progress;
   const now = environment.clock.monotonic();
   if (progress.next <= log.base) {
-    if (progress.installAt === undefined || now - progress.installAt >= settings.electionTimeout) {
+    if (now - progress.installAt >= settings.electionTimeout) {
       progress.installAt = now;
       const { term, snapshot: image } = replica;
       const install: Install = { type: 'install', term, image, round: leadership.round };
@@ -158,14 +156,11 @@ function sendAppend(replica: Replica, leadership: Leadership, progress: Progress
   sendEntries(replica, peer, leadership, progress.next - 1, entries);
 }
 
+/** The timer is cancelled when this leads no more, or the peer has left. */
 function sendLater(replica: Replica, leadership: Leadership, progress: Progress, after: Nanos): void {
-  replica.environment.timers.set(`batch:${progress.peer}`, after, () => sendRest(replica, leadership, progress));
-}
-
-/** What is left, if this still leads and the peer still belongs to it. */
-function sendRest(replica: Replica, leadership: Leadership, progress: Progress): void {
-  if (progress.next > replica.log.last || replica.leadership !== leadership) return;
-  if (leadership.progress.includes(progress)) sendAppend(replica, leadership, progress, false);
+  replica.environment.timers.set(`batch:${progress.peer}`, after, () =>
+    sendAppend(replica, leadership, progress, false),
+  );
 }
 
 /** Of a heartbeat. */
@@ -194,71 +189,53 @@ function sendEntries(
     send(replica, peer, said);
     return;
   }
-  const prevTerm = prev === 0 ? 0 : (log.termAt(prev) ?? 0);
+  const prevTerm = log.termAt(prev) ?? 0;
   const message: Append = { type: 'append', term, prev, prevTerm, entries, commit, round };
   leadership.said = message;
   send(replica, peer, message);
 }
 
-export function onAppendReply(replica: Replica, from: NodeId, message: AppendReply): void {
-  const { leadership, log } = replica;
-  if (message.term > replica.term) {
-    follow(replica, message.term, null);
-    return;
-  }
-  const progress = leadership && progressOf(leadership, from);
-  if (leadership === undefined || progress === undefined || message.term < replica.term) return;
-  if (message.round < progress.since) return;
-  progress.heardAt = replica.environment.clock.monotonic();
-  if (message.round > progress.round) progress.round = message.round;
-  if (message.ok) {
-    if (message.match > progress.match) {
-      progress.match = Math.min(message.match, log.last);
-      advanceCommit(replica);
-    }
-    if (progress.match >= progress.next) {
-      progress.next = progress.match + 1;
-      progress.sentAt = undefined;
-    }
-  } else if (message.prev === progress.next - 1) {
-    backtrack(replica, progress, message.hint, message.hintTerm);
-  }
-  confirmRound(replica, leadership);
-  if (replica.settings.leaseReads) renewLease(replica, leadership);
-  considerSuccessor(replica, leadership);
-  if (leadership.learners.size > 0) considerLearner(replica, leadership, from);
-  sendRest(replica, leadership, progress);
-}
-
-/** Skips a whole term at a time (paper, end of 5.3). */
-function backtrack({ log }: Replica, progress: Progress, hint: number, hintTerm: number): void {
-  const shared = hintTerm === 0 ? 0 : log.lastOfTerm(hintTerm);
-  const next = shared > 0 && shared < progress.next ? shared + 1 : hint;
-  progress.next = Math.max(1, Math.min(progress.next - 1, next));
-  // A disk that keeps its promises never lets a follower lack what it acknowledged.
-  progress.match = Math.min(progress.match, progress.next - 1);
-  progress.sentAt = undefined;
-}
-
-export function onInstallReply(replica: Replica, from: NodeId, message: InstallReply): void {
-  if (message.term > replica.term) {
-    follow(replica, message.term, null);
-    return;
-  }
+export function onReply(replica: Replica, from: NodeId, message: AppendReply | InstallReply): void {
   const { leadership } = replica;
-  const progress = leadership && progressOf(leadership, from);
-  if (leadership === undefined || progress === undefined || message.term < replica.term) return;
-  if (message.round < progress.since) return;
+  if (message.term > replica.term) {
+    follow(replica, message.term, null);
+    return;
+  }
+  if (leadership === undefined || message.term < replica.term) return;
+  const progress = progressOf(leadership, from);
+  if (progress === undefined || message.round < progress.since) return;
   progress.heardAt = replica.environment.clock.monotonic();
-  progress.installAt = undefined;
-  if (message.match > progress.match) progress.match = Math.min(message.match, replica.log.last);
+  if (message.type === 'install-reply') progress.installAt = Number.NEGATIVE_INFINITY;
+  else progress.round = Math.max(progress.round, message.round);
+  if ('match' in message) advance(replica, progress, message.match);
+  else if (message.prev === progress.next - 1) backtrack(replica, progress, message.hint, message.hintTerm);
+  // It may have committed that it leaves.
+  if (replica.leadership === undefined) return;
+  confirmRound(replica, leadership);
+  renewLease(replica, leadership);
+  considerSuccessor(replica, leadership);
+  considerLearner(replica, leadership, progress);
+  if (leadership.progress.includes(progress)) sendAppend(replica, leadership, progress, false);
+}
+
+function advance(replica: Replica, progress: Progress, match: number): void {
+  if (match <= progress.match) return;
+  progress.match = Math.min(match, replica.log.last);
   if (progress.match >= progress.next) {
     progress.next = progress.match + 1;
     progress.sentAt = undefined;
   }
   advanceCommit(replica);
-  if (leadership.learners.size > 0) considerLearner(replica, leadership, from);
-  sendRest(replica, leadership, progress);
+}
+
+/** Skips a whole term at a time (paper, end of 5.3). */
+function backtrack({ log }: Replica, progress: Progress, hint: number, hintTerm: number): void {
+  const shared = log.lastOfTerm(hintTerm);
+  const next = shared > 0 && shared < progress.next ? shared + 1 : hint;
+  progress.next = Math.max(1, Math.min(progress.next - 1, next));
+  // A disk that keeps its promises never lets a follower lack what it acknowledged.
+  progress.match = Math.min(progress.match, progress.next - 1);
+  progress.sentAt = undefined;
 }
 
 /** The rule of figure 8: replicas are counted for entries of the leader's own term only. */
@@ -284,14 +261,7 @@ export function advanceCommit(replica: Replica): void {
 }
 
 function confirmRound(replica: Replica, leadership: Leadership): void {
-  const first = leadership.reads[0];
-  if (first === undefined) return;
-  const quorum = quorumOf(replica);
-  let confirming = replica.members.counts ? 1 : 0;
-  // Its own round may not have begun: then it waits for the end of one that a heartbeat began.
-  const awaited = Math.min(first.round, leadership.round);
-  for (const { round } of leadership.voters) if (round >= awaited) confirming++;
-  if (confirming < quorum) return;
+  if (leadership.reads.length === 0) return;
   leadership.confirmed = Math.max(leadership.confirmed, confirmedRound(replica, leadership));
   serveReads(replica);
   // Reads that came while a round was under way share the next one.

@@ -12,10 +12,8 @@ export function follow(replica: Replica, term: number, leader: NodeId | null): v
   replica.role = 'follower';
   replica.leader = leader;
   replica.campaign = undefined;
-  if (role === 'leader') {
-    if (before < term) replica.environment.mark(marks.deposed);
-    resign(replica);
-  }
+  if (role === 'leader' && before < term) replica.environment.mark(marks.deposed);
+  resign(replica);
   if (role !== 'follower') {
     note(replica, 'follower', { term });
     armElection(replica);
@@ -24,8 +22,7 @@ export function follow(replica: Replica, term: number, leader: NodeId | null): v
 
 /** A message of `term`'s leader has come. */
 export function heardLeader(replica: Replica, leader: NodeId, term: number): void {
-  if (term > replica.term || replica.role !== 'follower' || replica.leader !== leader) follow(replica, term, leader);
-  replica.campaign = undefined;
+  follow(replica, term, leader);
   replica.heardAt = replica.environment.clock.monotonic();
   armElection(replica, replica.heardAt);
 }

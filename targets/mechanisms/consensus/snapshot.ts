@@ -9,7 +9,7 @@ import type { NodeId } from '../../../harness/core/types.ts';
 import { encodeJson, frame, unframe } from '../parts/records.ts';
 import { marks } from './marks.ts';
 import type { Configuration } from './members.ts';
-import type { Install, InstallReply, SnapshotImage } from './messages.ts';
+import { type Install, type InstallReply, noRound, type SnapshotImage } from './messages.ts';
 import type { Replica } from './replica.ts';
 import { note, send } from './replica.ts';
 import { heardLeader } from './roles.ts';
@@ -20,7 +20,6 @@ const draft = 'snapshot.new';
 
 /** Undefined where there is none yet. A file that is there and damaged is no torn write, and nothing to start from. */
 export function readSnapshot(disk: Disk): SnapshotImage | undefined {
-  if (disk.list().includes(draft)) disk.remove(draft);
   const bytes = disk.read(file);
   if (bytes === undefined) return undefined;
   const { records, length } = unframe(bytes, 0);
@@ -69,7 +68,7 @@ export function considerSnapshot(replica: Replica): void {
     ...(members.index === 0 || !settings.membersInSnapshot ? {} : { members }),
   };
   const cut = (): void => {
-    log.compact(Math.min(log.last, Math.max(log.base, image.index - settings.snapshotTrailing)));
+    log.compact(Math.min(log.last, image.index - settings.snapshotTrailing));
     replica.members.compact(image.index);
     storage.roll(log.last, log.lastTerm, false);
     storage.discard(image.index);
@@ -93,7 +92,7 @@ export function considerSnapshot(replica: Replica): void {
 /** A follower too far behind takes over the leader's image. */
 export function onInstall(replica: Replica, from: string, message: Install): void {
   if (message.term < replica.term) {
-    answer(replica, from, message, 0);
+    answer(replica, from, { ...message, round: noRound }, 0);
     return;
   }
   heardLeader(replica, from, message.term);

@@ -126,11 +126,11 @@ export function openStorage(options: StorageOptions): { readonly storage: Storag
   function append(entries: readonly Entry[]): void {
     const first = entries[0];
     if (first === undefined) return;
-    if (first.index <= storage.durableIndex) storage.durableIndex = first.index - 1;
-    if (first.index <= underwayIndex) underwayIndex = first.index - 1;
+    storage.durableIndex = Math.min(storage.durableIndex, first.index - 1);
+    underwayIndex = Math.min(underwayIndex, first.index - 1);
     for (const entry of entries) write(bodyOf(entry));
     last = first.index + entries.length - 1;
-    if (last > current().max) current().max = last;
+    current().max = Math.max(current().max, last);
     if (syncEntries) promise();
     else storage.durableIndex = last;
   }
@@ -190,7 +190,7 @@ export function openStorage(options: StorageOptions): { readonly storage: Storag
 
   function finish(): void {
     durable = underwayWrite;
-    if (syncEntries || storage.durableIndex < underwayIndex) storage.durableIndex = underwayIndex;
+    storage.durableIndex = Math.max(storage.durableIndex, underwayIndex);
     underway = false;
     if (waiting.length > 0) tellWaiting();
     onDurable();
@@ -315,6 +315,6 @@ function recover(disk: Disk, snapshotIndex: number): { segments: Segment[]; chai
     }
     entries.length = Math.max(0, position);
     entries.push({ index, term: entryTerm, command });
-    if (index > segment.max) segment.max = index;
+    segment.max = Math.max(segment.max, index);
   }
 }

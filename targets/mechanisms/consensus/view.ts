@@ -3,6 +3,8 @@ import type { Json, NodeId } from '../../../harness/core/types.ts';
 import { hasLease } from './lease.ts';
 import type { Replica } from './replica.ts';
 
+export type Shown = ReturnType<typeof emptyView>;
+
 export interface View {
   whole(): Json;
   /** Undefined where nothing that the invariants read has changed since the last time: most messages change nothing of it. */
@@ -25,7 +27,7 @@ export function createView(replica: Replica): View {
 }
 
 /** Whether anything has changed that the invariants read, but for the log. */
-const isNews = (shown: ReturnType<typeof emptyView>, replica: Replica): boolean =>
+const isNews = (shown: Shown, replica: Replica): boolean =>
   shown.acknowledged !== replica.acknowledged ||
   shown.commit !== replica.commit ||
   shown.applied !== replica.applied ||
@@ -58,6 +60,8 @@ const emptyView = (log: Replica['log']) => ({
   lastTerm: 0,
   durable: 0,
   firstIndex: 0,
+  /** Of the entry before that. */
+  baseTerm: 0,
   snapshot: 0,
   sessions: 0,
   logBytes: 0,
@@ -70,7 +74,7 @@ const emptyView = (log: Replica['log']) => ({
   failedProposals: 0,
 });
 
-function describe(view: ReturnType<typeof emptyView>, replica: Replica): Json {
+function describe(view: Shown, replica: Replica): Json {
   const { log, storage, machine, leadership } = replica;
   view.role = replica.role;
   view.term = replica.term;
@@ -88,6 +92,7 @@ function describe(view: ReturnType<typeof emptyView>, replica: Replica): Json {
   view.lastTerm = log.lastTerm;
   view.durable = storage.durableIndex;
   view.firstIndex = log.base + 1;
+  view.baseTerm = log.baseTerm;
   view.snapshot = replica.snapshot.index;
   view.sessions = machine.sessions;
   view.logBytes = storage.bytes;

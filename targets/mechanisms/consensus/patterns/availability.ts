@@ -3,6 +3,7 @@
 import { served } from '../../../../checkers/served.ts';
 import { seconds } from '../../../../harness/core/define.ts';
 import type { Control, Scenario } from '../../../../harness/core/target.ts';
+import { raftRules } from '../checkers/raft.ts';
 import { common, commonInDocker, slowTimes, within } from './scenario.ts';
 
 const serving = (...despite: readonly string[]): Scenario => ({
@@ -10,6 +11,7 @@ const serving = (...despite: readonly string[]): Scenario => ({
   workload: 'register',
   duration: seconds(5),
   faults: [],
+  rules: raftRules,
   checkers: [...common.checkers, served({ medianMs: 100, recoveryMs: 1500, despite })],
 });
 

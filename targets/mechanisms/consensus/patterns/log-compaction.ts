@@ -6,6 +6,7 @@ import { often } from '../../parts/scenario.ts';
 import { logGrowth } from './log-growth.ts';
 import { common, commonInDocker, lost, recoveryTimes, slowTimes, within } from './scenario.ts';
 import { diskUsage, gapAfterSnapshot, membersWentBack, sessionTables } from './signals.ts';
+import { changingMembersControl } from './step-by-step.ts';
 
 /** Members miss more than the log still holds, and come and go meanwhile. */
 const fallsBehind: FaultPlan = {
@@ -195,5 +196,6 @@ export const logCompactionPattern = definePattern({
         ],
       },
     },
+    changingMembersControl,
   ],
 });

@@ -7,6 +7,7 @@ import { decisionLatency, healing } from './document.ts';
 import { leaseControl, leaseFlaws } from './lease-reads.ts';
 import { common, commonInDocker, recoveryTimes, slowTimes, within } from './scenario.ts';
 import { committedTerms, leadersAtOnce, leadersOfOneTerm } from './signals.ts';
+import { lateMessagesControl } from './step-by-step.ts';
 
 /** Whoever is made to lead twice in a term shows it in the data too, sooner or later. */
 const wrongData = ['nonlinearizable', 'stale-read'] as const;
@@ -127,7 +128,7 @@ export const splitBrainPattern = definePattern({
     }),
     ...leaseFlaws,
   ],
-  controls: [leaseControl],
+  controls: [leaseControl, lateMessagesControl],
 });
 
 /** The cluster is cut in two once, for long enough that each side comes to have a leader and clients of its own. */

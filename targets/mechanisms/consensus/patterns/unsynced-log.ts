@@ -3,6 +3,7 @@ import type { FaultPlan } from '../../../../harness/core/target.ts';
 import { often } from '../../parts/scenario.ts';
 import { common, commonInDocker, lost, recoveryTimes, slowTimes, within } from './scenario.ts';
 import { leaderLacksCommitted } from './signals.ts';
+import { restartsControl } from './step-by-step.ts';
 
 /** One after the other or several at once, aimed at what a replica must not forget. */
 const diesWhileWriting: FaultPlan = {
@@ -90,5 +91,6 @@ export const unsyncedLogPattern = definePattern({
         ],
       },
     },
+    restartsControl,
   ],
 });

@@ -1,0 +1,100 @@
+/**
+ * Controls in which each step of each replica is held against the rules of Raft. Timeouts and limits are small and messages late, so that a
+ * short run has what is rare otherwise: answers from earlier terms, logs in conflict, snapshots that cross entries.
+ */
+import { crashes } from '../../../../checkers/crashes.ts';
+import { invariants } from '../../../../checkers/invariants.ts';
+import { milliseconds, seconds } from '../../../../harness/core/define.ts';
+import type { Control, FaultRule, Scenario } from '../../../../harness/core/target.ts';
+import { raftRules } from '../checkers/raft.ts';
+import { common, commonInDocker, slowTimes, within } from './scenario.ts';
+
+const again = (nemesis: string, options: FaultRule['options'] = {}, lasts = within(100, 500)): FaultRule => ({
+  ...{ nemesis, options, lasts },
+  first: within(300, 1500),
+  gap: within(300, 1200),
+});
+
+const lateMessages = [
+  again('duplicate', { target: 'all', share: 0.3 }, within(400, 900)),
+  again('reorder', { target: 'all', byMs: 400 }, within(300, 900)),
+  again('clog', { target: 'random' }),
+  again('disk-slow', { byMs: 120 }),
+];
+
+const newLeaders = [
+  again('partition', { shape: 'isolate-primary' }, within(200, 600)),
+  again('operator', { target: 'all', command: { handOver: true } }, within(50, 100)),
+];
+
+const stepByStep = (swarm: readonly FaultRule[], { settings, ...more }: Partial<Scenario>): Scenario => ({
+  ...common,
+  workload: 'register',
+  duration: seconds(4),
+  settle: milliseconds(800),
+  observeEvery: milliseconds(250),
+  rules: raftRules,
+  checkers: [crashes(), invariants()],
+  faults: [{ keep: 0.75, swarm }],
+  settings: { heartbeatMs: 40, electionTimeoutMs: 120, attemptTimeoutMs: 150, ...settings },
+  varied: {
+    settings: {
+      snapshotThreshold: [200, 12, 3],
+      snapshotTrailing: [20, 2, 0],
+      maxBatch: [64, 2],
+      batchMs: [0, 0, 15],
+      maxPending: [1024, 4],
+      sessionLimit: [4096, 6],
+      leaseReads: [false, true],
+    },
+  },
+  ...more,
+});
+
+/** Nobody sees the steps there, and faults take longer to inject than these last: the history decides, of a few new leaders. */
+const inDocker: Partial<Scenario> = {
+  ...commonInDocker,
+  duration: seconds(8),
+  settings: slowTimes,
+  varied: {},
+  faults: [{ ...again('partition', { shape: 'isolate-primary' }, within(1500, 2000)), gap: within(1000, 1500) }],
+};
+
+export const lateMessagesControl: Control = {
+  name: 'late-messages',
+  about: 'leaders come and go, and what they said arrives terms later: each step follows the rules of Raft',
+  inDocker,
+  scenario: stepByStep([...lateMessages, ...newLeaders, again('partition', { shape: 'random' })], {}),
+};
+
+export const changingMembersControl: Control = {
+  name: 'changing-members',
+  about: 'members come and go while leaders change: each step follows the rules of Raft',
+  inDocker,
+  scenario: stepByStep(
+    [
+      ...lateMessages.slice(0, 2),
+      ...newLeaders,
+      again('membership', {}, within(300, 1800)),
+      again('membership', { target: 'primary' }, within(300, 900)),
+      again('kill', { target: 'random' }, within(100, 1800)),
+    ],
+    { settings: { members: 3 } },
+  ),
+};
+
+export const restartsControl: Control = {
+  name: 'restarts',
+  about: 'replicas with slow and failing disks die and recover: each step follows the rules of Raft',
+  inDocker,
+  scenario: stepByStep(
+    [
+      ...lateMessages,
+      ...newLeaders,
+      again('crash-loop', { everyMs: 60 }, within(400, 1200)),
+      again('crash-loop', { file: 'snapshot', everyMs: 60 }, within(400, 1200)),
+      again('disk-error', { target: 'minority', share: 0.3 }, within(100, 200)),
+    ],
+    { nodes: 3, workload: 'append' },
+  ),
+};
