@@ -59,6 +59,13 @@ const stateLoss = definePattern({
       scenario: restarted,
     }),
     defineFlaw({
+      name: 'barriers-not-aligned',
+      about: 'a checkpoint is taken when its barrier comes from the first source: it lacks events that lie before it',
+      switches: { alignsBarriers: false },
+      expect: ['lost-events'],
+      scenario: restarted,
+    }),
+    defineFlaw({
       name: 'timers-not-saved',
       about:
         'a restored processor has its windows and not their timers: one that gets no more events is never given out',
@@ -116,8 +123,8 @@ export const stream = defineTarget({
   kind: 'mechanism',
   label: 'P19',
   worlds: ['sim', 'docker'],
-  roles: () => ({ q1: 'source', p1: 'processor', k1: 'sink' }),
-  defaultNodes: 3,
+  roles: () => ({ q1: 'source', q2: 'source', p1: 'processor', k1: 'sink' }),
+  defaultNodes: 4,
   reference,
   node: streamNode,
   clients: {

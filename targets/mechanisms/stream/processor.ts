@@ -1,7 +1,8 @@
 /**
  * The processor: it sums events by windows of event time, and gives a window out when the watermark has passed it. Its checkpoints are
- * snapshots (`../snapshot`) of the windows, their timers and the offset of the source together. After a crash it reads on from that
- * offset, so that every event counts once.
+ * snapshots (`../snapshot`) of the windows, their timers and the barrier that was reached. Barriers are aligned (Carbone et al.,
+ * "Lightweight Asynchronous Snapshots for Distributed Dataflows", 2015): nothing behind one is counted until it has come from every source.
+ * So a checkpoint has just the events before its barrier, and after a crash the others are counted again, in the same order.
  */
 import type { Environment, Node } from '../../../harness/core/node.ts';
 import type { NodeId } from '../../../harness/core/types.ts';
@@ -11,14 +12,14 @@ import type { Event, Events, Fetch, Result, Stored } from './messages.ts';
 import type { Settings } from './settings.ts';
 import { assign } from './windowing.ts';
 
-const pollEvery = 20_000_000;
+const pollEvery = 40_000_000;
 const sendEvery = 100_000_000;
 /** Without events for so long, all windows are over. */
-const idlePolls = 25;
+const idlePolls = 12;
 
 export function createProcessor(
   environment: Environment,
-  source: NodeId,
+  sources: readonly NodeId[],
   sink: NodeId,
   settings: Settings,
   saving: SavingOptions = snapshots,
@@ -27,9 +28,9 @@ export function createProcessor(
   const { state, log } = openSavedState(
     disk,
     { ...saving, snapshotEvery: settings.checkpointEvery },
-    // The log has the offsets that were reached since the snapshot, and the windows know nothing of those events.
+    // The log has the barriers that were reached since the snapshot, and the windows know nothing of those events.
     (restored, reached) => {
-      if (!settings.savesOffsetWithState) restored.set('offset', reached);
+      if (!settings.savesOffsetWithState) restored.set('barrier', reached);
     },
     () => {
       poll();
@@ -42,6 +43,9 @@ export function createProcessor(
   /** The timers of event time: windows of which the sink has yet to hear, by their start. */
   const due = new Set(saved('timer') as number[]);
   let offset = Number(state.get('offset') ?? 0);
+  let barrier = Number(state.get('barrier') ?? 0);
+  /** What has come with that barrier, by source. */
+  const arrived = new Map<NodeId, Events>();
   let latest = 0;
   let idle = 0;
   environment.note('restored', { offset });
@@ -66,17 +70,29 @@ export function createProcessor(
     timers.set('send', sendEvery, giveOut);
   };
   const poll = (): void => {
-    network.send(source, { kind: 'fetch', from: offset } satisfies Fetch);
+    for (const source of sources) network.send(source, { kind: 'fetch', barrier } satisfies Fetch);
     timers.set('poll', pollEvery, poll);
   };
-  const take = ({ from, events }: Events): void => {
-    if (from !== offset) return;
-    idle++;
-    if (events.length === 0) return;
-    idle = 0;
+  const take = (from: NodeId, message: Events): void => {
+    if (message.barrier !== barrier) return;
+    arrived.set(from, message);
+    if (arrived.size < sources.length) {
+      if (!settings.alignsBarriers) checkpoint(barrier + 1);
+      return;
+    }
+    const inputs = sources.map((source) => arrived.get(source) as Events);
+    const events = inputs.flatMap((input) => input.events);
+    arrived.clear();
+    idle = events.length === 0 ? idle + 1 : 0;
     for (const event of events) count(event);
-    log?.append(offset, () => {});
+    barrier++;
+    if (settings.alignsBarriers) checkpoint(barrier);
     metrics.set('stream_offset', offset);
+    if (inputs.some(({ hasMore }) => hasMore)) poll();
+  };
+  const checkpoint = (next: number): void => {
+    state.set('barrier', next);
+    log?.append(next, () => {});
   };
   const stored = ({ start, offset: version }: Stored): void => {
     if (windows.get(start)?.offset !== version) return;
@@ -86,9 +102,9 @@ export function createProcessor(
 
   return {
     start() {},
-    onMessage(_, body) {
+    onMessage(from, body) {
       const message = body as Events | Stored;
-      if (message.kind === 'events') take(message);
+      if (message.kind === 'events') take(from, message);
       else stored(message);
     },
     onRequest() {},

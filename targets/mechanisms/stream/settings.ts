@@ -10,12 +10,14 @@ export const reference = {
   sessionGapMs: 0,
   /** How far events may come out of order before their window is given out. */
   latenessMs: 200,
-  /** Events are fetched so many at a time, and there is a checkpoint after so many fetches. */
+  /** A source has so many events between two barriers at most, and there is a checkpoint after so many barriers. */
   fetch: 20,
   checkpointEvery: 10,
   /** A checkpoint holds the windows, and the offset up to which they have counted. */
   savesOffsetWithState: true,
   savesWindows: true,
+  /** It is taken when its barrier has come from all sources. */
+  alignsBarriers: true,
   /** It also holds which windows are still to be given out. */
   savesTimers: true,
   /** A window that is given out again takes the place of the earlier one. */

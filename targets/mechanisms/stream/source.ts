@@ -1,4 +1,7 @@
-/** The source: a log of events that can be read again from any offset. */
+/**
+ * A source: a log of events with numbered barriers between them, which can be read again from any barrier. One is put in when the
+ * processor asks for it, or when a fetch is full.
+ */
 import type { Environment, Node } from '../../../harness/core/node.ts';
 import { field } from '../parts/fields.ts';
 import { type Journal, openJournal } from '../parts/journal.ts';
@@ -6,28 +9,46 @@ import type { Event, Events, Fetch } from './messages.ts';
 import type { Settings } from './settings.ts';
 
 export function createSource({ disk, network }: Environment, { fetch }: Settings): Node {
-  const events: Event[] = [];
+  /** The events before each barrier, and those behind the last. What is not on the disk is in neither: a barrier stays where it is. */
+  const closed: Event[][] = [];
+  let open: Event[] = [];
   let journal: Journal | undefined;
+
+  const apply = (record: Event | Fetch): void => {
+    if ('at' in record) open.push(record);
+    if ('at' in record ? open.length < fetch : record.barrier < closed.length) return;
+    closed.push(open);
+    open = [];
+  };
+  const write = (record: Event | Fetch, done: () => void): void =>
+    journal?.append(record, () => {
+      apply(record);
+      done();
+    });
+
   return {
     start() {
       const opened = openJournal(disk, 'events', () => {
-        events.push(...(opened.records as readonly Event[]));
+        for (const record of opened.records) apply(record as Event | Fetch);
         journal = opened.journal;
       });
     },
     onMessage(from, body) {
-      const message = body as Fetch;
-      const found = events.slice(message.from, message.from + fetch);
-      network.send(from, { kind: 'events', from: message.from, events: found } satisfies Events);
+      const { barrier } = body as Fetch;
+      const answer = (): void => {
+        const events = closed[barrier];
+        if (events === undefined) write(body as Fetch, answer);
+        else
+          network.send(from, {
+            kind: 'events',
+            barrier,
+            events,
+            hasMore: barrier + 1 < closed.length,
+          } satisfies Events);
+      };
+      answer();
     },
-    onRequest(body, reply) {
-      const event = field(body, 'input');
-      // What is not on the disk is not in the log: an offset must mean the same event for ever.
-      journal?.append(event, () => {
-        events.push(event as Event);
-        reply(null);
-      });
-    },
-    inspect: () => ({ role: 'source', events: events.length }),
+    onRequest: (body, reply) => write(field(body, 'input') as Event, () => reply(null)),
+    inspect: () => ({ role: 'source', barriers: closed.length }),
   };
 }

@@ -1,4 +1,4 @@
-/** Stream processing (M19, P19): a source that can be read again, a processor with windows, and a sink. */
+/** Stream processing (M19, P19): sources that can be read again, a processor with windows, and a sink. */
 import type { NodeFactory } from '../../../harness/core/node.ts';
 import type { NodeId } from '../../../harness/core/types.ts';
 import { createProcessor } from './processor.ts';
@@ -9,8 +9,8 @@ import { createSource } from './source.ts';
 export const streamNode: NodeFactory = (environment, variant) => {
   const settings = settingsOf(variant);
   const { nodes, roles, self } = environment;
-  const nodeOf = (role: string): NodeId => nodes.find((node) => roles[node] === role) as NodeId;
+  const nodesOf = (role: string): NodeId[] => nodes.filter((node) => roles[node] === role);
   if (roles[self] === 'source') return createSource(environment, settings);
   if (roles[self] === 'sink') return createSink(environment, settings);
-  return createProcessor(environment, nodeOf('source'), nodeOf('sink'), settings);
+  return createProcessor(environment, nodesOf('source'), nodesOf('sink')[0] as NodeId, settings);
 };
