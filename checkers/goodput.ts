@@ -6,6 +6,7 @@ import { seconds } from '../harness/core/define.ts';
 import { isDisturbed, quietAfterHeals } from '../harness/core/series.ts';
 import type { Checker } from '../harness/core/verdict.ts';
 import { rates } from './rates.ts';
+import { stallsWithBacklog } from './stalls.ts';
 
 export interface GoodputOptions {
   /** Share of the calls that must succeed. */
@@ -28,11 +29,14 @@ export const goodput = ({ atLeast = 0.9, afterMs = 5000, withinMs }: GoodputOpti
     optional: true,
     samples: (history) =>
       quietAfterHeals(history, seconds(afterMs / 1000)).flatMap(({ from, to }) => {
+        // Calls that wait behind one stall fail together, and the test takes each for a trial of its own.
+        const stalls = stallsWithBacklog(history);
         const calls = history.operations.filter(
           ({ calledAt, returnedAt = history.endedAt, phase }) =>
             calledAt >= from &&
             calledAt < to &&
             phase !== 'final' &&
+            !stalls.some((stall) => calledAt >= stall.from && calledAt < stall.to) &&
             // The next fault may take calls that were under way when it began.
             !isDisturbed(history, { from: calledAt, to: returnedAt }),
         );

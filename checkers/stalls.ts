@@ -1,4 +1,5 @@
 /** A node that stands still in the middle of a handler tells of what it did when it goes on: so late may any of its notes be. */
+import type { Stretch } from '../harness/core/series.ts';
 import { type History, type Nanos, stallNote } from '../harness/core/types.ts';
 
 const known = new WeakMap<History, Nanos>();
@@ -12,3 +13,10 @@ export function longestStall(history: History): Nanos {
   known.set(history, longest);
   return longest;
 }
+
+/** From each stall that was long enough to fill a queue until a busy node has worked that off. */
+export const stallsWithBacklog = ({ events }: History): Stretch[] =>
+  events.flatMap(({ at, kind, name, data }) => {
+    const ms = kind === 'note' && name === stallNote ? (data as { readonly ms: number }).ms : 0;
+    return ms > 50 ? [{ from: at, to: at + 8e6 * ms }] : [];
+  });

@@ -30,6 +30,8 @@ const slow: FaultRule = {
 /** What holds under any fault, however slow the machine is. */
 const always = [effects(), answers(), retryLimits(), crashes()];
 
+const bounded = amplification({ ...retries, saved: 2 * reference.budgetBurst });
+
 const scenario: Scenario = {
   workload: 'calls',
   // Every call may take the whole deadline: rate × deadline, and room for chance.
@@ -39,17 +41,21 @@ const scenario: Scenario = {
   settle: milliseconds(500),
   observeEvery: milliseconds(250),
   faults: [slow],
-  checkers: [goodput(), amplification({ ...retries, saved: 2 * reference.budgetBurst }), ...always],
+  checkers: [goodput(), bounded, ...always],
 };
 
-/** Long enough to see that goodput does not come back by itself; fewer and longer calls, so that a run is no longer than it must be. */
+/**
+ * Long enough to see that goodput does not come back by itself. The dependency knows of no deadlines, as most do not, and so works
+ * for callers who have given up. How soon it is through with those depends on the trigger: under other faults that is not judged.
+ */
 const outlasting: Scenario = {
   ...scenario,
-  rate: 57,
-  concurrency: 100,
+  rate: 30,
+  concurrency: 70,
   duration: seconds(37),
-  settings: { serviceMs: 12.5 },
-  faults: [{ ...slow, options: { latencyMs: 50 } }],
+  settings: { serviceMs: 12.5, propagatesDeadline: false },
+  faults: [{ ...slow, options: { latencyMs: 35 }, lasts: within(1200, 1400) }],
+  checkers: [onlyAsPlanned(goodput()), bounded, ...always],
 };
 
 /** Two attempts a layer: one layer doubles the load at most, and that the dependency can bear. */

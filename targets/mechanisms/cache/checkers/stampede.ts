@@ -1,6 +1,7 @@
 /** No stampede: however many clients want what has expired, few queries for it are at the store at a time. */
 import { longestStall } from '../../../../checkers/stalls.ts';
 import { milliseconds } from '../../../../harness/core/define.ts';
+import type { History, Nanos } from '../../../../harness/core/types.ts';
 import { abstained, type Checker, invalid, unknown, valid } from '../../../../harness/core/verdict.ts';
 import { loadsOf } from '../traces.ts';
 
@@ -22,7 +23,7 @@ export const stampede = (options: StampedeOptions = {}): Checker => ({
     // The last reads ask for everything at once.
     const until = history.header.load?.duration ?? history.endedAt;
     const loads = loadsOf(history).filter(({ at }) => at >= milliseconds(fromMs) && at <= until);
-    const herds = loads.filter(({ same, all }) => same > atMost || all > inAll);
+    const herds = loads.filter(({ at, same, all }) => (same > atMost || all > inAll) && !wereHeldBack(history, at));
     const most = loads.reduce((highest, { same }) => Math.max(highest, same), 0);
     const text = `${loads.length} queries at the store, at most ${most} for one key at a time; ${atMost} are allowed`;
     if (loads.length === 0) return unknown(name, text);
@@ -39,6 +40,15 @@ export const stampede = (options: StampedeOptions = {}): Checker => ({
     return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`);
   },
 });
+
+/** Behind these, the queries of one lease after the other arrive together, or each twice: no cache can help that. */
+const holdingBack = ['pause', 'clog', 'swizzle', 'duplicate'];
+
+const wereHeldBack = ({ faults, endedAt }: History, at: Nanos): boolean =>
+  faults.some(
+    ({ nemesis, skipped, from, until = endedAt }) =>
+      holdingBack.includes(nemesis) && skipped === undefined && at >= from && at <= until + milliseconds(300),
+  );
 
 /** A node that stands still makes a query slower than the 0.1 s for which `get_with_lock` waits. */
 export const whereQueriesAreQuick = (checker: Checker): Checker => ({
