@@ -5,9 +5,10 @@
 import { type Forgetting, makeForgetting } from './forgetting.ts';
 import { canonicalKey } from './key.ts';
 import { groupBy } from './lists.ts';
+import { sortBy } from './sort.ts';
 import type { Model, Operation } from './types.ts';
 
-export interface Core {
+interface Core {
   /** Indices into the operations of the partition. */
   readonly operations: readonly number[];
   readonly minimal: boolean;
@@ -64,8 +65,8 @@ function window<I, O>(
     const { call, return: returned = Number.POSITIVE_INFINITY } = operations[op] as Operation<I, O>;
     return call > end ? Number.NEGATIVE_INFINITY : Math.min(returned, end);
   };
-  const near = [...operations.keys()].filter((op) => op === stuck || matters(op));
-  near.sort((a, b) => Number(b === stuck) - Number(a === stuck) || descending(lateness(a), lateness(b)) || a - b);
+  const others = [...operations.keys()].filter((op) => op !== stuck && matters(op));
+  const near = [stuck, ...sortBy(others, (op) => -lateness(op))];
   for (let size = FIRST_WINDOW; size < near.length && forgetting.used() < EFFORT / 2; size *= 2) {
     const some = near.slice(0, size);
     if (forgetting.hasOrder(some) === false) return some;
@@ -92,8 +93,4 @@ function shrink(start: readonly number[], forgetting: Forgetting): Core {
     if (size === 1) return { operations: core, minimal };
     size = Math.min(size >> 1, Math.max(1, core.length >> 1));
   }
-}
-
-function descending(a: number, b: number): number {
-  return a > b ? -1 : a < b ? 1 : 0;
 }

@@ -2,7 +2,8 @@
 // say it. A search that looked ahead (`restrict`, `growth`, `pin`) gave up at the write whose value a later read misses, while
 // the write itself was possible; so the shortest prefix of the history that has no order is sought first.
 
-import { type Core, minimalCore } from './core.ts';
+import { minimalCore } from './core.ts';
+import { hasBit } from './ints.ts';
 import { describeAny, operationText, outputOf, stateText } from './model.ts';
 import type { Partition } from './partition.ts';
 import { cut, isUnderWay, longestPossible, posed } from './prefix.ts';
@@ -86,7 +87,7 @@ function longest<S, I, O>(search: Search<S, I, O>): Reach<S> {
     if (words[at + LEVEL] !== level) continue;
     states.add(words[at + STATE] as number);
     let taken = words[at + LOST] as number;
-    for (let i = DUE; i < DUE + space.dueWords; i++) taken += ones(words[at + i] as number);
+    for (let slot = 0; slot < 32 * space.dueWords; slot++) if (hasBit(words, at + DUE, slot)) taken++;
     if (taken > bestTaken) {
       best = id;
       bestTaken = taken;
@@ -115,6 +116,7 @@ function tell<S, I, O>(
     return model.step(before, operation.input, outputOf(model, operation));
   };
   let state = order.reduce((before, op) => step(before, op) as S, model.init);
+  const states = reached ?? [state];
   // The search may have left out what is no use to it; the longest order takes all that is possible.
   for (let i = 0; i < underWay.length; i++) {
     const op = underWay[i] as number;
@@ -125,12 +127,12 @@ function tell<S, I, O>(
     underWay.splice(i, 1);
     i = -1;
   }
-  const states = reached ?? [order.slice(0, found.length).reduce((before, op) => step(before, op) as S, model.init)];
   const inWords = (value: S): string => stateText(model, value);
   const name = (op: number): string => operationText(model, operations[op] as Operation<I, O>);
   const because = (op: number): string => `${name(op)} is not possible in the state ${inWords(state)}`;
   const where = partition === undefined ? '' : ` of ${JSON.stringify(partition)}`;
-  const core = coreOf(part, stuck, depth, hint);
+  const core = depth === 'brief' ? undefined : minimalCore(model, operations, stuck, hint);
+  const byCall = (a: number, b: number) => (operations[a]?.call as number) - (operations[b]?.call as number) || a - b;
   return {
     partition,
     linearization: replayed(model.init, order, step, index),
@@ -142,23 +144,9 @@ function tell<S, I, O>(
     })),
     states,
     message: `${name(stuck)} by process ${operations[stuck]?.process} cannot be explained: before it returned, the state${where} could be ${describeAny(states.map(inWords))}`,
-    core: core.operations.map(index),
-    minimal: core.minimal,
+    core: [...(core?.operations ?? hint ?? operations.keys())].sort(byCall).map(index),
+    minimal: core?.minimal ?? false,
   };
-}
-
-function coreOf<S, I, O>(
-  { model, operations }: Partition<S, I, O>,
-  stuck: number,
-  depth: Depth,
-  hint: readonly number[] | undefined,
-): Core {
-  const core =
-    depth === 'brief'
-      ? { operations: hint ?? operations.map((_, op) => op), minimal: false }
-      : minimalCore(model, operations, stuck, hint);
-  const call = (op: number): number => operations[op]?.call as number;
-  return { ...core, operations: core.operations.toSorted((a, b) => call(a) - call(b) || a - b) };
 }
 
 /** Each operation with the state after it. */
@@ -181,10 +169,4 @@ function replayed<S>(
       return order.slice(0, i + 1).reduce((before, one) => step(before, one) as S, init);
     },
   }));
-}
-
-function ones(word: number): number {
-  let count = 0;
-  for (let rest = word; rest !== 0; rest &= rest - 1) count++;
-  return count;
 }

@@ -2,6 +2,7 @@
 // that they were asked for? It asks a bolder one first. If every forgotten operation could take effect as often
 // as one likes, nobody would have to count them, and most scripts that are wrong are wrong even so.
 import { canonicalKey } from './key.ts';
+import { getOrMake, groupBy } from './lists.ts';
 import { withoutOutgrown } from './outgrown.ts';
 import { type LostClass, type Problem, pose } from './problem.ts';
 import { retrace } from './retrace.ts';
@@ -37,37 +38,24 @@ export function makeForgetting<S, I, O>(
   return {
     used: () => used,
     hasOrder(known) {
-      const isKnown = new Set(known);
       if (byWord !== undefined) {
         // An order that uses only some of the forgotten operations is an order.
-        const near = new Set<number>();
+        const near = new Set(known);
         for (const op of known) {
-          near.add(op);
           const { input, output } = operations[op] as Operation<I, O>;
           for (const word of wordsOf([input, output])) for (const other of byWord.get(word) ?? []) near.add(other);
         }
         for (let op = 0; op < operations.length && near.size < MANY; op += 97) near.add(op);
-        if (
-          answer(
-            known,
-            [...near].filter((op) => !isKnown.has(op)),
-          ) === true
-        )
-          return true;
+        if (answer(known, near) === true) return true;
       }
-      return answer(
-        known,
-        forgotten.flatMap((_, op) => (isKnown.has(op) ? [] : [op])),
-      );
+      return answer(known, forgotten.keys());
     },
   };
 
-  function answer(known: readonly number[], others: readonly number[]): boolean | undefined {
+  function answer(known: readonly number[], among: Iterable<number>): boolean | undefined {
+    const isKnown = new Set(known);
     const given = known.map((op) => operations[op] as Operation<I, O>);
-    for (const op of others) {
-      const one = forgotten[op];
-      if (one !== undefined) given.push(one);
-    }
+    for (const op of among) if (forgotten[op] && !isKnown.has(op)) given.push(forgotten[op]);
     const decision = model.decide?.(given);
     if (decision) return decision.verdict === 'valid';
     const problem = pose(withoutOutgrown(model, given), given, { pruned: true });
@@ -112,14 +100,11 @@ function unlimited<S, I, O>(problem: Problem<S, I, O>, known: number, scarce: Re
 
 /** The classes of which the order found in the unlimited problem used more than there are. */
 function usedUp<S, I, O>(relaxed: Search<S, I, O>, exact: Problem<S, I, O>, known: number): number[] {
-  const uses = new Map<number, number>();
-  for (const op of retrace(relaxed)) {
-    const classId = exact.classOf[op] as number;
-    if (exact.timeline.returnLevel[op] === -1) uses.set(classId, (uses.get(classId) ?? 0) + 1);
-  }
+  const lost = retrace(relaxed).filter((op) => exact.timeline.returnLevel[op] === -1);
+  const uses = groupBy(lost, (op) => exact.classOf[op]);
   return exact.lost.flatMap(({ classId, ops }) => {
     const there = ops.some((op) => op >= known) ? ops.filter((op) => op >= known).length : ops.length;
-    return (uses.get(classId) ?? 0) > there ? [classId] : [];
+    return (uses.get(classId)?.length ?? 0) > there ? [classId] : [];
   });
 }
 
@@ -127,22 +112,14 @@ function usedUp<S, I, O>(relaxed: Search<S, I, O>, exact: Problem<S, I, O>, know
 function indexed<I, O>(operations: readonly (Operation<I, O> | undefined)[]): Map<string, number[]> {
   const byWord = new Map<string, number[]>();
   operations.forEach((operation, op) => {
-    for (const word of operation === undefined ? [] : wordsOf(operation.input)) {
-      const its = byWord.get(word);
-      if (its) its.push(op);
-      else byWord.set(word, [op]);
-    }
+    for (const word of wordsOf(operation?.input)) getOrMake(byWord, word, () => []).push(op);
   });
   for (const [word, ops] of byWord) if (ops.length > MANY / 4) byWord.delete(word);
   return byWord;
 }
 
 /** The primitive values in it. */
-function wordsOf(value: unknown, into: string[] = []): string[] {
-  if (typeof value !== 'object' || value === null) {
-    if (value !== undefined) into.push(canonicalKey(value));
-    return into;
-  }
-  for (const part of Object.values(value)) wordsOf(part, into);
-  return into;
+function wordsOf(value: unknown): string[] {
+  if (value === undefined) return [];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(wordsOf) : [canonicalKey(value)];
 }

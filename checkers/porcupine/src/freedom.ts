@@ -7,6 +7,12 @@ import { IMPOSSIBLE, next } from './transitions.ts';
 export interface Freedom {
   /** By state: the level from which on lost operations can make it, whatever the state was. */
   readonly madeFrom: ReadonlyMap<number, number>;
+  /**
+   * By class: the level from which on it can take effect on a detour, from a state of `madeFrom` and back. Whatever it makes must be
+   * one too: else to take it early, where it makes nothing, would lose the order in which it makes a state that nothing else does
+   * (a compare-and-set whose outcome nobody saw).
+   */
+  readonly detourFrom: readonly number[];
   /** The level from which on they can make every state that anything makes; the number of levels if they never can. */
   readonly level: number;
   /** The first level from there on whose operation cannot have taken effect, or -1. */
@@ -22,8 +28,28 @@ export function freedomOf<S, I, O>(problem: Problem<S, I, O>): Freedom | undefin
   const { transitions, lost, timeline, model } = problem;
   if (model.growth || !lost.some(({ classId }) => transitions.classes[classId]?.overwrites)) return undefined;
   const madeFrom = madeByLost(problem);
-  const level = Math.min(allMadeFrom(problem, madeFrom) ?? timeline.levels, timeline.levels);
-  return { madeFrom, level, stuck: stuckAfter(problem, madeFrom, level) };
+  const { levels } = timeline;
+  const { classes } = transitions;
+  const from = (state: number): number => madeFrom.get(state) ?? levels;
+  // Whatever is not made is the initial state, so that all states are known from the beginning.
+  const states = [0, ...madeFrom.keys()];
+  let level = classes.length > MOST_CLASSES || madeFrom.size > MOST_STATES ? levels : 0;
+  const inPassing: number[] = [];
+  for (let classId = 0; classId < classes.length && level < levels; classId++) {
+    let [possible, remade] = [levels, 0];
+    for (const state of states) {
+      const after = next(transitions, state, classId);
+      if (after !== IMPOSSIBLE) possible = Math.min(possible, from(state));
+      if (after !== IMPOSSIBLE && after !== state) remade = Math.max(remade, from(after));
+    }
+    inPassing.push(Math.max(possible, remade));
+    level = Math.max(level, remade);
+  }
+  // What overwrites makes the same state of every other. Of the rest, all that it can do is known only if all states are.
+  const detourFrom = classes.map(({ overwrites }, id) =>
+    overwrites ? from(next(transitions, 0, id)) : level < levels ? (inPassing[id] as number) : levels,
+  );
+  return { madeFrom, detourFrom, level, stuck: stuckAfter(problem, madeFrom, level) };
 }
 
 /** Only by those that overwrite, and so do not ask what the state was. */
@@ -36,26 +62,6 @@ function madeByLost<S, I, O>({ lost, timeline, transitions }: Problem<S, I, O>):
     if (after !== IMPOSSIBLE) madeFrom.set(after, Math.min(madeFrom.get(after) ?? level, level));
   }
   return madeFrom;
-}
-
-function allMadeFrom<S, I, O>(
-  { transitions }: Problem<S, I, O>,
-  madeFrom: ReadonlyMap<number, number>,
-): number | undefined {
-  const classes = transitions.classes.length;
-  if (classes > MOST_CLASSES || madeFrom.size > MOST_STATES) return undefined;
-  // Whatever is not made is the initial state, so that all states are known from the beginning.
-  let level = 0;
-  for (const state of new Set([0, ...madeFrom.keys()])) {
-    for (let classId = 0; classId < classes; classId++) {
-      const after = next(transitions, state, classId);
-      if (after === IMPOSSIBLE || after === state) continue;
-      const from = madeFrom.get(after);
-      if (from === undefined) return undefined;
-      level = Math.max(level, from);
-    }
-  }
-  return level;
 }
 
 /** Of what was called before `level`, nothing is known: it may have taken effect by then. */

@@ -28,3 +28,16 @@ export function grown(array: Int32Array<ArrayBuffer>, least: number): Int32Array
   larger.set(array);
   return larger;
 }
+
+/** These three are about a set of bits that begins at `words[at]`. */
+export function hasBit(words: Int32Array, at: number, bit: number): boolean {
+  return (((words[at + (bit >>> 5)] as number) >>> (bit & 31)) & 1) === 1;
+}
+
+export function setBit(words: Int32Array, at: number, bit: number): void {
+  words[at + (bit >>> 5)] = (words[at + (bit >>> 5)] as number) | (1 << (bit & 31));
+}
+
+export function clearBit(words: Int32Array, at: number, bit: number): void {
+  words[at + (bit >>> 5)] = (words[at + (bit >>> 5)] as number) & ~(1 << (bit & 31));
+}

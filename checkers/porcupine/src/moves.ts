@@ -2,7 +2,7 @@
 // the speed is in what is not tried: reads are taken along as soon as they are possible, of equal operations only one is
 // tried, a lost one only if it changes something, and a state that has outgrown a read to come is dropped.
 
-import { grown, ints } from './ints.ts';
+import { clearBit, grown, hasBit, ints, setBit } from './ints.ts';
 import type { LostClass, Problem } from './problem.ts';
 import { admit, BY, DUE, draft, LEVEL, LOST, makeSpace, PARENT, type Space, STATE } from './space.ts';
 import { IMPOSSIBLE, leadsTo, next } from './transitions.ts';
@@ -92,22 +92,23 @@ export function listMoves<S, I, O>(core: Core<S, I, O>, id: number): void {
 export function make<S, I, O>(core: Core<S, I, O>, id: number, move: number): number {
   const { problem, space } = core;
   const from = id * space.stride;
-  const state = space.words[from + STATE] as number;
+  const at = draft(space);
+  const { words, stride } = space;
+  for (let i = LEVEL; i < stride; i++) words[at + i] = words[from + i] as number;
+  let op = move;
   if (move >= 0) {
-    const classId = problem.classOf[move] as number;
-    const at = copy(space, from, id, move, next(problem.transitions, state, classId));
-    const slot = problem.timeline.slot[move] as number;
-    const word = at + DUE + (slot >>> 5);
-    space.words[word] = (space.words[word] as number) | (1 << (slot & 31));
-    if (problem.transitions.classes[classId]?.overwrites) free(space, at);
-    return place(core, at);
+    setBit(words, at + DUE, problem.timeline.slot[move] as number);
+  } else {
+    const { ops, word, shift, mask } = problem.lost[~move] as LostClass;
+    const counters = words[at + space.lostAt + word] as number;
+    op = ops[(counters >>> shift) & mask] as number;
+    words[at + space.lostAt + word] = counters + (1 << shift);
+    words[at + LOST] = (words[at + LOST] as number) + 1;
   }
-  const { classId, ops, word, shift, mask } = problem.lost[~move] as LostClass;
-  const counter = space.lostAt + word;
-  const used = ((space.words[from + counter] as number) >>> shift) & mask;
-  const at = copy(space, from, id, ops[used] as number, next(problem.transitions, state, classId));
-  space.words[at + counter] = (space.words[at + counter] as number) + (1 << shift);
-  space.words[at + LOST] = (space.words[at + LOST] as number) + 1;
+  const classId = problem.classOf[op] as number;
+  words[at + PARENT] = id;
+  words[at + BY] = op;
+  words[at + STATE] = next(problem.transitions, words[from + STATE] as number, classId);
   if (problem.transitions.classes[classId]?.overwrites) free(space, at);
   return place(core, at);
 }
@@ -121,16 +122,6 @@ function free({ words, dueWords, freeAt, overwriters }: Space, at: number): void
   }
 }
 
-function copy(space: Space, from: number, parent: number, by: number, state: number): number {
-  const at = draft(space);
-  const { words, stride } = space;
-  for (let i = LEVEL; i < stride; i++) words[at + i] = words[from + i] as number;
-  words[at + PARENT] = parent;
-  words[at + BY] = by;
-  words[at + STATE] = state;
-  return at;
-}
-
 /**
  * Takes along the reads that are possible in the draft's state, passes every return whose operation has taken effect, and
  * keeps the draft if it is new and not hopeless. Where one that returns is free, that is a fork: it took effect unnoticed, or it
@@ -140,27 +131,23 @@ function copy(space: Space, from: number, parent: number, by: number, state: num
 function place<S, I, O>(core: Core<S, I, O>, first: number): number {
   const { space } = core;
   const { levels, target, slot } = core.problem.timeline;
-  const { dueWords } = space;
   const hasFree = space.overwriters !== undefined;
   let at = first;
   let level = space.words[at + LEVEL] as number;
   for (; level < levels; level++) {
     takeReads(core, at, level);
     takeDetours(core, at, level);
-    const targetSlot = slot[target[level] as number] as number;
-    const bit = 1 << (targetSlot & 31);
-    let word = at + DUE + (targetSlot >>> 5);
-    if (((space.words[word] as number) & bit) === 0) {
-      if (!hasFree || ((space.words[word + dueWords] as number) & bit) === 0) break;
-      space.words[word + dueWords] = (space.words[word + dueWords] as number) & ~bit;
+    const bit = slot[target[level] as number] as number;
+    if (!hasBit(space.words, at + DUE, bit)) {
+      if (!hasFree || !hasBit(space.words, at + space.freeAt, bit)) break;
+      clearBit(space.words, at + space.freeAt, bit);
       if (keep(core, at, level)) {
         const stays = at;
         at = draft(space);
         space.words.copyWithin(at, stays, stays + space.stride);
-        word += at - stays;
       }
     }
-    space.words[word] = (space.words[word] as number) & ~bit; // the next operation may have the slot
+    clearBit(space.words, at + DUE, bit); // the next operation may have the slot
   }
   return keep(core, at, level) && level === levels ? space.size - 1 : NOT_FOUND;
 }
@@ -188,8 +175,7 @@ function takeReads<S, I, O>(core: Core<S, I, O>, at: number, level: number): voi
     for (let i = begin; i < end; i++) {
       const op = readers.items[i] as number;
       if (next(core.problem.transitions, state, core.problem.classOf[op] as number) === IMPOSSIBLE) continue;
-      const itsSlot = slot[op] as number;
-      bits[own + (itsSlot >>> 5)] = (bits[own + (itsSlot >>> 5)] as number) | (1 << (itsSlot & 31));
+      setBit(bits, own, slot[op] as number);
     }
   }
   for (let i = 0; i < dueWords; i++) words[at + DUE + i] = (words[at + DUE + i] as number) | (bits[own + i] as number);
@@ -200,18 +186,15 @@ function takeDetours<S, I, O>({ problem, space }: Core<S, I, O>, at: number, lev
   const { detours, timeline, classOf } = problem;
   if (detours === undefined) return;
   const { words } = space;
-  const from = detours.from.get(words[at + STATE] as number);
+  const from = detours.madeFrom.get(words[at + STATE] as number);
   if (from === undefined || from > level) return;
   for (const { from: begins, items } of [timeline.movers, timeline.readers]) {
     const end = begins[level + 1] as number;
     for (let i = begins[level] as number; i < end; i++) {
       const op = items[i] as number;
-      if ((detours.classes[classOf[op] as number] as number) > level) continue;
-      const slot = timeline.slot[op] as number;
-      const word = at + DUE + (slot >>> 5);
-      words[word] = (words[word] as number) | (1 << (slot & 31));
-      if (space.lostAt > space.freeAt)
-        words[word + space.dueWords] = (words[word + space.dueWords] as number) & ~(1 << (slot & 31));
+      if ((detours.detourFrom[classOf[op] as number] as number) > level) continue;
+      setBit(words, at + DUE, timeline.slot[op] as number);
+      if (space.lostAt > space.freeAt) clearBit(words, at + space.freeAt, timeline.slot[op] as number);
     }
   }
 }
@@ -249,6 +232,5 @@ function isHopeless<S, I, O>(core: Core<S, I, O>, at: number, level: number): bo
 }
 
 function hasTaken<S, I, O>(core: Core<S, I, O>, at: number, op: number): boolean {
-  const slot = core.problem.timeline.slot[op] as number;
-  return (((core.space.words[at + DUE + (slot >>> 5)] as number) >>> (slot & 31)) & 1) === 1;
+  return hasBit(core.space.words, at + DUE, core.problem.timeline.slot[op] as number);
 }

@@ -2,9 +2,9 @@
 // and what can be foreseen of its reads. Much is thrown away here. A lost read never matters, nor does a
 // lost operation that was called after the last return.
 
+import type { Freedom } from './freedom.ts';
 import { ints } from './ints.ts';
 import { groupBy } from './lists.ts';
-import type { Detours } from './relaxed.ts';
 import { layOut, type Timeline } from './timeline.ts';
 import { type Class, classify, makeTransitions, type Transitions } from './transitions.ts';
 import type { Model, Operation } from './types.ts';
@@ -22,7 +22,7 @@ export interface Problem<S, I, O> {
   readonly pins: ReadonlyMap<string | number, number> | undefined;
   readonly foresight: Foresight | undefined;
   /** Only where lost operations are not counted; see `relaxedSearch`. */
-  readonly detours?: Detours | undefined;
+  readonly detours?: Freedom | undefined;
 }
 
 /** Lost operations of one class take effect in the order of their calls, so a counter says which of them did. */
@@ -124,32 +124,21 @@ function foresee<I, O>(
   const goal = ints(levels + 1, -1);
   const nextShrink = ints(levels + 1, levels);
   let lostShrink = levels;
-  // First by the level of the call itself …
+  const sooner = (a: number, b: number): number =>
+    a < 0 || (b >= 0 && (returnLevel[b] as number) < (returnLevel[a] as number)) ? b : a;
+  // First of what is called at the very next level …
   for (let op = 0; op < classOf.length; op++) {
     const from = callLevel[op] as number;
-    const due = returnLevel[op] as number;
+    const isLost = returnLevel[op] === -1;
     const { readOnly, shrinks } = classes[classOf[op] as number] as Class<I, O>;
-    if (shrinks) {
-      nextShrink[from] = from;
-      if (due < 0 && from < lostShrink) lostShrink = from;
-    } else if (readOnly && due >= 0) {
-      goal[from] = sooner(goal[from] as number, op, returnLevel);
-    }
+    if (shrinks && isLost) lostShrink = Math.min(lostShrink, from);
+    if (shrinks && from > 0) nextShrink[from - 1] = from;
+    if (readOnly && !isLost && from > 0) goal[from - 1] = sooner(goal[from - 1] as number, op);
   }
-  // … then, backwards, of all later ones.
-  let laterGoal = -1;
-  let laterShrink = levels;
-  for (let level = levels; level >= 0; level--) {
-    const hereGoal = goal[level] as number;
-    const hereShrink = nextShrink[level] as number;
-    goal[level] = laterGoal;
-    nextShrink[level] = laterShrink;
-    if (hereGoal >= 0) laterGoal = sooner(laterGoal, hereGoal, returnLevel);
-    if (hereShrink === level) laterShrink = level;
+  // … then, backwards, at all later ones.
+  for (let level = levels - 1; level >= 0; level--) {
+    goal[level] = sooner(goal[level] as number, goal[level + 1] as number);
+    nextShrink[level] = Math.min(nextShrink[level] as number, nextShrink[level + 1] as number);
   }
   return { goal, nextShrink, lostShrink };
-}
-
-function sooner(a: number, b: number, returnLevel: Int32Array): number {
-  return a < 0 || (returnLevel[b] as number) < (returnLevel[a] as number) ? b : a;
 }

@@ -1,14 +1,9 @@
 // The first look at a small partition, and nearly always enough: depth first through time, as in `search.ts`, with nothing made ready
-// for it. What is under way is found out return by return, so a history that goes wrong early is read no further, and all numbers
-// lie in arrays that the next look uses again. Where this takes too long it gives up, and others decide.
-import { stateKey } from './model.ts';
+// for it. What is under way is found out return by return, so a history that goes wrong early is read no further. Where this takes
+// too long it gives up, and others decide.
+import { insertBy } from './lists.ts';
+import { outputOf, stateKey } from './model.ts';
 import type { Model, Operation } from './types.ts';
-
-export interface Swept {
-  /** In which order the operations took effect; `undefined`: there is none. */
-  readonly order: readonly number[] | undefined;
-  readonly configurations: number;
-}
 
 /** Up to so many operations. What grows has another state for each order, and soon needs to know what is read later. */
 const FEW = 256;
@@ -17,286 +12,133 @@ const FEW_GROWING = 64;
 const BITS = 31;
 const MOST_CONFIGURATIONS = 1024;
 
-// By operation:
-const slot = new Int32Array(FEW);
-const isReader = new Uint8Array(FEW);
-/** Equal for operations that do the same. */
-const names: (string | number | undefined)[] = new Array(FEW).fill(undefined);
-// By level, which is the time up to a return: what is under way, the earliest return first, and how many lost operations were called.
-const from = new Int32Array(FEW + 2);
-const items = new Int32Array(FEW * BITS);
-const lostBy = new Uint8Array(FEW + 2);
-
-const pending = new Int32Array(BITS + 1);
-const lostOps = new Int32Array(BITS);
-const trail = new Int32Array(FEW);
-const moves = new Int32Array(2 * BITS);
-const afters = new Int32Array(2 * BITS);
-/** What is still to be tried: level, taken, lost, length of the trail, move, state after it. */
-const FRAME = 6;
-const frames = new Int32Array(FRAME * 4 * MOST_CONFIGURATIONS);
-/** A move that stands for all but the operation that is due. */
-const OTHERS = -1 << 30;
-/** A hash table of configurations: the run that put it there, level, state, taken, lost. */
-const CELL = 5;
-const CELLS = 2 * MOST_CONFIGURATIONS;
-const known = new Int32Array(CELL * CELLS);
-let run = 0;
-let isInUse = false;
-
-/** `undefined`: it takes more than `most` configurations, or too much is under way at once. */
-export function sweep<S, I, O>(
-  model: Model<S, I, O>,
-  operations: readonly Operation<I, O>[],
-  most: number,
-): Swept | undefined {
-  // A model may check something itself.
-  if (isInUse || operations.length > (model.growth ? FEW_GROWING : FEW) || !isByCall(operations)) return undefined;
-  isInUse = true;
-  try {
-    return walk(model, operations, Math.min(most, MOST_CONFIGURATIONS));
-  } finally {
-    isInUse = false;
-  }
+interface Move<I, O> {
+  readonly op: number;
+  readonly input: I;
+  readonly output: O | undefined;
+  readonly reads: boolean;
+  /** Its bit among the operations under way, or else among the lost ones; the other is 0. */
+  readonly bit: number;
+  readonly lostBit: number;
 }
 
-function isByCall(operations: readonly { readonly call: number }[]): boolean {
-  for (let op = 1; op < operations.length; op++) {
-    if ((operations[op] as { call: number }).call < (operations[op - 1] as { call: number }).call) return false;
-  }
-  return true;
+/** The time up to a return. */
+interface Level<S, I, O> {
+  /** The earliest return first. */
+  readonly underWay: readonly Move<I, O>[];
+  readonly lost: readonly Move<I, O>[];
+  /** The last configuration that was met here. */
+  met: Met<S> | undefined;
 }
 
-function walk<S, I, O>(model: Model<S, I, O>, operations: readonly Operation<I, O>[], most: number): Swept | undefined {
-  const states: S[] = [model.init];
-  const keys: (string | number | undefined)[] = [isPlain(model.init) ? undefined : stateKey(model, model.init)];
+/** A state, and which of the operations under way and of the lost ones took effect. */
+interface Met<S> {
+  readonly state: S;
+  /** Only of a state that `===` does not compare by value. */
+  readonly key: string | number | undefined;
+  readonly taken: number;
+  readonly used: number;
+  readonly before: Met<S> | undefined;
+}
+
+/** An `order` that is `undefined`: there is none. No answer: it takes more than `most` configurations, or too much is under way at once. */
+export function sweep<S, I, O>(model: Model<S, I, O>, operations: readonly Operation<I, O>[], most: number) {
+  if (operations.length > (model.growth ? FEW_GROWING : FEW)) return undefined;
+  if (operations.some(({ call }, op) => op > 0 && call < (operations[op - 1] as Operation).call)) return undefined;
+  const levels: Level<S, I, O>[] = [];
+  const trail: number[] = [];
+  const returnOf = (move: Move<I, O>): number => operations[move.op]?.return as number;
+  const keyOf = (state: S) => (typeof state === 'object' && state !== null ? stateKey(model, state) : undefined);
   let called = 0;
-  let underWay = 0;
-  let usedSlots = 0;
-  let lostCount = 0;
-  let levels = 0; // that are laid out so far
-  let top = 0;
-  let listed = 0;
-  let ending = 0; // of those listed: the last ones
   let configurations = 0;
-  run++;
-  // The configuration: which of the operations under way took effect, and which of the lost ones.
-  let level = 0;
-  let state = 0;
-  let taken = 0;
-  let lost = 0;
-  let done = 0; // length of the trail
+  const found = visit(0, model.init, 0, 0, 0);
+  if (found === undefined) return undefined;
+  return found ? { order: trail, configurations } : { order: undefined, configurations: configurations - 1 };
 
-  for (;;) {
-    const isThere = pass();
-    if (isThere === undefined) return undefined;
-    if (isThere) return { order: Array.from(trail.subarray(0, done)), configurations };
-    if (isNew()) {
-      if (++configurations > most || top === frames.length) return undefined;
-      push(OTHERS, state);
-      const target = items[from[level] as number] as number;
-      const after = step(target, state);
-      if (after >= 0) {
-        state = after;
-        trail[done++] = target;
-        level++;
-        continue;
-      }
+  /** Whether the first `length` operations of the trail, which lead to this configuration, begin an order. */
+  function visit(level: number, state: S, before: number, used: number, length: number): boolean | undefined {
+    const here = level < levels.length ? levels[level] : layOut();
+    if (here === undefined) return undefined;
+    if (here.underWay.length === 0) {
+      trail.length = length;
+      return true;
     }
-    const isLeft = pop();
-    if (isLeft === undefined) return undefined;
-    if (!isLeft) return { order: undefined, configurations: configurations - 1 };
+    let taken = before;
+    let done = length;
+    for (const { op, input, output, reads, bit } of here.underWay) {
+      const after = reads && (taken & bit) === 0 ? model.step(state, input, output) : undefined;
+      if (after === undefined) continue;
+      // The model breaks its word, which the search says.
+      if (after !== state && stateKey(model, after) !== stateKey(model, state)) return undefined;
+      taken |= bit;
+      trail[done++] = op;
+    }
+    const due = here.underWay[0] as Move<I, O>;
+    if (taken & due.bit) return visit(level + 1, state, taken & ~due.bit, used, done);
+
+    // What was met before with no lost operation more can do whatever this one can.
+    const key = keyOf(state);
+    for (let met = here.met; met; met = met.before) {
+      const isSame = met.taken === taken && (key === undefined ? met.state === state : met.key === key);
+      if (isSame && (met.used & ~used) === 0) return false;
+    }
+    here.met = { state, key, taken, used, before: here.met };
+    if (++configurations > Math.min(most, MOST_CONFIGURATIONS)) return undefined;
+
+    const next = due.reads ? undefined : model.step(state, due.input, due.output);
+    trail[done] = due.op;
+    const atOnce = next !== undefined && visit(level + 1, next, taken, used, done + 1);
+    if (atOnce !== false) return atOnce;
+    for (const { move, after } of othersOf(model, here, state, taken, used)) {
+      trail[done] = move.op;
+      const outcome = visit(level, after, taken | move.bit, used | move.lostBit, done + 1);
+      if (outcome !== false) return outcome;
+    }
+    return false;
   }
 
-  /**
-   * Takes reads as soon as they are possible, and passes returns as long as their operations have taken effect. True: it has
-   * passed the last one.
-   */
-  function pass(): boolean | undefined {
-    for (; ; level++) {
-      if (level === levels) {
-        const isLaid = layOut();
-        if (isLaid !== true) return isLaid === undefined ? undefined : true;
-      }
-      const end = from[level + 1] as number;
-      for (let i = from[level] as number; i < end; i++) {
-        const op = items[i] as number;
-        if (isReader[op] === 0 || hasTaken(op)) continue;
-        const after = step(op, state);
-        if (after < 0) continue;
-        if (after !== state) return undefined; // it breaks its word, which the search says
-        taken |= 1 << (slot[op] as number);
-        trail[done++] = op;
-      }
-      const target = items[from[level] as number] as number;
-      if (!hasTaken(target)) return false;
-      taken &= ~(1 << (slot[target] as number));
-    }
-  }
-
-  /** Finds out what is under way at the next return. False: there is none; `undefined`: too much is. */
-  function layOut(): boolean | undefined {
-    if (levels > 0) {
-      usedSlots &= ~(1 << (slot[pending[0] as number] as number));
-      pending.copyWithin(0, 1, underWay--);
-    }
+  /** Finds out what is under way at the next return: nothing, after the last. `undefined`: too much is. */
+  function layOut(): Level<S, I, O> | undefined {
+    const last = levels.at(-1);
+    const underWay = last?.underWay.slice(1) ?? [];
+    let lost = last?.lost ?? [];
     for (; called < operations.length; called++) {
-      const { input, output, call, return: returned } = operations[called] as Operation<I, O>;
-      if (underWay > 0 && call > returnOf(pending[0] as number)) break;
-      const seen = returned === undefined ? model.supposeLost?.(input) : output;
-      const reads = model.readOnly?.(input, seen) === true;
+      const operation = operations[called] as Operation<I, O>;
+      const { input, call, return: returned } = operation;
+      if (underWay.length > 0 && call > returnOf(underWay[0] as Move<I, O>)) break;
+      const output = outputOf(model, operation);
+      const reads = model.readOnly?.(input, output) === true;
       if (returned === undefined && reads) continue;
-      if ((returned === undefined ? lostCount : underWay) === BITS) return undefined;
-      isReader[called] = reads ? 1 : 0;
-      names[called] = reads ? undefined : model.classKey?.(input, seen);
+      if ((returned === undefined ? lost : underWay).length === BITS) return undefined;
       if (returned === undefined) {
-        lostOps[lostCount++] = called;
-        continue;
-      }
-      const free = ~usedSlots & (usedSlots + 1);
-      slot[called] = 31 - Math.clz32(free);
-      usedSlots |= free;
-      let at = underWay++;
-      for (; at > 0 && returnOf(pending[at - 1] as number) > returned; at--) pending[at] = pending[at - 1] as number;
-      pending[at] = called;
-    }
-    if (underWay === 0) return false;
-    const begin = from[levels] as number;
-    for (let i = 0; i < underWay; i++) items[begin + i] = pending[i] as number;
-    lostBy[levels++] = lostCount;
-    from[levels] = begin + underWay;
-    return true;
-  }
-
-  /** Goes back to where something else may be next. False: there is nothing left; `undefined`: there is too much. */
-  function pop(): boolean | undefined {
-    while (top > 0) {
-      top -= FRAME;
-      level = frames[top] as number;
-      taken = frames[top + 1] as number;
-      lost = frames[top + 2] as number;
-      done = frames[top + 3] as number;
-      const move = frames[top + 4] as number;
-      state = frames[top + 5] as number;
-      if (move !== OTHERS) {
-        if (move >= 0) taken |= 1 << (slot[move] as number);
-        else lost |= 1 << ~move;
-        trail[done++] = move >= 0 ? move : (lostOps[~move] as number);
-        return true;
-      }
-      listOthers();
-      if (top + FRAME * listed > frames.length) return undefined;
-      for (let i = 0; i < listed; i++) push(moves[i] as number, afters[i] as number);
-    }
-    return false;
-  }
-
-  function push(move: number, after: number): void {
-    frames[top] = level;
-    frames[top + 1] = taken;
-    frames[top + 2] = lost;
-    frames[top + 3] = done;
-    frames[top + 4] = move;
-    frames[top + 5] = after;
-    top += FRAME;
-  }
-
-  /** What may be next before the operation that is due, the most promising last. Of equal ones the first to return is enough. */
-  function listOthers(): void {
-    const begin = from[level] as number;
-    const end = from[level + 1] as number;
-    listed = 0;
-    ending = 0;
-    for (let i = (lostBy[level] as number) - 1; i >= 0; i--) {
-      const op = lostOps[i] as number;
-      if (((lost >>> i) & 1) === 1 || hasEqual(op, begin, end) || hasEqualLost(op, i)) continue;
-      const after = step(op, state);
-      if (after >= 0 && after !== state) list(~i, after);
-    }
-    for (let i = end - 1; i > begin; i--) {
-      const op = items[i] as number;
-      if (isReader[op] === 1 || hasTaken(op) || hasEqual(op, begin, i)) continue;
-      const after = step(op, state);
-      if (after >= 0) list(op, after);
-    }
-  }
-
-  /** What makes the operation that is due possible goes behind all that does not. */
-  function list(move: number, after: number): void {
-    let at = listed++;
-    if (step(items[from[level] as number] as number, after) >= 0) {
-      ending++;
-    } else {
-      for (const stop = at - ending; at > stop; at--) {
-        moves[at] = moves[at - 1] as number;
-        afters[at] = afters[at - 1] as number;
+        lost = [...lost, { op: called, input, output, reads, bit: 0, lostBit: 1 << lost.length }];
+      } else {
+        const bits = underWay.reduce((all, { bit }) => all | bit, 0);
+        insertBy(underWay, { op: called, input, output, reads, bit: ~bits & (bits + 1), lostBit: 0 }, returnOf);
       }
     }
-    moves[at] = move;
-    afters[at] = after;
-  }
-
-  function hasEqual(op: number, begin: number, end: number): boolean {
-    const name = names[op];
-    if (name === undefined) return false;
-    for (let i = begin; i < end; i++) {
-      const other = items[i] as number;
-      if (names[other] === name && !hasTaken(other)) return true;
-    }
-    return false;
-  }
-
-  function hasEqualLost(op: number, end: number): boolean {
-    const name = names[op];
-    if (name === undefined) return false;
-    for (let i = 0; i < end; i++) if (((lost >>> i) & 1) === 0 && names[lostOps[i] as number] === name) return true;
-    return false;
-  }
-
-  function hasTaken(op: number): boolean {
-    return ((taken >>> (slot[op] as number)) & 1) === 1;
-  }
-
-  function returnOf(op: number): number {
-    return (operations[op] as Operation<I, O>).return as number;
-  }
-
-  /** The state after the operation, or -1 where it is not possible. */
-  function step(op: number, before: number): number {
-    const { input, output, return: returned } = operations[op] as Operation<I, O>;
-    const now = states[before] as S;
-    const after = model.step(now, input, returned === undefined ? model.supposeLost?.(input) : output);
-    if (after === undefined) return -1;
-    if (after === now) return before;
-    const key = isPlain(after) ? undefined : stateKey(model, after);
-    let id = states.length - 1;
-    while (id >= 0 && (key === undefined ? states[id] !== after : keys[id] !== key)) id--;
-    if (id >= 0) return id;
-    keys.push(key);
-    return states.push(after) - 1;
-  }
-
-  /** False where the same was met before with no lost operation more: that one can do whatever this one can. */
-  function isNew(): boolean {
-    let hash = Math.imul(31 * level + state, 0x9e3779b1) ^ Math.imul(taken, 0x85ebca6b);
-    hash ^= hash >>> 15;
-    for (let at = hash & (CELLS - 1); ; at = (at + 1) & (CELLS - 1)) {
-      const cell = CELL * at;
-      if (known[cell] !== run) {
-        known[cell] = run;
-        known[cell + 1] = level;
-        known[cell + 2] = state;
-        known[cell + 3] = taken;
-        known[cell + 4] = lost;
-        return true;
-      }
-      const isSame = known[cell + 1] === level && known[cell + 2] === state && known[cell + 3] === taken;
-      if (isSame && ((known[cell + 4] as number) & ~lost) === 0) return false;
-    }
+    levels.push({ underWay, lost, met: undefined });
+    return levels.at(-1);
   }
 }
 
-/** Whether `===` compares it by value. */
-function isPlain(state: unknown): boolean {
-  return state === null || (typeof state !== 'object' && typeof state !== 'function');
+/** What may be next before the operation that is due; first what makes that one possible. Of equal ones the first to return is enough. */
+function othersOf<S, I, O>(model: Model<S, I, O>, level: Level<S, I, O>, state: S, taken: number, used: number) {
+  const due = level.underWay[0] as Move<I, O>;
+  const names: unknown[] = [];
+  const others: { move: Move<I, O>; after: S; rank: number }[] = [];
+  const consider = (move: Move<I, O>): void => {
+    if (move.reads || taken & move.bit || used & move.lostBit) return;
+    const after = model.step(state, move.input, move.output);
+    if (after === undefined || (move.lostBit && after === state)) return;
+    const name = model.classKey?.(move.input, move.output);
+    if (name !== undefined && names.includes(name)) return;
+    names.push(name);
+    if (move === due) return;
+    const rank = model.step(after, due.input, due.output) === undefined ? 1 : 0;
+    insertBy(others, { move, after, rank }, (other) => other.rank);
+  };
+  level.underWay.forEach(consider);
+  level.lost.forEach(consider);
+  return others;
 }

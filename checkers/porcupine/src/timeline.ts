@@ -1,7 +1,9 @@
 // One partition's operations laid out in time, in typed arrays. Time is counted in *levels*: level i lasts until the i-th
 // return. Calls do not matter by themselves. An operation has to take effect before its own return, so the
 // search only ever acts at a return, and asks which of the operations under way there were first (Lowe 2017, "just in time").
-import { grown, ints } from './ints.ts';
+import { grown, ints, setBit } from './ints.ts';
+import { insertBy } from './lists.ts';
+import { sortedIndices } from './sort.ts';
 import type { Operation } from './types.ts';
 
 /**
@@ -46,8 +48,8 @@ export function layOut(
   isOverwriter: ((op: number) => boolean) | undefined,
 ): Timeline {
   const count = operations.length;
-  const callOf = (op: number): number => operations[op]?.call as number;
-  const calls = operations.map((_, op) => op).sort((a, b) => callOf(a) - callOf(b));
+  const times = operations.map(({ call }) => call);
+  const calls = sortedIndices(times);
   const returns = byReturn(operations);
   const levels = returns.length;
 
@@ -61,6 +63,7 @@ export function layOut(
   // Due operations under way, earliest return first.
   const moving: number[] = [];
   const reading: number[] = [];
+  const dueAt = (op: number): number => returnLevel[op] as number;
   const freeSlots: number[] = [];
   let slots = 0;
   let called = 0;
@@ -69,11 +72,11 @@ export function layOut(
     const returnTime = operations[due]?.return as number;
     for (; called < count; called++) {
       const op = calls[called] as number;
-      if (callOf(op) > returnTime) break;
+      if ((times[op] as number) > returnTime) break;
       callLevel[op] = level;
       if ((returnLevel[op] as number) < 0) continue;
       slot[op] = freeSlots.length > 0 ? (freeSlots.pop() as number) : slots++;
-      insert(isReader(op) ? reading : moving, op, returnLevel);
+      insertBy(isReader(op) ? reading : moving, op, dueAt);
     }
     putList(movers, level, moving);
     putList(readers, level, reading);
@@ -83,44 +86,20 @@ export function layOut(
   }
 
   const words = Math.max(1, (slots + 31) >>> 5);
-  const overwriters = isOverwriter && markSlots(levels, words, slot, movers, isOverwriter);
+  let overwriters: Int32Array | undefined;
+  for (const op of isOverwriter ? returns.filter((op) => isOverwriter(op) && !isReader(op)) : []) {
+    overwriters ??= ints((levels + 1) * words);
+    for (let level = callLevel[op] as number; level <= dueAt(op); level++) {
+      setBit(overwriters, level * words, slot[op] as number);
+    }
+  }
   return { levels, target: returns, callLevel, returnLevel, slot, words, movers, readers, overwriters };
 }
 
 /** The operations that returned, in that order; of equal returns the first in the input is first. */
 export function byReturn(operations: readonly Operation[]): number[] {
-  const times = operations.map((operation) => operation.return);
-  const returned = times.map((_, op) => op).filter((op) => times[op] !== undefined);
-  return returned.sort((a, b) => (times[a] as number) - (times[b] as number));
-}
-
-function markSlots(
-  levels: number,
-  words: number,
-  slot: Int32Array,
-  movers: Lists,
-  isMarked: (op: number) => boolean,
-): Int32Array | undefined {
-  let marks: Int32Array | undefined;
-  for (let level = 0; level < levels; level++) {
-    const end = movers.from[level + 1] as number;
-    for (let i = movers.from[level] as number; i < end; i++) {
-      const op = movers.items[i] as number;
-      if (!isMarked(op)) continue;
-      marks ??= ints((levels + 1) * words);
-      const its = slot[op] as number;
-      const at = level * words + (its >>> 5);
-      marks[at] = (marks[at] as number) | (1 << (its & 31));
-    }
-  }
-  return marks;
-}
-
-function insert(ops: number[], op: number, returnLevel: Int32Array): void {
-  const due = returnLevel[op] as number;
-  let at = ops.length;
-  for (; at > 0 && (returnLevel[ops[at - 1] as number] as number) > due; at--) ops[at] = ops[at - 1] as number;
-  ops[at] = op;
+  const times = operations.map((operation) => operation.return ?? Number.POSITIVE_INFINITY);
+  return sortedIndices(times).filter((op) => Number.isFinite(times[op]));
 }
 
 function makeLists(levels: number): Lists {

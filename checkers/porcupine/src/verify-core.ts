@@ -2,6 +2,7 @@
 // obvious way, one (operations done, state) after the other, by code that the checker does not use. It asks
 // first with as many copies of each forgotten operation as one likes, and counts only those of which an order used too many.
 import { canonicalKey } from './key.ts';
+import { groupBy } from './lists.ts';
 import { withoutOutgrown } from './outgrown.ts';
 import type { Model, Operation } from './types.ts';
 
@@ -61,20 +62,14 @@ function hasOrder<S, I, O>(
   own: readonly number[],
   known: readonly number[],
 ): boolean | undefined {
+  const at = (index: number) => operations[index] as Operation<I, O>;
+  const model = withoutOutgrown(given, known.map(at));
   const isKnown = new Set(known);
-  const model = withoutOutgrown(
-    given,
-    known.map((index) => operations[index] as Operation<I, O>),
-  );
-  const forgotten = new Map<string, Asked<I, O>>();
-  for (const index of own) {
-    if (isKnown.has(index)) continue;
-    const { input } = operations[index] as Operation<I, O>;
-    const key = canonicalKey(input);
-    const count = (forgotten.get(key)?.count ?? 0) + 1;
-    forgotten.set(key, { input, output: model.supposeLost?.(input), count });
-  }
-  const asked = [...forgotten.values()];
+  const forgotten = own.filter((index) => !isKnown.has(index)).map((index) => at(index).input);
+  const asked = [...groupBy(forgotten, canonicalKey).values()].map((same): Asked<I, O> => {
+    const input = same[0] as I;
+    return { input, output: model.supposeLost?.(input), count: same.length };
+  });
   const told = known.map((index) => {
     const { input, output, call, return: end } = operations[index] as Operation<I, O>;
     const supposed = end === undefined ? model.supposeLost?.(input) : output;

@@ -12,8 +12,7 @@ export interface Configuration {
 }
 
 /** An operation that was called and is not yet known to be lost. */
-export interface Pending<I> {
-  readonly input: I;
+export interface Pending {
   readonly slot: number;
   /** The number of returns before its call. */
   readonly since: number;
@@ -24,14 +23,14 @@ export interface Pending<I> {
 }
 
 /** One return, and all that there is to know to pass it again. */
-export interface Level<I> {
-  readonly before: readonly Configuration[];
+export interface Level {
+  before: readonly Configuration[];
   /** Operations that were lost since the return before: from here on they are counted. */
   readonly folds: readonly Fold[];
   /** By class of lost operations, how many there are. */
   readonly lost: readonly LostCount[];
-  readonly underWay: readonly Pending<I>[];
-  readonly target: Pending<I>;
+  readonly underWay: readonly Pending[];
+  readonly target: Pending;
 }
 
 export interface Fold {
@@ -58,13 +57,13 @@ export function supposedClass<S, I, O>(tables: Transitions<S, I, O>, input: I): 
 /** The configurations after the return; none if nothing explains it; `undefined` if there are more than `most`. */
 export function pass<S, I, O>(
   tables: Transitions<S, I, O>,
-  { before, folds, lost, underWay, target }: Level<I>,
+  { before, folds, lost, underWay, target }: Level,
   most: number,
   spend: (configurations: number) => void,
 ): readonly Configuration[] | undefined {
   // Of operations that do the same, the one that is due first may as well be first.
-  const movers: Pending<I>[] = [];
-  const readers: Pending<I>[] = [];
+  const movers: Pending[] = [];
+  const readers: Pending[] = [];
   for (const one of underWay) {
     if (one.classId !== VANISHED) (tables.classes[one.classId]?.readOnly ? readers : movers).push(one);
   }
@@ -76,17 +75,13 @@ export function pass<S, I, O>(
     const { state, taken, used } = foldOne(one, folds);
     reach(state, taken, used);
   }
-  for (let head = 0; head < met.all.length; head++) {
-    if (met.all.length > most) {
-      spend(met.all.length);
-      return undefined;
-    }
+  for (let head = 0; head < met.all.length && met.all.length <= most; head++) {
     const here = met.all[head] as Configuration;
     if (met.isSuperseded(here)) continue;
     expand(here);
   }
   spend(met.all.length);
-  return passed.live();
+  return met.all.length > most ? undefined : passed.live();
 
   function reach(state: number, before: number, used: readonly number[]): void {
     let taken = before;
@@ -99,7 +94,7 @@ export function pass<S, I, O>(
 
   function expand({ state, taken, used }: Configuration): void {
     for (let i = 0; i < movers.length; i++) {
-      const { slot, classId } = movers[i] as Pending<I>;
+      const { slot, classId } = movers[i] as Pending;
       if (has(taken, slot) || isTried(i, taken, classId, true)) continue;
       const after = next(tables, state, classId);
       if (after !== IMPOSSIBLE) reach(after, taken + 2 ** slot, used);
@@ -115,21 +110,14 @@ export function pass<S, I, O>(
   /** Of two that have not returned it is not known which will be due first. */
   function isTried(before: number, taken: number, classId: number, isDueKnown: boolean): boolean {
     for (let j = 0; j < before; j++) {
-      const { classId: other, slot, due } = movers[j] as Pending<I>;
+      const { classId: other, slot, due } = movers[j] as Pending;
       if (other === classId && !has(taken, slot) && (!isDueKnown || due < Number.POSITIVE_INFINITY)) return true;
     }
     return false;
   }
 }
 
-/** The configurations when operations under way are lost and from now on counted. */
-export function folded(before: readonly Configuration[], folds: readonly Fold[]): readonly Configuration[] {
-  const set = makeSet();
-  for (const one of before) set.add(foldOne(one, folds));
-  return set.live();
-}
-
-/** A slot that is free already is passed over, so it does no harm to fold twice. */
+/** The configuration when operations under way are lost, and from now on counted. */
 function foldOne(one: Configuration, folds: readonly Fold[]): Configuration {
   let { taken, used } = one;
   for (const { slot, lostClass } of folds) {

@@ -4,11 +4,9 @@
 
 import { idOfClass, idOfState, makeTransitions } from './transitions.ts';
 import type { Model, Operation } from './types.ts';
-import type { WatchSize } from './watch.ts';
 import {
   type Configuration,
   type Fold,
-  folded,
   type Level,
   type LostCount,
   MOST_SLOTS,
@@ -17,27 +15,15 @@ import {
   supposedClass,
   VANISHED,
 } from './watch-frontier.ts';
-import { type Kept, makeKeeper, type Record } from './watch-window.ts';
+import { makeKeeper } from './watch-window.ts';
 
-export interface Part<S, I, O> {
-  readonly key: string | undefined;
-  call(index: number, process: Operation['process'], input: I, time: number): Handle<I, O>;
-  /** False: nothing explains it any more. `undefined`: it was too much to find out. */
-  return(handle: Handle<I, O>, output: O | undefined, time: number): boolean | undefined;
-  lose(handle: Handle<I, O>): void;
-  /** Why it was too much. */
-  readonly excuse: string;
-  /** The states that were possible before the last return. */
-  states(): readonly S[];
-  /** What is kept of the operations. */
-  readonly kept: Kept<S, I, O> | undefined;
-  /** For tests: what is held in memory. */
-  size(): WatchSize;
-}
+export type Part<S, I, O> = ReturnType<typeof makePart<S, I, O>>;
 
-export interface Handle<I, O> {
-  readonly pending: Pending<I>;
-  readonly record: Record<I, O>;
+/** An operation under way. */
+interface Handle<O> {
+  /** Whether anything explains it; or why it was too much to find out. */
+  return(output: O | undefined, time: number): boolean | string;
+  lose(): void;
 }
 
 export interface Limits {
@@ -53,81 +39,40 @@ export function makePart<S, I, O>(
   key: string | undefined,
   limits: Limits,
   spend: (configurations: number) => void,
-): Part<S, I, O> {
+) {
   let tables = makeTransitions(model);
   let frontier: readonly Configuration[] = [{ state: idOfState(tables, model.init), taken: 0, used: [] }];
   let before = frontier;
   /** The returns from number `first` on. */
-  let levels: Level<I>[] = [];
+  let levels: Level[] = [];
   let first = 0;
   let folds: Fold[] = [];
   let lost: readonly LostCount[] = [];
-  const underWay = new Set<Pending<I>>();
-  const slots: (Pending<I> | undefined)[] = [];
+  const underWay = new Set<Pending>();
+  const slots: boolean[] = []; // whether each is in use
   let cutAt = LEAST_CUT;
   const keeper = makeKeeper<S, I, O>(model.init, limits.window);
-  let excuse = '';
 
   return {
     key,
-    call(index, process, input, time) {
-      let slot = slots.indexOf(undefined);
-      if (slot < 0) slot = slots.length;
+    call(index: number, process: Operation['process'], input: I, call: number): Handle<O> {
+      const slot = slots.includes(false) ? slots.indexOf(false) : slots.length;
       const classId = supposedClass(tables, input);
-      const since = first + levels.length;
-      const pending = { input, slot, since, classId, due: Number.POSITIVE_INFINITY };
-      slots[slot] = pending;
+      const pending = { slot, since: first + levels.length, classId, due: Number.POSITIVE_INFINITY };
+      slots[slot] = true;
       underWay.add(pending);
-      const record = { index, operation: { process, input, call: time } as Operation<I, O> };
+      const record = { index, operation: { process, input, call } as Operation<I, O> };
       keeper.add(record);
-      return { pending, record };
+      return {
+        return(output, time) {
+          record.operation = { process, input, call, output, return: time };
+          return passReturn(pending, idOfClass(tables, input, output));
+        },
+        lose: () => lose(pending),
+      };
     },
-    return(handle, output, time) {
-      const { pending, record } = handle;
-      record.operation = { ...record.operation, output, return: time };
-      if (pending.slot >= MOST_SLOTS || slots.length > MOST_SLOTS) {
-        excuse = `more than ${MOST_SLOTS} operations were under way at once`;
-        return undefined;
-      }
-      const now = first + levels.length;
-      const supposed = pending.classId;
-      pending.due = now;
-      pending.classId = idOfClass(tables, pending.input, output);
-      const again = supposed !== pending.classId && pending.since < now;
-      if (again && pending.since < first) {
-        excuse = `an operation returned more than ${limits.window} returns after its call`;
-        return undefined;
-      }
-      levels.push({ before: frontier, folds, lost, underWay: [...underWay], target: pending });
-      folds = [];
-      const outcome = passFrom(again ? pending.since : now);
-      underWay.delete(pending);
-      slots[pending.slot] = undefined;
-      if (outcome) cutBack();
-      return outcome;
-    },
-    lose({ pending }) {
-      underWay.delete(pending);
-      slots[pending.slot] = undefined;
-      if (pending.classId !== VANISHED) {
-        let lostClass = lost.findIndex(({ classId }) => classId === pending.classId);
-        if (lostClass < 0) lostClass = lost.length;
-        const count = (lost[lostClass]?.count ?? 0) + 1;
-        lost = [...lost];
-        (lost as LostCount[])[lostClass] = { classId: pending.classId, count };
-        const fold = { slot: pending.slot, lostClass };
-        // Returns may be passed again from before, so the next one has to know of it too.
-        folds.push(fold);
-        frontier = folded(frontier, [fold]);
-      }
-      cutBack();
-    },
-    get excuse() {
-      return excuse;
-    },
-    get kept() {
-      return keeper.kept();
-    },
+    kept: keeper.kept,
+    /** Those that were possible before the last return. */
     states: () => statesOf(before),
     size: () => ({
       configurations: frontier.length + levels.reduce((sum, level) => sum + level.before.length, 0),
@@ -138,24 +83,43 @@ export function makePart<S, I, O>(
     }),
   };
 
-  function passFrom(number: number): boolean | undefined {
-    for (let i = number - first; i < levels.length; i++) {
-      const level = levels[i] as Level<I>;
-      const own = i > number - first ? { ...level, before: frontier } : level;
-      levels[i] = own;
-      const after = pass(tables, own, limits.configurations, spend);
-      if (after === undefined) {
-        excuse = `more than ${limits.configurations} configurations at one return`;
-        return undefined;
-      }
-      before = own.before;
+  function passReturn(pending: Pending, classId: number): boolean | string {
+    if (slots.length > MOST_SLOTS) return `more than ${MOST_SLOTS} operations were under way at once`;
+    // If it did not do what was supposed, the returns since its call are passed again.
+    const from = classId === pending.classId ? levels.length : pending.since - first;
+    if (from < 0) return `an operation returned more than ${limits.window} returns after its call`;
+    pending.due = first + levels.length;
+    pending.classId = classId;
+    levels.push({ before: frontier, folds, lost, underWay: [...underWay], target: pending });
+    folds = [];
+    frontier = (levels[from] as Level).before;
+    for (const level of levels.slice(from)) {
+      before = frontier;
+      level.before = before;
+      const after = pass(tables, level, limits.configurations, spend);
+      if (after === undefined) return `more than ${limits.configurations} configurations at one return`;
       frontier = after;
       if (after.length === 0) return false;
     }
+    release(pending);
     return true;
   }
 
-  function cutBack(): void {
+  function lose(pending: Pending): void {
+    const { slot, classId } = pending;
+    if (classId !== VANISHED) {
+      const known = lost.findIndex((its) => its.classId === classId);
+      const lostClass = known < 0 ? lost.length : known;
+      lost = lost.toSpliced(lostClass, 1, { classId, count: (lost[lostClass]?.count ?? 0) + 1 });
+      folds.push({ slot, lostClass });
+    }
+    release(pending);
+  }
+
+  /** It is no longer under way, and what was kept for its sake can go. */
+  function release(pending: Pending): void {
+    underWay.delete(pending);
+    slots[pending.slot] = false;
     let oldest = first + levels.length;
     for (const { since } of underWay) oldest = Math.min(oldest, since);
     oldest = Math.max(oldest, first + levels.length - limits.window);
@@ -179,20 +143,13 @@ export function makePart<S, I, O>(
   function cutTables(): void {
     const old = tables;
     tables = makeTransitions(model);
-    const renewed = new Map<readonly Configuration[], readonly Configuration[]>();
-    const renew = (configurations: readonly Configuration[]): readonly Configuration[] => {
-      let now = renewed.get(configurations);
-      if (now === undefined) {
-        now = configurations.map((one) => ({ ...one, state: idOfState(tables, old.states[one.state] as S) }));
-        renewed.set(configurations, now);
-      }
-      return now;
-    };
+    const renew = (configurations: readonly Configuration[]): readonly Configuration[] =>
+      configurations.map((one) => ({ ...one, state: idOfState(tables, old.states[one.state] as S) }));
     const classOf = (classId: number): number => {
       const its = old.classes[classId];
       return its === undefined ? VANISHED : idOfClass(tables, its.input, its.output);
     };
-    const pendings = new Set<Pending<I>>(underWay);
+    const pendings = new Set<Pending>(underWay);
     for (const level of levels) for (const one of level.underWay) pendings.add(one);
     for (const one of pendings) one.classId = classOf(one.classId);
     const renewLost = (counts: readonly LostCount[]): readonly LostCount[] =>

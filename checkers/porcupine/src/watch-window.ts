@@ -8,46 +8,24 @@ export interface Record<I, O> {
   operation: Operation<I, O>;
 }
 
-export interface Kept<S, I, O> {
-  /** The states in which the object may have been before the first of them. */
-  readonly from: readonly S[];
-  /** In the order of their calls. */
-  readonly records: readonly Record<I, O>[];
-}
-
-export interface Keeper<S, I, O> {
-  add(record: Record<I, O>): void;
-  /** Nothing is under way or lost, and the object is in one of these states. */
-  mark(states: readonly S[]): void;
-  /** `undefined`: there were too many since such a moment. */
-  kept(): Kept<S, I, O> | undefined;
-}
-
-export function makeKeeper<S, I, O>(init: S, most: number): Keeper<S, I, O> {
-  let from: readonly S[] = [init];
-  let records: Record<I, O>[] | undefined = [];
-  let marked: { from: readonly S[]; at: number } | undefined;
+export function makeKeeper<S, I, O>(init: S, most: number) {
+  /** The states in which the object may have been before the first record. `undefined`: too many came since such a moment. */
+  let kept: { readonly from: readonly S[]; readonly records: Record<I, O>[] } | undefined = {
+    from: [init],
+    records: [],
+  };
+  let marked: { readonly from: readonly S[]; readonly at: number } | undefined;
   return {
-    add(record) {
-      if (records === undefined) return;
-      records.push(record);
-      if (records.length <= most) return;
-      if (marked === undefined || marked.at === 0) {
-        records = undefined;
-        marked = undefined;
-      } else {
-        records = records.slice(marked.at);
-        from = marked.from;
-        marked = { from, at: 0 };
-      }
+    add(record: Record<I, O>): void {
+      if (kept === undefined || kept.records.push(record) <= most) return;
+      kept = marked?.at ? { from: marked.from, records: kept.records.slice(marked.at) } : undefined;
+      marked = undefined;
     },
-    mark(states) {
-      if (records === undefined) {
-        records = [];
-        from = states;
-      }
-      marked = { from: states, at: records.length };
+    /** Nothing is under way or lost, and the object is in one of these states. */
+    mark(from: readonly S[]): void {
+      kept ??= { from, records: [] };
+      marked = { from, at: kept.records.length };
     },
-    kept: () => (records === undefined ? undefined : { from, records }),
+    kept: () => kept,
   };
 }

@@ -3,8 +3,8 @@
 // is under way, all that a history was is the states in which it may have left the object.
 import { checkOperations } from './check.ts';
 import { describeAny, operationText, stateText } from './model.ts';
-import type { Counterexample, Model, Operation } from './types.ts';
-import { type Handle, makePart, type Part } from './watch-partition.ts';
+import type { Counterexample, Model, Operation, Unknown } from './types.ts';
+import { makePart, type Part } from './watch-partition.ts';
 
 export interface WatchOptions {
   /** How many configurations to look at for one return before the partition is given up as `unknown`. Default 100 000. */
@@ -42,11 +42,7 @@ export interface WatchValid {
   readonly configurations: number;
 }
 
-export interface WatchUnknown {
-  readonly verdict: 'unknown';
-  readonly reason: string;
-  readonly configurations: number;
-}
+export type WatchUnknown = Unknown;
 
 export interface WatchInvalid<S, I, O> {
   readonly verdict: 'invalid';
@@ -92,7 +88,7 @@ export function watch<S, I, O>(model: Model<S, I, O>, options: WatchOptions = {}
   /** `undefined`: given up. */
   const parts = new Map<string | undefined, Part<S, I, O> | undefined>();
   const given = new Map<string | undefined, string>();
-  const open = new Map<Operation['process'], Open<S, I, O>>();
+  const open = new Map<Operation['process'], Open<O> | undefined>();
   let waiting: (() => void)[] = [];
   let calls = 0;
   let events = 0;
@@ -106,31 +102,25 @@ export function watch<S, I, O>(model: Model<S, I, O>, options: WatchOptions = {}
   return {
     call(process, input, time) {
       advance(time);
-      const last = open.get(process);
-      if (last) loseOne(last);
+      open.get(process)?.lose();
       const key = model.partition?.(input);
       if (!parts.has(key)) parts.set(key, makePart(model, key, limits, spend));
       const part = parts.get(key);
       const index = calls++;
-      const isWatched = part !== undefined && convicted === undefined;
-      open.set(process, {
-        index,
-        input,
-        watched: isWatched ? { part, handle: part.call(index, process, input, now) } : undefined,
-      });
+      open.set(process, part && !convicted ? begin(part, index, process, input) : undefined);
       return convicted;
     },
     return(process, output, time) {
       advance(time);
       const one = take(process, 'returns');
       const [at, position] = [now, events];
-      if (time === undefined) returnOne(one, process, output, at, position);
-      else waiting.push(() => returnOne(one, process, output, at, position));
+      if (time === undefined) one?.return(output, at, position);
+      else waiting.push(() => one?.return(output, at, position));
       return convicted;
     },
     lose(process, time) {
       advance(time);
-      loseOne(take(process, 'is lost'));
+      take(process, 'is lost')?.lose();
       return convicted;
     },
     conclude() {
@@ -167,67 +157,50 @@ export function watch<S, I, O>(model: Model<S, I, O>, options: WatchOptions = {}
     for (const one of due) one();
   }
 
-  function take(process: Operation['process'], what: string): Open<S, I, O> {
+  function take(process: Operation['process'], what: string): Open<O> | undefined {
     const one = open.get(process);
-    if (one === undefined) throw new TypeError(`event ${events}: process ${process} ${what} without a call`);
-    open.delete(process);
+    if (!open.delete(process)) throw new TypeError(`event ${events}: process ${process} ${what} without a call`);
     return one;
   }
 
-  function loseOne({ watched }: Open<S, I, O>): void {
-    if (watched && !given.has(watched.part.key) && convicted === undefined) watched.part.lose(watched.handle);
-  }
-
-  function returnOne(
-    { index, input, watched }: Open<S, I, O>,
-    process: Operation['process'],
-    output: O | undefined,
-    time: number,
-    position: number,
-  ): void {
-    if (watched === undefined || given.has(watched.part.key) || convicted !== undefined) return;
-    const { part, handle } = watched;
-    const outcome = part.return(handle, output, time);
-    if (outcome === undefined) {
-      given.set(part.key, part.excuse);
-      parts.set(part.key, undefined);
-    } else if (!outcome) {
-      convicted = convict(model, part, { index, process, input, output, events: position, configurations });
-    }
+  function begin(part: Part<S, I, O>, stuck: number, process: Operation['process'], input: I): Open<O> {
+    const handle = part.call(stuck, process, input, now);
+    const matters = (): boolean => !given.has(part.key) && convicted === undefined;
+    return {
+      lose: () => matters() && handle.lose(),
+      return(output, time, position) {
+        const outcome = !matters() || handle.return(output, time);
+        if (typeof outcome === 'string') {
+          given.set(part.key, outcome);
+          parts.set(part.key, undefined);
+        } else if (!outcome) {
+          const name = `${operationText(model, { input, output })} by process ${process}`;
+          convicted = convict(model, part, name, { stuck, events: position, configurations });
+        }
+      },
+    };
   }
 }
 
-interface Open<S, I, O> {
-  readonly index: number;
-  readonly input: I;
-  /** `undefined`: the partition was given up. */
-  readonly watched: { readonly part: Part<S, I, O>; readonly handle: Handle<I, O> } | undefined;
+/** An operation under way, in a partition that was still watched at its call. */
+interface Open<O> {
+  return(output: O | undefined, time: number, events: number): void;
+  lose(): void;
 }
 
-interface Stuck<I, O> {
-  readonly index: number;
-  readonly process: Operation['process'];
-  readonly input: I;
-  readonly output: O | undefined;
-  readonly events: number;
-  readonly configurations: number;
-}
+type Counts = Record<'stuck' | 'events' | 'configurations', number>;
 
-function convict<S, I, O>(model: Model<S, I, O>, part: Part<S, I, O>, stuck: Stuck<I, O>): WatchInvalid<S, I, O> {
-  const { index, process, events, configurations } = stuck;
+function convict<S, I, O>(model: Model<S, I, O>, part: Part<S, I, O>, name: string, at: Counts): WatchInvalid<S, I, O> {
   const states = part.states();
-  const name = operationText(model, stuck);
   const among = states.slice(0, 32).map((state) => stateText(model, state));
   const where = part.key === undefined ? '' : ` of ${JSON.stringify(part.key)}`;
   let evidence: WatchEvidence<S, I, O> | undefined | 'not yet' = 'not yet';
   return {
     verdict: 'invalid',
     partition: part.key,
-    stuck: index,
-    events,
+    ...at,
     states,
-    message: `${name} by process ${process} cannot be explained: the state${where} before could be ${describeAny(among)}`,
-    configurations,
+    message: `${name} cannot be explained: the state${where} before could be ${describeAny(among)}`,
     get evidence() {
       if (evidence === 'not yet') evidence = evidenceOf(model, part);
       return evidence;
@@ -235,7 +208,8 @@ function convict<S, I, O>(model: Model<S, I, O>, part: Part<S, I, O>, stuck: Stu
   };
 }
 
-function evidenceOf<S, I, O>(model: Model<S, I, O>, { kept }: Part<S, I, O>): WatchEvidence<S, I, O> | undefined {
+function evidenceOf<S, I, O>(model: Model<S, I, O>, part: Part<S, I, O>): WatchEvidence<S, I, O> | undefined {
+  const kept = part.kept();
   const [from] = kept?.from ?? [];
   if (kept === undefined || from === undefined) return undefined;
   const operations = kept.records.map(({ operation }) => operation);

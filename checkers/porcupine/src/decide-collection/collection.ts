@@ -1,126 +1,58 @@
-// What the queue, the stack and the priority queue have in common: values that come in once and leave once. Each value has
-// a *stay*, from its insertion to its removal, and only what may lie inside what differs.
+// What the queue, the stack and the priority queue have in common: values that come in once and leave once. Only which stays may
+// lie inside which differs.
 // Removals that nobody saw are the difficulty. If the stays have no order even where each of those may remove all that it
 // likes, or if there are too few of them, there is none; if a guess at what they removed has an order, that is one.
-
-import { type Positions, positionsOf } from '../decide/positions.ts';
-import { sortBy } from '../decide/sort.ts';
-import type { Decision, Operation } from '../types.ts';
+import { makeSchedule, type Schedule } from '../decide/schedule.ts';
+import { sortBy } from '../sort.ts';
+import type { Decision } from '../types.ts';
+import { positionsOf, type Stay, stayOf } from './stays.ts';
 import { guessRemovals, type Precedence } from './unseen.ts';
-import { readValues, type ValueIndex } from './value-index.ts';
+import { type CollectionOperation, foundNothing, type Item, NONE, readValues } from './value-index.ts';
 
-/**
- * The stays of all values, as positions of events (see `Positions`), already made tight: an insertion takes effect no later
- * than the removal returns, a removal no earlier than the insertion is called. So a value is certainly inside between
- * `insertTo` and `removeFrom`, if that is later.
- */
-export interface Stays {
-  readonly count: number;
-  readonly insertFrom: Int32Array;
-  readonly insertTo: Int32Array;
-  /** `end` if it was never removed. */
-  readonly removeFrom: Int32Array;
-  readonly removeTo: Int32Array;
-  /** The operation that inserted the value. */
-  readonly insertion: Int32Array;
-  /** The operation that removed it; ~value if nobody was seen to. */
-  readonly removal: Int32Array;
-  /** The removals that found nothing: operations. */
-  readonly empties: Int32Array;
-  readonly emptyFrom: Int32Array;
-  readonly emptyTo: Int32Array;
-  readonly end: number;
+export interface Discipline extends Precedence {
+  /** The action that inserts; all others remove, with null for nothing. */
+  readonly insertion: string;
+  /** Puts every insertion and removal at a position, or returns some stays that have no order. Must be exact. */
+  place(stays: readonly Stay[], end: number, put: Schedule['put']): Stay[] | undefined;
 }
 
-/** Either an order, or some of what has none: values, perhaps with a removal that found nothing (an operation, else -1). */
-export type Placement =
-  /** The operations, with the `removal` of every value that is removed before `end`. */
-  | { readonly order: number[] }
-  | { readonly order: undefined; readonly values: readonly number[]; readonly empty: number };
+export type Placement = { readonly schedule: Schedule } | { readonly conflict: readonly Stay[] };
 
 /**
- * Decides where no two insertions have equal values.
- *
- * @param insertion the action that inserts; all others remove, with null for nothing.
- * @param place must be exact for the stays that it is given.
- * @param precede which values must leave before which; for what nobody saw.
+ * Decides in O(n log n) where no two inserted values are equal. Any operation may be lost, and a removal may have found nothing;
+ * but if what a removal returned is not known, the answer may be `undefined`: no guess at it has an order, yet there may be one.
  */
-export function decideCollection(
-  operations: readonly Operation<{ readonly action: string; readonly value?: unknown }, unknown>[],
-  insertion: string,
-  place: (stays: Stays) => Placement,
-  precede: (stays: Stays) => Precedence,
-): Decision | undefined {
-  const index = readValues(operations, insertion);
+export function decideCollection(operations: readonly CollectionOperation[], kind: Discipline): Decision | undefined {
+  const index = readValues(operations, kind.insertion);
   if (index === undefined || 'verdict' in index) return index;
   const positions = positionsOf(operations);
-  const returned = (ops: readonly number[]): number[] =>
-    ops.filter((op) => (positions.to[op] as number) < positions.end);
-  const unseen = [...sortBy(Float64Array.from(positions.from), Int32Array.from(index.unseen))];
-
+  const unseen = sortBy(index.unseen, positions.from);
   // With nothing left to remove, a removal that returned unseen found nothing.
-  const empties = index.isAllRemoved ? [...index.empties, ...returned(unseen)] : index.empties;
-  const stays = staysOf(positions, index, empties, unseen[0]);
-  if ('verdict' in stays) return stays;
-  const placement = place(stays);
-  if (placement.order === undefined) return { verdict: 'invalid', core: coreOf(placement, stays, index) };
-  if (unseen.length === 0 || index.isAllRemoved) return { verdict: 'valid', order: placement.order };
-
-  const guess = guessRemovals(stays, precede(stays), unseen, positions.from, (removal, left) => {
-    const guessed = staysOf(positions, { ...index, removal }, [...index.empties, ...returned(left)], undefined);
-    return 'verdict' in guessed ? undefined : place(guessed);
-  });
-  if (guess === undefined) return undefined;
-  return guess.order
-    ? { verdict: 'valid', order: guess.order }
-    : { verdict: 'invalid', core: coreOf(guess, stays, index) };
-}
-
-/** @param free the first of the removals that may have removed any value that nobody was seen to remove. */
-function staysOf(
-  { from, to, end }: Positions,
-  index: ValueIndex,
-  empties: readonly number[],
-  free: number | undefined,
-): Stays | Decision {
-  const { insertion } = index;
-  const count = insertion.length;
-  const removal = index.removal.slice();
-  const insertFrom = new Int32Array(count);
-  const insertTo = new Int32Array(count);
-  const removeFrom = new Int32Array(count).fill(free === undefined ? end : (from[free] as number));
-  const removeTo = new Int32Array(count).fill(end);
-  for (let value = 0; value < count; value++) {
-    const [into, out] = [insertion[value] as number, removal[value] as number];
-    const called = from[into] as number;
-    if (out < 0) {
-      removal[value] = ~value;
-    } else {
-      removeFrom[value] = from[out] as number;
-      removeTo[value] = to[out] as number;
-      if ((to[out] as number) < called) return { verdict: 'invalid', core: [into, out] };
-    }
-    insertFrom[value] = called;
-    insertTo[value] = Math.min(to[into] as number, removeTo[value] as number);
-    removeFrom[value] = Math.max(removeFrom[value] as number, called);
+  const stays = staysOf(index.items, index.isAllRemoved ? unseen : [], unseen[0]);
+  let placement: Placement | undefined = place(stays);
+  if ('schedule' in placement && unseen.length > 0 && !index.isAllRemoved) {
+    placement = guessRemovals(stays, kind, unseen, positions, (items, empties) => place(staysOf(items, empties)));
   }
-  return {
-    ...{ count, insertFrom, insertTo, removeFrom, removeTo, insertion, removal, end },
-    empties: Int32Array.from(empties),
-    emptyFrom: Int32Array.from(empties, (op) => from[op] as number),
-    emptyTo: Int32Array.from(empties, (op) => to[op] as number),
-  };
-}
-
-function coreOf(
-  { values, empty }: { readonly values: readonly number[]; readonly empty: number },
-  { insertion, removal }: Stays,
-  { removals, unseen }: ValueIndex,
-): number[] {
-  const core = new Set(values.map((value) => insertion[value] as number));
-  const outs = values.map((value) => removal[value] as number);
-  for (const op of empty < 0 ? outs : [...outs, empty]) if (op >= 0) core.add(op);
+  if (placement === undefined) return undefined;
+  if ('schedule' in placement) return { verdict: 'valid', order: placement.schedule.order() };
+  const { conflict } = placement;
+  const core = [...conflict.map(({ insertion }) => insertion), ...conflict.map(({ removal }) => removal)];
   // That nobody removed a value, or that there was nothing else to remove, is known from all removals together.
-  if (outs.some((op) => op < 0) || unseen.includes(empty)) for (const op of removals) core.add(op);
-  return [...core];
+  const others = conflict.some(({ removal }) => operations[removal]?.output === undefined) ? index.removals : [];
+  return { verdict: 'invalid', core: [...new Set([...core, ...others])].filter((op) => op !== NONE) };
+
+  function staysOf(items: readonly Item[], empties: readonly number[], free?: number): Stay[] {
+    const returned = empties.filter((op) => positions.to(op) < positions.end);
+    return items.concat(returned.map(foundNothing)).map((item) => stayOf(positions, item, free));
+  }
+
+  function place(all: readonly Stay[]): Placement {
+    const backwards = all.find(({ insertFrom, removeTo }) => removeTo < insertFrom);
+    if (backwards) return { conflict: [backwards] };
+    const schedule = makeSchedule();
+    const conflict = kind.place(all, positions.end, (op, at) => {
+      if (op !== NONE && at < positions.end) schedule.put(op, at);
+    });
+    return conflict ? { conflict } : { schedule };
+  }
 }

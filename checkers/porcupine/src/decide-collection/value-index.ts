@@ -1,17 +1,24 @@
 // Who inserted and who removed which value, where values are distinct. Two wrongs are seen here already,
 // without a look at the time: a value that nobody inserted, and one that two removed.
-
-import { makeIntern } from '../decide/intern.ts';
+import { byValue, isOrdinary } from '../decide/by-value.ts';
 import type { Decision, Operation } from '../types.ts';
 
-export interface ValueIndex {
-  /** By value: the operation. An insertion that was lost, and whose value nobody was seen to remove, is left out. */
-  readonly insertion: Int32Array;
-  /** By value: the operation, -1 if nobody was seen to remove it. */
-  readonly removal: Int32Array;
+export type CollectionOperation = Operation<{ readonly action: string; readonly value?: unknown }>;
+
+/** A value by its two operations. A removal that found nothing is one too, without an insertion. */
+export interface Item {
+  readonly insertion: number;
+  /** NONE if nobody was seen to remove it. */
+  readonly removal: number;
+}
+
+export const NONE = -1;
+export const foundNothing = (removal: number): Item => ({ insertion: NONE, removal });
+export const isEmpty = ({ insertion }: Item): boolean => insertion === NONE;
+
+interface ValueIndex {
+  readonly items: readonly Item[];
   readonly removals: readonly number[];
-  /** Removals that found nothing. */
-  readonly empties: readonly number[];
   /** Removals of which nobody knows what they found. */
   readonly unseen: readonly number[];
   /** No removal can have found anything but what was seen, for there was no more. */
@@ -20,55 +27,31 @@ export interface ValueIndex {
 
 /** `undefined` where values are not distinct. */
 export function readValues(
-  operations: readonly Operation<{ readonly action: string; readonly value?: unknown }, unknown>[],
+  operations: readonly CollectionOperation[],
   action: string,
 ): ValueIndex | Decision | undefined {
-  const intern = makeIntern(operations.length);
-  const insertion = new Int32Array(operations.length);
+  const values = byValue(operations.length, () => ({ insertion: NONE, removal: NONE }));
   const removals: number[] = [];
-  let count = 0;
-  for (let op = 0; op < operations.length; op++) {
-    const { input } = operations[op] as Operation<{ action: string; value?: unknown }>;
-    if (input.action !== action) {
-      removals.push(op);
-      continue;
-    }
-    const { value } = input;
-    // NaN is not equal to itself, and as outputs null and undefined mean something else.
-    if (value === undefined || value === null || Number.isNaN(value)) return undefined;
-    if (intern.of(value) !== count) return undefined;
-    insertion[count++] = op;
+  for (const [op, { input }] of operations.entries()) {
+    if (input.action !== action) removals.push(op);
+    else if (!isOrdinary(input.value) || values.of(input.value).insertion !== NONE) return undefined;
+    else values.of(input.value).insertion = op;
   }
-
-  const removal = new Int32Array(count).fill(-1);
-  const empties: number[] = [];
+  const empties: Item[] = [];
   const unseen: number[] = [];
-  let removed = 0;
   for (const op of removals) {
     const { output, return: returned } = operations[op] as Operation;
-    if (returned === undefined || output === undefined) {
-      unseen.push(op);
-    } else if (output === null) {
-      empties.push(op);
-    } else {
-      const value = intern.of(output);
-      if (value >= count) return { verdict: 'invalid', core: [op] };
-      const other = removal[value] as number;
-      if (other >= 0) return { verdict: 'invalid', core: [other, op] };
-      removal[value] = op;
-      removed++;
+    if (returned === undefined || output === undefined) unseen.push(op);
+    else if (output === null) empties.push(foundNothing(op));
+    else {
+      const item = values.of(output);
+      if (item.insertion === NONE) return { verdict: 'invalid', core: [op] };
+      if (item.removal !== NONE) return { verdict: 'invalid', core: [item.removal, op] };
+      item.removal = op;
     }
   }
-  const isAllRemoved = removed === count;
-
   // Whatever a lost insertion put in, and nobody removed, would only have been in the way: it might as well not have been.
-  let kept = 0;
-  for (let value = 0; value < count; value++) {
-    const [into, out] = [insertion[value] as number, removal[value] as number];
-    if (out < 0 && operations[into]?.return === undefined) continue;
-    insertion[kept] = into;
-    removal[kept++] = out;
-  }
-  const [insertions, outs] = [insertion.slice(0, kept), removal.slice(0, kept)];
-  return { insertion: insertions, removal: outs, removals, empties, unseen, isAllRemoved };
+  const kept = values.all.filter((item) => item.removal !== NONE || operations[item.insertion]?.return !== undefined);
+  const isAllRemoved = values.all.every(({ removal }) => removal !== NONE);
+  return { items: kept.concat(empties), removals, unseen, isAllRemoved };
 }

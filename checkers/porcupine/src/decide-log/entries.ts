@@ -1,12 +1,11 @@
 // Counters, logs and lists: slots to be filled, as in `fillSlots`, of which some are known to hold a certain value. Not all values
 // must be unique: only a value that was read, and only among the appends that were not told their place.
-
-import { withReads } from '../decide/insert.ts';
-import { makeIntern } from '../decide/intern.ts';
-import { timesOf } from '../decide/positions.ts';
+import { byValue } from '../decide/by-value.ts';
+import { makeSchedule } from '../decide/schedule.ts';
+import { convict, firstToReturn, isLost, lastCalled, type Span, spanOf, UNBOUNDED } from '../decide/span.ts';
 import { sameJson } from '../key.ts';
 import type { Decision, Operation } from '../types.ts';
-import { type Filling, filledBefore, fillSlots, notFilledBefore, type Slots } from './slots.ts';
+import { fillSlots, type Slot } from './slots.ts';
 
 /** What an output tells of the entries, the initial ones among them, right after the operation took effect. */
 export interface Sight {
@@ -26,124 +25,86 @@ export function decideEntries<I extends Appending>(
   isAppend: (input: I) => boolean,
   see: (input: I, output: unknown) => Sight,
 ): Decision | undefined {
-  const size = operations.filter(({ input }) => isAppend(input)).length;
-  const none = (count = size): Int32Array => new Int32Array(count).fill(-1);
-  const bySlot = { before: none(), after: none(), known: none() };
-  const slots = { ...timesOf(operations), ...bySlot, teller: none(operations.length), filled: 0 };
-  const intern = makeIntern(operations.length);
-  const entries: Entries = { slots, value: none(), reader: none(), appends: none(operations.length), unplaced: [] };
-  // Reads are the larger part of the input by far, and are compared with these and not interned.
-  const held = initial.concat(new Array(size));
-  const reads: number[] = [];
-  const counts: number[] = []; // how many appends each of them has seen at least
-  for (let op = 0; op < operations.length; op++) {
-    const { input, output, return: returned } = operations[op] as Operation<I>;
-    const sight = returned === undefined || output === undefined ? undefined : see(input, output);
-    if (sight && !(Number.isInteger(sight.least) && sight.least <= held.length))
-      return { verdict: 'invalid', core: [op] };
-    const count = Math.max(0, (sight?.least ?? 0) - initial.length);
-    slots.filled = Math.max(slots.filled, count);
-    let core: number[] | undefined;
-    if (isAppend(input)) {
-      entries.appends[op] = intern.of(input.value);
-      if (sight) core = noteAppend(op, count - 1);
-      else entries.unplaced.push(op);
-    } else if (returned !== undefined) {
-      reads.push(op);
-      counts.push(count);
-      core = sight && noteRead(op, sight);
-    }
-    if (core) return { verdict: 'invalid', core };
-  }
-  const filling = held.includes(Number.NaN) ? undefined : fillEntries(entries, intern.size());
-  if (filling === undefined) return undefined;
-  if ('core' in filling) return { verdict: 'invalid', core: filling.core };
-  return { verdict: 'valid', order: withReads(filling, slots.call, reads, counts) };
+  const spans = operations.map(spanOf);
+  const inputOf = ({ op }: Span): I => (operations[op] as Operation<I>).input;
+  const appends = spans.filter((span) => isAppend(inputOf(span)));
+  const slots = appends.map((): Slot => ({ earliest: UNBOUNDED, latest: UNBOUNDED, known: undefined }));
+  /** By entry: its value, as far as it was read. By slot: the first to have read that. */
+  const held = initial.concat(new Array(slots.length));
+  const readers = new Array<Span | undefined>(slots.length);
+  /** By how many appends they have seen at least. */
+  const reads = Array.from({ length: slots.length + 1 }, (): Span[] => []);
+  /** The appends that were not told their place: lost ones, and those whose output was not seen. */
+  const unplaced = byValue(spans.length, (): Span[] => []);
+  /** By such an append: the read that tells its place. */
+  const tellers = new Array<Span | undefined>(spans.length);
 
-  /** Both return the operations that contradict each other, if there are any. */
-  function noteAppend(op: number, slot: number): number[] | undefined {
-    if (slot < 0) return [op];
-    const rival = slots.known[slot] as number;
-    slots.known[slot] = op;
-    return rival < 0 ? undefined : [rival, op];
+  for (const span of spans) {
+    const { input, output } = operations[span.op] as Operation<I>;
+    const sight = isLost(span) || output === undefined ? undefined : see(input, output);
+    if (sight && !(Number.isInteger(sight.least) && sight.least <= held.length)) return convict([span]);
+    if (!isAppend(input)) {
+      const core = isLost(span) ? undefined : noteRead(span, sight ?? { least: 0 });
+      if (core) return convict(core);
+    } else if (sight) {
+      const slot = slots[sight.least - initial.length - 1];
+      if (slot === undefined || slot.known) return convict([slot?.known, span]);
+      slot.known = span;
+    } else unplaced.of(input.value).push(span);
   }
+  if (held.includes(Number.NaN)) return undefined;
 
-  function noteRead(op: number, { least, most = held.length, values = [] }: Sight): number[] | undefined {
-    if (most < initial.length) return [op];
-    notFilledBefore(slots, most - initial.length, op);
-    filledBefore(slots, least - initial.length - 1, op);
+  for (const [at, slot] of slots.entries()) {
+    const [reader, value] = [readers[at], held[initial.length + at]];
+    if (reader === undefined || (slot.known && sameJson(inputOf(slot.known).value, value))) continue;
+    if (slot.known) return convict([slot.known, reader]);
+    const [source, another] = unplaced.of(value);
+    if (another) return undefined;
+    // Every append of the value is known to be in another slot.
+    if (source === undefined || tellers[source.op]) return convict([reader, ...appendsOf([value])]);
+    slot.known = source;
+    tellers[source.op] = reader;
+  }
+  const open = unplaced.all.flat().filter(({ op }) => !tellers[op]);
+  const filling = fillSlots(slots, open);
+  if ('order' in filling) return { verdict: 'valid', order: withReads(filling.order, slots, reads) };
+  // That a reader tells an append's slot is an argument about all appends of this value: the others are elsewhere.
+  const argued = filling.core.filter(({ op }) => tellers[op]).map((span) => inputOf(span).value);
+  return convict([...filling.core, ...appendsOf(argued)]);
+
+  /** Returns the operations that contradict each other, if there are any. */
+  function noteRead(read: Span, { least, most = held.length, values = [] }: Sight) {
+    if (most < initial.length) return [read];
+    reads[Math.max(0, least - initial.length)]?.push(read);
+    const [last, next] = [slots[least - initial.length - 1], slots[most - initial.length]];
+    if (last) last.latest = firstToReturn(last.latest, read);
+    if (next) next.earliest = lastCalled(next.earliest, read);
     for (let i = 0, at = least - values.length; at < least; i++, at++) {
       const slot = at - initial.length;
-      if (slot >= 0 && entries.reader[slot] === -1) {
+      if (slot >= 0 && readers[slot] === undefined) {
         held[at] = values[i];
-        entries.value[slot] = intern.of(values[i]);
-        entries.reader[slot] = op;
-      } else if (!sameJson(held[at], values[i])) return slot < 0 ? [op] : [entries.reader[slot] as number, op];
+        readers[slot] = read;
+      } else if (!sameJson(held[at], values[i])) return [readers[slot], read];
     }
     return undefined;
   }
-}
 
-interface Entries {
-  /** `known` holds the appends that were told their place. It and `teller` are completed by `fillEntries`. */
-  readonly slots: Omit<Slots, 'open'>;
-  /** By slot: the value that was read there, -1 for none, and an operation that read it. */
-  readonly value: Int32Array;
-  readonly reader: Int32Array;
-  /** By operation: the value that it appends, -1 if it appends none. */
-  readonly appends: Int32Array;
-  /** The appends that were not told their place: lost ones, and those whose output was not seen. */
-  readonly unplaced: number[];
-}
-
-const NONE = -1;
-const SEVERAL = -2;
-
-/** `undefined`: a slot's value may come from several appends. See `fillSlots` for the rest. */
-function fillEntries({ slots, value, reader, appends, unplaced }: Entries, values: number): Filling | undefined {
-  const { known, teller } = slots;
-  const candidate = new Int32Array(values).fill(NONE);
-  for (const op of unplaced) {
-    const its = appends[op] as number;
-    candidate[its] = candidate[its] === NONE ? op : SEVERAL;
+  /** All appends of the values, and what tells their slots. */
+  function appendsOf(values: readonly unknown[]) {
+    const wanted = new Set(values.map(unplaced.of));
+    return appends.flatMap((span) => (wanted.has(unplaced.of(inputOf(span).value)) ? [span, tellers[span.op]] : []));
   }
-  const convict = (ops: readonly number[]): Filling => ({ core: withRivals(ops, appends, teller) });
-  for (let slot = 0; slot < known.length; slot++) {
-    const its = value[slot] as number;
-    if (its < 0) continue;
-    const told = known[slot] as number;
-    const seen = reader[slot] as number;
-    if (told >= 0) {
-      if (appends[told] !== its) return convict([told, seen]);
-      continue;
-    }
-    const source = candidate[its] as number;
-    if (source === SEVERAL) return undefined;
-    // Every append of the value is known to be in another slot.
-    if (source === NONE || (teller[source] as number) >= 0)
-      return { core: [...new Set([seen, ...appendsOf(new Set([its]), appends, teller)])] };
-    known[slot] = source;
-    teller[source] = seen;
-  }
-  const open = Int32Array.from(unplaced.filter((op) => (teller[op] as number) < 0));
-  const filling = fillSlots({ ...slots, open });
-  return 'core' in filling ? convict(filling.core) : filling;
 }
 
-/** That a reader tells an append's slot is an argument about all appends of this value: the others are elsewhere. */
-function withRivals(ops: readonly number[], appends: Int32Array, teller: Int32Array): number[] {
-  const argued = new Set<number>();
-  for (const op of ops) if ((teller[op] as number) >= 0) argued.add(appends[op] as number);
-  return [...new Set([...ops, ...appendsOf(argued, appends, teller)])];
-}
-
-/** All appends of the values, and what tells their slots. */
-function appendsOf(values: ReadonlySet<number>, appends: Int32Array, teller: Int32Array): number[] {
-  const all: number[] = [];
-  for (let op = 0; op < appends.length; op++) {
-    if (!values.has(appends[op] as number)) continue;
-    all.push(op);
-    if ((teller[op] as number) >= 0) all.push(teller[op] as number);
-  }
-  return all;
+/** Each slot is filled as early as it can be; a read takes effect at its call, or when the last slot that it saw is filled. */
+function withReads(order: readonly Span[], slots: readonly Slot[], reads: readonly Span[][]): number[] {
+  const schedule = makeSchedule();
+  let moment = Number.NEGATIVE_INFINITY;
+  for (const { op, call } of reads[0] ?? []) schedule.put(op, call);
+  order.forEach((append, at) => {
+    moment = Math.max(moment, append.call, (slots[at] as Slot).earliest.call);
+    schedule.put(append.op, moment);
+    for (const { op, call } of reads[at + 1] ?? []) schedule.put(op, Math.max(moment, call));
+  });
+  return schedule.order();
 }

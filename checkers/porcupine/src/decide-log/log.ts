@@ -1,5 +1,6 @@
 // The log's decision. Little is left to decide: the server told an order, the offsets, and all that
 // has to be checked is that it is one, and that calls and returns agree with it.
+import { isOrdinary } from '../decide/by-value.ts';
 import type { AppendListInput } from '../models/append-list.ts';
 import type { LogInput } from '../models/log.ts';
 import type { Decision, Operation } from '../types.ts';
@@ -15,8 +16,8 @@ type LogOperation = Operation<LogInput<unknown>>;
  */
 export function decideLog(initial: readonly unknown[], operations: readonly LogOperation[]): Decision | undefined {
   const isOdd = ({ input }: LogOperation): boolean =>
-    input.action === 'append' ? !isPlain(input.value) : !(Number.isInteger(input.at) && input.at >= 0);
-  if (!initial.every(isPlain) || operations.some(isOdd)) return undefined;
+    input.action === 'append' ? !isOrdinary(input.value) : !(Number.isInteger(input.at) && input.at >= 0);
+  if (!initial.every(isOrdinary) || operations.some(isOdd)) return undefined;
   return decideEntries(initial, operations, isAppend, (input, output) => {
     if (input.action === 'append') return appendedAt(output);
     return output === null ? { least: 0, most: input.at } : { least: input.at + 1, values: [output] };
@@ -39,8 +40,3 @@ export function decideAppendList(
 const isAppend = ({ action }: { readonly action: string }): boolean => action === 'append';
 
 const appendedAt = (offset: unknown): Sight => ({ least: Number.isInteger(offset) ? Number(offset) + 1 : Number.NaN });
-
-/** Whether the value is equal to itself and cannot be taken for the end of the log. */
-function isPlain(value: unknown): boolean {
-  return value !== undefined && value !== null && !Number.isNaN(value);
-}

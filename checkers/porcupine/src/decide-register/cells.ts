@@ -3,15 +3,19 @@
 // legal order, and a compare-and-set ties its cluster to the one before: they are one *block*. A block must precede
 // another if one of its operations returned before one of the other's was called. No longer
 // cycle of this relation has to be looked for: if there is any, two blocks precede each other.
-import { inBuckets, type Times } from '../decide/positions.ts';
-import { ascending, sortBy } from '../decide/sort.ts';
-import { type Conviction, findSources, type Sources } from './sources.ts';
+import type { Conviction } from '../decide/span.ts';
+import { ints } from '../ints.ts';
+import { sortBy, sortedIndices } from '../sort.ts';
+import { findSources, type Sources } from './sources.ts';
 
 /**
  * What operations do to the cell, with values as numbers (0 is the initial one) and -1 for none. The last entry of each
- * array is the initial write: it makes 0, and its call and return are at minus infinity.
+ * array is the initial write: it makes 0, and its call and return are at minus infinity. (In arrays, since with an object
+ * for each operation a million take three times as long.)
  */
-export interface Cells extends Times {
+export interface Cells {
+  readonly call: readonly number[];
+  readonly returns: readonly number[];
   /** The value that it found. Lost reads, which say nothing, have found none. */
   readonly finds: Int32Array;
   /** The value that it left, if that was not the one that it found. A lost compare-and-set leaves its new value if it took effect. */
@@ -21,192 +25,117 @@ export interface Cells extends Times {
   readonly values: number;
 }
 
-/** Clusters by number. */
-export interface Clusters {
-  /** By operation; -1 where it belongs to none, because it says nothing, or because it is lost and nobody needs it. */
-  readonly of: Int32Array;
-  /** The one that made the value. */
-  readonly maker: Int32Array;
-  /** The one that returned first: by then the value was there. */
+/** A cluster goes by the operation that made its value. -1 is none, and a lost operation that nobody needs has no cluster. */
+interface Clusters extends Cells {
+  readonly sources: Sources;
+  /** The operation that returned first: by then the value was there. */
   readonly first: Int32Array;
   /** The one that was called last: the value was still to come, or still there. */
   readonly last: Int32Array;
-  /** The clusters that compare-and-sets made of these, and of which they made these; -1 for none. */
+  /** The cluster that a compare-and-set made of this one. */
   readonly next: Int32Array;
-  readonly previous: Int32Array;
+  /** By operation: the next read of its cluster, by call; after the maker the first. */
+  readonly nextRead: Int32Array;
 }
 
-export interface Arrangement {
-  readonly verdict: 'valid';
-  /** Of the operations that belong to clusters; the initial write is left out. */
-  readonly order: readonly number[];
-  readonly clusters: Clusters;
-  readonly blocks: Blocks;
-  readonly sources: Sources;
-}
+/** Its first and its last cluster; `first` and `last` as of clusters. */
+export type Block = Record<'head' | 'tail' | 'first' | 'last', number>;
+/** The blocks are in an order that is right. */
+export type Arrangement = Clusters & { readonly blocks: readonly Block[] };
 
-/** Blocks by the number of their first cluster; `first` and `last` as of clusters. */
-export interface Blocks {
-  readonly first: Int32Array;
-  readonly last: Int32Array;
-  /** Their numbers, in an order that is right if any is. */
-  readonly heads: Int32Array;
-}
+export const precedes = ({ call, returns }: Cells, a: number, b: number) =>
+  (returns[a] as number) < (call[b] as number);
 
 /**
- * Precondition: no value that was read, or that a compare-and-set found, was made by two operations, the initial write
- * and the lost ones among them. An operation that was called after the last read of its value returned does not count,
- * unless a compare-and-set found the value.
- *
+ * `undefined`: a value that was needed may come from several operations.
  * A lost operation whose value nobody needed is left out. One whose value was needed did happen, at any time after its call.
  */
-export function decideCells(cells: Cells): Arrangement | Conviction | undefined {
+export function arrange(cells: Cells): Arrangement | Conviction | undefined {
   const sources = findSources(cells);
   if (sources === undefined || 'core' in sources) return sources;
   const clusters = formClusters(cells, sources);
   if ('core' in clusters) return clusters;
-  const blocks = formBlocks(cells, clusters, sources);
-  if ('core' in blocks) return blocks;
-
-  const { heads, first, last } = blocks;
-  let latest = Number.NEGATIVE_INFINITY;
-  let latestHead = -1;
-  for (let i = 0; i < heads.length; i++) {
-    const head = heads[i] as number;
-    if ((cells.return[first[head] as number] as number) < latest) {
-      const ends = [latestHead, head].flatMap((one) => [first[one] as number, last[one] as number]);
-      return sources.convict(ends, valuesOf(cells, clusters, [latestHead, head]));
+  const formed = formBlocks(clusters);
+  if ('core' in formed) return formed;
+  // A block whose first return is before its last call holds the cell from the one to the other. Any other can be thought to
+  // take effect all at once, at its last call, and so comes first where both begin at the same moment.
+  const { call, returns } = cells;
+  const isHolding = ({ first, last }: Block): boolean => precedes(cells, first, last);
+  const briefFirst = formed.filter((block) => !isHolding(block)).concat(formed.filter(isHolding));
+  const blocks = sortBy(briefFirst, ({ first, last }) => Math.min(returns[first] as number, call[last] as number));
+  let latest = blocks[0] as Block;
+  for (const block of blocks) {
+    if (block !== latest && precedes(cells, block.first, latest.last)) {
+      const values = [latest, block].flatMap(({ head }) => valuesFrom(clusters, head));
+      return sources.convict([latest.first, latest.last, block.first, block.last], values);
     }
-    const lastCall = cells.call[last[head] as number] as number;
-    if (lastCall > latest) {
-      latest = lastCall;
-      latestHead = head;
-    }
+    if ((call[block.last] as number) > (call[latest.last] as number)) latest = block;
   }
-  return { verdict: 'valid', order: lineUp(cells, clusters, heads), clusters, blocks, sources };
+  return { ...clusters, blocks };
 }
 
 function formClusters(cells: Cells, sources: Sources): Clusters | Conviction {
-  const { call, return: returns, finds, makes } = cells;
-  const count = call.length;
-  const of = new Int32Array(count).fill(-1);
-  let size = 0;
-  for (let op = 0; op < count; op++) {
-    if ((makes[op] as number) < 0 || !sources.happened(op)) continue;
-    of[op] = size++;
-  }
-  const maker = new Int32Array(size);
-  for (let op = 0; op < count; op++) if ((of[op] as number) >= 0) maker[of[op] as number] = op;
-  const first = maker.slice();
-  const last = maker.slice();
-  const next = new Int32Array(size).fill(-1);
-  const previous = new Int32Array(size).fill(-1);
-  for (let op = 0; op < count; op++) {
+  const { call, returns, finds, makes } = cells;
+  const first = makes.map((value, op) => (value >= 0 && sources.happened(op) ? op : -1));
+  const [last, next, nextRead] = [first.slice(), ints(call.length, -1), ints(call.length, -1)];
+  for (let op = 0; op < call.length; op++) {
     const value = finds[op] as number;
     if (value < 0) continue;
-    const source = sources.maker[value] as number;
-    const found = of[source] as number;
-    if ((makes[op] as number) < 0) {
-      if ((returns[op] as number) < (call[source] as number)) return sources.convict([op, source], [value]);
-      of[op] = found;
+    const found = sources.maker[value] as number;
+    if (makes[op] === -1) {
+      if (precedes(cells, op, found)) return sources.convict([op, found], [value]);
       if ((returns[op] as number) < (returns[first[found] as number] as number)) first[found] = op;
       if ((call[op] as number) > (call[last[found] as number] as number)) last[found] = op;
-    } else if ((of[op] as number) >= 0) {
-      const rival = next[found] as number;
-      if (rival >= 0) return sources.convict([maker[rival] as number, op], [value]);
-      next[found] = of[op] as number;
-      previous[of[op] as number] = found;
+    } else if (first[op] !== -1) {
+      if (next[found] !== -1) return sources.convict([next[found] as number, op], [value]);
+      next[found] = op;
     }
   }
-  return { of, maker, first, last, next, previous };
+  for (const op of sortedIndices(call.slice(0, -1)).reverse()) {
+    if (finds[op] === -1 || makes[op] !== -1) continue;
+    const found = sources.maker[finds[op] as number] as number;
+    nextRead[op] = nextRead[found] as number;
+    nextRead[found] = op;
+  }
+  return { ...cells, sources, first, last, next, nextRead };
 }
 
-function formBlocks(cells: Cells, clusters: Clusters, sources: Sources): Blocks | Conviction {
-  const { call, return: returns } = cells;
-  const { next, previous, maker } = clusters;
-  const size = maker.length;
-  const first = clusters.first.slice();
-  const last = clusters.last.slice();
-  const heads = new Int32Array(size);
-  let count = 0;
-  let reached = 0;
-  for (let head = 0; head < size; head++) {
-    if ((previous[head] as number) >= 0) continue;
-    heads[count++] = head;
-    reached++;
+function formBlocks(clusters: Clusters): Block[] | Conviction {
+  const { call, returns, finds, first, last, next, sources } = clusters;
+  const blocks: Block[] = [];
+  const isReached = ints(call.length);
+  for (let head = 0; head < call.length; head++) {
+    if (first[head] === -1 || finds[head] !== -1) continue;
+    const block = { head, tail: head, first: first[head] as number, last: last[head] as number };
     for (let at = next[head] as number; at >= 0; at = next[at] as number) {
-      reached++;
-      const firstHere = clusters.first[at] as number;
-      const lastHere = clusters.last[at] as number;
-      if ((returns[firstHere] as number) < (call[last[head] as number] as number)) {
-        return sources.convict([last[head] as number, firstHere], valuesOf(cells, clusters, [head]));
-      }
-      if ((returns[firstHere] as number) < (returns[first[head] as number] as number)) first[head] = firstHere;
-      if ((call[lastHere] as number) > (call[last[head] as number] as number)) last[head] = lastHere;
+      const [early, late] = [first[at] as number, last[at] as number];
+      if (precedes(clusters, early, block.last))
+        return sources.convict([block.last, early], valuesFrom(clusters, head));
+      if ((returns[early] as number) < (returns[block.first] as number)) block.first = early;
+      if ((call[late] as number) > (call[block.last] as number)) block.last = late;
+      block.tail = at;
+      isReached[at] = 1;
+    }
+    blocks.push(block);
+  }
+  // Each value of a circle of compare-and-sets comes only from the one before, so that none of them ever was there.
+  const circle = finds.findIndex((value, op) => value >= 0 && first[op] !== -1 && !isReached[op]);
+  return circle < 0 ? blocks : sources.convict([circle], valuesFrom(clusters, circle));
+}
+
+/** Block by block, each cluster its maker first and then the others by call. The initial write is left out. */
+export function lineUp({ next, nextRead }: Clusters, blocks: readonly Block[]): number[] {
+  const order: number[] = [];
+  for (const { head } of blocks) {
+    for (let at = head; at >= 0; at = next[at] as number) {
+      for (let op = at; op >= 0; op = nextRead[op] as number) if (op < next.length - 1) order.push(op);
     }
   }
-  if (reached < size) return convictCircle(cells, clusters, sources);
-  return { first, last, heads: inOrder(cells, heads.subarray(0, count), first, last) };
+  return order;
 }
 
-/** Each value of a circle of compare-and-sets comes only from the one before, so that none of them ever was there. */
-function convictCircle(cells: Cells, clusters: Clusters, sources: Sources): Conviction {
-  const { previous, maker } = clusters;
-  const inCircle = new Uint8Array(maker.length).fill(1);
-  for (let head = 0; head < maker.length; head++) {
-    if ((previous[head] as number) < 0) for (const cluster of chain(clusters, head)) inCircle[cluster] = 0;
-  }
-  const start = inCircle.indexOf(1);
-  return sources.convict([maker[start] as number], valuesOf(cells, clusters, [start]));
-}
-
-/**
- * A block whose first return is before its last call holds the cell from the one to the other. Any other can be thought to
- * take effect all at once, at its last call. Sorted by the earlier of the two, the blocks follow each other as they must.
- */
-function inOrder({ call, return: returns }: Cells, heads: Int32Array, first: Int32Array, last: Int32Array): Int32Array {
-  const keys = new Float64Array(first.length);
-  const sorted = new Int32Array(heads.length);
-  // At the same moment those that need no time come first.
-  let at = 0;
-  for (const holding of [false, true]) {
-    for (let i = 0; i < heads.length; i++) {
-      const head = heads[i] as number;
-      const firstReturn = returns[first[head] as number] as number;
-      const lastCall = call[last[head] as number] as number;
-      if (firstReturn < lastCall !== holding) continue;
-      keys[head] = Math.min(firstReturn, lastCall);
-      sorted[at++] = head;
-    }
-  }
-  return sortBy(keys, sorted);
-}
-
-/** Block by block, each cluster its maker first and then the others by call. */
-export function lineUp({ call, makes }: Cells, { of, maker, next }: Clusters, heads: Int32Array): number[] {
-  const rank = new Int32Array(maker.length);
-  let ranked = 0;
-  for (const head of heads) for (let at = head; at >= 0; at = next[at] as number) rank[at] = ranked++;
-  const byCall = sortBy(call, ascending(call.length - 1));
-  return inBuckets(2 * ranked, (put) => {
-    for (let i = 0; i < byCall.length; i++) {
-      const op = byCall[i] as number;
-      const cluster = of[op] as number;
-      if (cluster >= 0) put(2 * (rank[cluster] as number) + (makes[op] === -1 ? 1 : 0), op);
-    }
-  });
-}
-
-function* chain({ next }: Clusters, head: number): Generator<number> {
-  let at = head;
-  do {
-    yield at;
-    at = next[at] as number;
-  } while (at >= 0 && at !== head);
-}
-
-function valuesOf({ makes }: Cells, clusters: Clusters, heads: readonly number[]): number[] {
-  return heads.flatMap((head) =>
-    Array.from(chain(clusters, head), (cluster) => makes[clusters.maker[cluster] as number] as number),
-  );
+function valuesFrom({ makes, next }: Clusters, head: number): number[] {
+  const values = [makes[head] as number];
+  for (let at = next[head] as number; at >= 0 && at !== head; at = next[at] as number) values.push(makes[at] as number);
+  return values;
 }

@@ -1,6 +1,8 @@
 // Which operation made each value of a cell, and what a conviction that argues with it must bring along. The last
 // part matters: "only this one could have made the value" is an argument about others, so where there were others, they
 // are evidence too.
+import type { Conviction } from '../decide/span.ts';
+import { ints } from '../ints.ts';
 import type { Cells } from './cells.ts';
 
 const NONE = -1;
@@ -15,19 +17,14 @@ export interface Sources {
   convict(ops: readonly number[], values: readonly number[]): Conviction;
 }
 
-export interface Conviction {
-  readonly verdict: 'invalid';
-  readonly core: readonly number[];
-}
-
 /** `undefined`: a value that was needed may come from several operations. */
 export function findSources(cells: Cells): Sources | Conviction | undefined {
-  const { call, return: returns, finds, makes, values } = cells;
+  const { call, returns, finds, makes, values } = cells;
   const count = call.length;
   /** By value: an operation that returned and that would not have without the value. */
-  const witness = new Int32Array(values).fill(-1);
+  const witness = ints(values, -1);
   /** By value: when the last that could have found it returned. */
-  const latest = new Float64Array(values).fill(Number.NEGATIVE_INFINITY);
+  const latest = new Array<number>(values).fill(Number.NEGATIVE_INFINITY);
   for (let op = 0; op < count; op++) {
     const value = finds[op] as number;
     if (value < 0) continue;
@@ -35,7 +32,7 @@ export function findSources(cells: Cells): Sources | Conviction | undefined {
     if (until > (latest[value] as number)) latest[value] = until;
     if ((returns[op] as number) < Number.POSITIVE_INFINITY && (witness[value] as number) < 0) witness[value] = op;
   }
-  const maker = new Int32Array(values).fill(NONE);
+  const maker = ints(values, NONE);
   for (let op = 0; op < count; op++) {
     const value = makes[op] as number;
     if (value < 0 || (call[op] as number) > (latest[value] as number)) continue;
@@ -74,7 +71,7 @@ function path({ finds }: Cells, maker: Int32Array, value: number): number[] {
 }
 
 function gather(
-  { call, return: returns, finds, makes, mightMake, values }: Cells,
+  { call, returns, finds, makes, mightMake, values }: Cells,
   maker: Int32Array,
   witness: Int32Array,
   ops: readonly number[],

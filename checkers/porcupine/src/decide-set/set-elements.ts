@@ -1,112 +1,54 @@
 // A set without reads of the whole: each element by itself, and their orders then merged by the moments of the operations
 // (linearizability is local: Herlihy and Wing 1990). An element that is added once is there during one
 // stretch, and the shortest one is the best, since all that must not see the element only has to keep out of it.
+import type { Schedule } from '../decide/schedule.ts';
+import { firstToReturn, isLost, lastCalled, NEVER, type Span } from '../decide/span.ts';
 
-import { byPosition } from '../decide/positions.ts';
-import { ascending, sortBy } from '../decide/sort.ts';
-import type { Decision } from '../types.ts';
-import { ABSENT, MISSED, PRESENT, REMOVED, REMOVES, type SetCalls, SILENT } from './set.ts';
-
-/** In O(n log n). No element is added twice, and no operation reads the whole set. */
-export function decideElements(calls: SetCalls): Decision {
-  const { meaning, element, elements } = calls;
-  const count = meaning.length;
-  const line: Line = { ops: new Int32Array(count), moments: new Float64Array(count), size: 0 };
-  // Reads that saw nothing come first, as if of an element that nobody added.
-  const shifted = element.map((its) => its + 1);
-  const byElement = byPosition(shifted, elements);
-  for (let its = -1, at = 0; its < elements; its++) {
-    const own: number[] = [];
-    while (at < count && element[byElement[at] as number] === its) own.push(byElement[at++] as number);
-    const core = decideElement(calls, its, own, line);
-    if (core) return { verdict: 'invalid', core };
-  }
-  const order = sortBy(line.moments, ascending(line.size)).map((place) => line.ops[place] as number);
-  return { verdict: 'valid', order: [...order] };
+export interface Element {
+  add: Span | undefined;
+  readonly uses: Use[];
+  /** Of the reads of the whole set that were looked at so far, the last that has it. */
+  lastRead: Span | undefined;
 }
 
-/** Operations in an order that is right for each element, and the moments by which the elements are merged. */
-interface Line {
-  readonly ops: Int32Array;
-  readonly moments: Float64Array;
-  size: number;
+/** A `remove`, or a `contains` whose output was seen. */
+interface Use extends Span {
+  readonly removes: boolean;
+  /** Whether the element was there; `undefined`: nobody saw. */
+  readonly found: boolean | undefined;
 }
 
-function put(line: Line, op: number, moment: number): void {
-  line.ops[line.size] = op;
-  line.moments[line.size++] = moment;
-}
-
-/** Puts the element's operations in line, or returns those that contradict each other. */
-function decideElement(calls: SetCalls, its: number, own: readonly number[], line: Line): number[] | undefined {
-  const { call, return: returns, meaning, adder } = calls;
-  const add = adder[its] ?? -1;
-  let remove = -1;
-  let witness = -1;
-  for (const op of own) {
-    if (meaning[op] === REMOVED) {
-      if (remove >= 0) return [remove, op];
-      remove = op;
-    }
-    if (meaning[op] === REMOVED || meaning[op] === PRESENT) witness = op;
-  }
-  if (add < 0 && witness >= 0) return [witness];
+/** Gives the element's operations their moments, or returns those that contradict each other. */
+export function placeElement({ add, uses }: Element, { put }: Schedule): Span[] | undefined {
+  const witnesses = uses.filter(({ found }) => found);
+  const [remove, again] = witnesses.filter(({ removes }) => removes);
+  if (remove && again) return [remove, again];
+  if (add === undefined && witnesses.length > 0) return witnesses.slice(-1);
   // A lost addition that nobody saw is best left out.
-  if (add < 0 || (witness < 0 && returns[add] === Number.POSITIVE_INFINITY)) {
-    for (const op of own) {
-      if ((returns[op] as number) < Number.POSITIVE_INFINITY) put(line, op, call[op] as number);
-    }
+  if (add === undefined || (witnesses.length === 0 && isLost(add))) {
+    for (const use of uses) if (!isLost(use)) put(use.op, use.call);
     return undefined;
   }
-
-  let first = add; // the first to return of those that need the element, which is there by then
-  let last = add; // the last of them to be called, when the element is still there or still to come
-  for (const op of own) {
-    if (meaning[op] !== PRESENT && meaning[op] !== REMOVED) continue;
-    if ((returns[op] as number) < (call[add] as number)) return [op, add];
-    if (remove >= 0 && (returns[remove] as number) < (call[op] as number)) return [remove, op];
-    if ((returns[op] as number) < (returns[first] as number)) first = op;
-    if ((call[op] as number) > (call[last] as number)) last = op;
-  }
+  const first = witnesses.reduce<Span>(firstToReturn, add); // by its return the element is there
+  const last = witnesses.reduce<Span>(lastCalled, add); // at its call the element is still there, or still to come
+  if (first.return < add.call) return [first, add];
+  if (remove && remove.return < last.call) return [remove, last];
   // Any removal that nobody saw may have ended the stretch, if it returned late enough: the first to be called is the best.
-  let end = remove;
-  for (let i = 0; i < own.length && remove < 0; i++) {
-    const op = own[i] as number;
-    if (meaning[op] !== REMOVES || (returns[op] as number) < (call[last] as number)) continue;
-    if (end < 0 || (call[op] as number) < (call[end] as number)) end = op;
-  }
-  const until = end < 0 ? Number.POSITIVE_INFINITY : Math.max(call[last] as number, call[end] as number);
-  const soonest = Math.min(returns[first] as number, end < 0 ? Number.POSITIVE_INFINITY : (returns[end] as number));
-  const since = Math.min(soonest, until);
-  for (const op of own) {
-    if (!isAside(calls, op, end) || (call[op] as number) <= since || (returns[op] as number) >= until) continue;
-    const core = [first, last, op];
-    if (remove < 0 && (returns[op] as number) >= (call[last] as number)) {
-      // Nothing but the removals tells that the element was still there: that none of them can have removed it before.
-      for (const other of own) if (meaning[other] === REMOVES || meaning[other] === MISSED) core.push(other);
-    }
-    return [...new Set(core)];
-  }
+  const mayEnd = (use: Use): boolean => use.found === undefined && use.return >= last.call;
+  const end = remove ?? uses.filter(mayEnd).sort((a, b) => a.call - b.call)[0];
+  const until = Math.max(last.call, end?.call ?? NEVER);
+  const since = Math.min(first.return, until);
 
-  const asides = (after: boolean): void => {
-    for (const op of own) {
-      if (!isAside(calls, op, end) || (call[op] as number) > since !== after) continue;
-      put(line, op, after ? Math.max(call[op] as number, until) : (call[op] as number));
-    }
-  };
-  asides(false);
-  put(line, add, since);
-  for (const op of own) {
-    if (meaning[op] === PRESENT) put(line, op, Math.max(call[op] as number, since));
-  }
-  if (end >= 0) put(line, end, until);
-  asides(true);
-  for (const op of own) if (meaning[op] === SILENT) put(line, op, call[op] as number);
+  const outside = uses.filter((use) => !use.found && use !== end && !isLost(use));
+  const caught = outside.find((use) => use.call > since && use.return < until);
+  if (caught && (remove || caught.return < last.call)) return [first, last, caught];
+  // Nothing but the removals tells that the element was still there: that none of them can have removed it before.
+  if (caught) return [first, last, caught, ...uses.filter(({ removes }) => removes)];
+
+  for (const { op, call } of outside) if (call <= since) put(op, call);
+  put(add.op, since);
+  for (const { op, call, removes } of witnesses) if (!removes) put(op, Math.max(call, since));
+  if (end) put(end.op, until);
+  for (const { op, call } of outside) if (call > since) put(op, Math.max(call, until));
   return undefined;
-}
-
-/** Whether the operation must keep out of the stretch: it saw no element, or it is a removal that is not the one. */
-function isAside({ meaning, return: returns }: SetCalls, op: number, end: number): boolean {
-  if (meaning[op] === ABSENT || meaning[op] === MISSED) return true;
-  return meaning[op] === REMOVES && op !== end && (returns[op] as number) < Number.POSITIVE_INFINITY;
 }

@@ -1,7 +1,7 @@
 // The smallest value leaves first, whoever came first. The state is sorted, so that equal contents are equal JSON: unlike in
 // a queue, the order of concurrent insertions is soon forgotten.
-import { decidePriorityQueue } from '../decide-collection/priority-queue.ts';
-import { isSmaller } from '../decide-collection/smaller.ts';
+import { decideCollection } from '../decide-collection/collection.ts';
+import { isSmaller, smallestFirst } from '../decide-collection/priority-queue.ts';
 import { defineModel } from '../model.ts';
 
 export type PriorityQueueInput<V extends number | string> =
@@ -26,6 +26,6 @@ export function priorityQueue<V extends number | string>() {
       return state[0] === output ? state.slice(1) : undefined;
     },
     readOnly: (input, output) => input.action === 'extract' && output === null,
-    decide: decidePriorityQueue,
+    decide: (operations) => decideCollection(operations, smallestFirst(operations)),
   });
 }

@@ -1,8 +1,10 @@
 // First in, first out, so the order in which values left tells much about the order in which they came, and this model
 // looks ahead at it: else every order of concurrent enqueues would have to be tried. A lost dequeue may have taken the
 // head, whatever it was: nobody saw it.
-import { decideQueue } from '../decide-collection/queue.ts';
+import { decideCollection } from '../decide-collection/collection.ts';
+import { firstInFirstOut } from '../decide-collection/queue.ts';
 import { canonicalKey, sameJson } from '../key.ts';
+import { groupBy } from '../lists.ts';
 import { defineModel } from '../model.ts';
 import type { Operation } from '../types.ts';
 
@@ -22,51 +24,27 @@ export function queue<V>() {
     restrict(operations) {
       const exits = exitsOf(operations);
       return (state, input) => {
-        const own = input.action === 'enqueue' ? exits.of.get(canonicalKey(input.value)) : undefined;
-        if (own === undefined) return true;
+        const own = input.action === 'enqueue' ? exits.get(canonicalKey(input.value))?.return : undefined;
         // Whatever is ahead must leave before: not so if it never left, or only after this had left.
-        return state.every((value) => {
-          const key = canonicalKey(value);
-          const other = exits.of.get(key);
-          return other ? own.return >= other.call : !exits.never.has(key);
-        });
+        return own === undefined || state.every((value) => own >= (exits.get(canonicalKey(value))?.call ?? own));
       };
     },
     readOnly: (input, output) => input.action === 'dequeue' && output === null,
-    decide: decideQueue,
+    decide: (operations) => decideCollection(operations, firstInFirstOut),
   });
 }
 
-interface Exit {
-  readonly call: number;
-  readonly return: number;
-}
-
-/** For values that were enqueued once: the one dequeue that returned it, or that certainly none did. */
+/** For values that were enqueued once: the one dequeue that returned it; one that is never called, if certainly none did. */
 function exitsOf<V>(operations: readonly Operation<QueueInput<V>, V | null>[]) {
-  const enqueued = new Map<string, number>();
-  const dequeued = new Map<string, Exit[]>();
-  let isAllSeen = true;
-  for (const { input, output, call, return: returned } of operations) {
-    if (input.action === 'enqueue') {
-      const key = canonicalKey(input.value);
-      enqueued.set(key, (enqueued.get(key) ?? 0) + 1);
-    } else if (returned === undefined || output === undefined) {
-      isAllSeen = false;
-    } else if (output !== null) {
-      const key = canonicalKey(output);
-      const exits = dequeued.get(key);
-      if (exits) exits.push({ call, return: returned });
-      else dequeued.set(key, [{ call, return: returned }]);
-    }
+  const values = operations.flatMap(({ input }) => (input.action === 'enqueue' ? [input.value] : []));
+  const dequeues = operations.filter(({ input }) => input.action === 'dequeue');
+  const seen = dequeues.filter((one) => one.return !== undefined && one.output !== undefined);
+  const byOutput = groupBy(seen, ({ output }) => output !== null && canonicalKey(output));
+  const never = seen.length === dequeues.length ? { call: Number.POSITIVE_INFINITY } : undefined;
+  const exits = new Map<string, Pick<Operation, 'call' | 'return'> | undefined>();
+  for (const [key, same] of groupBy(values, canonicalKey)) {
+    const [exit = never, another] = byOutput.get(key) ?? [];
+    if (same.length === 1 && another === undefined) exits.set(key, exit);
   }
-  const of = new Map<string, Exit>();
-  const never = new Set<string>();
-  for (const [key, times] of enqueued) {
-    const [exit, ...more] = dequeued.get(key) ?? [];
-    if (times !== 1 || more.length > 0) continue;
-    if (exit) of.set(key, exit);
-    else if (isAllSeen) never.add(key);
-  }
-  return { of, never };
+  return exits;
 }

@@ -1,6 +1,7 @@
 // Last in, first out. The state's last value is the top. Where pushed values repeat the search has to try every order of
 // concurrent pushes; only what was popped in between tells them apart.
-import { decideStack } from '../decide-collection/stack.ts';
+import { decideCollection } from '../decide-collection/collection.ts';
+import { lastInFirstOut } from '../decide-collection/stack.ts';
 import { sameJson } from '../key.ts';
 import { defineModel } from '../model.ts';
 
@@ -18,6 +19,6 @@ export function stack<V>() {
       return sameJson(state[state.length - 1], output) ? state.slice(0, -1) : undefined;
     },
     readOnly: (input, output) => input.action === 'pop' && output === null,
-    decide: decideStack,
+    decide: (operations) => decideCollection(operations, lastInFirstOut),
   });
 }

@@ -1,6 +1,7 @@
 // One linearization of a whole history, or word that there is none, without evidence for the latter: the weaker conditions ask
 // this often, and only for the answer.
 
+import { makeSchedule } from '../decide/schedule.ts';
 import { linearizationOf, partitioned } from '../partition.ts';
 import { pose } from '../problem.ts';
 import { findOrder } from '../search.ts';
@@ -22,7 +23,8 @@ export function findLinearOrder<S, I, O>(
   operations: readonly Operation<I, O>[],
   most: number,
 ): LinearOrder {
-  const orders: (readonly number[])[] = [];
+  const calls = operations.map(({ call }) => call);
+  const schedule = makeSchedule();
   let configurations = 0;
   let isOpen = false;
   for (const part of partitioned(model, operations)) {
@@ -33,20 +35,7 @@ export function findLinearOrder<S, I, O>(
     configurations += found.configurations;
     if (found.order === false) return { order: false, configurations };
     if (found.order === undefined) isOpen = true;
-    else orders.push(linearizationOf(part, found.order).order);
+    else schedule.putInOrder(linearizationOf(part, found.order).order, calls);
   }
-  return { order: isOpen ? undefined : merged(operations, orders), configurations };
-}
-
-/** Each operation at the latest call of those up to it in its own order: a moment between its call and its return. */
-function merged(operations: readonly Operation[], orders: readonly (readonly number[])[]): readonly number[] {
-  if (orders.length === 1) return orders[0] as readonly number[];
-  const points = orders.flatMap((order) => {
-    let at = Number.NEGATIVE_INFINITY;
-    return order.map((op) => {
-      at = Math.max(at, operations[op]?.call as number);
-      return { op, at };
-    });
-  });
-  return points.sort((a, b) => a.at - b.at).map(({ op }) => op);
+  return { order: isOpen ? undefined : schedule.order(), configurations };
 }

@@ -1,10 +1,12 @@
 // Regular and safe registers, with any number of writers. Each read is judged by itself. Two reads may see two
 // writes in opposite orders and both be right, which is why this takes n log n where linearizability needs a search.
 
+import { isLost, NEVER, type Span, spanOf } from '../decide/span.ts';
 import { canonicalKey } from '../key.ts';
-import { countWhile } from '../lists.ts';
+import { countWhile, groupBy } from '../lists.ts';
 import { describeOperation } from '../model.ts';
 import type { RegisterInput } from '../models/register.ts';
+import { sortBy } from '../sort.ts';
 import type { Operation } from '../types.ts';
 
 export interface RegularResult {
@@ -51,75 +53,44 @@ export function checkSafe<V>(
 }
 
 function check<V>(operations: readonly Operation<RegisterInput<V>, V>[], initial: V, isSafe: boolean): RegularResult {
-  const all: number[] = [];
-  const byValue = new Map<string, number[]>();
-  const reads: number[] = [];
-  operations.forEach(({ input, output, return: returned }, op) => {
-    if (input.action === 'read') {
-      if (returned !== undefined && output !== undefined) reads.push(op);
-      return;
-    }
-    all.push(op);
-    const key = canonicalKey(input.value);
-    const its = byValue.get(key);
-    if (its) its.push(op);
-    else byValue.set(key, [op]);
-  });
-  const { callOf, returnOf } = timesOf(operations);
-  const lastReturns = [...byValue].map(([key, ops]) => [key, latest(ops, callOf, returnOf)] as const);
-  const lastReturn = new Map(lastReturns);
-  const anyReturn = latest(all, callOf, returnOf);
-  // Of the writes that returned before a moment, the one that was called last.
-  const lastCall = latest(all, returnOf, callOf);
+  const at = ({ op }: Span) => operations[op] as Operation<{ readonly action: string; readonly value?: V }>;
+  const spans = operations.map(spanOf);
+  const writes = spans.filter((span) => at(span).input.action !== 'read');
+  const reads = spans.filter((span) => at(span).input.action === 'read' && at(span).output !== undefined);
+  const byValue = groupBy(writes, (write) => canonicalKey(at(write).input.value));
+  const lastReturn = new Map([...byValue].map(([key, same]) => [key, latest(same, 'call', 'return')]));
+  const anyReturn = latest(writes, 'call', 'return');
+  const lastCall = latest(writes, 'return', 'call');
 
   const violations: RegisterViolation[] = [];
-  for (const read of reads.sort((a, b) => returnOf(a) - returnOf(b) || a - b)) {
-    const { output, process, input } = operations[read] as Operation<RegisterInput<V>, V>;
-    const underWay = anyReturn(returnOf(read), true);
-    if (isSafe && underWay !== undefined && returnOf(underWay) >= callOf(read)) continue;
-    const before = lastCall(callOf(read), false);
+  for (const read of sortBy(reads, (span) => span.return)) {
+    const isInTime = (write: Span): boolean => write.call <= read.return;
+    if (isLost(read) || (isSafe && (anyReturn(isInTime)?.return ?? -NEVER) >= read.call)) continue;
+    const { output, process, input } = at(read);
     const key = canonicalKey(output);
-    const cause = lastReturn.get(key)?.(returnOf(read), true);
-    const isInitial = key === canonicalKey(initial);
-    if (
-      before === undefined ? isInitial || cause !== undefined : cause !== undefined && returnOf(cause) >= callOf(before)
-    ) {
-      continue;
-    }
-    const name = `${describeOperation(input, output)} by process ${process}`;
-    if (before === undefined || (cause === undefined && !isInitial)) {
-      violations.push({
-        read,
-        message: `${name} cannot be explained: nobody had asked to write this before it returned`,
-      });
-    } else {
-      const { input: other, process: writer } = operations[before] as Operation<RegisterInput<V>, V>;
-      violations.push({
-        read,
-        overwrittenBy: before,
-        message: `${name} cannot be explained: before it was called, ${describeOperation(other, undefined)} by process ${writer} had replaced the value`,
-      });
+    // When the last write of the value returned; that of the initial one did before all time.
+    const written = lastReturn.get(key)?.(isInTime)?.return ?? (key === canonicalKey(initial) ? -NEVER : undefined);
+    const before = lastCall((write) => write.return < read.call);
+    const because = (why: string) =>
+      `${describeOperation(input, output)} by process ${process} cannot be explained: ${why}`;
+    if (written === undefined) {
+      violations.push({ read: read.op, message: because('nobody had asked to write this before it returned') });
+    } else if (before && written < before.call) {
+      const other = `${describeOperation(at(before).input, undefined)} by process ${at(before).process}`;
+      const message = because(`before it was called, ${other} had replaced the value`);
+      violations.push({ read: read.op, overwrittenBy: before.op, message });
     }
   }
   return { verdict: violations.length === 0 ? 'valid' : 'invalid', violations };
 }
 
-function timesOf(operations: readonly Operation[]) {
-  return {
-    callOf: (op: number): number => operations[op]?.call as number,
-    returnOf: (op: number): number => operations[op]?.return ?? Number.POSITIVE_INFINITY,
-  };
-}
-
-/** Answers: of the `ops` whose `by` is less than a number (or also equal to it), which has the greatest `of`? */
-function latest(ops: readonly number[], by: (op: number) => number, of: (op: number) => number) {
-  const sorted = ops.toSorted((a, b) => by(a) - by(b) || a - b);
-  const greatest: number[] = [];
-  for (const op of sorted) {
-    const before = greatest.at(-1);
-    greatest.push(before === undefined || of(op) > of(before) ? op : before);
+/** Answers: of the writes whose `by` is early enough, which has the latest `of`? */
+function latest(writes: readonly Span[], by: 'call' | 'return', of: 'call' | 'return') {
+  const sorted = sortBy(writes, (write) => write[by]);
+  const greatest: Span[] = [];
+  for (const write of sorted) {
+    const before = greatest.at(-1) ?? write;
+    greatest.push(write[of] > before[of] ? write : before);
   }
-  return (bound: number, orEqual: boolean): number | undefined => {
-    return greatest[countWhile(sorted, (op) => by(op) < bound || (orEqual && by(op) === bound)) - 1];
-  };
+  return (isEarly: (write: Span) => boolean): Span | undefined => greatest[countWhile(sorted, isEarly) - 1];
 }

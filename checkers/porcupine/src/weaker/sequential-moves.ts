@@ -1,5 +1,6 @@
 // What can come next in the search for a sequentially consistent order, and what it changes. A configuration is the words of
 // one tuple: how far each process has come, bits for operations taken out of turn, the partitions' states, uses of lost ones.
+import { hasBit, setBit } from '../ints.ts';
 import type { SequentialProblem } from './sequential-search.ts';
 
 type Problem = SequentialProblem<unknown>;
@@ -53,7 +54,7 @@ export function take(problem: Problem, now: Int32Array, move: number): void {
   }
   const { program, bitOf, bitsAt } = problem;
   const bit = bitOf[op] as number;
-  if (bit >= 0) now[bitsAt + (bit >> 5)] = (now[bitsAt + (bit >> 5)] as number) | (1 << (bit & 31));
+  if (bit >= 0) setBit(now, bitsAt, bit);
   const process = program.processOf[op] as number;
   const due = program.due[process] as Int32Array;
   let reached = now[process] as number;
@@ -111,7 +112,7 @@ export function retraced(problem: Problem, moves: readonly number[]): number[] {
 
 function wasTaken({ bitOf, bitsAt }: Problem, now: Int32Array, op: number): boolean {
   const bit = bitOf[op] as number;
-  return bit >= 0 && (((now[bitsAt + (bit >> 5)] as number) >>> (bit & 31)) & 1) === 1;
+  return bit >= 0 && hasBit(now, bitsAt, bit);
 }
 
 function isOpenLost(problem: Problem, now: Int32Array, op: number): boolean {

@@ -28,14 +28,6 @@ const MOST_STEPS = 1_000_000;
 export function findStretches(operations: readonly Operation[], steps: Steps<unknown>): Stretches | undefined {
   const all: Stretch[] = [];
   for (const own of groupBy(operations.keys(), (op) => steps.partitionOf[op]).values()) {
-    const its = ofPartition(own);
-    if (its === undefined) return undefined;
-    if (its.impossible) return its;
-    all.push(...its.all);
-  }
-  return { all, impossible: undefined };
-
-  function ofPartition(own: readonly number[]): Stretches | undefined {
     const partition = steps.partitionOf[own[0] as number] as number;
     const classes = groupBy(own, (op) => steps.classOf[op]);
     const states = reachable([...classes.values()].map(([op]) => op as number));
@@ -60,8 +52,18 @@ export function findStretches(operations: readonly Operation[], steps: Steps<unk
       for (const state of ledTo) leading.get(state)?.push(...ops);
       if (ledTo.size > 1) for (const op of ops) unsteady.add(op);
     }
-    return stretchesOf(partition, states, leading, possibleIn, unsteady);
+    const within = groupBy(possibleIn.keys(), (op) => possibleIn.get(op));
+    for (const [state, begins] of leading) {
+      if (begins.length !== (state === 0 ? 0 : 1)) continue;
+      const here = within.get(state) ?? [];
+      // Nothing says that the object was ever in this state, rather than in another one that the same operation leads to.
+      if (here.length === 0 && unsteady.has(begins[0] as number)) continue;
+      const [end = -1, rival] = here.filter((op) => steps.next(state, op) !== state);
+      if (rival !== undefined) return { all: [], impossible: [end, rival] };
+      all.push({ partition, begin: begins[0] ?? -1, within: here.filter((op) => op !== end), end });
+    }
   }
+  return { all, impossible: undefined };
 
   function reachable(classes: readonly number[]): readonly number[] | undefined {
     const changing = classes.filter((op) => !steps.isReadOnly(op));
@@ -74,30 +76,5 @@ export function findStretches(operations: readonly Operation[], steps: Steps<unk
       }
     }
     return [...states];
-  }
-
-  function stretchesOf(
-    partition: number,
-    states: readonly number[],
-    leading: ReadonlyMap<number, readonly number[]>,
-    possibleIn: ReadonlyMap<number, number>,
-    unsteady: ReadonlySet<number>,
-  ): Stretches {
-    const within = new Map<number, number[]>(states.map((state) => [state, []]));
-    for (const [op, state] of possibleIn) within.get(state)?.push(op);
-    const stretches: Stretch[] = [];
-    for (const state of states) {
-      const begins = leading.get(state) as readonly number[];
-      const isOnce = state === 0 ? begins.length === 0 : begins.length === 1;
-      if (!isOnce) continue;
-      const here = within.get(state) as number[];
-      // Nothing says that the object was ever in this state, rather than in another one that the same operation leads to.
-      if (here.length === 0 && unsteady.has(begins[0] as number)) continue;
-      const ends = here.filter((op) => steps.next(state, op) !== state);
-      if (ends.length > 1) return { all: [], impossible: ends.slice(0, 2) };
-      const stays = here.filter((op) => op !== ends[0]);
-      stretches.push({ partition, begin: begins[0] ?? -1, within: stays, end: ends[0] ?? -1 });
-    }
-    return { all: stretches, impossible: undefined };
   }
 }

@@ -5,7 +5,7 @@ import { checkOperations, expectTimed } from '../check.ts';
 import { DEFAULT_CONFIGURATIONS } from '../meter.ts';
 import { linearizationOf, type Partition as PartitionOf, partitioned } from '../partition.ts';
 import type { CheckOptions, Counterexample, Linearization, Operation, Result } from '../types.ts';
-import { makePool, type Pool } from './pool.ts';
+import { makePool } from './pool.ts';
 import { type AnyModel, asTaskModel, importModel, type Limits, type ModelReference, optionsOf } from './protocol.ts';
 import { processors, spawnWorker, type WorkerHandle } from './spawn.ts';
 
@@ -47,78 +47,45 @@ export async function checkInWorkers(
   if (partitions.length < 2) return checkOperations(model, operations, options);
   const deadline = milliseconds === undefined ? undefined : Date.now() + milliseconds;
   const limits: Limits = { deadline, megabytes: options.budget?.megabytes, explain: options.explain };
-  const progress: Progress = {
-    most,
-    deadline,
-    spent: 0,
-    open: partitions,
-    total: partitions.length,
-    linearizations: [],
-  };
-  if (!options.keepFree) {
-    const end = settle(progress, triedHere(model, partitions, most, limits));
-    if (end) return end;
-  }
+  const linearizations: Linearization[] = [];
+  let open = partitions;
+  let spent = 0; // by the partitions that are decided
+  let conviction = options.keepFree ? undefined : settle(triedHere(model, partitions, most, limits));
   const pool = makePool(options.spawn ?? spawnWorker, Math.max(1, options.workers ?? processors()), task, limits);
   try {
-    return await inRounds(pool, progress);
+    for (let round = FIRST_ROUND, before = 0; conviction === undefined && open.length > 0; round *= 4) {
+      const share = Math.floor((most - spent) / open.length);
+      if (share <= before || (deadline !== undefined && Date.now() > deadline)) {
+        const reason = `no verdict within the budget in ${open.length} of ${partitions.length} partitions`;
+        return { verdict: 'unknown', reason, configurations: spent + before * open.length };
+      }
+      const limitOf = (one: Partition): number => Math.min(share, round + 4 * one.operations.length);
+      const jobs = open.map((one) => ({ operations: one.operations, configurations: limitOf(one) }));
+      conviction = settle(await pool.round(jobs));
+      before = Math.min(share, round);
+    }
+    return conviction ?? { verdict: 'valid', linearizations, configurations: spent };
   } finally {
     pool.end();
   }
-}
 
-/** What is known so far. */
-interface Progress {
-  readonly most: number;
-  readonly deadline: number | undefined;
-  /** Configurations of the partitions that are decided. */
-  spent: number;
-  open: readonly Partition[];
-  readonly total: number;
-  readonly linearizations: Linearization[];
-}
-
-export type Partition = PartitionOf<unknown, unknown, unknown>;
-
-async function inRounds(pool: Pool, progress: Progress): Promise<Result<unknown>> {
-  const { most, deadline, total } = progress;
-  let before = 0;
-  for (let round = FIRST_ROUND; progress.open.length > 0; round *= 4) {
-    const { open, spent } = progress;
-    const share = Math.floor((most - spent) / open.length);
-    if (share <= before || (deadline !== undefined && Date.now() > deadline)) {
-      const reason = `no verdict within the budget in ${open.length} of ${total} partitions`;
-      return { verdict: 'unknown', reason, configurations: spent + before * open.length };
+  /** Takes in the results of the open partitions, which are in order and end at the first invalid one. */
+  function settle(results: readonly Result<unknown>[]): Result<unknown> | undefined {
+    for (const [i, result] of results.entries()) {
+      if (result.verdict === 'unknown') continue;
+      const one = open[i] as Partition;
+      spent += result.configurations;
+      if (result.verdict === 'invalid') {
+        return { verdict: 'invalid', counterexample: relocated(result.counterexample, one), configurations: spent };
+      }
+      for (const { order } of result.linearizations) linearizations.push(linearizationOf(one, order));
     }
-    const limitOf = (one: Partition): number => Math.min(share, round + 4 * one.operations.length);
-    const jobs = open.map((one) => ({ partition: one, configurations: limitOf(one) }));
-    const end = settle(progress, await pool.round(jobs));
-    if (end) return end;
-    before = Math.min(share, round);
+    open = open.filter((_, i) => results[i]?.verdict !== 'valid');
+    return undefined;
   }
-  return { verdict: 'valid', linearizations: progress.linearizations, configurations: progress.spent };
 }
 
-/** Takes in the results of the open partitions, which are in order and end at the first invalid one. */
-function settle(progress: Progress, results: readonly Result<unknown>[]): Result<unknown> | undefined {
-  const { open, linearizations } = progress;
-  const still: Partition[] = [];
-  for (const [i, result] of results.entries()) {
-    const one = open[i] as Partition;
-    if (result.verdict === 'unknown') {
-      still.push(one);
-      continue;
-    }
-    progress.spent += result.configurations;
-    if (result.verdict === 'invalid') {
-      const counterexample = relocated(result.counterexample, one);
-      return { verdict: 'invalid', counterexample, configurations: progress.spent };
-    }
-    for (const { order } of result.linearizations) linearizations.push(linearizationOf(one, order));
-  }
-  progress.open = still;
-  return undefined;
-}
+type Partition = PartitionOf<unknown, unknown, unknown>;
 
 /** Only so far as nearly all need. */
 function triedHere(model: AnyModel, partitions: readonly Partition[], most: number, limits: Limits): Result<unknown>[] {

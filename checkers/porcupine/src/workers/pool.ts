@@ -1,16 +1,12 @@
 // The workers of one check. They are begun when there is something for them to do, get partitions in order and in parcels, and
 // are ended with the check. Once a partition is known to have no order, only those in line before it still matter.
 import type { Result } from '../types.ts';
-import type { Partition } from './check.ts';
 import type { Answer, Limits, Task } from './protocol.ts';
 import type { WorkerHandle } from './spawn.ts';
 
-export interface Job {
-  readonly partition: Partition;
-  readonly configurations: number;
-}
+type Job = Task['jobs'][number];
 
-export interface Pool {
+interface Pool {
   /** The results of the jobs in their order, up to the first invalid one. */
   round(jobs: readonly Job[]): Promise<readonly Result<unknown>[]>;
   end(): void;
@@ -31,28 +27,18 @@ export function makePool(spawn: () => WorkerHandle, size: number, model: Task['m
       const serve = async (worker: Member): Promise<void> => {
         while (next < wanted) {
           const parcel = next++;
-          const results = await ask(worker, parcels[parcel] as readonly Job[]);
+          const answer = await worker.ask({ model, jobs: parcels[parcel] as readonly Job[], limits });
+          if ('error' in answer) throw new Error(`a worker could not check its part: ${answer.error}`);
+          const { results } = answer;
           answers[parcel] = results;
           if (results.at(-1)?.verdict === 'invalid') wanted = Math.min(wanted, parcel + 1);
         }
       };
       while (workers.length < Math.min(size, parcels.length)) workers.push(member(spawn()));
       await Promise.all(workers.map(serve));
-      const results = answers.slice(0, wanted).flat();
-      const end = results.findIndex(({ verdict }) => verdict === 'invalid');
-      return end < 0 ? results : results.slice(0, end + 1);
+      return answers.slice(0, wanted).flat();
     },
   };
-
-  async function ask(worker: Member, jobs: readonly Job[]): Promise<readonly Result<unknown>[]> {
-    const answer = await worker.ask({
-      model,
-      jobs: jobs.map(({ partition, configurations }) => ({ operations: partition.operations, configurations })),
-      limits,
-    });
-    if ('error' in answer) throw new Error(`a worker could not check its part: ${answer.error}`);
-    return answer.results;
-  }
 }
 
 interface Member {
@@ -86,7 +72,7 @@ function member(handle: WorkerHandle): Member {
 
 /** Neighbours together, about the same number of operations in each. */
 function parcelled(jobs: readonly Job[], most: number): readonly (readonly Job[])[] {
-  const size = jobs.reduce((sum, { partition }) => sum + partition.operations.length, 0) / most;
+  const size = jobs.reduce((sum, job) => sum + job.operations.length, 0) / most;
   const parcels: Job[][] = [];
   let filled = Number.POSITIVE_INFINITY;
   for (const job of jobs) {
@@ -95,7 +81,7 @@ function parcelled(jobs: readonly Job[], most: number): readonly (readonly Job[]
       filled = 0;
     }
     parcels.at(-1)?.push(job);
-    filled += job.partition.operations.length;
+    filled += job.operations.length;
   }
   return parcels;
 }

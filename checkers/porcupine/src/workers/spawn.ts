@@ -28,15 +28,14 @@ interface NodeWorker {
   on(event: 'error', listener: (error: Error) => void): void;
   on(event: 'exit', listener: (code: number) => void): void;
 }
+/** The worker's own end, in Node as in a browser. */
+export type Port = Omit<WebWorker, 'terminate'>;
 export interface World {
   readonly navigator?: { readonly hardwareConcurrency?: number };
   readonly process?: {
     getBuiltinModule?(name: 'node:worker_threads'): {
       readonly Worker: new (address: unknown, options?: unknown) => NodeWorker;
-      readonly parentPort: {
-        postMessage(message: unknown): void;
-        on(event: 'message', listener: (message: unknown) => void): void;
-      } | null;
+      readonly parentPort: Port | null;
     };
     getBuiltinModule?(name: 'node:os'): { availableParallelism(): number };
   };

@@ -2,22 +2,13 @@
 // at the first that has no order. One file for Web Workers and for Node's threads.
 import { checkOperations } from '../check.ts';
 import { type Answer, type AnyModel, importModel, optionsOf, type Task } from './protocol.ts';
-import type { World } from './spawn.ts';
-
-interface Port {
-  postMessage(message: unknown): void;
-  addEventListener(type: 'message', listener: (event: { data: unknown }) => void): void;
-}
+import type { Port, World } from './spawn.ts';
 
 let model: Promise<AnyModel> | undefined; // one for all tasks: a worker serves one check
 
 const thread = (globalThis as World).process?.getBuiltinModule?.('node:worker_threads').parentPort;
-if (thread) {
-  thread.on('message', (task) => void perform(task as Task).then((answer) => thread.postMessage(answer)));
-} else {
-  const page = globalThis as unknown as Port;
-  page.addEventListener('message', ({ data }) => void perform(data as Task).then((answer) => page.postMessage(answer)));
-}
+const port = thread ?? (globalThis as unknown as Port);
+port.addEventListener('message', ({ data }) => void perform(data as Task).then((answer) => port.postMessage(answer)));
 
 async function perform({ model: named, jobs, limits }: Task): Promise<Answer> {
   try {
