@@ -1,7 +1,7 @@
 /**
  * The histories of other projects by group: how many get the expected verdict, the cold pass (every file once), the sum of
  * the best of several warm runs, and the slowest files. Reading and parsing are not counted; laying out the history,
- * compiling the model and building the evidence are.
+ * compiling the model and finding an order are. Counterexamples are not asked for.
  */
 import { checkOperations } from 'pitchpole/porcupine-ts';
 import { samples } from '../../harness/histories/formats/testing/data-set.ts';

@@ -1,6 +1,7 @@
 /**
  * Porcupine's own test data, by both, in turns: the best of several runs of each file, and what a process that has just
- * begun needs. Reading and parsing are not counted for either. Ours includes laying out the history, and the evidence.
+ * begun needs. Reading and parsing are not counted for either. Ours includes laying out the history, and the order
+ * of a valid one, but no counterexample.
  */
 import { checkOperations } from 'pitchpole/porcupine-ts';
 import { dataFolder, type Sample } from '../../harness/histories/formats/testing/data-set.ts';
