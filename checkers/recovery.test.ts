@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { amplification } from './amplification.ts';
 import { goodput } from './goodput.ts';
-import { fail, fault, follows, historyOf, info, names, ok } from './history.fixture.ts';
+import { fail, fault, follows, historyOf, info, names, note, ok } from './history.fixture.ts';
 
 /** Calls every 10 ms; those from `failsFrom` to `failsTo` fail. */
 const load = (endMs: number, failsFrom: number, failsTo: number) =>
@@ -87,4 +87,11 @@ test('retries of a load that has just fallen are no storm', () => {
   ];
   const history = historyOf({ observations: looks.map((metrics, second) => follows('c1', second * 1000, metrics)) });
   expect(retries.check(history).valid).toBe('valid');
+});
+
+test('the calls that wait behind one stall are no lasting overload', () => {
+  const parts = { operations: load(6000, 5000, 6000), faults: [overload] };
+  const events = [note('n1', 'stalled', { ms: 140 }, 5000)];
+  expect(goodput({ afterMs: 1000 }).check(historyOf(parts)).valid).toBe('invalid');
+  expect(goodput({ afterMs: 1000 }).check(historyOf({ ...parts, events })).valid).toBe('valid');
 });

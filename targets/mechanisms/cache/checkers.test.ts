@@ -3,6 +3,7 @@ import { fault, note, ok } from '../../../checkers/history.fixture.ts';
 import { outcomeOf } from '../testing/outcome.ts';
 import { bounds } from './checkers/bounds.ts';
 import { queries } from './checkers/queries.ts';
+import { stampede } from './checkers/stampede.ts';
 import { texts } from './checkers/texts.ts';
 import { warmth } from './checkers/warmth.ts';
 
@@ -39,4 +40,13 @@ test('what was warmed is not loaded before its end', () => {
       events: [note('s1', 'load-all', {}, 1010), note('s1', 'load', { key: 'a' }, loadedAt)],
     });
   expect([of(2500), of(1500), outcomeOf(warmth(), {})]).toEqual(['valid', 'cold-cache', 'abstained']);
+});
+
+test('queries that have waited for a paused store are no stampede', () => {
+  const of = (at: number) =>
+    outcomeOf(stampede(), {
+      events: [note('s1', 'load', { key: 'a', same: 5, all: 5 }, at)],
+      faults: [fault('pause', ['s1'], 0, 2000)],
+    });
+  expect([of(2000), of(3000)]).toEqual(['valid', 'cache-stampede']);
 });

@@ -18,6 +18,7 @@ export function compacting({ settings, demand }: Surroundings, isIdle: () => boo
       state.snapshot >= before.snapshot && state.firstIndex <= state.snapshot + 1,
       'the newest snapshot covers all that is cut from the log',
     );
+    if (state === before) isKnown = state.lastIndex === 0;
     if (state.snapshot > before.snapshot) done(move);
     const begins = disk.some(({ operation, file }) => operation === 'append' && !isSegment(file));
     if (heard?.type === 'install') install(move, heard, begins);

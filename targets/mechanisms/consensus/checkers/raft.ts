@@ -9,6 +9,7 @@ import type { Message } from '../messages.ts';
 import { settingsOf } from '../settings.ts';
 import type { Shown } from '../view.ts';
 import { agreeing, redirecting } from './agreeing.ts';
+import { answering } from './answering.ts';
 import { changing } from './changing.ts';
 import { compacting } from './compacting.ts';
 import { beginReign, learn } from './followers.ts';
@@ -30,7 +31,7 @@ export const raftRules: Rules = (variant, nodes) => {
     if (!holds) broken ??= rule;
   };
   const surroundings = { settings, nodes, demand };
-  const ofAll = agreeing(surroundings);
+  const ofAll = [agreeing(surroundings), answering(surroundings)];
   const processes = new Map<NodeId, (step: NodeStep) => void>();
   return (step) => {
     if (broken !== undefined) return undefined;
@@ -41,7 +42,7 @@ export const raftRules: Rules = (variant, nodes) => {
   };
 };
 
-function ofProcess(surroundings: Surroundings, started: Moment, ofAll: Rule): (step: NodeStep) => void {
+function ofProcess(surroundings: Surroundings, started: Moment, ofAll: readonly Rule[]): (step: NodeStep) => void {
   const disk = syncing(surroundings);
   let rules: readonly Rule[] | undefined;
   let ofLeader: Rule | undefined;
@@ -58,7 +59,7 @@ function ofProcess(surroundings: Surroundings, started: Moment, ofAll: Rule): (s
       disk.rule,
       compacting(surroundings, disk.isIdle),
       redirecting(surroundings),
-      ofAll,
+      ...ofAll,
     ];
     for (const rule of rules) rule(move);
     if (move.state.role === 'leader') ofLeader ??= ofReign(surroundings, move);

@@ -75,9 +75,12 @@ export const changingMembersControl: Control = {
     [
       ...lateMessages.slice(0, 2),
       ...newLeaders,
-      again('membership', {}, within(300, 1800)),
+      again('membership', {}, within(300, 2500)),
       again('membership', { target: 'primary' }, within(300, 900)),
-      again('kill', { target: 'random' }, within(100, 1800)),
+      again('expel-majority', {}, within(400, 700)),
+      // For longer than a leader waits for one that is to join.
+      again('clog', { target: 'n5' }, within(1500, 2500)),
+      again('kill', { target: 'random' }),
     ],
     { settings: { members: 3 } },
   ),
@@ -93,8 +96,9 @@ export const restartsControl: Control = {
       ...newLeaders,
       again('crash-loop', { everyMs: 60 }, within(400, 1200)),
       again('crash-loop', { file: 'snapshot', everyMs: 60 }, within(400, 1200)),
+      again('power', { target: 'random' }, within(10, 50)),
       again('disk-error', { target: 'minority', share: 0.3 }, within(100, 200)),
     ],
-    { nodes: 3, workload: 'append' },
+    { nodes: 3, workload: 'append', varied: { settings: { snapshotThreshold: [8, 2, 1], snapshotTrailing: [2, 0] } } },
   ),
 };

@@ -1,0 +1,49 @@
+/** The rules of Raft convict what is wrong at the step, in runs that are not aimed at it. */
+import { expect, test } from 'vitest';
+import type { VariantSettings } from '../../../harness/core/types.ts';
+import { runOnce } from '../../../harness/run/run.ts';
+import { nemeses, workloads } from '../../../harness/shipped.ts';
+import { raftRules } from './checkers/raft.ts';
+import { changingMembersControl, lateMessagesControl, restartsControl } from './patterns/step-by-step.ts';
+import { consensus } from './patterns.ts';
+
+/** The rules are not told of the switches. */
+async function brokenBy(switches: VariantSettings, { scenario } = lateMessagesControl): Promise<string | undefined> {
+  const variant = { ...consensus.reference, ...scenario.settings, snapshotThreshold: 10 };
+  for (const seed of [1, 2, 3]) {
+    const { verdicts } = await runOnce({
+      ...{
+        target: consensus,
+        variant: { ...variant, ...switches },
+        seed,
+        world: 'sim',
+        registries: { workloads, nemeses },
+      },
+      scenario: { ...scenario, varied: {}, rules: (_, nodes) => raftRules(variant, nodes) },
+    });
+    const found = verdicts.flatMap(({ anomalies }) => anomalies).find(({ name }) => name === 'protocol-violation');
+    if (found !== undefined) return found.because;
+  }
+  return undefined;
+}
+
+test.each([lateMessagesControl, changingMembersControl, restartsControl])(
+  'the reference keeps them: $name',
+  async (control) => {
+    expect(await brokenBy({}, control)).toBeUndefined();
+  },
+);
+
+test.each([
+  [{ syncBeforeAck: false }, 'counts as durable'],
+  [{ readIndex: false }, 'read'],
+  [{ preVote: false }, 'it stands just when'],
+  [{ checkQuorum: false }, 'steps down'],
+  [{ quorum: 'half' }, 'majority'],
+  [{ compaction: false }, 'a snapshot is taken'],
+  [{ maxBatch: 1 }, 'a batch has what waits'],
+  [{ maxPending: 1 }, 'too many are under way'],
+  [{ sessionLimit: 2 }, 'session'],
+])('%j breaks one', async (switches, rule) => {
+  expect(await brokenBy(switches)).toContain(rule);
+});
