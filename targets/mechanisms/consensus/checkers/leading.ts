@@ -74,7 +74,8 @@ export function leading({ settings, demand }: Surroundings, reign: Reign): Rule 
       'a follower is sent what comes behind the entries that it is believed to have',
     );
     demand(
-      commit === state.commit && round >= reign.roundBefore,
+      (commit === state.commit || (move.timer === 'heartbeat' && commit === before.commit)) &&
+        round >= reign.roundBefore,
       'a leader tells what it has committed, and its latest round',
     );
     const [first] = entries;
