@@ -58,6 +58,8 @@ const forbidden: readonly (readonly [file: string, line: string, rule: string])[
   ['targets/mechanisms/x/d.ts', 'export const x = Math.random();', 'plugin'],
   ['targets/mechanisms/x/e.ts', 'export const x = Date.now();', 'plugin'],
   ['targets/mechanisms/x/f.ts', 'export const x = new Date();', 'plugin'],
+  ['targets/compositions/x/a.ts', "import '../../../harness/sim/world.ts';", imports],
+  ['targets/compositions/x/b.ts', 'export const x = Math.random();', 'plugin'],
   ['targets/mechanisms/x/g.ts', 'setTimeout(() => {}, 1);', globals],
   ['targets/mechanisms/x/h.ts', 'export const x = process.pid;', globals],
   ['harness/core/d.ts', 'export const x = Math.random();', 'plugin'],

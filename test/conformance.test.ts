@@ -106,7 +106,9 @@ describe.skipIf(!here)('quotations', () => {
   ];
 
   // A target of one's own may quote another document.
-  const quoting = patterns.filter(({ pattern }) => /^M\d+: /.test(pattern.card.section));
+  const quoting = patterns.filter(({ pattern }) =>
+    /^(M\d+: |(Inv|V)alid Compositions|Implementation Templates|Mechanism Failure)/.test(pattern.card.section),
+  );
   it.each(quoting.map(({ pattern }) => [pattern.id, pattern] as const))('%s: word for word', (_id, pattern) => {
     const { card, claims = [], resolution }: FailurePattern = pattern;
     const signals = pattern.flaws.flatMap(({ signal }) => signal ?? []);

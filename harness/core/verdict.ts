@@ -58,6 +58,20 @@ export interface Verdict {
   readonly abstained?: true;
   /** It is a measurement: its summary is told with every result. */
   readonly measured?: true;
+  /** Where a failure runs through states: the report draws them. */
+  readonly stages?: Stages;
+}
+
+/** The states of a failure in the order of its chain, and those of the recovery. One that was not reached has no time. */
+export interface Stages {
+  readonly failure: readonly Stage[];
+  readonly recovery: readonly Stage[];
+  readonly remark?: string;
+}
+
+export interface Stage {
+  readonly name: string;
+  readonly at?: Nanos;
 }
 
 export interface Checker {

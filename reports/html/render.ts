@@ -16,6 +16,7 @@ import { findingPage } from '../model.ts';
 import { statusGlyphs, statusWords } from '../text.ts';
 import { assets } from './assets.ts';
 import { pack } from './columnar.ts';
+import { Chain } from './view/chain.ts';
 import { Foot, Head } from './view/frame.ts';
 import { IndexPage, type PreviousStatuses } from './view/index-page.ts';
 import { MutantsPage } from './view/mutants-page.ts';
@@ -25,7 +26,7 @@ import { firstState, noActions } from './view/state.ts';
 /** The report of one finding, as one HTML file. */
 export function renderFinding(finding: Finding, suite: SuiteResult): string {
   const page = findingPage(finding, suite);
-  const body = html`<main class="still"><${Head} page=${page} />
+  const body = html`<main class="still"><${Head} page=${page} /><${Chain} finding=${finding} />
     <div id="page"><${Page} page=${page} state=${firstState(page)} actions=${noActions} slots=${{}} /></div>
     <${Foot} page=${page} /></main>` as VNode;
   return document({

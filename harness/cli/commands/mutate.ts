@@ -2,11 +2,13 @@
  * `pitchpole mutate`: how much does a test find? Small bugs are put into a target's node code, one at a time, and its patterns are run
  * until one convicts it. What nobody convicts is a promise without a check, a fault that is missing, or code that does nothing.
  */
+
 import { existsSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { renderMutants } from '../../../reports/html/render.ts';
 import { mutantsText } from '../../../reports/mutants.ts';
 import { paceText } from '../../../reports/terminal.ts';
+import { compositions } from '../../../targets/compositions/index.ts';
 import { exitCodes, HarnessError } from '../../core/errors.ts';
 import { type MutationResult, scoreOf } from '../../core/mutants.ts';
 import type { Target } from '../../core/target.ts';
@@ -119,7 +121,7 @@ function sourcesOf(
     const text = `export { default } from ${JSON.stringify(`./${basename(configFile)}`)};`;
     return { entry: { text, folder: dirname(configFile) }, chosen: isAsked ?? (() => true) };
   }
-  const home = join(ownFolder, 'targets', 'mechanisms', name);
+  const home = join(ownFolder, 'targets', name in compositions ? 'compositions' : 'mechanisms', name);
   return {
     entry: shippedEntry(home, name),
     chosen: isAsked ?? ((file) => isIn(home)(file) && !isIn(join(home, 'checkers'))(file)),

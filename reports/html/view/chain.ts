@@ -1,0 +1,62 @@
+/** A failure that runs through states: when it came to each, and where each prevention stops it. Only the server renders it. */
+import { html } from 'htm/preact';
+import type { VNode } from 'preact';
+import type { Finding, RunResult } from '../../../harness/core/finding.ts';
+import type { Stage, Stages } from '../../../harness/core/verdict.ts';
+import { Table } from './table.ts';
+
+interface Row extends Stages {
+  readonly name: string;
+  readonly about: string;
+  /** How many states of the failure it came to. */
+  readonly reached: number;
+}
+
+export function Chain({ finding }: { finding: Finding }): VNode | null {
+  const [whole] = finding.flaws.flatMap(({ flaw, flawed }) => rowOf(flaw, flawed));
+  if (whole === undefined) return null;
+  const controls = finding.flaws.flatMap(({ flaw, fixed }) => (flaw.expect.length === 0 ? rowOf(flaw, fixed) : []));
+  const [first] = controls.filter(({ reached }) => reached < whole.reached).sort((a, b) => a.reached - b.reached);
+  return html`<section class="chain"><h2>States and times</h2>
+    <div class="scroll" tabindex="0" role="group" aria-label="States and times">${picture(whole)}</div>
+    ${whole.remark === undefined ? null : html`<p>${whole.remark}</p>`}
+    <h2>Where each prevention breaks the chain</h2>
+    ${first === undefined ? null : html`<p><b>${first.name}</b> breaks it first, after ${first.failure.findLast(isReached)?.name}.</p>`}
+    <${Table} label="When each run came to each state" heads=${['prevention', ...whole.failure.map(({ name }) => name)]}>
+      ${[whole, ...controls].map(tableRow)}<//></section>` as VNode;
+}
+
+const isReached = ({ at }: Stage): boolean => at !== undefined;
+const secondsText = (at: number): string => `${(at / 1e9).toFixed(1)} s`;
+
+function rowOf({ name, about }: Pick<Row, 'name' | 'about'>, run: RunResult | undefined): Row[] {
+  const stages = run?.verdicts.find((verdict) => verdict.stages !== undefined)?.stages;
+  return stages === undefined ? [] : [{ name, about, ...stages, reached: stages.failure.findLastIndex(isReached) + 1 }];
+}
+
+function tableRow({ name, about, failure, reached }: Row): unknown {
+  const cell = ({ at }: Stage, place: number): unknown => {
+    if (at !== undefined) return html`<td class="reached">✕ ${secondsText(at)}</td>`;
+    return place === reached ? html`<td class="stopped">✓ prevented</td>` : html`<td>–</td>`;
+  };
+  return html`<tr><th scope="row">${name}<div class="of">${about}</div></th>${failure.map(cell)}</tr>`;
+}
+
+const [width, labels, lane] = [1100, 170, 22];
+
+/** A lane for each state, in the order of time; its bar lasts until the next one begins. */
+function picture({ failure, recovery }: Stages): unknown {
+  const timed = (stages: readonly Stage[], kind: string) =>
+    stages.flatMap(({ name, at }) => (at === undefined ? [] : [{ name, at, kind }]));
+  const all = [...timed(failure, 'failure'), ...timed(recovery, 'recovery')].sort((a, b) => a.at - b.at);
+  const x = (at: number): number => labels + ((width - labels - 70) * at) / (all.at(-1)?.at || 1);
+  const label = all.map(({ name, at }) => `${name} at ${secondsText(at)}`).join(', ');
+  return html`<svg viewBox=${`0 0 ${width} ${all.length * lane + 2}`} role="img" aria-label=${label}>
+    ${all.map(({ name, at, kind }, place) => {
+      const y = place * lane;
+      return html`<g><line class="rule" x1="0" x2=${width} y1=${y + lane} y2=${y + lane} />
+        <text x="0" y=${y + 15}>${kind === 'failure' ? '✕' : '✓'} ${name}</text>
+        <rect class=${kind} x=${x(at)} y=${y + 4} height="14" width=${Math.max(4, x(all[place + 1]?.at ?? at) - x(at))} />
+        <text x=${x(at) - 6} y=${y + 15} text-anchor="end">${secondsText(at)}</text></g>`;
+    })}</svg>`;
+}

@@ -1,0 +1,52 @@
+/** The document's Template 2, and what each of its lines sets. */
+
+import type { Json } from '../../../harness/core/types.ts';
+import { field } from '../../mechanisms/parts/fields.ts';
+import { amountOf, oneOf, settingsOfTemplate } from '../parts/template.ts';
+
+export const template = `components:
+  - mechanism: Cache
+    config:
+      levels:
+        - l1: browser, ttl: 60s
+        - l2: cdn, ttl: 300s
+        - l3: redis, ttl: 3600s
+  - mechanism: Circuit Breaker
+    config:
+      threshold: 50%
+      timeout: 30s
+      half_open_requests: 3
+  - mechanism: Rate Limiting
+    config:
+      algorithm: token_bucket
+      rate: 1000/s
+      burst: 2000
+`;
+
+/** As it is written it is no YAML: two keys in one line need braces. */
+const corrected = template.replace(/- (l\d: .*)/g, '- {$1}');
+
+/** The tiers of `cache`, from the client inwards. */
+const lifetimes = ['browserMs', 'edgeMs', 'ttlMs'];
+
+export const asCorrected = settingsOfTemplate(corrected, {
+  Cache: {
+    levels: (levels) =>
+      Object.assign(
+        {},
+        ...lifetimes.map((setting, level) =>
+          amountOf(setting)(field((levels as readonly Json[])[level] ?? null, 'ttl')),
+        ),
+      ),
+  },
+  'Circuit Breaker': {
+    threshold: amountOf('failureRateThreshold'),
+    timeout: amountOf('resetMs'),
+    half_open_requests: amountOf('trialCalls'),
+  },
+  'Rate Limiting': {
+    algorithm: oneOf({ token_bucket: { algorithm: 'token-bucket' } }),
+    rate: amountOf('rate'),
+    burst: amountOf('burst'),
+  },
+});

@@ -1,0 +1,150 @@
+import { crashes } from '../../../checkers/crashes.ts';
+import {
+  defineFlaw,
+  defineNemesis,
+  definePattern,
+  defineTarget,
+  milliseconds,
+  seconds,
+} from '../../../harness/core/define.ts';
+import type { Control, FaultRule, Scenario } from '../../../harness/core/pattern.ts';
+import type { JsonObject, VariantSettings } from '../../../harness/core/types.ts';
+import { apart } from '../../../nemeses/grudge.ts';
+import { askOnce, callCompletion } from '../../mechanisms/parts/clients.ts';
+import { field } from '../../mechanisms/parts/fields.ts';
+import { freshInCalm } from '../checkers/promises.ts';
+import { allAs, numbered, withRole } from '../parts/host.ts';
+import { cascadeNode } from './cascade.ts';
+import { stopsAt } from './checkers/chain.ts';
+import type { FailureState } from './checkers/states.ts';
+import { claims } from './patterns/claims.ts';
+import { reference } from './settings.ts';
+
+const split = defineNemesis({
+  name: 'split',
+  about: 'cuts the first node off from all others of its role: the same split on every seed',
+  needs: ['cut'],
+  options: [],
+  async inject({ cluster, record, inflict, skip }) {
+    const [first = ''] = cluster.nodes;
+    const others = withRole(cluster, cluster.roles[first] ?? '').slice(1);
+    if (others.length === 0) {
+      skip(`no other node has the role of ${first}`);
+      return undefined;
+    }
+    record([first], `{${first}} | {${others.join(' ')}}`);
+    await inflict(cluster.inject({ kind: 'cut', grudge: apart([[first], others]) }));
+    return undefined;
+  },
+});
+
+const none = { voters: 2, lagsByPosition: false, keepsCache: false, spreadsHotKeys: false, sheds: false } as const;
+
+/** The split at `from` seconds, and then the diagram's recovery: traffic is shifted, the cache is filled, and the network comes last. */
+function course(from: number, recovery: number): Pick<Scenario, 'faults' | 'duration'> {
+  const operator = (after: number, change: JsonObject): FaultRule => ({
+    nemesis: 'operator',
+    options: { role: 'gateway', command: { change } },
+    first: seconds(from + after),
+    lasts: seconds(60),
+  });
+  return {
+    duration: seconds(from + 10.5 + recovery),
+    faults: [
+      { nemesis: 'split', first: seconds(from), lasts: seconds(10.5) },
+      operator(7, { spreadsHotKeys: true }),
+      operator(8.5, { spreadsHotKeys: true, keepsCache: true }),
+    ],
+  };
+}
+
+const stoppingAt = (state: FailureState, settings: VariantSettings): Pick<Control, 'scenario' | 'inDocker'> => ({
+  scenario: {
+    workload: 'register',
+    // One replica cannot serve the hot key alone, and two can serve all. During a fault any value will do that was ever written.
+    workloadOptions: {
+      keys: 6,
+      operationsPerKey: 100_000,
+      readShare: 0.96,
+      distribution: 'hot',
+      hotShare: 0.92,
+      staleWithinMs: 3_600_000,
+    },
+    concurrency: 50,
+    rate: 62,
+    settle: seconds(1),
+    observeEvery: milliseconds(200),
+    settings: { heartbeatMs: 100, leaseMs: 400, ...settings },
+    ...course(2, 2.5),
+    checkers: [stopsAt(state), freshInCalm(1500, 0), crashes()],
+  },
+  inDocker: course(3, 7),
+});
+
+const only = (prevention: keyof typeof none, name: string, state: FailureState, about: string): Control => ({
+  name,
+  about,
+  ...stoppingAt(state, { ...none, [prevention]: reference[prevention] }),
+});
+
+const networkSplit = definePattern({
+  id: 'cascade/network-split',
+  title: 'Cascading Failure',
+  card: {
+    section: 'Mechanism Failure Cascade Analysis',
+    symptoms: 'No Quorum; Writes Block; Stale Data; Hotspots; Service Degraded',
+    causes: 'Network Split',
+    prevention:
+      'Proper quorum sizing (2f+1 for f failures); Replicate hot keys across multiple nodes; Add request queuing and load shedding',
+    resolution: 'Traffic Shift; Rebuild Cache; Sync Data; New Leader; Network Restore',
+    recoveryTime: 'MTTR: 5-30 minutes',
+  },
+  claims,
+  worlds: ['sim', 'docker'],
+  flaws: [
+    defineFlaw({
+      name: 'no-prevention',
+      about: 'none of the five preventions',
+      switches: none,
+      expect: ['cascade'],
+      ...stoppingAt('PartitionFailure', {}),
+    }),
+  ],
+  controls: [
+    only(
+      'voters',
+      'odd-quorum',
+      'PartitionFailure',
+      'three voters in place of two: one side of the split has a majority',
+    ),
+    only(
+      'lagsByPosition',
+      'lag-by-position',
+      'ConsensusLoss',
+      'lag is what a replica lacks, and not the age of what it has',
+    ),
+    only('keepsCache', 'keep-the-cache', 'ReplicationLag', 'the cache is kept while replicas lag'),
+    only('spreadsHotKeys', 'spread-hot-keys', 'CacheInvalidation', 'every replica answers for the hot key'),
+    only('sheds', 'shed-load', 'LoadImbalance', 'no replica is given more than it can answer in time'),
+  ],
+});
+
+export const cascade = defineTarget({
+  name: 'cascade',
+  kind: 'mechanism',
+  label: 'P5 + P2 + P11 + P12 + P9',
+  worlds: ['sim', 'docker'],
+  roles: () => ({ ...allAs('backend', numbered('n', 3)), g1: 'gateway' }),
+  defaultNodes: 4,
+  clientRole: 'gateway',
+  reference,
+  node: cascadeNode,
+  clients: {
+    register: askOnce({
+      completion: (body) =>
+        field(body, 'outcome') === 'ok' ? { type: 'ok', output: field(body, 'value') } : callCompletion(body),
+    }),
+  },
+  nemeses: [split],
+  patterns: [networkSplit],
+});

@@ -1,0 +1,43 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { measureClaims } from '../mechanisms/testing/claims.ts';
+import { provePatterns } from '../mechanisms/testing/prove-patterns.ts';
+import { asCorrected, template as second } from './cached-service/template.ts';
+import { compositions } from './index.ts';
+import { amountOf, settingsOfTemplate } from './parts/template.ts';
+import { asWritten, template as first } from './replicated-partition/template.ts';
+
+for (const target of Object.values(compositions)) provePatterns(target, [1, 2]);
+
+test('the cascade follows the diagram, but for the two arrows that need a leader before the heal', async () => {
+  const measured = Object.entries(await measureClaims(compositions.cascade, 'no-prevention', 'flawed'));
+  const others = measured.filter(([, found]) => found?.holds !== true).map(([id, found]) => [id, found?.holds]);
+  expect(others).toEqual([
+    ['cascade/recovery-new-leader', false],
+    ['cascade/recovery-network-last', false],
+  ]);
+});
+
+describe('templates', () => {
+  const document = new URL('../../../shared/spec/mechanism-specifications.md', import.meta.url);
+  test.skipIf(!existsSync(document))('are those of the document, letter for letter', () => {
+    for (const text of [first, second]) expect(readFileSync(document, 'utf8')).toContain(`yaml\n${text}\`\`\``);
+  });
+
+  test('come to the settings that they name', () => {
+    expect(asWritten).toMatchObject({ slots: 16, replicas: 3, mode: 'async', electionTimeoutMs: 150, heartbeatMs: 50 });
+    expect(asCorrected).toMatchObject({
+      browserMs: 60_000,
+      edgeMs: 300_000,
+      ttlMs: 3_600_000,
+      failureRateThreshold: 0.5,
+      rate: 1000,
+    });
+  });
+
+  test('are refused where a line is no YAML, or means nothing', () => {
+    expect(() => settingsOfTemplate(second, {})).toThrow(/line 5/);
+    expect(() => settingsOfTemplate(first, {})).toThrow('Partitioning has no setting `partitions`.');
+    expect(() => amountOf('resetMs')('3 weeks')).toThrow('is no amount');
+  });
+});

@@ -1,0 +1,89 @@
+import { crashes } from '../../../checkers/crashes.ts';
+import { linearizable } from '../../../checkers/linearizable.ts';
+import { served } from '../../../checkers/served.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
+import type { Scenario } from '../../../harness/core/pattern.ts';
+import { field, numberField } from '../../mechanisms/parts/fields.ts';
+import { often, usual, within } from '../../mechanisms/parts/scenario.ts';
+import { keptUnderFaults } from '../checkers/figures.ts';
+import { allAs, numbered } from '../parts/host.ts';
+import { configClient, configStoreNode, reference } from './config-store.ts';
+
+const scenario: Scenario = {
+  ...usual,
+  workload: 'register',
+  workloadOptions: { keys: 2 },
+  rate: 40,
+  settle: seconds(1),
+  faults: [
+    { nemesis: 'partition', options: { shape: 'isolate-primary' }, first: within(1200, 1500), lasts: seconds(1) },
+  ],
+  checkers: [crashes(), served({ medianMs: 60 })],
+};
+
+const inDocker: Partial<Scenario> = {
+  duration: seconds(8),
+  settle: seconds(2),
+  settings: { heartbeatMs: 100, leaseMs: 800, electionTimeoutMs: 600 },
+  faults: [{ nemesis: 'partition', options: { shape: 'isolate-primary' }, first: seconds(3.5), lasts: seconds(2.5) }],
+};
+
+const missingContent = definePattern({
+  id: 'config-store/missing-content',
+  title: 'A version without its content',
+  card: {
+    section: 'Valid Compositions, P5 + P2',
+    symptoms: 'Read replicas falling behind primary',
+    prevention: 'Consensus + Replication: P5 + P2: Consistent replicated state',
+  },
+  claims: [
+    keptUnderFaults(
+      'compositions/valid-consensus-replication',
+      'Consistent replicated state',
+      linearizable({ model: 'cas-register' }),
+    ),
+  ],
+  worlds: ['sim', 'docker'],
+  flaws: [
+    defineFlaw({
+      name: 'any-replica',
+      about: 'the version is agreed on, and its content is read from a replica that may not have it yet',
+      switches: { namesPosition: false },
+      expect: ['nonlinearizable', 'stale-read'],
+      scenario,
+      inDocker,
+    }),
+  ],
+  controls: [
+    {
+      name: 'all-faults',
+      about:
+        'nodes die, lose their power and are cut off, while the two mechanisms choose their leaders each for itself',
+      scenario: {
+        ...scenario,
+        rate: 80,
+        faults: [often('kill'), often('power'), often('partition', { shape: 'random' })],
+        checkers: [crashes()],
+      },
+      inDocker: { ...inDocker, rate: 30, faults: [{ ...often('kill'), first: seconds(3) }] },
+    },
+  ],
+});
+
+export const configStore = defineTarget({
+  name: 'config-store',
+  kind: 'mechanism',
+  label: 'P5 + P2',
+  worlds: ['sim', 'docker'],
+  roles: (count) => allAs('replica', numbered('n', count)),
+  defaultNodes: 3,
+  reference,
+  node: configStoreNode,
+  clients: { register: configClient },
+  /** Of the contents. */
+  leads(state) {
+    const member = field(state, 'contents');
+    return field(member, 'role') === 'primary' ? { term: numberField(member, 'epoch', 0) } : undefined;
+  },
+  patterns: [missingContent],
+});

@@ -1,0 +1,122 @@
+/** Events under a lock as a target, and its pattern: they are handled in another order than the lock was held in. */
+
+import { breaches, type Case } from '../../../checkers/breaches.ts';
+import { crashes } from '../../../checkers/crashes.ts';
+import { served } from '../../../checkers/served.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
+import type { Claim, Scenario } from '../../../harness/core/pattern.ts';
+import type { ClientFactory } from '../../../harness/core/target.ts';
+import type { History, Json, Operation } from '../../../harness/core/types.ts';
+import { askOnce } from '../../mechanisms/parts/clients.ts';
+import { field, numberField } from '../../mechanisms/parts/fields.ts';
+import { usual, within } from '../../mechanisms/parts/scenario.ts';
+import { isOk } from '../checkers/figures.ts';
+import { allAs } from '../parts/host.ts';
+import { lockedEventsNode, reference } from './locked-events.ts';
+
+const producers = ['p1', 'p2'];
+
+const ask = askOnce({
+  completion(body, { action }) {
+    const [error, token] = [field(body, 'error'), field(body, 'token')];
+    if (action === 'effects') return { type: 'ok', output: field(body, 'effects') };
+    if (error !== null) return { type: 'fail', error: String(error) };
+    return token === null ? { type: 'info', error: 'the lease ran out' } : { type: 'ok', output: { token } };
+  },
+});
+
+/** Any producer may publish for any key: that is what the lock is for. */
+const publishClient: ClientFactory = (connection, variant) => {
+  const client = ask(connection, variant);
+  return {
+    ...client,
+    invoke: (invocation, done) =>
+      client.invoke(
+        invocation.action === 'publish' ? { ...invocation, node: connection.random.pick(producers) } : invocation,
+        done,
+      ),
+  };
+};
+
+/** The acknowledged events as they were handled, each held against the highest token of its key before it. */
+function handledOf({ operations }: History): readonly Case[] {
+  const outputOf = (call: Operation | undefined): Json =>
+    call?.completion.type === 'ok' ? call.completion.output : null;
+  const tokenOf = (call: Operation): number => numberField(outputOf(call), 'token', 0);
+  const published = new Map(operations.filter(isOk).map((call) => [call.input, call]));
+  const effects = outputOf(operations.findLast((call) => call.action === 'effects' && isOk(call))) ?? [];
+  const highest = new Map<string, Operation>();
+  return (effects as readonly (readonly [key: string, id: number])[]).flatMap(([key, id]) => {
+    const call = published.get(id);
+    if (call === undefined) return [];
+    const before = highest.get(key) ?? call;
+    const isLate = tokenOf(call) < tokenOf(before);
+    if (!isLate) highest.set(key, call);
+    const breach = `Event ${id} of ${key} was published under token ${tokenOf(call)}, and handled after event ${before.input} of token ${tokenOf(before)}.`;
+    return [{ at: call.calledAt, operations: [call.index, before.index], breach: isLate ? breach : undefined }];
+  });
+}
+
+const scenario: Scenario = {
+  ...usual,
+  workload: 'publish',
+  workloadOptions: { keys: 2 },
+  rate: 40,
+  settle: seconds(2),
+  faults: [{ nemesis: 'kill', options: { role: 'broker' }, first: within(1000, 1500), lasts: within(500, 1400) }],
+  checkers: [
+    crashes(),
+    breaches({ name: 'lock-order', anomaly: 'reordered-events', what: 'events', cases: handledOf }),
+    served({ medianMs: 60 }),
+  ],
+};
+
+const noOrder: Claim = {
+  id: 'compositions/invalid-lock-events',
+  quote: "Can't guarantee order",
+  measure({ flawed, fixed }) {
+    if (flawed === undefined || fixed === undefined) return undefined;
+    const late = (run: History): number => handledOf(run).filter(({ breach }) => breach !== undefined).length;
+    // A run in which none is late guarantees nothing either.
+    if (late(flawed) === 0) return undefined;
+    return {
+      measured: `${late(flawed)} of ${handledOf(flawed).length} events were handled against the order of the lock; ${late(fixed)} of ${handledOf(fixed).length} where it is held until the broker has the event, which is no longer asynchronous`,
+      holds: true,
+    };
+  },
+};
+
+const lostOrder = definePattern({
+  id: 'locked-events/lost-order',
+  title: 'Strong Lock + Event-driven',
+  card: {
+    section: 'Invalid Compositions, P13 + P7',
+    symptoms: "Can't guarantee order",
+    causes: 'Consistency vs Async',
+  },
+  claims: [noOrder],
+  worlds: ['sim', 'docker'],
+  flaws: [
+    defineFlaw({
+      name: 'asynchronous',
+      about:
+        "the lock is given back when the event is in the outbox: the next holder's event may reach the broker first",
+      switches: { waitsForBroker: false },
+      expect: ['reordered-events'],
+      scenario,
+    }),
+  ],
+});
+
+export const lockedEvents = defineTarget({
+  name: 'locked-events',
+  kind: 'mechanism',
+  label: 'P13 + P7',
+  worlds: ['sim', 'docker'],
+  roles: () => ({ l1: 'lock', ...allAs('producer', producers), b1: 'broker', c1: 'consumer' }),
+  defaultNodes: 5,
+  reference,
+  node: lockedEventsNode,
+  clients: { publish: publishClient },
+  patterns: [lostOrder],
+});

@@ -1,0 +1,148 @@
+/** The multi-tenant service as a target, and its pattern: one tenant that takes what the others need. */
+
+import { crashes } from '../../../checkers/crashes.ts';
+import { defineFlaw, definePattern, defineTarget, defineWorkload, seconds } from '../../../harness/core/define.ts';
+import { openLoop, repeat } from '../../../harness/core/generators.ts';
+import type { Claim, Scenario } from '../../../harness/core/pattern.ts';
+import type { History, Operation } from '../../../harness/core/types.ts';
+import { nodesOf } from '../../../workloads/calls.ts';
+import { callClient } from '../../mechanisms/parts/clients.ts';
+import { numberField } from '../../mechanisms/parts/fields.ts';
+import { usual, within } from '../../mechanisms/parts/scenario.ts';
+import { callsBetween, medianMs } from '../checkers/figures.ts';
+import { inTime } from '../checkers/promises.ts';
+import { allAs, numbered } from '../parts/host.ts';
+import { multiTenantNode, reference } from './multi-tenant.ts';
+
+const tenants = defineWorkload({
+  name: 'tenants',
+  about: 'calls of several tenants, of which the first makes six in seven',
+  generator(plan) {
+    const services = nodesOf(plan, 'dependency');
+    return openLoop(
+      plan.rate,
+      repeat(({ random }) => {
+        const to = random.pick(random.chance(6 / 7) ? services.slice(0, 1) : services.slice(1));
+        return { action: 'call', key: to, input: { to } };
+      }),
+    );
+  },
+  checkers: () => [],
+});
+
+const noisy = 'd1';
+const withinMs = 110;
+const callsOfOthers = (history: History): readonly Operation[] =>
+  callsBetween(history, seconds(1.5)).filter(({ key }) => key !== noisy);
+
+const flood: Scenario = {
+  ...usual,
+  workload: 'tenants',
+  rate: 77,
+  duration: seconds(6),
+  faults: [],
+  checkers: [
+    crashes(),
+    inTime({
+      anomaly: 'noisy-neighbour',
+      when: 'Of the tenants that kept to their limits',
+      withinMs,
+      atLeast: 0.8,
+      calls: callsOfOthers,
+    }),
+  ],
+};
+
+const isolation: Claim = {
+  id: 'compositions/valid-rate-limit-bulkhead',
+  quote: 'Complete isolation',
+  measure({ fixed }) {
+    const calls = fixed === undefined ? [] : callsOfOthers(fixed);
+    if (fixed === undefined || calls.length === 0) return undefined;
+    const queries = numberField(fixed.header.variant, 'firstTenantQueries', 1);
+    const cheap = fixed.faults.length > 0 ? 'whose service hangs' : 'that asks for four times its limit';
+    const who =
+      queries > 1
+        ? `that is held to its rate and its pool, and whose calls cost the shared database ${queries} queries each`
+        : cheap;
+    return {
+      measured: `beside a tenant ${who}, the calls of the others took ${Math.round(medianMs(calls))} ms at the median; a query takes ${fixed.header.variant.queryMs} ms`,
+      holds: medianMs(calls) <= withinMs,
+    };
+  },
+};
+
+const noisyNeighbour = definePattern({
+  id: 'multi-tenant/noisy-neighbour',
+  title: 'One tenant takes what all need',
+  card: {
+    section: 'Valid Compositions, P15 + P10',
+    symptoms: 'Failure Mode: Pool exhaustion',
+    prevention: 'Rate Limit + Bulkhead: P15 + P10: Complete isolation',
+  },
+  claims: [isolation],
+  worlds: ['sim', 'docker'],
+  flaws: [
+    defineFlaw({
+      name: 'no-rate-limit',
+      about: 'pools alone: a tenant that keeps its own pool full keeps the shared database busy',
+      switches: { limitsRate: false },
+      expect: ['noisy-neighbour'],
+      scenario: flood,
+    }),
+    defineFlaw({
+      name: 'no-bulkhead',
+      about: 'limits alone: the calls of a tenant whose service hangs keep to their rate, and fill the one pool of all',
+      switches: { isPartitioned: false },
+      expect: ['noisy-neighbour'],
+      scenario: {
+        ...flood,
+        settings: { poolSize: 4 },
+        faults: [
+          {
+            nemesis: 'dependency',
+            options: { target: noisy, latencyMs: 6000 },
+            first: within(300, 500),
+            lasts: seconds(6),
+          },
+        ],
+      },
+    }),
+  ],
+  controls: [
+    {
+      name: 'costly-calls',
+      about: 'a tenant whose calls cost much: the others are slowed down, and still served',
+      scenario: {
+        ...flood,
+        duration: seconds(4),
+        settings: { firstTenantQueries: 4 },
+        checkers: [
+          crashes(),
+          inTime({
+            anomaly: 'noisy-neighbour',
+            when: 'Beside costly calls',
+            withinMs: 1200,
+            atLeast: 0.6,
+            calls: callsOfOthers,
+          }),
+        ],
+      },
+    },
+  ],
+});
+
+export const multiTenant = defineTarget({
+  name: 'multi-tenant',
+  kind: 'mechanism',
+  label: 'P15 + P10',
+  worlds: ['sim', 'docker'],
+  roles: () => ({ g1: 'caller', ...allAs('dependency', numbered('d', 3)), s1: 'database' }),
+  defaultNodes: 5,
+  clientRole: 'caller',
+  reference,
+  node: multiTenantNode,
+  clients: { tenants: callClient },
+  workloads: [tenants],
+  patterns: [noisyNeighbour],
+});

@@ -1,0 +1,40 @@
+/** The lock (P13) as a part of a host: one node is the lock service, and the others work under its leases. */
+
+import type { Environment } from '../../../harness/core/node.ts';
+import type { NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import { lockNode } from '../../mechanisms/lock/lock.ts';
+import type { Answer, Request } from '../../mechanisms/lock/messages.ts';
+import { settingsOf } from '../../mechanisms/lock/settings.ts';
+import { numberField } from '../../mechanisms/parts/fields.ts';
+import { allAs, type Host } from './host.ts';
+
+export interface Held {
+  readonly token: number;
+  /** `done` is told whether the lease had lasted until then. */
+  release(done: (hasLasted: boolean) => void): void;
+}
+
+/** `done` gets nothing where the lock was not to be had in time. */
+export type Acquire = (key: string, done: (held: Held | undefined) => void) => void;
+
+export function addLock(
+  host: Host,
+  { nodes, self, random }: Environment,
+  service: NodeId,
+  variant: VariantSettings,
+): Acquire {
+  const holder = host.add('lock', { ...allAs('holder', nodes), [service]: 'lock' }, (part) => lockNode(part, variant));
+  const ask = (request: Request, done: (answer: Answer) => void): void =>
+    holder.onRequest(request, (body) => done(body as Answer));
+  const ttlMs = settingsOf(variant).maximumTtlMs;
+  return (key, done) => {
+    const session = `${self} ${random.int(0, 2 ** 40)}`;
+    ask({ op: 'acquire', session, key, ttlMs }, (answer) => {
+      if (answer.outcome !== 'done') return done(undefined);
+      done({
+        token: numberField(answer.value, 'token', 0),
+        release: (released) => ask({ op: 'release', session, key }, ({ outcome }) => released(outcome === 'done')),
+      });
+    });
+  };
+}

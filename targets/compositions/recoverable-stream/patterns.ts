@@ -1,0 +1,58 @@
+import { crashes } from '../../../checkers/crashes.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
+import type { FaultRule } from '../../../harness/core/pattern.ts';
+import { usual, within } from '../../mechanisms/parts/scenario.ts';
+import { windows } from '../../mechanisms/stream/checkers/windows.ts';
+import { stream } from '../../mechanisms/stream/patterns.ts';
+import { keptUnderFaults } from '../checkers/figures.ts';
+import { recoverableStreamNode, reference } from './recoverable-stream.ts';
+
+const damage: FaultRule = {
+  nemesis: 'bit-flip',
+  options: { role: 'processor', file: '^snapshot-', unbounded: 'yes', bits: 1 },
+  first: within(1500, 2000),
+  lasts: within(50, 200),
+  gap: within(1000, 1400),
+};
+
+const damagedCheckpoint = definePattern({
+  id: 'recoverable-stream/damaged-checkpoint',
+  title: 'A damaged checkpoint',
+  card: {
+    section: 'Valid Compositions, P19 + P14',
+    symptoms: 'Failure Mode: State loss; Failure Mode: Corrupted snapshot',
+    prevention: 'Stream + Snapshot: P19 + P14: Recoverable stream processing',
+    resolution: 'Recovery: Previous snapshot',
+  },
+  claims: [keptUnderFaults('compositions/valid-stream-snapshot', 'Recoverable stream processing', windows())],
+  worlds: ['sim', 'docker'],
+  flaws: [
+    defineFlaw({
+      name: 'skips-the-damage',
+      about:
+        'a damaged snapshot is left out of its chain: the offset is the newest, and the windows lack what that one had',
+      switches: { deltasOnTheirBase: false },
+      expect: ['lost-events'],
+      scenario: {
+        ...usual,
+        workload: 'measurements',
+        rate: 60,
+        settle: seconds(2),
+        // Short windows that wait for long: most are in one snapshot only, and not yet at the sink.
+        settings: { windowMs: 100, slideMs: 100, latenessMs: 3000, checkpointEvery: 5 },
+        faults: [damage],
+        checkers: [crashes()],
+      },
+      inDocker: { duration: seconds(8), settle: seconds(4), faults: [{ ...damage, gap: within(2500, 3000) }] },
+    }),
+  ],
+});
+
+export const recoverableStream = defineTarget({
+  ...stream,
+  name: 'recoverable-stream',
+  label: 'P19 + P14',
+  reference,
+  node: recoverableStreamNode,
+  patterns: [damagedCheckpoint],
+});

@@ -1,0 +1,40 @@
+/** The document's Template 1, and what each of its lines sets in `sharded-store`. */
+
+import { amountOf, oneOf, settingsOfTemplate } from '../parts/template.ts';
+
+export const template = `components:
+  - mechanism: Partitioning
+    config:
+      partitions: 16
+      hash_function: consistent_hash
+      rebalance: automatic
+  - mechanism: Replication
+    config:
+      replicas: 3
+      consistency: async
+      lag_target: 100ms
+  - mechanism: Consensus
+    config:
+      algorithm: raft
+      election_timeout: 150ms
+      heartbeat: 50ms
+`;
+
+export const asWritten = settingsOfTemplate(template, {
+  Partitioning: {
+    partitions: amountOf('slots'),
+    hash_function: oneOf({ consistent_hash: { mapping: 'ring' } }),
+    rebalance: oneOf({ automatic: { concurrentMoves: 1 } }),
+  },
+  Replication: {
+    replicas: amountOf('replicas'),
+    consistency: oneOf({ async: { mode: 'async' } }),
+    // Nothing enforces a target: it is what the lag is measured against.
+    lag_target: amountOf('lagTargetMs'),
+  },
+  Consensus: {
+    algorithm: oneOf({ raft: { placesByConsensus: true } }),
+    election_timeout: amountOf('electionTimeoutMs'),
+    heartbeat: amountOf('heartbeatMs'),
+  },
+});

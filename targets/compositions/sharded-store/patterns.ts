@@ -1,0 +1,102 @@
+import { crashes } from '../../../checkers/crashes.ts';
+import { linearizable } from '../../../checkers/linearizable.ts';
+import { served } from '../../../checkers/served.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
+import type { Control, FaultRule, Scenario } from '../../../harness/core/pattern.ts';
+import { registerClient } from '../../mechanisms/partitioning/client.ts';
+import { field, numberField } from '../../mechanisms/parts/fields.ts';
+import { often, usual, within } from '../../mechanisms/parts/scenario.ts';
+import { keptUnderFaults } from '../checkers/figures.ts';
+import { allAs, numbered } from '../parts/host.ts';
+import { reference, shardedStoreNode } from './sharded-store.ts';
+
+const cutOff = (lasts: number, gap: number): FaultRule => ({
+  nemesis: 'partition',
+  options: { shape: 'isolate-primary', role: 'storage' },
+  first: within(gap, gap + 300),
+  lasts: within(lasts, lasts + 200),
+});
+
+/** The router still reaches a primary that its replicas do not. */
+export const failover: Scenario = {
+  ...usual,
+  workload: 'register',
+  workloadOptions: { keys: 10, casShare: 0.1 },
+  concurrency: 30,
+  rate: 50,
+  faults: [cutOff(1200, 1200)],
+  checkers: [crashes(), served({ medianMs: 60, recoveryMs: 1000 })],
+};
+
+export const patientInDocker = { heartbeatMs: 150, leaseMs: 900 };
+export const failoverInDocker: Partial<Scenario> = {
+  rate: 30,
+  duration: seconds(9),
+  settle: seconds(2),
+  settings: patientInDocker,
+  faults: [cutOff(3000, 3500)],
+};
+
+export const movesUnderFaults: Control = {
+  name: 'moves-under-faults',
+  about: 'slots move while machines die, lose their power, stand still and are cut off',
+  scenario: {
+    ...failover,
+    settle: seconds(1),
+    settings: { resizeEveryMs: 700 },
+    faults: [
+      often('kill'),
+      often('power', { role: 'storage' }),
+      often('pause', { target: 'primary' }),
+      often('partition', { shape: 'random' }),
+    ],
+    checkers: [crashes()],
+  },
+  inDocker: { ...failoverInDocker, settings: { ...patientInDocker, resizeEveryMs: 2000 } },
+};
+
+export const oneRegisterAKey = linearizable({ model: 'cas-register' });
+
+const shardFailover = definePattern({
+  id: 'sharded-store/shard-failover',
+  title: 'A shard loses its primary',
+  card: {
+    section: 'Valid Compositions, P1 + P2',
+    symptoms: 'Failure Mode: Split-brain risk',
+    prevention: 'Partitioning + Replication: P1 + P2: Sharded replicated storage',
+  },
+  claims: [
+    keptUnderFaults('compositions/valid-partitioning-replication', 'Sharded replicated storage', oneRegisterAKey),
+  ],
+  worlds: ['sim', 'docker'],
+  flaws: [
+    defineFlaw({
+      name: 'not-fenced',
+      about: 'a primary that is cut off from its replicas goes on serving its shard',
+      switches: { fenced: false },
+      expect: ['nonlinearizable', 'stale-read'],
+      scenario: failover,
+      inDocker: failoverInDocker,
+    }),
+  ],
+  controls: [movesUnderFaults],
+});
+
+export const shardedStore = defineTarget({
+  name: 'sharded-store',
+  kind: 'mechanism',
+  label: 'P1 + P2',
+  worlds: ['sim', 'docker'],
+  roles: (count) => ({ r1: 'router', ...allAs('storage', numbered('n', Math.max(3, count - 1))) }),
+  defaultNodes: 4,
+  clientRole: 'router',
+  reference,
+  node: shardedStoreNode,
+  clients: { register: registerClient },
+  /** Of the first shard. */
+  leads(state) {
+    const member = field(state, 's1');
+    return field(member, 'role') === 'primary' ? { term: numberField(member, 'epoch', 0) } : undefined;
+  },
+  patterns: [shardFailover],
+});

@@ -1,0 +1,106 @@
+/**
+ * Partitioning on replication (P1 + P2): the router, the shards and the placement of `partitioning`, where each shard keeps its journal
+ * in a group of replicas and runs at their primary. The placement does the same, or stands on consensus (P5).
+ */
+
+import type { Environment, Node, NodeFactory } from '../../../harness/core/node.ts';
+import { readSettings } from '../../../harness/core/settings.ts';
+import type { NodeId } from '../../../harness/core/types.ts';
+import { consensusNode } from '../../mechanisms/consensus/consensus.ts';
+import { createPlacement } from '../../mechanisms/partitioning/placement.ts';
+import { createRouter } from '../../mechanisms/partitioning/router.ts';
+import { reference as partitioning, settingsOf } from '../../mechanisms/partitioning/settings.ts';
+import { createShard } from '../../mechanisms/partitioning/shard.ts';
+import { field } from '../../mechanisms/parts/fields.ts';
+import { replicationNode } from '../../mechanisms/replication/replication.ts';
+import { reference as replication } from '../../mechanisms/replication/settings.ts';
+import { allAs, createHost, numbered, timersOf, withRole } from '../parts/host.ts';
+import { createDirectory } from './directory.ts';
+import { agreedGroup, replicatedGroup } from './groups.ts';
+import { type CreateService, createStandby, type Standby } from './standby.ts';
+
+const own = {
+  /** In use at first; one more joins and leaves where `resizeEveryMs` says so. */
+  shards: 2,
+  replicas: 3,
+  placesByConsensus: false,
+} as const;
+
+export const reference = {
+  ...partitioning,
+  ...replication,
+  ...own,
+  slots: 16,
+  virtualNodes: 32,
+  copyMs: 5,
+  heartbeatMs: 80,
+} as const;
+
+const placement = 'm1';
+const lookEvery = 100_000_000;
+
+export const shardedStoreNode: NodeFactory = (environment, variant) => {
+  const { self, timers } = environment;
+  const settings = settingsOf(variant);
+  const { shards: inUse, replicas, placesByConsensus } = readSettings(own, variant);
+  const [machines, routers] = [withRole(environment, 'storage'), withRole(environment, 'router')];
+  const shards = numbered('s', inUse + 1);
+  const roles = { [placement]: 'placement', ...allAs('router', routers), ...allAs('shard', shards) };
+
+  const host = createHost(environment);
+  const services = new Map<NodeId, Standby>();
+  const members = new Map<NodeId, Node>();
+  const directory = createDirectory(environment, ({ from, to, body }) => services.get(to)?.onMessage(from, body));
+  const environmentOf = (service: NodeId): Environment => ({
+    ...environment,
+    self: service,
+    roles,
+    nodes: Object.keys(roles),
+    network: directory.networkOf(service),
+    timers: timersOf(timers, `service ${service}`),
+  });
+
+  const router = routers.includes(self) ? createRouter(environmentOf(self), settings, shards, () => false) : undefined;
+  if (router !== undefined) services.set(self, { look: () => 1, onMessage: router.onMessage });
+
+  for (const [first, service] of [...shards, placement].entries()) {
+    const group = Array.from({ length: replicas }, (_, next) => machines[(first + next) % machines.length] as NodeId);
+    if (!group.includes(self)) continue;
+    const [factory, groupOf] =
+      service === placement && placesByConsensus ? [consensusNode, agreedGroup] : [replicationNode, replicatedGroup];
+    const member = host.add(service, allAs('replica', group), (part) => factory(part, variant));
+    const create: CreateService = (fenced, open) =>
+      service === placement
+        ? createPlacement(fenced, settings, shards, (command) => command, open)
+        : createShard(fenced, settings, shards.slice(0, inUse), open);
+    members.set(service, member);
+    services.set(service, createStandby(environmentOf(service), groupOf(member), create));
+  }
+
+  /** What has not changed is said only now and then, for those who have missed it. */
+  const look = (turn: number, before: string): void => {
+    const terms = Object.fromEntries([...services].map(([name, service]) => [name, service.look()]));
+    const now = Object.values(terms).join();
+    if (now !== before || turn % 4 === 0) directory.announce(terms);
+    timers.set('look', lookEvery, () => look(turn + 1, now));
+  };
+
+  return {
+    start() {
+      host.start();
+      look(0, '');
+    },
+    onMessage(from, body) {
+      if (!directory.hear(from, body)) host.onMessage(from, body);
+    },
+    onRequest: (body, reply) =>
+      router === undefined ? reply({ error: 'ask a router' }) : router.onRequest(body, reply),
+    inspect: () =>
+      Object.fromEntries(
+        [...members].map(([name, member]) => {
+          const state = member.inspect();
+          return [name, { role: field(state, 'role'), epoch: field(state, 'epoch'), visible: field(state, 'visible') }];
+        }),
+      ),
+  };
+};

@@ -1,0 +1,128 @@
+import { crashes } from '../../../checkers/crashes.ts';
+import { defineFlaw, definePattern, defineTarget, defineWorkload, seconds } from '../../../harness/core/define.ts';
+import { repeat, stagger } from '../../../harness/core/generators.ts';
+import type { Claim } from '../../../harness/core/pattern.ts';
+import type { ClientFactory } from '../../../harness/core/target.ts';
+import type { Completion, History, Operation } from '../../../harness/core/types.ts';
+import { registerClient } from '../../mechanisms/partitioning/client.ts';
+import { ownersOf, slotOf } from '../../mechanisms/partitioning/ring.ts';
+import { numberField } from '../../mechanisms/parts/fields.ts';
+import { usual } from '../../mechanisms/parts/scenario.ts';
+import { callsInFault, medianMs, percent, shareOf, tookMs } from '../checkers/figures.ts';
+import { inTime } from '../checkers/promises.ts';
+import { numbered } from '../parts/host.ts';
+import { shardedStore } from '../sharded-store/patterns.ts';
+
+const reference = { ...shardedStore.reference, shards: 7, slots: 64, heartbeatMs: 200, leaseMs: 600 } as const;
+
+const shards = numbered('s', reference.shards);
+const owners = ownersOf(shards, reference);
+const keyOfEachShard = shards.flatMap(
+  (shard) => numbered('k', 200).find((key) => owners[slotOf(key, reference.slots)] === shard) ?? [],
+);
+
+const wideWrites = defineWorkload({
+  name: 'wide-writes',
+  about: 'writes to one shard, and writes to all shards at once',
+  generator: ({ rate }) =>
+    stagger(
+      rate,
+      repeat(({ random }) =>
+        random.chance(0.3)
+          ? { action: 'write-all', input: keyOfEachShard }
+          : { action: 'write-one', input: [random.pick(keyOfEachShard)] },
+      ),
+    ),
+  checkers: () => [],
+});
+
+const wideClient: ClientFactory = (connection, variant) => ({
+  invoke({ input }, done) {
+    const keys = input as readonly string[];
+    const completions: Completion[] = [];
+    for (const key of keys)
+      registerClient(connection, variant).invoke({ action: 'write', key, input: connection.process }, (completion) => {
+        if (completions.push(completion) < keys.length) return;
+        done(
+          completions.every(({ type }) => type === 'ok')
+            ? completion
+            : { type: 'info', error: 'not all shards have answered' },
+        );
+      });
+  },
+  close() {},
+});
+
+const writesOf = (history: History, kind: string): readonly Operation[] =>
+  callsInFault(history).filter(({ action }) => action === kind);
+
+const oneSlowDisk = (byMs: number, from: number, lasts: number) => ({
+  duration: seconds(from + lasts),
+  faults: [{ nemesis: 'disk-slow', options: { role: 'storage', byMs }, first: seconds(from), lasts: seconds(lasts) }],
+  checkers: [
+    crashes(),
+    inTime({
+      anomaly: 'latency-explosion',
+      when: 'Of the writes to all shards while one disk was slow',
+      withinMs: byMs,
+      atLeast: 0.6,
+      calls: (history) => writesOf(history, 'write-all'),
+    }),
+  ],
+});
+
+const explosion: Claim = {
+  id: 'compositions/invalid-sync-replication-scale',
+  quote: 'Latency explosion',
+  measure({ flawed, fixed }) {
+    if (flawed === undefined || fixed === undefined || writesOf(flawed, 'write-all').length === 0) return undefined;
+    const byMs = numberField(flawed.faults[0]?.options ?? null, 'byMs', 0);
+    const slow = (kind: string): number => shareOf(writesOf(flawed, kind), (write) => tookMs(write) >= byMs);
+    const [sync, majority] = [medianMs(writesOf(flawed, 'write-all')), medianMs(writesOf(fixed, 'write-all'))];
+    return {
+      measured: `one disk that is ${byMs} ms slower held up ${percent(slow('write-one'))} of the writes to one shard and ${percent(slow('write-all'))} of those to all ${shards.length}; these took ${Math.round(sync)} ms at the median, and ${Math.round(majority)} ms where a majority is enough`,
+      holds: sync > 3 * majority && slow('write-all') > slow('write-one'),
+    };
+  },
+};
+
+const latencyExplosion = definePattern({
+  id: 'sync-shards/latency-explosion',
+  title: 'Sync Replication + High Scale',
+  card: {
+    section: 'Invalid Compositions, P2(sync) + P1(many)',
+    symptoms: 'Latency explosion',
+    causes: 'Coordination overhead',
+  },
+  claims: [explosion],
+  worlds: ['sim', 'docker'],
+  flaws: [
+    defineFlaw({
+      name: 'synchronous',
+      about:
+        'a write waits for every replica, and not for a majority: one slow disk holds up every write to all shards',
+      switches: { mode: 'sync' },
+      expect: ['latency-explosion'],
+      scenario: {
+        ...usual,
+        workload: 'wide-writes',
+        concurrency: 10,
+        rate: 25,
+        settle: 0,
+        ...oneSlowDisk(100, 2.5, 2.5),
+      },
+      inDocker: { rate: 8, settings: { heartbeatMs: 400, leaseMs: 1500 }, ...oneSlowDisk(300, 5, 8) },
+    }),
+  ],
+});
+
+export const syncShards = defineTarget({
+  ...shardedStore,
+  name: 'sync-shards',
+  label: 'P2 + P1',
+  defaultNodes: 8,
+  reference,
+  clients: { ...shardedStore.clients, 'wide-writes': wideClient },
+  workloads: [wideWrites],
+  patterns: [latencyExplosion],
+});
