@@ -1,7 +1,7 @@
 // Everything that a clone needs to run: compiled folders, the two programs that run inside containers, the report's app.
 // It begins from nothing each time, so that no file of a folder that has moved can linger in the package.
 import { spawnSync } from 'node:child_process';
-import { chmodSync, rmSync } from 'node:fs';
+import { chmodSync, copyFileSync, rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 
@@ -27,6 +27,8 @@ await build({
 });
 
 run('reports/html/build.mjs');
+
+copyFileSync('claims/claims.tsv', 'dist/claims/claims.tsv');
 
 chmodSync('dist/harness/cli/main.js', 0o755);
 

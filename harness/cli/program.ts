@@ -237,6 +237,17 @@ const commands: Readonly<Record<string, CommandRow>> = {
     examples: ['pitchpole mutate lock', 'pitchpole mutate store --changed main --min-score 80'],
     work: async () => (await import('./commands/mutate.ts')).mutate,
   },
+  claims: {
+    about: 'put the claims of the document to the test, and write one page with the verdict and the evidence of each',
+    takes: ['[id...]', 'claims, or beginnings of their ids; all where none is given'],
+    options: [
+      option('--with <run...>', 'folders of runs on containers, for the claims about real time'),
+      option('-o, --output <file>', 'where the page goes (default: .pitchpole/claims.html; none where ids are given)'),
+      json,
+    ],
+    examples: ['pitchpole claims', 'pitchpole claims retry/success-formula', 'pitchpole claims tables/recovery'],
+    work: async () => (await import('./commands/claims.ts')).claims,
+  },
   check: {
     about:
       "judge stored histories: ours, Jepsen's, Knossos', elle-cli's, Porcupine's, Plume's, AWDIT's, dbcop's; .gz too",

@@ -10,6 +10,7 @@ import { gzipSync } from 'node:zlib';
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { render } from 'preact-render-to-string';
+import type { JudgedClaim } from '../../harness/core/claims.ts';
 import type { Finding, SuiteResult } from '../../harness/core/finding.ts';
 import type { MutationResult } from '../../harness/core/mutants.ts';
 import { findingPage } from '../model.ts';
@@ -17,6 +18,7 @@ import { statusGlyphs, statusWords } from '../text.ts';
 import { assets } from './assets.ts';
 import { pack } from './columnar.ts';
 import { Chain } from './view/chain.ts';
+import { ClaimsPage } from './view/claims-page.ts';
 import { Foot, Head } from './view/frame.ts';
 import { IndexPage, type PreviousStatuses } from './view/index-page.ts';
 import { MutantsPage } from './view/mutants-page.ts';
@@ -67,6 +69,14 @@ export function renderIndex(
     data: '',
   });
 }
+
+export const renderClaims = (claims: readonly JudgedClaim[], version: string): string =>
+  document({
+    title: 'The claims of the document',
+    kind: 'index',
+    body: render(html`<div id="page"><${ClaimsPage} claims=${claims} version=${version} /></div>` as VNode),
+    data: '',
+  });
 
 const hashOf = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 

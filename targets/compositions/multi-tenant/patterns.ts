@@ -5,6 +5,7 @@ import { defineFlaw, definePattern, defineTarget, defineWorkload, seconds } from
 import { openLoop, repeat } from '../../../harness/core/generators.ts';
 import type { Claim, Scenario } from '../../../harness/core/pattern.ts';
 import type { History, Operation } from '../../../harness/core/types.ts';
+import type { Checker } from '../../../harness/core/verdict.ts';
 import { nodesOf } from '../../../workloads/calls.ts';
 import { callClient } from '../../mechanisms/parts/clients.ts';
 import { numberField } from '../../mechanisms/parts/fields.ts';
@@ -35,22 +36,24 @@ const withinMs = 110;
 const callsOfOthers = (history: History): readonly Operation[] =>
   callsBetween(history, seconds(1.5)).filter(({ key }) => key !== noisy);
 
+const othersWithin = (limitMs: number, atLeast = 0.8): readonly Checker[] => [
+  crashes(),
+  inTime({
+    anomaly: 'noisy-neighbour',
+    when: 'Of the tenants that kept to their limits',
+    withinMs: limitMs,
+    atLeast,
+    calls: callsOfOthers,
+  }),
+];
+
 const flood: Scenario = {
   ...usual,
   workload: 'tenants',
   rate: 77,
   duration: seconds(6),
   faults: [],
-  checkers: [
-    crashes(),
-    inTime({
-      anomaly: 'noisy-neighbour',
-      when: 'Of the tenants that kept to their limits',
-      withinMs,
-      atLeast: 0.8,
-      calls: callsOfOthers,
-    }),
-  ],
+  checkers: othersWithin(withinMs),
 };
 
 const isolation: Claim = {
@@ -58,7 +61,8 @@ const isolation: Claim = {
   quote: 'Complete isolation',
   measure({ fixed }) {
     const calls = fixed === undefined ? [] : callsOfOthers(fixed);
-    if (fixed === undefined || calls.length === 0) return undefined;
+    // On containers a busy machine slows all tenants down as well.
+    if (fixed?.header.world !== 'sim' || calls.length === 0) return undefined;
     const queries = numberField(fixed.header.variant, 'firstTenantQueries', 1);
     const cheap = fixed.faults.length > 0 ? 'whose service hangs' : 'that asks for four times its limit';
     const who =
@@ -89,11 +93,19 @@ const noisyNeighbour = definePattern({
       switches: { limitsRate: false },
       expect: ['noisy-neighbour'],
       scenario: flood,
+      // A call passes four processes: the queue at the database has to be far longer than any wait for a processor.
+      inDocker: {
+        rate: 28,
+        duration: seconds(12),
+        settings: { queryMs: 70, rate: 3, poolSize: 20 },
+        checkers: othersWithin(800),
+      },
     }),
     defineFlaw({
       name: 'no-bulkhead',
       about: 'limits alone: the calls of a tenant whose service hangs keep to their rate, and fill the one pool of all',
       switches: { isPartitioned: false },
+      inDocker: { rate: 42, settings: { poolSize: 4, rate: 30 }, checkers: othersWithin(800) },
       expect: ['noisy-neighbour'],
       scenario: {
         ...flood,
@@ -117,17 +129,9 @@ const noisyNeighbour = definePattern({
         ...flood,
         duration: seconds(4),
         settings: { firstTenantQueries: 4 },
-        checkers: [
-          crashes(),
-          inTime({
-            anomaly: 'noisy-neighbour',
-            when: 'Beside costly calls',
-            withinMs: 1200,
-            atLeast: 0.6,
-            calls: callsOfOthers,
-          }),
-        ],
+        checkers: othersWithin(1200, 0.6),
       },
+      inDocker: { rate: 35, settings: { firstTenantQueries: 3 }, checkers: othersWithin(1900, 0.6) },
     },
   ],
 });

@@ -1,0 +1,45 @@
+/** The verdicts on the document's claims in words, for the terminal and the page. */
+import { type ClaimStatus, claimStatuses, type JudgedClaim } from '../harness/core/claims.ts';
+import { countText, plural, visible } from './text.ts';
+
+export const claimWords: Readonly<
+  Record<ClaimStatus, { readonly glyph: string; readonly word: string; readonly meaning: string }>
+> = {
+  confirmed: {
+    glyph: '✓',
+    word: 'confirmed',
+    meaning: 'An experiment showed it, under the circumstances that its row names.',
+  },
+  refuted: {
+    glyph: '✕',
+    word: 'refuted',
+    meaning: 'An experiment showed a case in which it is wrong as it is written.',
+  },
+  undecided: {
+    glyph: '?',
+    word: 'undecided',
+    meaning: 'It was measured, and the figures neither confirm nor refute it.',
+  },
+  'out-of-reach': {
+    glyph: '–',
+    word: 'out of reach',
+    meaning: 'No experiment here could decide it: a price, a past event, advice.',
+  },
+  'not-tried': { glyph: '○', word: 'not tried', meaning: 'An experiment could speak to it, and none was made.' },
+};
+
+export const countOf = (claims: readonly JudgedClaim[], wanted: ClaimStatus): number =>
+  claims.filter(({ status }) => status === wanted).length;
+
+export function tallyText(claims: readonly JudgedClaim[]): string {
+  const counts = claimStatuses
+    .filter((status) => countOf(claims, status) > 0)
+    .map((status) => `${countText(countOf(claims, status))} ${claimWords[status].word}`);
+  return `${plural(claims.length, 'claim')}: ${counts.join(', ')}`;
+}
+
+export const claimLines = ({ status, id, line, claim, because }: JudgedClaim): readonly string[] => [
+  ` ${claimWords[status].glyph} ${id}  ${claimWords[status].word}`,
+  `     line ${line}: ${claim}`,
+  `     ${visible(because)}`,
+];

@@ -1,0 +1,52 @@
+/** The document with its evidence: what was refuted first, and then every claim in the document's order. */
+import { html } from 'htm/preact';
+import type { VNode } from 'preact';
+import { claimStatuses, type JudgedClaim } from '../../../harness/core/claims.ts';
+import { claimWords, countOf, tallyText } from '../../claims.ts';
+import { visible } from '../../text.ts';
+import { Table } from './table.ts';
+
+export function ClaimsPage({ claims, version }: { claims: readonly JudgedClaim[]; version: string }): VNode {
+  const required = claims.filter(({ isRequired }) => isRequired);
+  const refuted = claims.filter(({ status }) => status === 'refuted');
+  const chapters = [...new Set(claims.map(({ chapter }) => chapter))];
+  return html`<main class="still index claims">
+    <header class="verdict held"><p class="crumb">pitchpole ${version}</p>
+      <h1><span class="name">“Mechanism Specifications”: its claims, with their evidence</span></h1>
+      <p class="sentence">${tallyText(claims)}.</p>
+      <p class="meaning">The list of claims, their wording and their kinds are model-labelled, and so is which experiment speaks to which claim.</p>
+    </header>
+    <${Table} label="What the verdicts mean" heads=${['verdict', 'all', 'core', 'meaning']}>${claimStatuses.map(
+      (
+        status,
+      ) => html`<tr><th scope="row" class=${`status ${status}`}>${claimWords[status].glyph} ${claimWords[status].word}</th>
+        <td>${countOf(claims, status)}</td><td>${countOf(required, status)}</td><td>${claimWords[status].meaning}</td></tr>`,
+    )}<//>
+    <details><summary>How to read a verdict</summary><ul>${readings.map((text) => html`<li>${text}</li>`)}</ul></details>
+    ${refuted.length === 0 ? null : html`<h2>Refuted</h2><ul class="refutations">${refuted.map(({ id, claim, line }) => html`<li><a href=${`#${id}`}>${claim}</a> <span class="of">line ${line}</span></li>`)}</ul>`}
+    <p class="filter needs-js"><label>Filter <input type="search" id="filter" placeholder="cache confirmed, core …" /></label> <span id="filter-count" role="status"></span></p>
+    ${chapters.map((name) => {
+      const own = claims.filter(({ chapter }) => chapter === name);
+      return html`<section class="mechanism"><h2>${name} <span class="of">${tallyText(own)}</span></h2><ul class="tiles">${own.map(tile)}</ul></section>`;
+    })}
+  </main>` as VNode;
+}
+
+const readings = [
+  'Core claims are the failure patterns, detections, preventions, resolutions, guarantees and formulas, and the tables of recovery times, scaling limits, performance and selection. Each has a measurement or a reason.',
+  'Experiments run our own implementations of the mechanisms, and not the products that the document names. Unless a row says “on containers” they run in the simulator, on three seeds that have to agree; what work costs there is a setting.',
+  'A guarantee is confirmed where it held in those runs. That is no proof.',
+  'A claim that says what to watch is confirmed where that quantity tells a failing run from a sound one.',
+  'A recommended choice is confirmed where it does what it is chosen for. Whether it is the best one is not measured.',
+  'A range of times is read as a limit: sooner confirms it.',
+];
+
+function tile({ id, line, kind, claim, status, because, command, isRequired }: JudgedClaim): VNode {
+  const { glyph, word } = claimWords[status];
+  const words = [id, kind, claim, word, isRequired ? 'core' : ''].join(' ').toLowerCase();
+  return html`<li class=${`tile ${status}`} id=${id} data-words=${words}>
+    <span class=${`status ${status}`}><span aria-hidden="true">${glyph}</span> ${word}</span>
+    <div>${claim}<div class="of">line ${line} · ${kind} · <a href=${`#${id}`}>${id}</a></div></div>
+    <div>${visible(because)}${command === undefined ? null : html`<code class="command">${command}</code>`}</div>
+  </li>` as VNode;
+}
