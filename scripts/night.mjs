@@ -45,6 +45,23 @@ runStages({
     const needs = node('scripts/container-needs.mjs');
     return needs === 0 ? vitest('--config', 'vitest.night.config.ts') : needs;
   },
+  /** The page of the document's claims; those about real time are measured on containers first. */
+  claims() {
+    const timed = [
+      'consensus/split-brain',
+      'replication/async-loss',
+      'cache/eviction',
+      'proxy/bottleneck',
+      'circuit-breaker/false-positive',
+    ];
+    const results = '.pitchpole/claims-on-containers';
+    const needs = node('scripts/container-needs.mjs');
+    if (needs !== 0) return first(needs, pitchpole('claims'));
+    return first(
+      pitchpole('run', ...timed, '--world', 'docker', '-j', '1', '--results', results),
+      pitchpole('claims', '--with', results),
+    );
+  },
   /** The patterns of Redis on its fork. */
   valkey: () =>
     node('scripts/container-needs.mjs') || pitchpole('run', 'redis', '--world', 'docker', '--image', 'valkey'),

@@ -1,6 +1,6 @@
 /** M11: Cache. */
 
-import { milliseconds, seconds } from '../../harness/core/define.ts';
+import { seconds } from '../../harness/core/define.ts';
 import type { Scenario } from '../../harness/core/pattern.ts';
 import { callsBetween, shareOf } from '../../targets/compositions/checkers/figures.ts';
 import { allAs, numbered } from '../../targets/compositions/parts/host.ts';
@@ -113,13 +113,17 @@ export const cacheRows = rowsOf('cache/', {
   }),
   'stampede-detect-misses': rises('cache everybody-loads', total('cache_misses_total'), 1.5),
   'stampede-prevent-background': varying(
-    peak('cache_store_queue_length'),
+    {
+      what: 'most queries for one key at the store at once, after the first second',
+      of: (history) =>
+        greatest(notesOf<{ same: number }>(history, 'load').map(({ at, same }) => (at > seconds(1) ? same : 0))),
+    },
     [
       'where popular keys expire, and everybody loads them',
       reads({
         rate: 300,
         concurrency: 60,
-        observeEvery: milliseconds(20),
+
         duration: seconds(4),
         workloadOptions: { ...onlyReads, keys: 3 },
         settings: { refresh: 'none', jitter: 0 },

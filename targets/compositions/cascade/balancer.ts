@@ -25,7 +25,7 @@ const patience = 1_500_000_000;
 export function createBalancer(environment: Environment, calls: Calls<Json>, settings: Settings): Balancer {
   const { clock, random, note } = environment;
   const backends = createBackends(environment, {
-    ...proxySettings({ sheds: settings.sheds, mostRequests: 8, rise: 1, fall: 2 }),
+    ...proxySettings({ sheds: settings.sheds, mostRequests: 7, rise: 1, fall: 2 }),
     get algorithm() {
       return settings.spreadsHotKeys ? 'least-connections' : 'consistent-hash';
     },

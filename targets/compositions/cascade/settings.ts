@@ -10,7 +10,7 @@ export const reference = {
   ttlMs: 500,
   /** What a read costs a replica, and from when on the breaker holds it for slow. */
   readMs: 25,
-  slowCallMs: 320,
+  slowCallMs: 460,
 
   /** 2f+1, so that one side of a split has a majority. */
   voters: 3,

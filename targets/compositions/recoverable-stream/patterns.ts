@@ -9,7 +9,7 @@ import { recoverableStreamNode, reference } from './recoverable-stream.ts';
 
 const damage: FaultRule = {
   nemesis: 'bit-flip',
-  options: { role: 'processor', file: '^snapshot-', unbounded: 'yes', bits: 1 },
+  options: { role: 'processor', file: 'snapshot-', unbounded: 'yes', bits: 1 },
   first: within(1500, 2000),
   lasts: within(50, 200),
   gap: within(1000, 1400),
@@ -43,7 +43,11 @@ const damagedCheckpoint = definePattern({
         faults: [damage],
         checkers: [crashes()],
       },
-      inDocker: { duration: seconds(8), settle: seconds(4), faults: [{ ...damage, gap: within(2500, 3000) }] },
+      inDocker: {
+        duration: seconds(10),
+        settle: seconds(4),
+        faults: [{ ...damage, first: seconds(3), gap: seconds(6) }],
+      },
     }),
   ],
 });

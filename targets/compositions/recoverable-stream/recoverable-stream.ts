@@ -1,6 +1,6 @@
 /**
  * A stream on snapshots (P19 + P14): the nodes of `stream`, whose checkpoints are chains of a whole snapshot and changes. A processor
- * goes on from the last one that it can read, if need be from nothing: the source has all that came after it.
+ * goes on from the last one that it can read, if need be from nothing: the sources have all that came after it.
  */
 
 import type { NodeFactory } from '../../../harness/core/node.ts';
@@ -23,9 +23,9 @@ export const reference = { ...stream, ...saving } as const;
 
 export const recoverableStreamNode: NodeFactory = (environment, variant) => {
   if (environment.roles[environment.self] !== 'processor') return streamNode(environment, variant);
-  const [source, sink] = ['source', 'sink'].flatMap((role) => withRole(environment, role)) as [NodeId, NodeId];
+  const [sink] = withRole(environment, 'sink') as [NodeId];
   const settings = settingsOf(variant);
-  return createProcessor(environment, source, sink, settings, {
+  return createProcessor(environment, withRole(environment, 'source'), sink, settings, {
     ...readSettings(saving, variant),
     snapshotEvery: settings.checkpointEvery,
   });
