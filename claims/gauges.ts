@@ -1,3 +1,5 @@
+/** What is read off a run, as one number. NaN where the run does not show it. */
+
 import { seconds } from '../harness/core/define.ts';
 import { increasesOf, quantile } from '../harness/core/series.ts';
 import type { History, Nanos, Operation } from '../harness/core/types.ts';

@@ -1,3 +1,5 @@
+/** Evidence from failure patterns: their flaws, controls, signals, resolutions and claims. */
+
 import { defined } from '../harness/core/defined.ts';
 import { assert } from '../harness/core/errors.ts';
 import type { Flaw } from '../harness/core/pattern.ts';

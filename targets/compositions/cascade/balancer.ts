@@ -1,3 +1,5 @@
+/** The gateway's way to the replicas: the health checks and the choice of `proxy`, and a circuit breaker for each replica. */
+
 import type { Environment } from '../../../harness/core/node.ts';
 import type { Json } from '../../../harness/core/types.ts';
 import { type Breaker, createBreaker } from '../../mechanisms/circuit-breaker/breaker.ts';

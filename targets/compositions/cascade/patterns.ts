@@ -1,3 +1,5 @@
+/** The cascade as a target: one scenario, run without any prevention, with each alone, and with all. */
+
 import { crashes } from '../../../checkers/crashes.ts';
 import {
   defineFlaw,

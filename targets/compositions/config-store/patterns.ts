@@ -1,3 +1,5 @@
+/** The configuration store as a target, and its pattern: a version that is in force before its content is where it is read. */
+
 import { crashes } from '../../../checkers/crashes.ts';
 import { linearizable } from '../../../checkers/linearizable.ts';
 import { served } from '../../../checkers/served.ts';

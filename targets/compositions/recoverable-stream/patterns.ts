@@ -1,3 +1,5 @@
+/** The recoverable stream as a target, and its pattern: a checkpoint that is damaged while the processor is down. */
+
 import { crashes } from '../../../checkers/crashes.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
 import type { FaultRule } from '../../../harness/core/pattern.ts';

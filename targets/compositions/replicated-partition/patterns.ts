@@ -1,3 +1,5 @@
+/** Template 1 as a target. As it is written it is the flawed variant; the reference differs in one line, and waits for a replica. */
+
 import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
 import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';

@@ -1,6 +1,11 @@
+/** Sharded replicated storage as a target: every key is one register, whichever machine fails and wherever its slot moves. */
+
+import { breaches } from '../../../checkers/breaches.ts';
+import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
 import { crashes } from '../../../checkers/crashes.ts';
 import { linearizable } from '../../../checkers/linearizable.ts';
 import { served } from '../../../checkers/served.ts';
+import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
 import type { Control, FaultRule, Scenario } from '../../../harness/core/pattern.ts';
 import { registerClient } from '../../mechanisms/partitioning/client.ts';
@@ -37,6 +42,24 @@ export const failoverInDocker: Partial<Scenario> = {
   faults: [cutOff(3000, 3500)],
 };
 
+/** A move that is forgotten half way leaves a slot to nobody, and so breaks no register. */
+const everyKeyHasAShard = breaches({
+  name: 'owned',
+  anomaly: 'orphaned-slot',
+  what: 'keys',
+  cases({ operations }) {
+    const last = new Map(operations.filter(({ phase }) => phase === 'final').map((read) => [read.key, read]));
+    return [...last.values()].map(({ key, index, calledAt, completion }) => ({
+      at: calledAt,
+      operations: [index],
+      breach:
+        completion.type === 'fail'
+          ? `With all faults healed, ${key} could not be read: ${completion.error}.`
+          : undefined,
+    }));
+  },
+});
+
 export const movesUnderFaults: Control = {
   name: 'moves-under-faults',
   about: 'slots move while machines die, lose their power, stand still and are cut off',
@@ -50,7 +73,7 @@ export const movesUnderFaults: Control = {
       often('pause', { target: 'primary' }),
       often('partition', { shape: 'random' }),
     ],
-    checkers: [crashes()],
+    checkers: [crashes(), onlyAsPlanned(unlessTooBusy(everyKeyHasAShard))],
   },
   inDocker: { ...failoverInDocker, settings: { ...patientInDocker, resizeEveryMs: 2000 } },
 };

@@ -1,3 +1,8 @@
+/**
+ * Synchronous replication under many shards (P2 + P1), which the document calls invalid. A write waits for the slowest replica of
+ * each shard that it touches: the more shards, the surer one of them is slow.
+ */
+
 import { crashes } from '../../../checkers/crashes.ts';
 import { defineFlaw, definePattern, defineTarget, defineWorkload, seconds } from '../../../harness/core/define.ts';
 import { repeat, stagger } from '../../../harness/core/generators.ts';

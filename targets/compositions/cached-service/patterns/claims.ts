@@ -1,3 +1,5 @@
+/** What the lines of Template 2 come to when it runs. */
+
 import { parseDocument } from 'yaml';
 import type { Claim } from '../../../../harness/core/pattern.ts';
 import type { History } from '../../../../harness/core/types.ts';

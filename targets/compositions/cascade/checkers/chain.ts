@@ -43,6 +43,8 @@ function judge(history: History, last: FailureState): Verdict {
   // Hotspots are a matter of load, and a shrunk run has next to none.
   if (times.PartitionFailure === undefined || history.header.story !== undefined)
     return abstained(name, 'not judged: there was no split under load');
+  if (history.header.changed?.duration !== undefined)
+    return abstained(name, 'not judged: the chain and its recovery need the length of their own run');
   const reached = inOrderOfTime(times, failureStates);
   const allowed = failureStates.slice(0, failureStates.indexOf(last) + 1);
   const path = reached.map((state) => `${state} (${inSeconds(times[state])})`).join(' → ');
