@@ -20,9 +20,9 @@ export function onRead(replica: Replica, key: string, reply: (answer: Answer) =>
     return;
   }
   leadership.reads.push({ key, round: leadership.round + 1, reply });
-  confirmSoon(replica, leadership);
   // A cluster of one has its majority already.
-  if (replica.members.counts && replica.members.majority === 1) leadership.confirmed = leadership.round;
+  if (replica.members.counts && replica.members.majority === 1) leadership.confirmed = ++leadership.round;
+  else confirmSoon(replica, leadership);
   serveReads(replica);
 }
 

@@ -37,11 +37,14 @@ function turnsOf(history: History): readonly Turn[] {
 const isOn = ({ caller, circuit }: Move, call: Pick<Call, 'caller' | 'instance'>): boolean =>
   call.caller === caller && (circuit === '*' || call.instance === circuit);
 
-/** What it may have counted without the client knowing. */
-const lostDuring = (history: History, turn: Turn): number =>
-  lostCalls(history).filter(
-    (lost) => isOn(turn, lost) && lost.calledAt <= turn.at && lost.calledAt >= turn.since - toleranceOf(history),
-  ).length;
+/** What it may have counted without the client knowing. A call may have waited for a paused caller, even after its client had gone. */
+function lostDuring(history: History, turn: Turn): number {
+  let since = turn.since - toleranceOf(history);
+  for (const { nemesis, nodes, from, until = history.endedAt } of history.faults.toReversed())
+    if (nemesis === 'pause' && nodes.includes(turn.caller) && until >= since) since = Math.min(since, from);
+  return lostCalls(history).filter((lost) => isOn(turn, lost) && lost.calledAt <= turn.at && lost.returnedAt >= since)
+    .length;
+}
 
 type Judge = (history: History, settings: Settings, turn: Turn) => Omit<Anomaly, 'at'> | undefined;
 
@@ -108,9 +111,12 @@ function* refusals(history: History, { rampMs }: Settings, turns: readonly Turn[
   }
 }
 
+/** The way from a client and back, at its slowest. */
+const roundTrip = milliseconds(160);
+
 /** A caller that is well ends each call in time, whatever becomes of the dependency. */
 function* overdue(history: History, { callTimeoutMs }: Settings): Iterable<Anomaly> {
-  const patience = milliseconds(callTimeoutMs) + 4 * toleranceOf(history);
+  const patience = milliseconds(callTimeoutMs) + roundTrip + 4 * toleranceOf(history);
   const faults = history.faults.filter(({ skipped }) => skipped === undefined);
   for (const { index, action, node, calledAt, returnedAt = calledAt } of history.operations) {
     if (action !== 'call' || returnedAt - calledAt <= patience) continue;
@@ -176,25 +182,32 @@ const reopening: Checker = rates({
   claim: { atLeast: 0.5 },
   pooled: true,
   optional: true,
-  samples: (history) => letThrough(history, 0.5, 1),
+  samples: (history) => letThrough(history, 0.5, 1, true),
 });
 
-/** Of each ramp the calls from one share of its time to another. */
-function letThrough(history: History, from: number, to: number): Sample[] {
+/**
+ * Of each ramp the calls from one share of its time to another.
+ *
+ * @param withOpen also those that may have been let through and ended later: refusals come back at once, and would outnumber them
+ */
+function letThrough(history: History, from: number, to: number, withOpen = false): Sample[] {
   const lasts = milliseconds(promisesOf(history).rampMs);
   const turns = turnsOf(history);
   return turns.flatMap((turn, place): Sample[] => {
     if (turn.from !== 'HalfOpen' || turn.to !== 'Closed') return [];
     const next = turns.slice(place + 1).find((one) => one.caller === turn.caller && one.circuit === turn.circuit);
     const until = Math.min(turn.at + to * lasts, next?.at ?? history.endedAt);
+    const isIn = (call: Pick<Call, 'caller' | 'instance' | 'calledAt'>): boolean =>
+      isOn(turn, call) && call.calledAt > turn.at + from * lasts && call.calledAt < until;
     const asked = callsOf(history).filter(
-      (call) => isOn(turn, call) && call.calledAt > turn.at + from * lasts && call.returnedAt < until,
+      (call) => isIn(call) && (call.returnedAt < until || (withOpen && call.outcome !== 'rejected')),
     );
     const passed = asked.filter(({ outcome }) => outcome !== 'rejected');
+    const lost = withOpen ? lostCalls(history).filter(isIn).length : 0;
     if (asked.length === 0) return [];
     const what = `${circuitOf(turn)} after it closed at ${inMs(turn.at)}`;
     const operations = passed.slice(0, 5).map(({ index }) => index);
-    return [{ what, events: passed.length, trials: asked.length, at: turn.at, operations }];
+    return [{ what, events: passed.length + lost, trials: asked.length + lost, at: turn.at, operations }];
   });
 }
 
