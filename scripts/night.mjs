@@ -51,7 +51,7 @@ runStages({
       'consensus/split-brain',
       'replication/async-loss',
       'cache/eviction',
-      'proxy/bottleneck',
+
       'circuit-breaker/false-positive',
     ];
     const results = '.pitchpole/claims-on-containers';

@@ -2,7 +2,7 @@
 
 import { metricsOf } from '../../harness/core/series.ts';
 import { compared, grows, onlyTold, ratio, shrinks, varying } from '../comparisons.ts';
-import { advice, counterexample, type Evidence, needs, remarked, rowsOf, untried } from '../evidence.ts';
+import { advice, beyond, type Evidence, needs, remarked, rowsOf, untried } from '../evidence.ts';
 import { failures, type Gauge, greatest, latency, messagesPerCall, peak, throughput } from '../gauges.ts';
 import { claimed, detects, keeps, shows } from '../patterns.ts';
 import { fault, fixed, flatOut, flawed, loaded, onlyWrites, type Setup } from '../setups.ts';
@@ -91,9 +91,8 @@ export const partitioningRows = rowsOf('partitioning/', {
     'It takes a workload of posts and followers; here a celebrity is one hot key.',
   ),
   'vitess-horizontal-sharding vitess-automatic-rebalancing vitess-range-sharding vitess-hash-sharding': needs('Vitess'),
-  'pinterest-consistent-hashing': remarked(
-    counterexample(shows('partitioning shard-mapper')),
-    'This is about the code that the document prints, and not about what Pinterest runs.',
+  'pinterest-consistent-hashing': beyond(
+    'It says what one company runs. The code that the document prints for it is a modulo (partitioning/pinterest-mapper-code).',
   ),
   'pinterest-mapper-code pinterest-mapper-virtual-nodes': claimed(
     'partitioning all-at-once',

@@ -8,7 +8,7 @@ import { field, numberField } from '../../targets/mechanisms/parts/fields.ts';
 import { atMost, compared, grows, rises, shrinks, varying } from '../comparisons.ts';
 import { advice, beyond, type Evidence, remarked, rowsOf, untried } from '../evidence.ts';
 import { failures, greatest, latency, noted, peak, total } from '../gauges.ts';
-import { cures, detects, onContainers, resolves, shows } from '../patterns.ts';
+import { cures, detects, resolves, shows } from '../patterns.ts';
 import { fault, flawed, loaded, type Setup } from '../setups.ts';
 
 export const proxied = (changes: Partial<Scenario> = {}): Setup =>
@@ -25,7 +25,9 @@ const handshakes = (evidence: Evidence): Evidence =>
   remarked(evidence, 'A handshake is modelled as 6 ms of work; there is no real TLS.');
 const noTls = untried('The reference models a handshake as a fixed time of work, and has no real TLS.');
 export const deadBackendIsLeft = shows('proxy no-checks');
-export const proxyLatency = onContainers('proxy one-proxy', 'proxy/added-latency');
+export const proxyLatency = untried(
+  'What a request costs the proxy of the reference is a setting, on containers too. It takes a real proxy.',
+);
 export const bottleneck = shows('proxy one-proxy');
 
 export const proxyRows = rowsOf('proxy/', {
