@@ -6,10 +6,11 @@ import { checkers as generalCheckers } from '../checkers/index.ts';
 import { nemeses as generalNemeses } from '../nemeses/index.ts';
 import { targets as own } from '../targets/index.ts';
 import { libraries } from '../targets/libraries/index.ts';
+import { systems } from '../targets/systems/index.ts';
 import { workloads as generalWorkloads } from '../workloads/index.ts';
 import type { Target } from './core/target.ts';
 
-export const targets = { ...own, ...libraries } as const;
+export const targets = { ...own, ...systems, ...libraries } as const;
 
 type Targets = typeof targets;
 type Named = { readonly name: string };

@@ -5,7 +5,7 @@
  * - `shape`: `halves` (the default), `isolate-primary`, `isolate-random`, `majorities-ring`, `bridge`, `one-way`, or
  *   `random` (any of these).
  * - `companions` (isolate-…, 0): how many others share the cut-off side. `spare` (isolate-random): `primary` leaves the
- *   primary out of the choice.
+ *   primary out of the choice. `node` (isolate-random): this one, in place of a choice.
  * - `of` (one-way, `random`): `primary` or `random`; `direction` (one-way, `either`): `deaf` (hears nobody) or `mute`
  *   (nobody hears it).
  * - `role`: only nodes of this role are parted. `patienceMs` (2000): how long to wait for a primary.
@@ -30,7 +30,7 @@ export const partition = defineNemesis({
   name: 'partition',
   about: 'cuts the network between nodes: halves, one node alone, overlapping majorities, a bridge, one way only',
   needs: ['cut'],
-  options: ['shape', 'companions', 'spare', 'of', 'direction', 'role', 'patienceMs'],
+  options: ['shape', 'companions', 'spare', 'node', 'of', 'direction', 'role', 'patienceMs'],
   async inject(context, options) {
     const wanted = choiceOption(options, 'shape', [...shapes, 'random'], 'halves');
     const nodes = candidates(context.cluster, options);
@@ -57,6 +57,7 @@ const draw: Readonly<Record<(typeof shapes)[number], Drawing>> = {
     return primary === undefined ? undefined : alone(context, primary, nodes, options);
   },
   'isolate-random': async (context, nodes, options) => {
+    if (options.node !== undefined) return alone(context, choiceOption(options, 'node', nodes, ''), nodes, options);
     const spared = choiceOption(options, 'spare', ['nobody', 'primary'], 'nobody') === 'primary';
     const primary = spared ? await findPrimary(context, options) : undefined;
     if (spared && primary === undefined) return undefined;

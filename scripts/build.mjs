@@ -2,6 +2,7 @@
 // It begins from nothing each time, so that no file of a folder that has moved can linger in the package.
 import { spawnSync } from 'node:child_process';
 import { chmodSync, copyFileSync, rmSync } from 'node:fs';
+import { posix, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 
@@ -24,6 +25,23 @@ await build({
   logLevel: 'warning',
   // Libraries that still ask for modules in the old way need a `require`.
   banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" },
+});
+
+// Every command and every worker thread loads the real systems, and as one file they cost a fraction of their many modules.
+const systems = resolve('dist/targets/systems');
+const leaveOthersOut = ({ path, resolveDir }) => {
+  const from = relative(systems, resolve(resolveDir, path)).replaceAll(sep, posix.sep);
+  return from.startsWith('..') ? { path: from, external: true } : undefined;
+};
+await build({
+  entryPoints: [resolve(systems, 'index.js')],
+  outdir: systems,
+  allowOverwrite: true,
+  bundle: true,
+  platform: 'node',
+  format: 'esm',
+  logLevel: 'warning',
+  plugins: [{ name: 'systems-only', setup: (plugin) => plugin.onResolve({ filter: /^\.\./ }, leaveOthersOut) }],
 });
 
 run('reports/html/build.mjs');

@@ -62,6 +62,14 @@ runStages({
       pitchpole('claims', '--with', results),
     );
   },
+  /** Every real system. `PITCHPOLE_SHARD=2/4` does a part, and `PITCHPOLE_SEEDS=3` asks for three acquittals. */
+  systems: () =>
+    node('scripts/container-needs.mjs') ||
+    pitchpole('images', 'build') ||
+    pitchpole('run', 'systems', '--world', 'docker', '--fail-on', 'unknown'),
+  /** The patterns of etcd on its newest release. */
+  'etcd-3.7': () =>
+    node('scripts/container-needs.mjs') || pitchpole('run', 'etcd', '--world', 'docker', '--image', 'etcd-3.7'),
   /** The patterns of Redis on its fork. */
   valkey: () =>
     node('scripts/container-needs.mjs') || pitchpole('run', 'redis', '--world', 'docker', '--image', 'valkey'),

@@ -1,5 +1,6 @@
 /** The targets that ship with pitchpole, by name. A new one is one folder and one line here. */
 import { compositions } from './compositions/index.ts';
+/** The mechanisms and compositions that ship with pitchpole, by name. A new one is one folder and one line here. */
 import { batch } from './mechanisms/batch/patterns.ts';
 import { bulkhead } from './mechanisms/bulkhead/patterns.ts';
 import { cache } from './mechanisms/cache/patterns.ts';
@@ -21,11 +22,6 @@ import { sampling } from './mechanisms/sampling/patterns.ts';
 import { shadow } from './mechanisms/shadow/patterns.ts';
 import { snapshot } from './mechanisms/snapshot/patterns.ts';
 import { stream } from './mechanisms/stream/patterns.ts';
-import { etcd } from './systems/etcd/patterns.ts';
-import { kafka } from './systems/kafka/patterns.ts';
-import { patroni } from './systems/patroni/patterns.ts';
-import { postgres } from './systems/postgres/patterns.ts';
-import { redis } from './systems/redis/patterns.ts';
 
 export const targets = {
   consensus,
@@ -50,9 +46,4 @@ export const targets = {
   stream,
   'fan-out': fanOut,
   ...compositions,
-  etcd,
-  postgres,
-  patroni,
-  redis,
-  kafka,
 } as const;

@@ -3,6 +3,7 @@ import { append } from './append.ts';
 import { bank } from './bank.ts';
 import { calls } from './calls.ts';
 import { counter, growOnlyCounter } from './counters.ts';
+import { deliveries } from './deliveries.ts';
 import { echo } from './echo.ts';
 import { broadcast, growOnlySet } from './gossip.ts';
 import { kafka } from './kafka.ts';
@@ -23,6 +24,7 @@ export const workloads = {
   rows,
   bank,
   set,
+  deliveries,
   calls,
   publish,
   lock,

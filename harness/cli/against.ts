@@ -23,7 +23,13 @@ export const imageFlags = (image: string | undefined): readonly string[] =>
 function madeFrom(target: Target, image: string): Target {
   const { system, name } = target;
   if (system !== undefined) {
-    return { ...target, system: { ...system, container: (...given) => ({ ...system.container(...given), image }) } };
+    // What runs beside the system from a recipe of its own, such as the back-ends of a proxy, stays as it is.
+    const beside = system.image === undefined ? [] : (system.images ?? []).map((recipe) => recipe.name);
+    const container: typeof system.container = (...given) => {
+      const setting = system.container(...given);
+      return beside.includes(setting.image) ? setting : { ...setting, image };
+    };
+    return { ...target, system: { ...system, container } };
   }
   throw new HarnessError({
     code: 'bad-usage',

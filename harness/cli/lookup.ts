@@ -56,10 +56,13 @@ export function findPattern(registry: Registry, id: string): Chosen {
   });
 }
 
-/** The patterns that the filters name, each a target or a pattern; all where there are no filters. */
+/** As a filter: all real systems, unless a target has this name. */
+const allSystems = 'systems';
+
+/** The patterns that the filters name, each a target or a pattern; all where there are no filters. Untested targets only by name. */
 export function choosePatterns(registry: Registry, filters: readonly string[], grep: string | undefined): Chosen[] {
   const all = allPatterns(registry);
-  const names = [...Object.keys(registry.targets), ...all.map(({ pattern }) => pattern.id)];
+  const names = [allSystems, ...Object.keys(registry.targets), ...all.map(({ pattern }) => pattern.id)];
   for (const filter of filters) {
     if (names.includes(filter)) continue;
     throw new HarnessError({
@@ -69,9 +72,12 @@ export function choosePatterns(registry: Registry, filters: readonly string[], g
     });
   }
   const expression = grep === undefined ? undefined : new RegExp(grep, 'i');
+  const wantsSystems = filters.includes(allSystems) && !Object.hasOwn(registry.targets, allSystems);
+  const isImplied = ({ kind, untested }: Target): boolean =>
+    untested === undefined && (filters.length === 0 || (wantsSystems && kind === 'system'));
   const chosen = all.filter(
     ({ target, pattern }) =>
-      (filters.length === 0 || filters.includes(target.name) || filters.includes(pattern.id)) &&
+      (isImplied(target) || filters.includes(target.name) || filters.includes(pattern.id)) &&
       (expression === undefined || expression.test(pattern.id) || expression.test(pattern.title)),
   );
   if (chosen.length === 0 && expression !== undefined) {

@@ -93,7 +93,7 @@ const json = option('--json', 'print one JSON document');
 const commands: Readonly<Record<string, CommandRow>> = {
   run: {
     about: 'run failure patterns: each must convict its flawed variant and acquit the fixed one',
-    takes: ['[filter...]', 'targets or patterns; all where none is given'],
+    takes: ['[filter...]', 'targets, patterns, or `systems` for all real systems; all where none is given'],
     options: [
       ...settings(...(Object.keys(table) as SettingName[])),
       config,

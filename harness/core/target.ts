@@ -126,6 +126,8 @@ export interface HealthCheck {
 /** How the image of a system is made: Debian packages, and what else it needs, upon the base image. */
 export interface ImageRecipe {
   readonly name: string;
+  /** In place of the base image: what several have in common, such as a JDK, is made and stored once. */
+  readonly upon?: ImageRecipe;
   readonly packages: readonly string[];
   /** Packages that this release of Debian lacks are taken from its backports. */
   readonly backports?: boolean;
@@ -133,6 +135,12 @@ export interface ImageRecipe {
   readonly published?: string;
   /** What Maven Central has, as `group:artifact:version`: with all that they need they are in `/opt/<name>/libs`. */
   readonly jars?: readonly string[];
+  /** Packages of conda-forge, as `name=version`: their programs are in `/opt/<name>/conda/bin`. */
+  readonly conda?: readonly string[];
+  /** Commands in Go, as `package@version`: compiled into `/opt/<name>/go`. */
+  readonly go?: readonly string[];
+  /** Wheels of PyPI, as `name==version`: unpacked into `/opt/<name>/wheels`. */
+  readonly wheels?: readonly string[];
   /** For bash, as root: run once in the new image, such as to make an empty database with which every run begins. */
   readonly prepare?: string;
 }
@@ -142,6 +150,8 @@ export interface System {
   readonly image?: ImageRecipe;
   /** More of them, where its containers run from several. Only those are made that a container names. */
   readonly images?: readonly ImageRecipe[];
+  /** One cluster keeps a small machine busy, as several JVMs do: a suite never runs two such at once. */
+  readonly isHeavy?: boolean;
   /** `addresses` are the nodes' host names on the private network. */
   container(node: NodeId, nodes: readonly NodeId[], variant: VariantSettings): SystemContainer;
   /** Containers beside the nodes, by their host names, such as a database. No fault is aimed at them, and they have to live. */
@@ -201,6 +211,8 @@ export interface Target {
   readonly worlds: readonly WorldKind[];
   /** The command that installs what its nodes need and is not there; undefined where nothing is missing. */
   install?(): string | undefined;
+  /** Why its authors have never run it. `list` and `doctor` say so, and it runs only where it is named. */
+  readonly untested?: string;
   /** Node ids and what each is for, for a cluster of `count`. */
   roles(count: number): Readonly<Record<NodeId, string>>;
   readonly defaultNodes: number;

@@ -14,9 +14,14 @@ export interface StoredImage {
   readonly isCurrent: boolean;
 }
 
+const layersOf = (recipe: ImageRecipe): readonly ImageRecipe[] => [
+  recipe,
+  ...(recipe.upon === undefined ? [] : layersOf(recipe.upon)),
+];
+
 /** @param recipes those of all targets that there are */
 export async function storedImages(engine: Engine, recipes: readonly ImageRecipe[]): Promise<StoredImage[]> {
-  const wanted = new Set([baseReference(), ...recipes.map(referenceOf)]);
+  const wanted = new Set([baseReference(), ...recipes.flatMap(layersOf).map(referenceOf)]);
   const all = await engine.listImages({ filters: { label: [imageLabel] } });
   // Whoever builds upon one of ours inherits its label.
   const own = all.filter(({ RepoTags }) => (RepoTags ?? []).every((tag) => /^(pitchpole\/|<none>)/.test(tag)));

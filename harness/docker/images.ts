@@ -16,7 +16,7 @@ import type { ImageRecipe, System } from '../core/target.ts';
 import { credentialsFor, registryOf } from './credentials.ts';
 import { backportsSource, copyNode, download, furnish, mergedFolders, unpack } from './debian-root.ts';
 import { drain, type Engine, imageLabel, reasonOf, statusOf } from './engine.ts';
-import { fetchJars } from './jars.ts';
+import { fetchPrograms, programsOf } from './programs.ts';
 import { tarball } from './tarball.ts';
 
 /** Changes when the way of making images changes, so that old ones are not mistaken for new. */
@@ -68,7 +68,7 @@ const preparation = ({ prepare }: ImageRecipe): readonly string[] =>
 const ingredients = (recipe: ImageRecipe): readonly string[] => [
   ...recipe.packages,
   ...(recipe.backports === true ? ['backports'] : []),
-  ...(recipe.jars ?? []),
+  ...programsOf(recipe),
   ...preparation(recipe),
 ];
 
@@ -79,9 +79,11 @@ export async function targetImage(recipe: ImageRecipe, { engine, progress }: Ima
   if (await exists(engine, reference)) return reference;
   const { published } = recipe;
   if (published !== undefined && (await pull(engine, published, progress)) === undefined) return published;
-  progress?.(`making the image of ${recipe.name} (${recipe.packages.join(', ')})`);
+  const below = recipe.upon === undefined ? base : await targetImage(recipe.upon, { engine, progress });
+  const contents = [...recipe.packages, ...programsOf(recipe)];
+  progress?.(`making the image of ${recipe.name}${contents.length === 0 ? '' : ` (${contents.join(', ')})`}`);
   try {
-    await layerUpon(engine, reference, recipe, base, progress);
+    await layerUpon(engine, reference, recipe, below, progress);
   } catch (cause) {
     throw imageError(recipe.name, cause);
   }
@@ -105,7 +107,7 @@ export async function foreignImage(reference: string, { engine, progress }: Imag
 
 /** The tag that a target's image has on this machine, whether or not it is there. */
 export const referenceOf = (recipe: ImageRecipe): string =>
-  `pitchpole/${recipe.name}:${hashOf(baseReference(), ...ingredients(recipe))}`;
+  `pitchpole/${recipe.name}:${hashOf(recipe.upon === undefined ? baseReference() : referenceOf(recipe.upon), ...ingredients(recipe))}`;
 
 /** The same of the base image. */
 export const baseReference = (): string =>
@@ -186,20 +188,22 @@ async function layerUpon(
   await inFolder(async (folder) => {
     const src = ['Dockerfile'];
     const lines = [`FROM ${base}`];
-    if (present === undefined) {
+    const hasPackages = recipe.packages.length > 0;
+    if (hasPackages && present === undefined) {
       if (recipe.backports === true) lines.push(`RUN ${backportsSource} > /etc/apt/sources.list.d/backports.list`);
       lines.push(`RUN ${installLine(recipe.packages)}`);
-    } else {
+    } else if (hasPackages && present !== undefined) {
       const packages = await download(folder, recipe, progress);
       const missing = packages.filter((file) => !present.includes(file.split('/').pop()?.split('_')[0] as string));
       await packLayer(missing, folder);
       src.push('layer.tar');
       lines.push('ADD layer.tar /');
     }
-    if (recipe.jars !== undefined) {
-      await fetchJars(recipe.jars, folder, join(folder, 'libs'), progress);
-      src.push('libs');
-      lines.push(`COPY libs /opt/${recipe.name}/libs`);
+    for (const fetched of await fetchPrograms(recipe, folder, progress)) {
+      // As an archive, which keeps links and modes.
+      await execa('tar', ['-C', folder, '--owner=0', '--group=0', '-cf', join(folder, `${fetched}.tar`), fetched]);
+      src.push(`${fetched}.tar`);
+      lines.push(`ADD ${fetched}.tar /opt/${recipe.name}/`);
     }
     await writeFile(join(folder, 'Dockerfile'), dockerfile(recipe.name, [...lines, ...preparation(recipe)]));
     // The engine repeats each step, and this one is a whole script.

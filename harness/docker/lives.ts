@@ -87,7 +87,8 @@ export function createLives(
         const took = Math.round(performance.now() - began);
         return join([{ took: true, how: `${id}: started, answers after ${took} ms` }, ...more]);
       }
-      await pause(10);
+      // Each question takes processor time from a node that is slow to start.
+      await pause(Math.min(500, Math.max(10, (performance.now() - runsSince) / 10)));
     }
     if (killedAgain()) return again;
     // It was started all the same: the history has the crash, and tells whether a fault excuses it.

@@ -117,12 +117,15 @@ function createLook(node: Node, { listeners, mainPort, otherPorts = [] }: Waitin
   let seen: { elsewhere?: Trouble | undefined; hopeless: boolean } = { hopeless: false };
   let [ports, lines, lookedAt] = ['', -1, -Infinity];
   let [portsSince, linesSince] = [0, 0];
+  /** Then there is nothing more to find out, and looking costs the agent processor time. */
+  let isInPlace = false;
   return async () => {
-    if (performance.now() - lookedAt < lookEveryMs) return seen;
+    if (isInPlace || performance.now() - lookedAt < lookEveryMs) return seen;
     // An agent that does not know is no reason to give a node up.
     const open = (await listeners(node.id).catch(() => undefined)) ?? [];
     const now = performance.now();
     lookedAt = now;
+    isInPlace = open.some(({ port, local }) => port === mainPort && !local);
     const text = JSON.stringify(open);
     if (text !== ports) [ports, portsSince] = [text, now];
     if (node.lines() !== lines) [lines, linesSince] = [node.lines(), now];

@@ -1,5 +1,21 @@
+import { existsSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
 import { HarnessError } from '../core/errors.ts';
 import type { Target } from '../core/target.ts';
+
+const imageTools = [
+  ['jars', 'mvn'],
+  ['conda', 'micromamba'],
+  ['go', 'go'],
+  ['wheels', 'pip3'],
+] as const;
+
+/** Whether the package managers are there with which its image is made. */
+export const hasImageTools = ({ system }: Pick<Target, 'system'>, path = process.env.PATH ?? ''): boolean =>
+  imageTools.every(
+    ([source, tool]) =>
+      system?.image?.[source] === undefined || path.split(delimiter).some((folder) => existsSync(join(folder, tool))),
+  );
 
 /** @throws HarnessError that says what to install, where a target's nodes need it and it is not there */
 export function refuseUninstalled({ name, install }: Pick<Target, 'name' | 'install'>): void {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { inLanes } from './lanes.ts';
+import { inLanes, inLanesByWeight } from './lanes.ts';
 
 const kindOf = (piece: string): string => piece.charAt(0);
 
@@ -35,4 +35,20 @@ describe('inLanes', () => {
     await expect(inLanes(['a1', 'a2', 'a3'], 1, kindOf, work)).rejects.toThrow('a1 broke');
     expect(order).toEqual(['a1']);
   });
+});
+
+test('heavy pieces are never under way together, and light ones are done beside them', async () => {
+  const running = new Set<string>();
+  const seen: string[] = [];
+  await inLanesByWeight(
+    ['l1', 'h1', 'h2', 'h3'],
+    2,
+    (piece) => kindOf(piece) === 'h',
+    async (piece) => {
+      seen.push([...running.add(piece)].join(' '));
+      await Promise.resolve();
+      running.delete(piece);
+    },
+  );
+  expect(seen).toEqual(['h1', 'h1 l1', 'h2', 'h3']);
 });

@@ -19,7 +19,7 @@ import { coverageOf } from './coverage.ts';
 import { type ExamineOptions, examine } from './examine.ts';
 import { examineLive } from './examine-live.ts';
 import { type FlawRuns, findingOfFlaw } from './flaw-finding.ts';
-import { inLanes } from './lanes.ts';
+import { inLanes, inLanesByWeight } from './lanes.ts';
 import { createPool, defaultWorkers } from './pool.ts';
 import { createProgressFile, type FlawProgress, lengthOf, type Progress, progressKey } from './progress.ts';
 import { createPlanner, type Plan } from './repeats.ts';
@@ -299,8 +299,8 @@ async function inSimulator(
 async function inContainers(jobs: readonly Job[], options: SuiteOptions, finish: Finish): Promise<void> {
   const { world, registry, parallel = 2, createDockerWorld, repeat = 1 } = options;
   const createWorld = createDockerWorld === undefined ? {} : { createWorld: createDockerWorld };
-  const inOrder = (): string => 'any';
-  await inLanes(jobs, parallel, inOrder, async (job) => {
+  const isHeavy = ({ target }: Job): boolean => target.system?.isHeavy === true;
+  await inLanesByWeight(jobs, parallel, isHeavy, async (job) => {
     job.report.began ??= performance.now();
     finish(job, await examineLive({ ...job, world, repeat, registries: registry, ...createWorld }));
   });

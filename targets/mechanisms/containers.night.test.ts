@@ -1,20 +1,20 @@
-/** Every mechanism and system on containers: each flaw is convicted within three runs, and the reference is acquitted of all three. */
+/** Every mechanism on containers: each flaw is convicted within three runs, and the reference is acquitted of all three. */
 
 import { describe, expect, test } from 'vitest';
 import type { Flaw, Target } from '../../harness/core/target.ts';
-import { flawsOf, isControl, scenarioOf, variantOf } from '../../harness/run/circumstances.ts';
+import { isControl, scenarioOf, variantOf } from '../../harness/run/circumstances.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { nemeses, targets, workloads } from '../../harness/shipped.ts';
 import { isSame, testOf } from '../../harness/suite/repeats.ts';
 
 const seeds = [1, 2, 3];
-const tried: readonly Target[] = Object.values(targets).filter(({ kind }: Target) => kind !== 'library');
+const tried: readonly Target[] = Object.values(targets).filter(({ kind }: Target) => kind === 'mechanism');
 const flaws = tried.flatMap((target) =>
   target.patterns
     .filter(({ worlds }) => worlds.includes('docker'))
     .flatMap((pattern) =>
       // The controls of mechanisms are runs of the simulator.
-      (target.kind === 'system' ? flawsOf(pattern) : pattern.flaws).map((flaw: Flaw) => ({
+      pattern.flaws.map((flaw: Flaw) => ({
         name: `${pattern.id} ${flaw.name}`,
         target,
         pattern,

@@ -30,10 +30,18 @@ export async function doctor(context: Context, name: string | undefined, flags: 
     means: `Node ${process.versions.node}, nothing else needed`,
   };
   const containers = engine.some(({ world }) => world === 'docker') ? faultsOfLoad('docker') : [];
-  const findings = [simulator, ...engine, ...containers, ...faultsKnown()];
+  const findings = [simulator, ...engine, ...untestedAmong(registry, name), ...containers, ...faultsKnown()];
   context.stdout.write(flags.json ? `${JSON.stringify({ findings }, null, 2)}\n` : inWords(context, findings));
   return findings.every(({ ok, never }) => ok || never) ? 0 : exitCodes.missing;
 }
+
+/** Nothing is amiss with the machine for that. Exported for its test. */
+export const untestedAmong = ({ targets }: Pick<Registry, 'targets'>, only: string | undefined): Diagnosis[] =>
+  Object.values(targets).flatMap(({ name, untested }) =>
+    untested === undefined || name !== (only ?? name)
+      ? []
+      : [{ name, ok: false, never: true, means: `untested here: ${untested}` }],
+  );
 
 /** Those that a cluster of this target needs, in its reference variant. */
 function imagesOf({ system, roles, defaultNodes, reference }: Target): (ImageRecipe | string)[] {

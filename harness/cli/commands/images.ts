@@ -40,7 +40,7 @@ export async function images(
   const unknown = names.find((name) => !Object.hasOwn(targets, name));
   if (unknown !== undefined) throw noSuch('target', unknown, Object.keys(targets), 'no-match');
   const recipes = (name: string): readonly ImageRecipe[] => recipesOf((targets[name] as Target).system);
-  const all = Object.keys(targets).flatMap(recipes);
+  const all = [...new Set(Object.keys(targets).flatMap(recipes))];
   const engine = connectEngine();
   await requireEngine(engine);
   const isNamed = names.length > 0;
@@ -90,4 +90,4 @@ async function ofChosen(engine: Engine, { all, recipes, isNamed }: Chosen): Prom
 }
 
 const lineOf = ({ name, reference, id, bytes }: StoredImage): string =>
-  `${name.padEnd(10)}  ${(reference ?? id.replace('sha256:', '').slice(0, 12)).padEnd(34)}  ${String(Math.round(bytes / 1e6)).padStart(5)} MB`;
+  `${name.padEnd(12)}  ${(reference ?? id.replace('sha256:', '').slice(0, 12)).padEnd(35)}  ${String(Math.round(bytes / 1e6)).padStart(5)} MB`;

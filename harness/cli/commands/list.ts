@@ -22,10 +22,10 @@ export async function list(context: Context, { config, reporter, json = reporter
 function asData({ targets, workloads, nemeses, checkers }: Registry) {
   return {
     targets: Object.values(targets).map(
-      ({ name, kind, label, worlds, defaultNodes, reference, clients, patterns }) => ({
+      ({ name, kind, label, untested, worlds, defaultNodes, reference, clients, patterns }) => ({
         name,
         kind,
-        ...defined({ label }),
+        ...defined({ label, untested }),
         worlds,
         nodes: defaultNodes,
         reference,
@@ -47,8 +47,9 @@ function asData({ targets, workloads, nemeses, checkers }: Registry) {
 function asText({ targets, workloads, nemeses, checkers }: Registry, { stdout }: Context): string {
   const { bold, dim, cyan } = new Chalk({ level: stdout.colors });
   const lines: string[] = [];
-  for (const { name, kind, label, worlds, patterns } of Object.values(targets)) {
+  for (const { name, kind, label, untested, worlds, patterns } of Object.values(targets)) {
     lines.push(`${bold(name)}  ${dim(`${kind}${label === undefined ? '' : ` ${label}`}, in ${worlds.join(' and ')}`)}`);
+    if (untested !== undefined) lines.push(`  untested here: ${untested}`);
     for (const pattern of patterns) {
       lines.push(`  ${cyan(pattern.id)}  ${pattern.title}`);
       for (const flaw of flawsOf(pattern)) lines.push(`      ${flaw.name}: ${flaw.about}`);

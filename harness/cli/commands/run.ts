@@ -4,7 +4,7 @@
 
 import { HarnessError } from '../../core/errors.ts';
 import { isPlanned } from '../../run/circumstances.ts';
-import { refuseUninstalled } from '../../run/uninstalled.ts';
+import { hasImageTools, refuseUninstalled } from '../../run/uninstalled.ts';
 import { comparison, onImage } from '../against.ts';
 import type { Context } from '../context.ts';
 import { type Chosen, choosePatterns, openProject, type Project } from '../lookup.ts';
@@ -140,7 +140,10 @@ function inWorld(chosen: readonly Chosen[], world: Settings['world'], filters: r
 function installed(chosen: readonly Chosen[], filters: readonly string[], settings: Settings): readonly Chosen[] {
   if (filters.length === 0) {
     const asPlanned = isPlanned(overridesOf(settings));
-    return chosen.filter(({ target }) => target.install?.() === undefined && (asPlanned || target.kind !== 'library'));
+    return chosen.filter(
+      ({ target }) =>
+        target.install?.() === undefined && hasImageTools(target) && (asPlanned || target.kind !== 'library'),
+    );
   }
   for (const { target } of chosen) refuseUninstalled(target);
   return chosen;

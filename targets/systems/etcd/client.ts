@@ -123,9 +123,9 @@ export function classify({ action }: Pick<Invocation, 'action'>, error: GatewayE
 const consistency = (variant: VariantSettings): { serializable?: true } =>
   variant.serializableReads === true ? { serializable: true } : {};
 
-interface Range {
+export interface Range {
   readonly kvs?: readonly { readonly key: string; readonly value: string; readonly mod_revision: string }[];
 }
 
-const encode = (text: string): string => Buffer.from(text).toString('base64');
-const parse = (base64: string): Json => JSON.parse(Buffer.from(base64, 'base64').toString()) as Json;
+export const encode = (text: string): string => Buffer.from(text).toString('base64');
+export const parse = (base64: string): Json => JSON.parse(Buffer.from(base64, 'base64').toString()) as Json;

@@ -17,6 +17,14 @@ export const timing = { heartbeatMs: 100, electionTimeoutMs: 1000 };
 
 export const system: System = {
   image: { name: 'etcd', packages: ['etcd-server'] },
+  images: [
+    {
+      name: 'etcd-3.7',
+      packages: [],
+      go: ['go.etcd.io/etcd/server/v3@v3.7.3'],
+      prepare: 'ln -s /opt/etcd-3.7/go/server /usr/local/bin/etcd',
+    },
+  ],
   container(node, nodes) {
     const peer = (id: NodeId): string => `http://${id}:${peerPort}`;
     return {

@@ -9,8 +9,10 @@ import { splitBrain } from '../../../checkers/split-brain.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
 import type { Control, FaultRule, Scenario } from '../../../harness/core/target.ts';
 import { allOfRole } from '../parts/scenarios.ts';
+import { expiredLock, lockReference } from '../parts/versioned.ts';
 import { registerClient, setClient, transactionClient } from './client.ts';
 import { leads, system, timing } from './cluster.ts';
+import { lockClient } from './lock.ts';
 
 const section = 'M5: Consensus (P5), Common Failure Patterns';
 
@@ -132,10 +134,14 @@ export const etcd = defineTarget({
   worlds: ['docker'],
   roles: allOfRole('member'),
   defaultNodes: 3,
-  reference: { serializableReads: false },
+  reference: { serializableReads: false, ...lockReference },
   system,
-  clients: { register: registerClient, set: setClient, 'txn-list-append': transactionClient },
+  clients: { register: registerClient, set: setClient, 'txn-list-append': transactionClient, lock: lockClient },
   leads,
   facts: () => ({ electionTimeoutMs: timing.electionTimeoutMs }),
-  patterns: [staleRead, splitBrainPattern],
+  patterns: [
+    staleRead,
+    splitBrainPattern,
+    expiredLock('etcd', 'etcd: Notes on the usage of lock and lease', 'the revision of the lock’s key'),
+  ],
 });

@@ -15,6 +15,7 @@ const controllerPort = 9093;
 const through = briefly(connect);
 
 export const system: System = {
+  isHeavy: true,
   image: {
     name: 'kafka',
     packages: ['default-jdk-headless'],

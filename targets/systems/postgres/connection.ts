@@ -90,7 +90,10 @@ export function watch(address: string, text: string): Promise<Answer['rows']> {
 
 /**
  * An `ERROR` takes back all that the statement did, or the transaction. `FATAL` and `PANIC` end the connection, perhaps after the
- * commit.
+ * commit. So may 40003, `statement_completion_unknown`, of databases that commit over a network.
  */
 export const isRefusal = (error: unknown): boolean =>
-  error instanceof Error && 'severity' in error && error.severity === 'ERROR';
+  error instanceof Error &&
+  'severity' in error &&
+  error.severity === 'ERROR' &&
+  !('code' in error && error.code === '40003');

@@ -11,6 +11,7 @@ import { appendClient, setClient } from './client.ts';
 import { library } from './connection.ts';
 import { lockClient } from './lock.ts';
 import { kindOf, leads, system } from './server.ts';
+import { lostEntries, streamClient } from './streams.ts';
 
 const unsyncedWrites = definePattern({
   id: 'redis/unsynced-writes',
@@ -236,7 +237,7 @@ export const redis = defineTarget({
   defaultNodes: 1,
   reference: { appendfsync: 'always', waitsForReplicas: true, fencing: true, clientPauseMs: 0 },
   system,
-  clients: { append: appendClient, set: setClient, lock: lockClient },
+  clients: { append: appendClient, set: setClient, lock: lockClient, deliveries: streamClient },
   leads,
-  patterns: [unsyncedWrites, lostAtFailover, lostInCluster, expiredLock, consistency],
+  patterns: [unsyncedWrites, lostAtFailover, lostInCluster, expiredLock, lostEntries, consistency],
 });

@@ -1,0 +1,137 @@
+/** The target `flink`: a Kafka broker, a JobManager, and TaskManagers, which the faults hit. */
+import { defineTarget, seconds } from '../../../harness/core/define.ts';
+import type { ImageRecipe, System } from '../../../harness/core/target.ts';
+import type { NodeId } from '../../../harness/core/types.ts';
+import { system as kafka } from '../kafka/cluster.ts';
+import { realSystem, weakness } from '../parts/define.ts';
+import { httpClient, request, saysReady, servicePort } from '../parts/http.ts';
+import { java, jvmImage, jvmMemory } from '../parts/jvm.ts';
+import { between, lightLoad, rolesInOrder, underMixedFaults } from '../parts/scenarios.ts';
+import { optionLines, script, writeFile } from '../parts/shell.ts';
+import { runningCounts } from './counts.ts';
+import { source } from './job.ts';
+
+const [broker, jobManager] = ['n1', 'n2'];
+const taskManagerPort = 6122;
+
+/** What Flink's start scripts would work out. */
+const memory = {
+  ...{
+    'framework.heap.size': '64m',
+    'task.heap.size': '128m',
+    'task.off-heap.size': '0b',
+    'framework.off-heap.size': '64m',
+  },
+  ...{ 'network.min': '16m', 'network.max': '16m', 'managed.size': '16m' },
+  ...{ 'jvm-metaspace.size': '128m', 'jvm-overhead.min': '64m', 'jvm-overhead.max': '64m' },
+};
+
+const optionsOf = (node: NodeId) => ({
+  'jobmanager.rpc.address': jobManager,
+  'rest.address': jobManager,
+  'execution.target': 'remote',
+  'taskmanager.host': node,
+  'taskmanager.rpc.port': taskManagerPort,
+  'taskmanager.cpu.cores': 1,
+  ...Object.fromEntries(Object.entries(memory).map(([name, size]) => [`taskmanager.memory.${name}`, size])),
+  'heartbeat.interval': 1000,
+  'heartbeat.timeout': 8000,
+  'cluster.registration.error-delay': 1000,
+  // Without checkpoints the default is to give up.
+  'restart-strategy.type': 'fixed-delay',
+  'restart-strategy.fixed-delay.attempts': 1000,
+});
+
+const readAll = (address: string) => request(address, '/read', { timeoutMs: 9500 });
+
+const system: System = {
+  isHeavy: true,
+  image: jvmImage('flink', {
+    jars: [
+      ...['clients', 'streaming-java', 'connector-base'].map((part) => `org.apache.flink:flink-${part}:2.3.0`),
+      'org.apache.flink:flink-connector-kafka:5.0.0-2.2',
+      'org.slf4j:slf4j-simple:1.7.36',
+    ],
+    source,
+  }),
+  images: [kafka.image as ImageRecipe],
+  container(node, _, { checkpointMs, sink }) {
+    if (node === broker) return kafka.container(node, [node], {});
+    const main =
+      node === jobManager
+        ? `Main ${broker}:9092 ${checkpointMs} ${sink}`
+        : 'org.apache.flink.runtime.taskexecutor.TaskManagerRunner --configDir /tmp';
+    return {
+      image: 'flink',
+      command: script(
+        writeFile('/tmp/config.yaml', optionLines(optionsOf(node), ': ')),
+        `exec ${java('flink')} -Dorg.slf4j.simpleLogger.log.org.apache.kafka=warn ${main}`,
+      ),
+      ports: [node === jobManager ? servicePort : taskManagerPort],
+      memory: jvmMemory,
+    };
+  },
+  ready: saysReady,
+  assemble: (addresses) =>
+    readAll(addresses[jobManager] as string).then(() => 'a record went from one topic through the job to the other'),
+};
+
+const counting = { workload: runningCounts.name, rate: 30, settle: 0 };
+const killed = {
+  ...lightLoad,
+  ...counting,
+  duration: seconds(6),
+  faults: [between(4.7, 5, 'kill', { role: 'task-manager' })],
+};
+const section = 'Flink: Fault Tolerance via State Snapshots';
+
+const lostState = weakness('flink/lost-state', {
+  title: 'A job begins to count anew',
+  section,
+  symptoms: 'Counts are too low after a TaskManager was killed',
+  causes: 'Its offsets are committed, and its state is kept nowhere',
+  prevention: 'Checkpoints',
+  scenario: killed,
+  expect: ['wrong-count'],
+  flaws: {
+    'no-checkpoints': { about: 'no checkpoints, which is the default', switches: { checkpointMs: 0, sink: 'NONE' } },
+  },
+});
+
+const repeatedOutput = weakness('flink/repeated-output', {
+  title: 'What came after the last checkpoint is written again',
+  section,
+  symptoms: 'Counts are right, and some are in the output twice',
+  causes: 'The job goes back to its checkpoint, and its output does not',
+  prevention: 'An exactly-once sink, read with `read_committed`',
+  scenario: killed,
+  expect: ['duplicated-write'],
+  flaws: { 'at-least-once': { about: 'the sink writes without transactions', switches: { sink: 'AT_LEAST_ONCE' } } },
+});
+
+export const flink = defineTarget({
+  ...realSystem,
+  name: 'flink',
+  roles: rolesInOrder('broker', 'job-manager', 'task-manager'),
+  clientRole: 'job-manager',
+  defaultNodes: 3,
+  reference: { checkpointMs: 2000, sink: 'EXACTLY_ONCE' },
+  system,
+  clients: {
+    [runningCounts.name]: httpClient({
+      add: ({ address }, { input }) => request(address, `/add/${input}`),
+      read: ({ address }) => readAll(address),
+    }),
+  },
+  workloads: [runningCounts],
+  patterns: [
+    lostState,
+    repeatedOutput,
+    underMixedFaults('flink', {
+      ...counting,
+      promise: 'each number is counted and written once',
+      target: 'n3',
+      lasts: 2.5,
+    }),
+  ],
+});

@@ -1,0 +1,71 @@
+/** The target `galera`: MariaDB servers that all take writes, and certify each other's. */
+import { defineTarget } from '../../../harness/core/define.ts';
+import type { System } from '../../../harness/core/target.ts';
+import { image, mariadb, mariadbd, withoutSnapshotIsolation } from '../mariadb/patterns.ts';
+import { family, folder, lostUpdate, port, replicasConverge, servers } from '../mysql/family.ts';
+import { staleValue, weakness } from '../parts/define.ts';
+import { lightLoad } from '../parts/scenarios.ts';
+import { fromTemplate, script } from '../parts/shell.ts';
+
+/** Found out within seconds that somebody is gone. */
+const providerOptions =
+  'evs.keepalive_period=PT0.5S;evs.suspect_timeout=PT2.5S;evs.inactive_timeout=PT5S;evs.install_timeout=PT5S;gcache.size=8M';
+
+/** Of the group, and of transfers of state: a node listens there before it serves. */
+const clusterPorts = [4567, 4568, 4444];
+
+const system: System = {
+  ...servers,
+  image,
+  container: (node, nodes, variant) => ({
+    image: image.name,
+    command: script(
+      `peers=${nodes.join()}`,
+      // At its first start a node knows only the founder, which knows nobody.
+      `[ -d ${folder} ] || peers=${node === nodes[0] ? '' : nodes[0]}`,
+      fromTemplate(folder),
+      [
+        `exec ${mariadbd(variant)} --wsrep-on --wsrep-provider=/usr/lib/galera/libgalera_smm.so --wsrep-cluster-address=gcomm://$peers`,
+        `--wsrep-node-address=$(hostname -i) --wsrep-provider-options='${providerOptions}' --wsrep-sync-wait=${variant.syncWait}`,
+      ].join(' '),
+    ),
+    ports: [port, ...clusterPorts],
+    after: node === nodes[0] ? [] : nodes.slice(0, 1),
+  }),
+};
+
+const staleRead = weakness('galera/stale-read', {
+  title: 'What was committed at one node is not read at another',
+  section: 'Galera: System Variables, `wsrep_sync_wait`',
+  symptoms: 'A read misses an acknowledged write, without any fault',
+  causes: 'Other nodes have a transaction when it is acknowledged, and apply it later',
+  prevention: '`wsrep_sync_wait = 1`',
+  scenario: {
+    ...lightLoad,
+    workload: 'register',
+    workloadOptions: { keys: 1, casShare: 0, readShare: 0.7 },
+    rate: 600,
+  },
+  expect: staleValue,
+  flaws: { 'no-sync-wait': { about: '`wsrep_sync_wait = 0`, the default', switches: { syncWait: 0 } } },
+});
+
+export const galera = defineTarget({
+  ...family,
+  name: 'galera',
+  reference: { ...mariadb.reference, syncWait: 1 },
+  system,
+  patterns: [
+    lostUpdate('galera', 3, {
+      ...withoutSnapshotIsolation,
+      controls: {
+        serializable: {
+          about: '`SERIALIZABLE` in place of snapshot isolation',
+          settings: { isolation: 'SERIALIZABLE', snapshotIsolation: 'OFF' },
+        },
+      },
+    }),
+    staleRead,
+    replicasConverge('galera', 'n3', 5),
+  ],
+});

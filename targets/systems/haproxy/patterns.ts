@@ -1,0 +1,41 @@
+/** The target `haproxy`: back-ends with health checks, and after which failures a request is retried. */
+import { defineTarget } from '../../../harness/core/define.ts';
+import { servicePort } from '../parts/http.ts';
+import { proxy, proxyPatterns, proxySystem } from '../parts/proxy.ts';
+import { script, writeFile } from '../parts/shell.ts';
+
+const system = proxySystem({ name: 'haproxy', packages: ['haproxy'] }, (backends, { retryOn }) =>
+  script(
+    writeFile(
+      '/tmp/haproxy.cfg',
+      `global
+  maxconn 256
+listen service
+  bind :${servicePort}
+  mode http
+  balance roundrobin
+  timeout connect 500ms
+  timeout server 1s
+  timeout client 60s
+  option redispatch 1
+  option http-server-close
+  option httpchk GET /health
+  retry-on ${retryOn}
+${backends.map((node) => `  server ${node} ${node}:${servicePort} check inter 500ms fall 2`).join('\n')}`,
+    ),
+    'exec haproxy -db -f /tmp/haproxy.cfg',
+  ),
+);
+
+export const haproxy = defineTarget({
+  ...proxy,
+  name: 'haproxy',
+  reference: { retryOn: 'conn-failure' },
+  system,
+  patterns: proxyPatterns('haproxy', {
+    section: 'HAProxy: Configuration Manual, `retry-on`',
+    flaws: {
+      'all-errors': { about: '`retry-on all-retryable-errors`', switches: { retryOn: 'all-retryable-errors' } },
+    },
+  }),
+});

@@ -1,0 +1,64 @@
+/** The target `mariadb`: a primary, and replicas that follow it by GTID. */
+import { defineTarget } from '../../../harness/core/define.ts';
+import type { ImageRecipe, System } from '../../../harness/core/target.ts';
+import type { VariantSettings } from '../../../harness/core/types.ts';
+import {
+  family,
+  folder,
+  lostUpdate,
+  port,
+  replicasConverge,
+  replicationOptions,
+  serverOptions,
+  servers,
+  setUp,
+} from '../mysql/family.ts';
+import { fromTemplate, script, writeFile } from '../parts/shell.ts';
+
+const small = '--no-defaults --user=nobody --innodb-buffer-pool-size=32M --innodb-log-file-size=8M';
+
+export const image: ImageRecipe = {
+  name: 'mariadb',
+  packages: ['mariadb-server'],
+  prepare: `set -e
+chmod 1777 /tmp
+ln -sf gawk /usr/bin/awk
+mariadb-install-db ${small} --datadir=/template --skip-test-db --force >/dev/null
+${writeFile('/tmp/set-up.sql', `flush privileges;\ndrop database sys;\n${setUp}`)}
+mariadbd ${small} --datadir=/template --bootstrap < /tmp/set-up.sql`,
+};
+
+export const mariadbd = (variant: VariantSettings): string =>
+  `mariadbd ${small} ${serverOptions(variant)} --binlog-format=ROW --innodb-snapshot-isolation=${variant.snapshotIsolation}`;
+
+const system: System = {
+  ...servers,
+  image,
+  container: (node, nodes, variant) => ({
+    image: image.name,
+    command: script(
+      fromTemplate(folder),
+      writeFile(
+        '/tmp/follow.sql',
+        `change master to master_host = '${nodes[0]}', master_user = 'client', master_use_gtid = slave_pos, master_connect_retry = 1;
+start slave;`,
+      ),
+      `exec ${mariadbd(variant)} ${replicationOptions(node, nodes)} --gtid-strict-mode`,
+    ),
+    ports: [port],
+  }),
+};
+
+export const withoutSnapshotIsolation = {
+  section: 'MariaDB: InnoDB System Variables, `innodb_snapshot_isolation`',
+  prevention: '`innodb_snapshot_isolation = ON`',
+  flaws: { 'repeatable-read': { about: 'the default of MariaDB 10.11', switches: { snapshotIsolation: 'OFF' } } },
+};
+
+export const mariadb = defineTarget({
+  ...family,
+  name: 'mariadb',
+  reference: { isolation: 'REPEATABLE-READ', snapshotIsolation: 'ON' },
+  system,
+  patterns: [lostUpdate('mariadb', 1, withoutSnapshotIsolation), replicasConverge('mariadb')],
+});

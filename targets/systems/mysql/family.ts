@@ -1,0 +1,80 @@
+/** What MySQL, MariaDB and Galera have in common. */
+import { seconds } from '../../../harness/core/define.ts';
+import type { FailurePattern, System } from '../../../harness/core/target.ts';
+import type { NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import { realSystem, weakness } from '../parts/define.ts';
+import { installOf } from '../parts/library.ts';
+import { allOfRole, lightLoad, underMixedFaults } from '../parts/scenarios.ts';
+import { ask, clients, library, tables } from './client.ts';
+
+export const port = 3306;
+export const folder = '/data/mysql';
+
+export const family = {
+  ...realSystem,
+  install: installOf(library),
+  roles: allOfRole('server'),
+  defaultNodes: 3,
+  clients,
+} as const;
+
+/** Without a right that would let it write at a replica. */
+export const setUp = [
+  'create database t',
+  ...tables,
+  'create user client',
+  'grant select, insert, update, replication slave on *.* to client',
+]
+  .map((statement) => `${statement};`)
+  .join('\n');
+
+export const serverOptions = ({ isolation }: VariantSettings): string =>
+  `--datadir=${folder} --socket=/tmp/socket --skip-name-resolve --performance-schema=OFF --transaction-isolation=${isolation}`;
+
+/** The first node is the primary, and stays it. */
+export const replicationOptions = (node: NodeId, nodes: readonly NodeId[]): string =>
+  `--server-id=${nodes.indexOf(node) + 1} --log-bin=log --sync-binlog=1 --slave-net-timeout=2` +
+  (node === nodes[0] ? '' : ' --read-only --skip-slave-start --init-file=/tmp/follow.sql');
+
+export const servers: Pick<System, 'ready' | 'assemble'> = {
+  ready: async (address) => (await ask(address, 'select count(*) from t.registers')).length === 1,
+  async assemble(addresses) {
+    const all = Object.values(addresses);
+    await ask(all[0] as string, "insert ignore into t.registers values ('mark', 1)");
+    const found = await Promise.all(all.map((address) => ask(address, "select v from t.registers where k = 'mark'")));
+    const nodes = Object.keys(addresses);
+    return found.flat().length === all.length
+      ? `a row that was written at ${nodes[0]} was read at ${nodes.join(', ')}`
+      : undefined;
+  },
+};
+
+type Particulars = Pick<Parameters<typeof weakness>[1], 'section' | 'prevention' | 'flaws' | 'controls'>;
+
+export const lostUpdate = (name: string, nodes: number, particulars: Particulars): FailurePattern =>
+  weakness(`${name}/lost-update`, {
+    title: 'Repeatable read loses updates',
+    symptoms: 'A counter is lower than all that was added',
+    causes: 'A transaction reads its snapshot, and overwrites what was committed since',
+    scenario: {
+      ...lightLoad,
+      nodes,
+      workload: 'g-counter',
+      workloadOptions: { readShare: 0, convergeWithinMs: 2000 },
+      // In a cluster, one writer at each node.
+      concurrency: 3,
+      rate: 200,
+      duration: seconds(4),
+    },
+    expect: ['wrong-sum'],
+    ...particulars,
+  });
+
+export const replicasConverge = (name: string, target = 'n1', lasts = 2.5): FailurePattern =>
+  underMixedFaults(name, {
+    promise: 'every server has every acknowledged row in the end',
+    workload: 'g-set',
+    workloadOptions: { convergeWithinMs: 40_000 },
+    target,
+    lasts,
+  });

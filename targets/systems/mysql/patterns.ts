@@ -1,0 +1,61 @@
+/** The target `mysql`: a primary, and replicas that follow it by GTID. Debian has no MySQL, so it is conda-forge's. */
+import { defineTarget } from '../../../harness/core/define.ts';
+import type { System } from '../../../harness/core/target.ts';
+import { fromTemplate, script, writeFile } from '../parts/shell.ts';
+import {
+  family,
+  folder,
+  lostUpdate,
+  port,
+  replicasConverge,
+  replicationOptions,
+  serverOptions,
+  servers,
+  setUp,
+} from './family.ts';
+
+const mysqld =
+  '/opt/mysql/conda/bin/mysqld --no-defaults --user=root --innodb-buffer-pool-size=32M --innodb-redo-log-capacity=8M';
+
+const system: System = {
+  ...servers,
+  image: {
+    name: 'mysql',
+    packages: [],
+    conda: ['mysql-server=9.6.0'],
+    // Each server draws its own identity where that file is missing.
+    prepare: `${writeFile('/tmp/set-up.sql', setUp)}
+${mysqld} --datadir=/template --initialize-insecure --init-file=/tmp/set-up.sql && rm /template/auto.cnf`,
+  },
+  container: (node, nodes, variant) => ({
+    image: 'mysql',
+    command: script(
+      fromTemplate(folder),
+      writeFile(
+        '/tmp/follow.sql',
+        `change replication source to source_host = '${nodes[0]}', source_user = 'client', source_auto_position = 1,
+  source_connect_retry = 1, source_retry_count = 0;
+start replica;`,
+      ),
+      `exec ${mysqld} ${serverOptions(variant)} ${replicationOptions(node, nodes)} --mysqlx=OFF --gtid-mode=ON --enforce-gtid-consistency`,
+    ),
+    ports: [port],
+  }),
+};
+
+export const mysql = defineTarget({
+  ...family,
+  name: 'mysql',
+  reference: { isolation: 'SERIALIZABLE' },
+  system,
+  patterns: [
+    lostUpdate('mysql', 1, {
+      section: 'MySQL: InnoDB, Consistent Nonlocking Reads',
+      prevention: '`SERIALIZABLE`, or a locking read',
+      flaws: {
+        'repeatable-read': { about: 'the default isolation level', switches: { isolation: 'REPEATABLE-READ' } },
+      },
+    }),
+    replicasConverge('mysql'),
+  ],
+});

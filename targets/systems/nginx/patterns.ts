@@ -1,0 +1,43 @@
+/** The target `nginx`: an upstream of back-ends, and when a request goes on to the next of them. */
+import { defineTarget } from '../../../harness/core/define.ts';
+import { servicePort } from '../parts/http.ts';
+import { proxy, proxyPatterns, proxySystem } from '../parts/proxy.ts';
+import { script, writeFile } from '../parts/shell.ts';
+
+const system = proxySystem({ name: 'nginx', packages: ['nginx'] }, (backends, { nextUpstream }) =>
+  script(
+    writeFile(
+      '/tmp/nginx.conf',
+      `daemon off;
+user nobody nogroup;
+error_log stderr;
+events {}
+http {
+  access_log off;
+  upstream backends { ${backends.map((node) => `server ${node}:${servicePort} max_fails=0;`).join(' ')} }
+  server {
+    listen ${servicePort};
+    proxy_connect_timeout 500ms;
+    proxy_read_timeout 1s;
+    proxy_next_upstream ${nextUpstream};
+    location / { proxy_pass http://backends; }
+  }
+}`,
+    ),
+    'exec nginx -c /tmp/nginx.conf',
+  ),
+);
+
+export const nginx = defineTarget({
+  ...proxy,
+  name: 'nginx',
+  reference: { method: 'POST', nextUpstream: 'error timeout' },
+  system,
+  patterns: proxyPatterns('nginx', {
+    section: 'nginx: ngx_http_proxy_module, `proxy_next_upstream`',
+    flaws: {
+      get: { about: 'the request is a GET, which is retried by default', switches: { method: 'GET' } },
+      'non-idempotent': { about: 'a POST is retried too', switches: { nextUpstream: 'error timeout non_idempotent' } },
+    },
+  }),
+});

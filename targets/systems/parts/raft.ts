@@ -1,0 +1,27 @@
+/** The patterns of a store on Raft whose members can be told to answer reads alone. */
+import { seconds } from '../../../harness/core/define.ts';
+import type { FailurePattern } from '../../../harness/core/target.ts';
+import { staleValue, weakness } from './define.ts';
+import { between, lightLoad, underMixedFaults } from './scenarios.ts';
+
+export const raftPatterns = (
+  name: string,
+  reads: Pick<Parameters<typeof weakness>[1], 'section' | 'prevention' | 'flaws'>,
+): readonly FailurePattern[] => [
+  weakness(`${name}/stale-read`, {
+    title: 'Stale reads from an isolated member',
+    symptoms: 'A member that is cut off returns old values',
+    causes: 'It answers from its own state, without asking a quorum',
+    scenario: {
+      ...lightLoad,
+      workload: 'register',
+      workloadOptions: { readShare: 0.7, casShare: 0.1 },
+      concurrency: 12,
+      settle: seconds(3),
+      faults: [between(1, 5, 'partition', { shape: 'isolate-random', spare: 'primary' })],
+    },
+    expect: staleValue,
+    ...reads,
+  }),
+  underMixedFaults(name, { promise: 'registers are linearizable', workload: 'register', target: 'primary', lasts: 4 }),
+];

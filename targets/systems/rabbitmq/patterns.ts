@@ -1,0 +1,115 @@
+/** The target `rabbitmq`: one queue on all nodes of a cluster, mirrored or by Raft. It is declared at `n1`, which leads it at first. */
+import { defineTarget, seconds } from '../../../harness/core/define.ts';
+import type { System } from '../../../harness/core/target.ts';
+import { realSystem, weakness } from '../parts/define.ts';
+import { installOf, inTime } from '../parts/library.ts';
+import { allOfRole, between, isolating, lightLoad, underMixedFaults } from '../parts/scenarios.ts';
+import { briefly } from '../parts/session-client.ts';
+import { optionLines, script, writeFile } from '../parts/shell.ts';
+import { connect, library, queue, queueClient, user } from './client.ts';
+
+const through = briefly(connect);
+
+const definitions = {
+  vhosts: [{ name: '/' }],
+  users: [{ name: user, password: user, tags: '' }],
+  permissions: [{ user, vhost: '/', configure: '.*', write: '.*', read: '.*' }],
+  policies: [
+    {
+      vhost: '/',
+      name: 'mirrored',
+      pattern: queue,
+      'apply-to': 'queues',
+      definition: { 'ha-mode': 'all', 'ha-sync-mode': 'automatic' },
+    },
+  ],
+};
+
+const system: System = {
+  isHeavy: true,
+  image: { name: 'rabbitmq', packages: ['rabbitmq-server'] },
+  container(node, [first = ''], { partitionHandling }) {
+    const joining = {
+      'cluster_formation.peer_discovery_backend': 'classic_config',
+      'cluster_formation.classic_config.nodes.1': `rabbit@${first}`,
+      'cluster_formation.classic_config.nodes.2': `rabbit@${node}`,
+    };
+    const options = {
+      cluster_partition_handling: partitionHandling,
+      ...(node === first ? { load_definitions: '/tmp/definitions.json' } : joining),
+    };
+    return {
+      image: 'rabbitmq',
+      command: script(
+        writeFile('/tmp/rabbitmq.conf', optionLines(options, ' = ')),
+        writeFile('/tmp/definitions.json', JSON.stringify(definitions)),
+        'exec /usr/lib/rabbitmq/bin/rabbitmq-server',
+      ),
+      environment: {
+        RABBITMQ_CONFIG_FILE: '/tmp/rabbitmq.conf',
+        RABBITMQ_MNESIA_BASE: '/data/rabbitmq',
+        RABBITMQ_LOGS: '-',
+        // No busy waiting; and found out within seconds, not within a minute, that a node is gone.
+        RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS:
+          '+S 1 +sbwt none +sbwtdcpu none +sbwtdio none -kernel net_ticktime 4 -setcookie pitchpole',
+      },
+      // Erlang listens long before the broker does.
+      ports: [5672, 4369, 25672],
+      after: node === first ? [] : [first],
+    };
+  },
+  ready: (address) => through(address, async () => true),
+  async assemble(addresses, { queueType }) {
+    const all = Object.values(addresses);
+    const options = { durable: true, arguments: { 'x-queue-type': queueType } };
+    await through(all[0] as string, ({ channel }) => inTime(channel.assertQueue(queue, options), 8000));
+    for (const address of all) await through(address, ({ publish }) => publish('assembled'));
+    return `a ${queueType} queue that was declared at one node confirmed a message through each`;
+  },
+};
+
+const messages = { workload: 'deliveries', workloadOptions: { atLeastOnce: true }, rate: 20, observeEvery: seconds(5) };
+const mirrored = { queueType: 'classic' };
+
+const splitBrain = weakness('rabbitmq/split-brain', {
+  title: 'Both sides of a partition confirm messages',
+  section: 'RabbitMQ: Clustering and Network Partitions',
+  symptoms: 'Confirmed messages are gone after a partition',
+  causes: 'A mirrored queue has a leader on each side, and what one side took is thrown away',
+  prevention: 'Quorum queues, or `pause_minority`',
+  scenario: {
+    ...lightLoad,
+    ...messages,
+    duration: seconds(17),
+    settle: seconds(10),
+    faults: [between(1, 17, 'partition', isolating('n1'))],
+  },
+  expect: ['lost-write'],
+  flaws: { mirrored: { about: 'a classic mirrored queue, with `autoheal`', switches: mirrored } },
+  controls: {
+    'pause-minority': {
+      about: 'a classic mirrored queue, with `pause_minority`',
+      settings: { ...mirrored, partitionHandling: 'pause_minority' },
+    },
+  },
+});
+
+export const rabbitmq = defineTarget({
+  ...realSystem,
+  name: 'rabbitmq',
+  install: installOf(library),
+  roles: allOfRole('broker'),
+  defaultNodes: 3,
+  reference: { queueType: 'quorum', partitionHandling: 'autoheal' },
+  system,
+  clients: { deliveries: queueClient },
+  patterns: [
+    splitBrain,
+    underMixedFaults('rabbitmq', {
+      ...messages,
+      promise: 'a quorum queue keeps what it confirmed',
+      target: 'n1',
+      lasts: 6,
+    }),
+  ],
+});

@@ -1,0 +1,31 @@
+/** Redis Streams: each number is an entry of one stream. */
+import { seconds } from '../../../harness/core/define.ts';
+import { clientsOf } from '../parts/actions.ts';
+import { weakness } from '../parts/define.ts';
+import { between, lightLoad } from '../parts/scenarios.ts';
+import { connect } from './connection.ts';
+
+type Entry = readonly [id: string, fields: readonly [name: string, value: string]];
+
+export const streamClient = clientsOf(connect)({
+  add: ({ send }, { key, input }) => send('XADD', key, '*', 'number', String(input)),
+  read: async ({ send }, { key }) =>
+    ((await send('XRANGE', key, '-', '+')) as readonly Entry[]).map(([, [, value]]) => Number(value)),
+});
+
+export const lostEntries = weakness('redis/lost-stream-entries', {
+  title: 'A stream loses its last second',
+  section: 'Redis: Streams, Persistence, replication and message safety',
+  symptoms: 'Entries that were given an id are gone after a power failure',
+  causes: 'By default the append-only file is synced once a second',
+  prevention: '`appendfsync always`',
+  scenario: {
+    ...lightLoad,
+    workload: 'deliveries',
+    rate: 150,
+    duration: seconds(8),
+    faults: [between(2, 2.5, 'power'), between(6, 6.5, 'power')],
+  },
+  expect: ['lost-write'],
+  flaws: { everysec: { about: '`appendfsync everysec`', switches: { appendfsync: 'everysec' } } },
+});

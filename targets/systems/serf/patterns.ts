@@ -1,0 +1,106 @@
+/**
+ * The target `serf`: membership by gossip. A number is added as a tag of one member, and a node reads the tags of those that it takes
+ * for alive. So the sets converge only where all are known to be back, with what they said while they were away.
+ */
+import { defineTarget, seconds } from '../../../harness/core/define.ts';
+import type { System } from '../../../harness/core/target.ts';
+import { realSystem, weakness } from '../parts/define.ts';
+import { httpClient, request, servicePort } from '../parts/http.ts';
+import { allOfRole, between, isolating, lightLoad, underMixedFaults } from '../parts/scenarios.ts';
+import { script, untilResolved, writeFile } from '../parts/shell.ts';
+
+/** Serf's command line behind HTTP. One at a time: a change of tags reads and writes all of them. */
+const gateway = `
+const { spawnSync } = require('node:child_process');
+require('node:http').createServer((request, response) => {
+  const tag = request.url.split('/')[2];
+  const { status, stdout } = spawnSync('serf', tag ? ['tags', '-set', tag + '='] : ['members', '-status=alive', '-format=json']);
+  response.statusCode = status === 0 ? 200 : 500;
+  response.end(tag && status === 0 ? 'null' : stdout);
+}).listen(${servicePort});`;
+
+const aliveAt = async (address: string) =>
+  (await request<{ members: readonly { tags: object }[] }>(address, '/members')).members;
+
+const system: System = {
+  image: { name: 'serf', packages: ['serf'] },
+  container(node, nodes, { reconnectTimeout }) {
+    const config = {
+      ...{
+        profile: 'local',
+        tags_file: '/data/tags',
+        retry_join: nodes.filter((other) => other !== node),
+        retry_interval: '1s',
+      },
+      ...{ reconnect_interval: '1s', reconnect_timeout: reconnectTimeout, broadcast_timeout: '1s' },
+    };
+    return {
+      image: 'serf',
+      command: script(
+        `[ -f /tmp/serf.json ] || ${untilResolved(nodes)}`,
+        writeFile('/tmp/serf.json', JSON.stringify(config)),
+        writeFile('/tmp/gateway.cjs', gateway),
+        'node /tmp/gateway.cjs &',
+        'exec serf agent -config-file /tmp/serf.json -bind "$(hostname -i)"',
+      ),
+      ports: [servicePort, 7946, 7373],
+    };
+  },
+  ready: async (address) => (await aliveAt(address)).length > 0,
+  async assemble(addresses) {
+    const views = await Promise.all(Object.values(addresses).map(aliveAt));
+    return views.every(({ length }) => length === views.length)
+      ? `each node takes all ${views.length} for alive`
+      : undefined;
+  },
+};
+
+/** Few, since all tags of a member have to fit into 512 bytes. */
+const tags = {
+  workload: 'g-set',
+  workloadOptions: { convergeWithinMs: 20_000 },
+  concurrency: 3,
+  rate: 3,
+  observeEvery: seconds(5),
+};
+
+const forgotten = weakness('serf/forgotten-member', {
+  title: 'A partition that never ends',
+  section: 'Serf: Agent Configuration, `reconnect_timeout`',
+  symptoms: 'There are two clusters after the network has healed',
+  causes: 'Each side has forgotten the other, and no longer tries to reach it',
+  prevention: '`reconnect_timeout` longer than any partition',
+  // Serf looks for whom to forget every 15 s.
+  scenario: {
+    ...lightLoad,
+    ...tags,
+    duration: seconds(32),
+    faults: [between(1, 32, 'partition', isolating('random'))],
+  },
+  expect: ['not-converged'],
+  flaws: { 'short-timeout': { about: '`reconnect_timeout` is 1 s', switches: { reconnectTimeout: '1s' } } },
+});
+
+export const serf = defineTarget({
+  ...realSystem,
+  name: 'serf',
+  roles: allOfRole('member'),
+  defaultNodes: 3,
+  reference: { reconnectTimeout: '24h' },
+  system,
+  clients: {
+    'g-set': httpClient({
+      add: ({ address }, { input }) => request(address, `/tag/${input}`),
+      read: async ({ address }) => (await aliveAt(address)).flatMap((member) => Object.keys(member.tags).map(Number)),
+    }),
+  },
+  patterns: [
+    forgotten,
+    underMixedFaults('serf', {
+      ...tags,
+      promise: 'every node knows every member and its tags in the end',
+      target: 'random',
+      lasts: 5,
+    }),
+  ],
+});

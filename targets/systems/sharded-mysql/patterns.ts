@@ -1,0 +1,71 @@
+/** The target `sharded-mysql`: MySQL servers that know nothing of each other, behind a router of ours. */
+import { defineTarget } from '../../../harness/core/define.ts';
+import type { ImageRecipe, System } from '../../../harness/core/target.ts';
+import { mysql } from '../mysql/patterns.ts';
+import { realSystem, weakness } from '../parts/define.ts';
+import { httpClient, registerService, request, saysReady, servicePort } from '../parts/http.ts';
+import { java, jvmImage } from '../parts/jvm.ts';
+import { lightLoad, rolesInOrder, underMixedFaults } from '../parts/scenarios.ts';
+import { script } from '../parts/shell.ts';
+import { accounts, source } from './router.ts';
+
+const router = jvmImage('sql-router', { jars: ['org.mariadb.jdbc:mariadb-java-client:3.5.3'], source });
+
+const system: System = {
+  image: mysql.system.image as ImageRecipe,
+  images: [router],
+  container: (node, [first, ...shards], { locksReads }) =>
+    node === first
+      ? {
+          image: router.name,
+          command: script(`exec ${java(router.name)} Main ${locksReads} ${shards.join()}`),
+          ports: [servicePort],
+          after: shards,
+        }
+      : mysql.system.container(node, [node], { isolation: 'REPEATABLE-READ' }),
+  ready: saysReady,
+};
+
+const crossShardRead = weakness('sharded-mysql/cross-shard-read', {
+  title: 'A read over several shards sees half of a transfer',
+  section: 'Vitess: Shard Isolation and Atomicity Model',
+  symptoms: 'The balances of all accounts do not add up',
+  causes: 'Each shard is read at a snapshot of its own',
+  prevention: 'Locking reads',
+  scenario: {
+    ...lightLoad,
+    workload: 'bank',
+    workloadOptions: { accounts, readShare: 0.5, mayBeNegative: true },
+    rate: 100,
+  },
+  expect: ['wrong-total'],
+  flaws: { snapshots: { about: 'plain reads', switches: { locksReads: false } } },
+});
+
+export const shardedMysql = defineTarget({
+  ...realSystem,
+  name: 'sharded-mysql',
+  roles: rolesInOrder('router', 'shard'),
+  clientRole: 'router',
+  defaultNodes: 3,
+  reference: { locksReads: true },
+  system,
+  clients: {
+    register: registerService,
+    bank: httpClient({
+      read: ({ address }) => request(address, '/balances'),
+      transfer: ({ address }, { input }) => request(address, `/transfer/${(input as readonly string[]).join('/')}`),
+    }),
+  },
+  patterns: [
+    crossShardRead,
+    underMixedFaults('sharded-mysql', {
+      promise: 'registers are linearizable',
+      workload: 'register',
+      workloadOptions: { casShare: 0 },
+      rate: 20,
+      target: 'n2',
+      lasts: 2,
+    }),
+  ],
+});

@@ -1,0 +1,239 @@
+/** Definitions on the public images of systems that no package registry has. They are written from their manuals, and were never run. */
+import { defineTarget } from '../../../harness/core/define.ts';
+import type { System } from '../../../harness/core/target.ts';
+import type { Json } from '../../../harness/core/types.ts';
+import { ask, tables } from '../mysql/client.ts';
+import { family } from '../mysql/family.ts';
+import { comparing } from '../parts/actions.ts';
+import { realSystem, statedLeader } from '../parts/define.ts';
+import { httpClient, request } from '../parts/http.ts';
+import { installOf } from '../parts/library.ts';
+import { raftPatterns } from '../parts/raft.ts';
+import { allOfRole, between, underMixedFaults } from '../parts/scenarios.ts';
+import { registerClient } from '../postgres/client.ts';
+import * as postgres from '../postgres/connection.ts';
+
+const untested = (image: string, standIn: string) => ({
+  ...realSystem,
+  roles: allOfRole('server'),
+  untested: `defined on the image ${image}, and never run; \`${standIn}\` stands for it`,
+});
+
+const registers = { promise: 'registers are linearizable', workload: 'register', target: 'random', lasts: 5 };
+/** One container has no network to cut. */
+const alone = (name: string) => ({
+  ...underMixedFaults(name, { ...registers, faults: [between(5, 10, 'pause'), between(15, 17, 'kill')] }),
+  title: 'One server under a pause and a kill',
+});
+const memory = 2 * 1024 ** 3;
+
+const cockroachImage = 'cockroachdb/cockroach:v24.1.0';
+const cockroachSetUp =
+  'create user postgres; grant admin to postgres; create table postgres.public.registers (key text primary key, value int4)';
+
+const cockroachSystem: System = {
+  container: (node, nodes) => ({
+    image: cockroachImage,
+    command: ['start', '--insecure', '--store=/data', `--advertise-addr=${node}`, `--join=${nodes.join()}`],
+    environment: { COCKROACH_SKIP_ENABLING_DIAGNOSTIC_REPORTING: 'true', COCKROACH_SKIP_UPDATE_CHECK: 'true' },
+    ports: [26257, 8080],
+    memory,
+  }),
+  helpers: ([first]) => ({
+    init: {
+      image: cockroachImage,
+      entrypoint: [
+        'sh',
+        '-c',
+        `cockroach init --insecure --host=${first} && cockroach sql --insecure --host=${first} -e '${cockroachSetUp}'`,
+      ],
+      ports: [],
+      once: true,
+    },
+  }),
+  ready: async (address) => (await postgres.ask(address, 'select count(*) from registers')).length === 1,
+};
+
+const cockroachdb = defineTarget({
+  ...untested(cockroachImage, 'etcd'),
+  name: 'cockroachdb',
+  install: installOf(postgres.library),
+  defaultNodes: 3,
+  reference: { readsAtStandbys: true },
+  system: cockroachSystem,
+  clients: { register: registerClient },
+  patterns: [underMixedFaults('cockroachdb', registers)],
+});
+
+const vitessImage = 'vitess/vttestserver:v21.0.0-mysql80';
+
+const vitess = defineTarget({
+  ...family,
+  ...untested(vitessImage, 'sharded-mysql'),
+  name: 'vitess',
+  defaultNodes: 1,
+  reference: {},
+  system: {
+    container: () => ({
+      image: vitessImage,
+      command: [
+        '/vt/bin/vttestserver',
+        '--port=33574',
+        '--mysql_bind_host=0.0.0.0',
+        '--keyspaces=t',
+        '--num_shards=1',
+        '--persistent_mode',
+        '--data_dir=/vt/vtdataroot',
+      ],
+      ports: [33577, 33574, 33575, 33576],
+      dataFolder: '/vt/vtdataroot',
+      memory,
+    }),
+    ready: async (address) => (await ask(address, 'select 1')).length === 1,
+    async assemble({ n1 = '' }) {
+      for (const statement of tables) await ask(n1, statement);
+      return 'the tables were made through vtgate';
+    },
+  },
+  patterns: [alone('vitess')],
+});
+
+const rqliteImage = 'rqlite/rqlite:8.26.8';
+
+async function sqlite(address: string, path: string, ...statement: readonly Json[]) {
+  type Result = {
+    readonly error?: string;
+    readonly rows_affected?: number;
+    readonly values?: readonly (readonly Json[])[];
+  };
+  // A follower names the leader, which a client does not follow, in place of forwarding with retries.
+  const { results: [result] = [], error } = await request<{ results?: Result[]; error?: string }>(
+    address,
+    `/db/${path}redirect`,
+    { body: [statement] },
+  );
+  if (result === undefined || result.error !== undefined) throw new Error(result?.error ?? error);
+  return result;
+}
+
+const execute = (address: string, ...statement: readonly Json[]) => sqlite(address, 'execute?', ...statement);
+
+const rqlite = defineTarget({
+  ...untested(rqliteImage, 'consul'),
+  name: 'rqlite',
+  defaultNodes: 3,
+  reference: { level: 'strong' },
+  system: {
+    container: (node, nodes) => ({
+      image: rqliteImage,
+      entrypoint: ['rqlited'],
+      command: [
+        ...[
+          `-node-id=${node}`,
+          `-http-addr=${node}:4001`,
+          `-raft-addr=${node}:4002`,
+          `-bootstrap-expect=${nodes.length}`,
+        ],
+        ...[`-join=${nodes.map((other) => `${other}:4002`).join()}`, '/data'],
+      ],
+      ports: [4001, 4002],
+    }),
+    async inspect(address) {
+      const { store } = await request<{ store: { raft: { state: string; term: number } } }>(address, '/status', {
+        method: 'GET',
+      });
+      return { leads: store.raft.state === 'Leader', term: store.raft.term };
+    },
+    async assemble(addresses) {
+      const all = Object.values(addresses);
+      await Promise.any(
+        all.map((address) => execute(address, 'create table if not exists registers (k text primary key, v integer)')),
+      );
+      await Promise.all(all.map((address) => sqlite(address, 'query?level=none&', 'select * from registers')));
+      return 'the table that the leader made is at every node';
+    },
+  },
+  clients: {
+    register: httpClient({
+      read: async ({ address }, { key, variant }) =>
+        (await sqlite(address, `query?level=${variant.level}&`, 'select v from registers where k = ?', key))
+          .values?.[0]?.[0],
+      write: ({ address }, { key, input }) => execute(address, 'replace into registers values (?, ?)', key, input),
+      cas: comparing(async ({ address }, key, expected, replacement) => {
+        const statement = 'replace into registers select ?, ? where (select v from registers where k = ?) is ?';
+        return (await execute(address, statement, key, replacement, key, expected)).rows_affected === 1;
+      }),
+    }),
+  },
+  leads: statedLeader,
+  patterns: raftPatterns('rqlite', {
+    section: 'rqlite: Read Consistency',
+    prevention: '`level=strong`',
+    flaws: { none: { about: 'reads with `level=none`', switches: { level: 'none' } } },
+  }),
+});
+
+const dynamoImage = 'amazon/dynamodb-local:2.5.2';
+
+const dynamo = <T>(address: string, operation: string, body: Readonly<Record<string, Json>>) =>
+  request<T>(address, '/', {
+    body: { TableName: 'registers', ...body },
+    headers: {
+      'content-type': 'application/x-amz-json-1.0',
+      'x-amz-target': `DynamoDB_20120810.${operation}`,
+      // The local edition asks for the form of a signature, and checks none.
+      authorization:
+        'AWS4-HMAC-SHA256 Credential=local/20240101/local/dynamodb/aws4_request, SignedHeaders=host, Signature=0',
+    },
+  });
+
+const item = (key: string, value: Json) => ({ Item: { k: { S: key }, v: { N: String(value) } } });
+const unless = (exception: string) => (error: Error) =>
+  error.message.includes(exception) ? false : Promise.reject(error);
+
+const dynamodb = defineTarget({
+  ...untested(dynamoImage, 'cassandra'),
+  name: 'dynamodb',
+  defaultNodes: 1,
+  reference: {},
+  system: {
+    container: () => ({
+      image: dynamoImage,
+      command: ['-jar', 'DynamoDBLocal.jar', '-sharedDb', '-dbPath', '/data', '-disableTelemetry'],
+      environment: { AWS_EC2_METADATA_DISABLED: 'true' },
+      user: 'root',
+      ports: [8000],
+      memory,
+    }),
+    async assemble({ n1 = '' }) {
+      await dynamo(n1, 'CreateTable', {
+        KeySchema: [{ AttributeName: 'k', KeyType: 'HASH' }],
+        AttributeDefinitions: [{ AttributeName: 'k', AttributeType: 'S' }],
+        BillingMode: 'PAY_PER_REQUEST',
+      }).catch(unless('ResourceInUse'));
+      return 'the table was made';
+    },
+  },
+  clients: {
+    register: httpClient({
+      async read({ address }, { key }) {
+        const { Item } = await dynamo<Partial<ReturnType<typeof item>>>(address, 'GetItem', {
+          Key: { k: { S: key } },
+          ConsistentRead: true,
+        });
+        return Item && Number(Item.v.N);
+      },
+      write: ({ address }, { key, input }) => dynamo(address, 'PutItem', item(key, input)),
+      cas: comparing(({ address }, key, expected, replacement) => {
+        const v = expected === null ? { Exists: false } : { Value: { N: String(expected) } };
+        return dynamo(address, 'PutItem', { ...item(key, replacement), Expected: { v } }).then(
+          () => true,
+          unless('ConditionalCheckFailed'),
+        );
+      }),
+    }),
+  },
+  patterns: [alone('dynamodb')],
+});
+
+export const untestedSystems = { cockroachdb, vitess, rqlite, dynamodb } as const;

@@ -1,0 +1,57 @@
+/** The target `varnish`: registers that are written at the origin, and read through the cache. */
+import { defineTarget, seconds } from '../../../harness/core/define.ts';
+import { beforeBackends, callerAndBackends } from '../parts/backend.ts';
+import { realSystem, weakness } from '../parts/define.ts';
+import { httpClient, request, servicePort } from '../parts/http.ts';
+import { between, isolating, lightLoad, underMixedFaults } from '../parts/scenarios.ts';
+import { script } from '../parts/shell.ts';
+
+const origin = 'n2';
+
+const system = beforeBackends({ name: 'varnish', packages: ['varnish'] }, (_, { graceSeconds }) =>
+  script(
+    `exec varnishd -F -j none -n /tmp/varnish -a :${servicePort} -b ${origin}:${servicePort} -T none -s malloc,16m -l 2m -t 0.2 ` +
+      `-p default_grace=${graceSeconds} -p first_byte_timeout=0.7 -p thread_pools=1 -p thread_pool_min=20`,
+  ),
+);
+
+const registers = {
+  workload: 'register',
+  workloadOptions: { staleWithinMs: 1500, operationsPerKey: 1000 },
+  concurrency: 12,
+};
+
+const grace = weakness('varnish/grace', {
+  title: 'An object is served long after its time to live',
+  section: 'Varnish: Grace mode and keep',
+  symptoms: 'Values are seconds old at a time to live of 0.2 s',
+  causes: 'While it fetches anew, Varnish serves the expired object: by default for 10 s',
+  prevention: '`default_grace = 0`, where an error is better than an old value',
+  scenario: {
+    ...lightLoad,
+    ...registers,
+    duration: seconds(6),
+    faults: [between(1.5, 5, 'partition', isolating(origin))],
+  },
+  expect: ['too-stale'],
+  flaws: { 'default-grace': { about: '`default_grace = 10`', switches: { graceSeconds: 10 } } },
+});
+
+export const varnish = defineTarget({
+  ...realSystem,
+  ...callerAndBackends,
+  name: 'varnish',
+  defaultNodes: 2,
+  reference: { graceSeconds: 0 },
+  system,
+  clients: {
+    register: httpClient({
+      read: ({ address }, { key }) => request(address, `/value/${key}`, { method: 'GET', timeoutMs: 1000 }),
+      write: (_, { key, input, cluster }) => request(cluster.address(origin), `/value/${key}/${input}`),
+    }),
+  },
+  patterns: [
+    grace,
+    underMixedFaults('varnish', { ...registers, promise: 'no read is staler than 1.5 s', target: origin, lasts: 2.5 }),
+  ],
+});

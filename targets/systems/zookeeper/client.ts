@@ -1,0 +1,37 @@
+/** Clients of one ZooKeeper server: a register is a node, and a lock is an ephemeral node of a session of its own. */
+import type { ClientFactory } from '../../../harness/core/target.ts';
+import type { Json, VariantSettings } from '../../../harness/core/types.ts';
+import { clientsOf } from '../parts/actions.ts';
+import { type Grant, lockActions, registerActions, type Versioned } from '../parts/versioned.ts';
+import { openSession } from './session.ts';
+
+async function lockAt(address: string, key: string, ttlMs: number): Promise<Grant | undefined> {
+  const { create, get, close } = await openSession(address, ttlMs);
+  const own = crypto.randomUUID();
+  const found = (await create(key, own, true)) ? await get(key) : undefined;
+  if (found?.value === own) return { token: found.createdZxid, release: close };
+  await close();
+  return undefined;
+}
+
+async function connect(address: string, { syncsBeforeRead }: VariantSettings) {
+  const session = await openSession(address, 10_000);
+  const { create, set, sync, get } = session;
+  return {
+    ...session,
+    async get(key: string) {
+      if (syncsBeforeRead === true) await sync();
+      return get(key);
+    },
+    // Nodes are never deleted: where another client made it meanwhile, the last step finds it.
+    put: async (key: string, value: Json) => (await set(key, value)) || (await create(key, value)) || set(key, value),
+    replace: (key: string, found: Versioned | undefined, value: Json) =>
+      found === undefined ? create(key, value) : set(key, value, found.version),
+    lock: (key: string, ttlMs: number) => lockAt(address, key, ttlMs),
+  };
+}
+
+const clientOf = clientsOf(connect);
+const lock: ClientFactory = (cluster, variant) => clientOf(lockActions())(cluster, variant);
+
+export const clients = { register: clientOf(registerActions), lock };

@@ -1,0 +1,111 @@
+/** The target `zookeeper`: an ensemble whose writes are linearizable, and whose reads are not. */
+import { defineTarget, seconds } from '../../../harness/core/define.ts';
+import type { System } from '../../../harness/core/target.ts';
+import { realSystem, staleValue, statedLeader, weakness } from '../parts/define.ts';
+import { java, jdk } from '../parts/jvm.ts';
+import { allOfRole, between, lightLoad, underMixedFaults } from '../parts/scenarios.ts';
+import { briefly } from '../parts/session-client.ts';
+import { optionLines, script, untilResolved, writeFile } from '../parts/shell.ts';
+import { openSocket } from '../parts/socket.ts';
+import { expiredLock, lockReference } from '../parts/versioned.ts';
+import { clients } from './client.ts';
+
+const port = 2181;
+
+/** Rejects while the server is in no quorum. */
+const inspect = (address: string) =>
+  briefly(openSocket)(address, async ({ exchange }) => {
+    const status = String(await exchange('srvr', (received) => received.includes('Node count')));
+    // The upper half of a zxid is the epoch.
+    return {
+      leads: status.includes('Mode: leader'),
+      term: Number(BigInt(/Zxid: (\w+)/.exec(status)?.[1] ?? 0) >> 32n),
+    };
+  });
+
+const system: System = {
+  isHeavy: true,
+  image: {
+    name: 'zookeeper',
+    upon: jdk,
+    packages: [],
+    jars: [
+      'org.apache.zookeeper:zookeeper:3.8.4',
+      'io.dropwizard.metrics:metrics-core:4.1.12.1',
+      'org.xerial.snappy:snappy-java:1.1.10.5',
+      'org.slf4j:slf4j-simple:1.7.36',
+    ],
+    // Without a configuration that one logs every request.
+    prepare: 'rm /opt/zookeeper/libs/logback-*',
+  },
+  container(node, nodes) {
+    const options = {
+      ...{
+        tickTime: 500,
+        initLimit: 20,
+        syncLimit: 4,
+        dataDir: '/data',
+        clientPort: port,
+        maxClientCnxns: 0,
+        preAllocSize: 1024,
+      },
+      'admin.enableServer': false,
+      ...Object.fromEntries(nodes.map((other, index) => [`server.${index + 1}`, `${other}:2888:3888`])),
+    };
+    return {
+      image: 'zookeeper',
+      command: script(
+        `[ -f /data/myid ] || ${untilResolved(nodes)}`,
+        `echo ${nodes.indexOf(node) + 1} > /data/myid`,
+        writeFile('/tmp/zoo.cfg', optionLines(options, '=')),
+        `exec ${java('zookeeper')} -Dzookeeper.jmx.log4j.disable=true org.apache.zookeeper.server.quorum.QuorumPeerMain /tmp/zoo.cfg`,
+      ),
+      ports: [port],
+    };
+  },
+  inspect,
+  ready: (address) => inspect(address).then(() => true),
+};
+
+const staleRead = weakness('zookeeper/stale-read', {
+  title: 'A follower answers reads from what it has',
+  section: 'ZooKeeper: Programmer’s Guide, Consistency Guarantees',
+  symptoms: 'A read misses what another client has written',
+  causes: 'Reads ask no quorum, and a follower that is cut off serves until it notices',
+  prevention: '`sync` before a read',
+  scenario: {
+    ...lightLoad,
+    workload: 'register',
+    // A write at the follower that is cut off holds its client up.
+    workloadOptions: { keys: 1, readShare: 0.8, casShare: 0 },
+    concurrency: 12,
+    rate: 80,
+    settle: seconds(2),
+    faults: [between(2, 4.5, 'partition', { shape: 'isolate-random', spare: 'primary' })],
+  },
+  expect: staleValue,
+  flaws: { 'no-sync': { about: 'reads without `sync`', switches: { syncsBeforeRead: false } } },
+});
+
+export const zookeeper = defineTarget({
+  ...realSystem,
+  name: 'zookeeper',
+  roles: allOfRole('server'),
+  defaultNodes: 3,
+  reference: { syncsBeforeRead: true, ...lockReference },
+  system,
+  clients,
+  leads: statedLeader,
+  patterns: [
+    staleRead,
+    expiredLock('zookeeper', 'ZooKeeper: Recipes, Locks', 'the zxid of the lock’s node'),
+    // Not linearizable: `sync` asks no quorum either, and a leader that was paused may answer it.
+    underMixedFaults('zookeeper', {
+      promise: 'registers are sequentially consistent',
+      workload: 'register',
+      workloadOptions: { consistency: 'sequential', operationsPerKey: 30 },
+      target: 'primary',
+      lasts: 3.5,
+    }),
+  ],
+});

@@ -1,0 +1,86 @@
+/** The target `zuul`: Zuul 2 with one route to a fixed list of back-ends. */
+import { defineTarget } from '../../../harness/core/define.ts';
+import { servicePort } from '../parts/http.ts';
+import { java, jvmImage } from '../parts/jvm.ts';
+import { proxy, proxyPatterns, proxySystem } from '../parts/proxy.ts';
+import { script } from '../parts/shell.ts';
+
+/** Eureka is given an instance that is made by hand, and no client: nothing is discovered, and no cloud's metadata is asked. */
+const source = `
+import com.netflix.appinfo.*;
+import com.netflix.netty.common.accesslog.AccessLogPublisher;
+import com.netflix.netty.common.metrics.EventLoopGroupMetrics;
+import com.netflix.netty.common.status.ServerStatusManager;
+import com.netflix.spectator.api.*;
+import com.netflix.zuul.*;
+import com.netflix.zuul.context.ZuulSessionContextDecorator;
+import com.netflix.zuul.filters.endpoint.ProxyEndpoint;
+import com.netflix.zuul.filters.http.HttpInboundSyncFilter;
+import com.netflix.zuul.message.http.HttpRequestMessage;
+import com.netflix.zuul.netty.server.*;
+import com.netflix.zuul.origins.BasicNettyOriginManager;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.group.ChannelGroup;
+import java.net.InetSocketAddress;
+import java.util.*;
+
+public class Main extends BaseServerStartup {
+  public static class Route extends HttpInboundSyncFilter {
+    public int filterOrder() {
+      return 0;
+    }
+
+    public boolean shouldFilter(HttpRequestMessage request) {
+      return true;
+    }
+
+    public HttpRequestMessage apply(HttpRequestMessage request) {
+      request.getContext().setEndpoint(ProxyEndpoint.class.getCanonicalName());
+      request.getContext().setRouteVIP("backends");
+      return request;
+    }
+  }
+
+  Main(Registry registry, ApplicationInfoManager instance) {
+    super(new ServerStatusManager(instance), new StaticFilterLoader(new DefaultFilterFactory(), Set.of(Route.class)),
+        new ZuulSessionContextDecorator(new BasicNettyOriginManager(registry)), (filter, status) -> {}, new BasicRequestCompleteHandler(),
+        registry, new DirectMemoryMonitor(registry), new EventLoopGroupMetrics(registry), null, instance,
+        new AccessLogPublisher("access", (channel, request) -> ""));
+  }
+
+  protected Map<NamedSocketAddress, ChannelInitializer<?>> chooseAddrsAndChannels(ChannelGroup channels) {
+    return Map.of(new NamedSocketAddress("http", new InetSocketAddress(${servicePort})),
+        new ZuulServerChannelInitializer("http", defaultChannelConfig("http"), defaultChannelDependencies("http"), channels));
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    var instance = InstanceInfo.Builder.newBuilder().setAppName("zuul").build();
+    var main = new Main(new NoopRegistry(), new ApplicationInfoManager(new MyDataCenterInstanceConfig(), instance));
+    main.init();
+    main.server().start();
+    main.server().awaitTermination();
+  }
+}`;
+
+const system = proxySystem(
+  jvmImage('zuul', { jars: ['com.netflix.zuul:zuul-core:2.6.9', 'org.slf4j:slf4j-simple:2.0.16'], source }),
+  (backends) => {
+    const options = [
+      `listOfServers=${backends.map((node) => `${node}:${servicePort}`).join()}`,
+      'NIWSServerListClassName=com.netflix.loadbalancer.ConfigurationBasedServerList',
+      ...['MaxAutoRetriesNextServer=1', 'ConnectTimeout=500', 'ReadTimeout=1000'],
+    ].map((option) => `-Dbackends.ribbon.${option}`);
+    return script(`exec ${java('zuul')} ${options.join(' ')} -Dorg.slf4j.simpleLogger.defaultLogLevel=warn Main`);
+  },
+);
+
+export const zuul = defineTarget({
+  ...proxy,
+  name: 'zuul',
+  reference: { method: 'POST' },
+  system,
+  patterns: proxyPatterns('zuul', {
+    section: 'Zuul: Core Features, Retries',
+    flaws: { get: { about: 'the request is a GET, which is retried', switches: { method: 'GET' } } },
+  }),
+});

@@ -1,0 +1,47 @@
+/**
+ * Numbers are sent, and one reader collects in the end what has arrived: for queues, which readers would take from each other, and for
+ * the effects of requests behind a proxy. What was acknowledged must have arrived, once.
+ *
+ * Actions: `add` (input: a number that is used once in the whole run), and at the end `read` (output: all that arrived, in any order).
+ *
+ * Options: `atLeastOnce` (false: true allows repeats).
+ */
+import { dataLoss } from '../checkers/data-loss.ts';
+import { defineWorkload, seconds } from '../harness/core/define.ts';
+import type { Generator } from '../harness/core/generator.ts';
+import { stagger } from '../harness/core/generators.ts';
+import { untilOk } from '../harness/core/generators-apart.ts';
+import type { Json, Operation } from '../harness/core/types.ts';
+import type { Checker } from '../harness/core/verdict.ts';
+import { booleanOption } from './options.ts';
+
+export const deliveries = defineWorkload({
+  name: 'deliveries',
+  about: 'sends unique numbers, and collects them in the end: what was acknowledged has arrived, once',
+  generator: ({ rate }) => stagger(rate, numbersFrom(1)),
+  // A cluster that was down as a whole takes its time to serve again.
+  final: () => untilOk({ action: 'read', input: null }, { attempts: 55, pause: seconds(1) }),
+  checkers: (options) => [
+    booleanOption(options, 'atLeastOnce', false) ? lossOf((arrived) => [...new Set(arrived)]) : dataLoss(),
+  ],
+});
+
+const numbersFrom = (input: number): Generator => ({
+  next: ({ random, free }) => ({
+    kind: 'invoke',
+    invocation: { action: 'add', input },
+    thread: random.pick(free),
+    next: numbersFrom(input + 1),
+  }),
+});
+
+/** The checker `data-loss`, of the numbers that are taken from what has arrived. */
+export function lossOf(numbersIn: (arrived: readonly Json[]) => readonly Json[]): Checker {
+  const { name, check } = dataLoss();
+  const reduced = (operation: Operation): Operation => {
+    const { completion } = operation;
+    if (completion.type !== 'ok' || !Array.isArray(completion.output)) return operation;
+    return { ...operation, completion: { type: 'ok', output: numbersIn(completion.output) } };
+  };
+  return { name, check: (history) => check({ ...history, operations: history.operations.map(reduced) }) };
+}
