@@ -14,7 +14,7 @@ describe('rules of a cut', () => {
   const drops: Drop[] = [['n1', 'n2']];
 
   test('stand at both ends of a one-way cut, and nowhere else', () => {
-    expect(rulesFor('n1', drops, nodes, 'ab12')).toContain('-A PP-ab12-OUT -d 198.19.1.12 -j DROP');
+    expect(rulesFor('n1', drops, nodes, 'ab12')).toContain('-A PP-ab12-OUT -d 198.19.1.12 ! -p udp -j DROP');
     expect(rulesFor('n1', drops, nodes, 'ab12')).not.toContain('-A PP-ab12-IN');
     expect(rulesFor('n2', drops, nodes, 'ab12')).toContain('-A PP-ab12-IN -s 198.19.1.11 -j DROP');
     expect(rulesFor('n2', drops, nodes, 'ab12')).not.toContain('-A PP-ab12-OUT');

@@ -4,6 +4,9 @@
  *
  * A one-way cut is laid at both ends, out of the sender and into the receiver. A node that is restarted
  * gets a fresh namespace without rules, and until they are laid again the other end still holds the cut.
+ *
+ * Datagrams are dropped by the receiver alone, so in that moment some may reach it. A sender would be told of its own drop (EPERM),
+ * as no network does, and a failure detector such as memberlist's then suspects nobody.
  */
 import type { NodeId } from '../../core/types.ts';
 import type { Drop, NodePlace } from './protocol.ts';
@@ -58,7 +61,7 @@ export function rulesFor(
   const lines = ['*filter', `:${into} - [0:0]`, `:${out} - [0:0]`];
   for (const [from, to] of drops) {
     if (to === node) lines.push(`-A ${into} -s ${address(from)} -j DROP`);
-    if (from === node) lines.push(`-A ${out} -d ${address(to)} -j DROP`);
+    if (from === node) lines.push(`-A ${out} -d ${address(to)} ! -p udp -j DROP`);
   }
   for (const id of loss > 0 ? others : []) lines.push(`-A ${out} -d ${address(id)} ${chance(loss)} -j DROP`);
   for (const id of queued ? others : []) {
