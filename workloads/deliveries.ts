@@ -4,21 +4,25 @@
  *
  * Actions: `add` (input: a number that is used once in the whole run), and at the end `read` (output: all that arrived, in any order).
  *
- * Options: `atLeastOnce` (false: true allows repeats).
+ * Options: `atLeastOnce` (false: true allows repeats), `quietMs` (0: for so long before the end of the load nothing is sent).
  */
 import { dataLoss } from '../checkers/data-loss.ts';
-import { defineWorkload, seconds } from '../harness/core/define.ts';
+import { defineWorkload, milliseconds, seconds } from '../harness/core/define.ts';
 import type { Generator } from '../harness/core/generator.ts';
-import { stagger } from '../harness/core/generators.ts';
+import { concat, sleep, stagger, timeLimit } from '../harness/core/generators.ts';
 import { untilOk } from '../harness/core/generators-apart.ts';
 import type { Json, Operation } from '../harness/core/types.ts';
 import type { Checker } from '../harness/core/verdict.ts';
-import { booleanOption } from './options.ts';
+import { booleanOption, numberOption } from './options.ts';
 
 export const deliveries = defineWorkload({
   name: 'deliveries',
   about: 'sends unique numbers, and collects them in the end: what was acknowledged has arrived, once',
-  generator: ({ rate }) => stagger(rate, numbersFrom(1)),
+  generator({ rate, duration, options }) {
+    const numbers = stagger(rate, numbersFrom(1));
+    const quiet = milliseconds(numberOption(options, 'quietMs', 0));
+    return quiet === 0 ? numbers : concat(timeLimit(duration - quiet, numbers), sleep(duration));
+  },
   // A cluster that was down as a whole takes its time to serve again.
   final: () => untilOk({ action: 'read', input: null }, { attempts: 55, pause: seconds(1) }),
   checkers: (options) => [

@@ -2,7 +2,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { HarnessError } from '../core/errors.ts';
+import { HarnessError, wordsOf } from '../core/errors.ts';
 
 export async function fetchJars(
   coordinates: readonly string[],
@@ -18,7 +18,16 @@ export async function fetchJars(
   try {
     await execa('mvn', ['--batch-mode', '--quiet', '--file', project, 'dependency:copy-dependencies', ...options]);
   } catch (cause) {
-    if ((cause as NodeJS.ErrnoException).code !== 'ENOENT') throw cause;
+    const { code, stdout = '' } = cause as { readonly code?: string; readonly stdout?: string };
+    if (code !== 'ENOENT') {
+      const message = `Maven did not fetch ${coordinates.join(', ')} (${/\[ERROR\] (.*)/.exec(stdout)?.[1] ?? wordsOf(cause)}).`;
+      throw new HarnessError({
+        code: 'missing',
+        message,
+        hint: 'Check the coordinates, and the repositories in Maven’s settings.',
+        cause,
+      });
+    }
     const message = `There is no \`mvn\` to fetch ${coordinates[0]} with.`;
     throw new HarnessError({ code: 'missing', message, hint: 'Install Maven.', cause });
   }

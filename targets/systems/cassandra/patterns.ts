@@ -1,9 +1,8 @@
 /** The target `cassandra`: quorums, last write wins, and what each of them does not promise. */
 import { defineTarget, seconds } from '../../../harness/core/define.ts';
 import { realSystem, staleValue, weakness } from '../parts/define.ts';
-import { installOf } from '../parts/library.ts';
 import { allOfRole, between, isolating, lightLoad, underMixedFaults } from '../parts/scenarios.ts';
-import { counterClient, library, pairClient, registerClient, setClient } from './client.ts';
+import { counterClient, pairClient, registerClient, setClient } from './client.ts';
 import { system } from './cluster.ts';
 import { deletions, pairs } from './workloads.ts';
 
@@ -113,7 +112,9 @@ const powerFailure = weakness('cassandra/power-failure', {
   controls: {
     group: { about: '`commitlog_sync: group`', settings: { commitlogSync: 'group' } },
     killed: {
-      about: 'periodic syncs, and the node is killed',
+      about: 'periodic syncs, and the node is killed 1.5 s after the last write',
+      // A kill loses the last tenth of a second too: so often the log marks how far it is to be replayed.
+      workloadOptions: { quietMs: 2000 },
       settings: periodic,
       faults: [between(3.5, 4, 'kill', { target: 'all' })],
     },
@@ -131,7 +132,6 @@ const consistency = underMixedFaults('cassandra', {
 export const cassandra = defineTarget({
   ...realSystem,
   name: 'cassandra',
-  install: installOf(library),
   roles: allOfRole('replica'),
   defaultNodes: 3,
   reference: {

@@ -29,7 +29,7 @@ public class Main {
 }`;
 
 const system: System = {
-  image: jvmImage('evcache', { jars: ['com.netflix.evcache:evcache-client:5.9.0'], source }),
+  image: jvmImage('evcache', { jars: ['com.netflix.evcache:evcache-core:5.9.0'], source }),
   images: [memcached],
   container(node, [first, ...zones], { waitsForAll }) {
     if (node !== first) return server;

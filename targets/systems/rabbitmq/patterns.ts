@@ -69,14 +69,13 @@ const system: System = {
 };
 
 const messages = { workload: 'deliveries', workloadOptions: { atLeastOnce: true }, rate: 20, observeEvery: seconds(5) };
-const mirrored = { queueType: 'classic' };
 
 const splitBrain = weakness('rabbitmq/split-brain', {
   title: 'Both sides of a partition confirm messages',
   section: 'RabbitMQ: Clustering and Network Partitions',
   symptoms: 'Confirmed messages are gone after a partition',
   causes: 'A mirrored queue has a leader on each side, and what one side took is thrown away',
-  prevention: 'Quorum queues, or `pause_minority`',
+  prevention: 'Quorum queues. With `pause_minority` less is lost, and not nothing',
   scenario: {
     ...lightLoad,
     ...messages,
@@ -85,13 +84,7 @@ const splitBrain = weakness('rabbitmq/split-brain', {
     faults: [between(1, 17, 'partition', isolating('n1'))],
   },
   expect: ['lost-write'],
-  flaws: { mirrored: { about: 'a classic mirrored queue, with `autoheal`', switches: mirrored } },
-  controls: {
-    'pause-minority': {
-      about: 'a classic mirrored queue, with `pause_minority`',
-      settings: { ...mirrored, partitionHandling: 'pause_minority' },
-    },
-  },
+  flaws: { mirrored: { about: 'a classic mirrored queue, with `autoheal`', switches: { queueType: 'classic' } } },
 });
 
 export const rabbitmq = defineTarget({

@@ -44,7 +44,7 @@ public class Main extends BaseServerStartup {
   Main(Registry registry, ApplicationInfoManager instance) {
     super(new ServerStatusManager(instance), new StaticFilterLoader(new DefaultFilterFactory(), Set.of(Route.class)),
         new ZuulSessionContextDecorator(new BasicNettyOriginManager(registry)), (filter, status) -> {}, new BasicRequestCompleteHandler(),
-        registry, new DirectMemoryMonitor(registry), new EventLoopGroupMetrics(registry), null, instance,
+        registry, new DirectMemoryMonitor(registry), new EventLoopGroupMetrics(registry), new DefaultEventLoopConfig(), null, instance,
         new AccessLogPublisher("access", (channel, request) -> ""));
   }
 
