@@ -52,8 +52,11 @@ const staleZone = weakness('evcache/stale-zone', {
   scenario: {
     ...lightLoad,
     ...registers,
-    duration: seconds(16),
-    faults: [between(2, 10, 'partition', isolating('n2'))],
+    duration: seconds(8),
+    settle: seconds(8),
+
+    // The zone that is read first. Without the reset TCP would bring it the writes late, and in their order.
+    faults: [between(3, 7, 'partition', isolating('n3')), between(6, 6.2, 'reset', { target: 'n3' })],
   },
   expect: ['irregular-read'],
   flaws: { 'one-zone': { about: 'one zone is enough for a write', switches: { waitsForAll: false } } },
@@ -73,7 +76,7 @@ export const evcache = defineTarget({
     underMixedFaults('evcache', {
       ...registers,
       promise: 'no hit is older than a write that all zones took',
-      target: 'n2',
+      target: 'n3',
       lasts: 2,
     }),
   ],

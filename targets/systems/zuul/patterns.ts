@@ -15,8 +15,8 @@ import com.netflix.spectator.api.*;
 import com.netflix.zuul.*;
 import com.netflix.zuul.context.ZuulSessionContextDecorator;
 import com.netflix.zuul.filters.endpoint.ProxyEndpoint;
-import com.netflix.zuul.filters.http.HttpInboundSyncFilter;
-import com.netflix.zuul.message.http.HttpRequestMessage;
+import com.netflix.zuul.filters.http.*;
+import com.netflix.zuul.message.http.*;
 import com.netflix.zuul.netty.server.*;
 import com.netflix.zuul.origins.BasicNettyOriginManager;
 import io.netty.channel.ChannelInitializer;
@@ -41,8 +41,23 @@ public class Main extends BaseServerStartup {
     }
   }
 
+  // Zuul needs a filter in each direction.
+  public static class Pass extends HttpOutboundSyncFilter {
+    public int filterOrder() {
+      return 0;
+    }
+
+    public boolean shouldFilter(HttpResponseMessage response) {
+      return false;
+    }
+
+    public HttpResponseMessage apply(HttpResponseMessage response) {
+      return response;
+    }
+  }
+
   Main(Registry registry, ApplicationInfoManager instance) {
-    super(new ServerStatusManager(instance), new StaticFilterLoader(new DefaultFilterFactory(), Set.of(Route.class)),
+    super(new ServerStatusManager(instance), new StaticFilterLoader(new DefaultFilterFactory(), Set.of(Route.class, Pass.class)),
         new ZuulSessionContextDecorator(new BasicNettyOriginManager(registry)), (filter, status) -> {}, new BasicRequestCompleteHandler(),
         registry, new DirectMemoryMonitor(registry), new EventLoopGroupMetrics(registry), new DefaultEventLoopConfig(), null, instance,
         new AccessLogPublisher("access", (channel, request) -> ""));
