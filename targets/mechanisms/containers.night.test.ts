@@ -8,7 +8,9 @@ import { nemeses, targets, workloads } from '../../harness/shipped.ts';
 import { isSame, testOf } from '../../harness/suite/repeats.ts';
 
 const seeds = [1, 2, 3];
-const tried: readonly Target[] = Object.values(targets).filter(({ kind }: Target) => kind === 'mechanism');
+const tried: readonly Target[] = Object.values(targets).filter(
+  ({ kind }: Target) => kind !== 'library' && kind !== 'system',
+);
 const flaws = tried.flatMap((target) =>
   target.patterns
     .filter(({ worlds }) => worlds.includes('docker'))
