@@ -1,6 +1,5 @@
-/** The targets that ship with pitchpole, by name. A new one is one folder and one line here. */
-import { compositions } from './compositions/index.ts';
 /** The mechanisms and compositions that ship with pitchpole, by name. A new one is one folder and one line here. */
+import { compositions } from './compositions/index.ts';
 import { batch } from './mechanisms/batch/patterns.ts';
 import { bulkhead } from './mechanisms/bulkhead/patterns.ts';
 import { cache } from './mechanisms/cache/patterns.ts';

@@ -20,11 +20,11 @@ const clockSkew = weakness('cassandra/clock-skew', {
   symptoms: 'Acknowledged updates are never read',
   causes: 'The highest timestamp wins, and the clock of the coordinator is behind',
   prevention: 'Lightweight transactions, or clocks that agree',
-  scenario: { ...registers, faults: [between(0.5, 6, 'clock', { offsetMs: 400, direction: 'backwards' })] },
+  scenario: { ...registers, faults: [between(0.5, 6, 'clock', { offsetMs: 5000, direction: 'backwards' })] },
   expect: staleValue,
   flaws: {
     'last-write-wins': {
-      about: 'plain writes at QUORUM, while a clock is 0.2 to 0.4 s behind',
+      about: 'plain writes at QUORUM, while a clock is 2.5 to 5 s behind',
       switches: { lightweight: false },
     },
   },

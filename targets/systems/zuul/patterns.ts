@@ -8,6 +8,9 @@ import { script } from '../parts/shell.ts';
 /** Eureka is given an instance that is made by hand, and no client: nothing is discovered, and no cloud's metadata is asked. */
 const source = `
 import com.netflix.appinfo.*;
+import com.netflix.loadbalancer.ConfigurationBasedServerList;
+import com.netflix.loadbalancer.Server;
+import com.netflix.niws.loadbalancer.DiscoveryEnabledServer;
 import com.netflix.netty.common.accesslog.AccessLogPublisher;
 import com.netflix.netty.common.metrics.EventLoopGroupMetrics;
 import com.netflix.netty.common.status.ServerStatusManager;
@@ -56,6 +59,15 @@ public class Main extends BaseServerStartup {
     }
   }
 
+  // Zuul takes only servers of Eureka's class.
+  public static class Backends extends ConfigurationBasedServerList {
+    public List<Server> getUpdatedListOfServers() {
+      return super.getUpdatedListOfServers().stream().<Server>map(server -> new DiscoveryEnabledServer(
+          InstanceInfo.Builder.newBuilder().setAppName("backends").setHostName(server.getHost()).setPort(server.getPort())
+              .setIPAddr(new InetSocketAddress(server.getHost(), 0).getAddress().getHostAddress()).build(), false)).toList();
+    }
+  }
+
   Main(Registry registry, ApplicationInfoManager instance) {
     super(new ServerStatusManager(instance), new StaticFilterLoader(new DefaultFilterFactory(), Set.of(Route.class, Pass.class)),
         new ZuulSessionContextDecorator(new BasicNettyOriginManager(registry)), (filter, status) -> {}, new BasicRequestCompleteHandler(),
@@ -79,12 +91,12 @@ public class Main extends BaseServerStartup {
 
 const system = proxySystem(
   jvmImage('zuul', { jars: ['com.netflix.zuul:zuul-core:2.6.9', 'org.slf4j:slf4j-simple:2.0.16'], source }),
-  (backends) => {
+  (backends, { retries }) => {
     const options = [
       `listOfServers=${backends.map((node) => `${node}:${servicePort}`).join()}`,
-      'NIWSServerListClassName=com.netflix.loadbalancer.ConfigurationBasedServerList',
-      ...['MaxAutoRetriesNextServer=1', 'ConnectTimeout=500', 'ReadTimeout=1000'],
-    ].map((option) => `-Dbackends.ribbon.${option}`);
+      'NIWSServerListClassName=Main$Backends',
+      ...[`MaxAutoRetriesNextServer=${retries}`, 'ConnectTimeout=500', 'ReadTimeout=1000'],
+    ].map((option) => `'-Dbackends.ribbon.${option}'`);
     return script(`exec ${java('zuul')} ${options.join(' ')} -Dorg.slf4j.simpleLogger.defaultLogLevel=warn Main`);
   },
 );
@@ -92,10 +104,15 @@ const system = proxySystem(
 export const zuul = defineTarget({
   ...proxy,
   name: 'zuul',
-  reference: { method: 'POST' },
+  reference: { retries: 0 },
   system,
   patterns: proxyPatterns('zuul', {
     section: 'Zuul: Core Features, Retries',
-    flaws: { get: { about: 'the request is a GET, which is retried', switches: { method: 'GET' } } },
+    flaws: {
+      'next-server': {
+        about: '`MaxAutoRetriesNextServer = 1`: after a reset even a POST is retried',
+        switches: { retries: 1 },
+      },
+    },
   }),
 });
