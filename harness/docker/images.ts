@@ -7,12 +7,12 @@
  */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { HarnessError } from '../core/errors.ts';
 import type { ImageRecipe, System } from '../core/target.ts';
+import { inFolder } from './build-folder.ts';
 import { credentialsFor, registryOf } from './credentials.ts';
 import { backportsSource, copyNode, download, furnish, mergedFolders, unpack } from './debian-root.ts';
 import { drain, type Engine, imageLabel, reasonOf, statusOf } from './engine.ts';
@@ -72,8 +72,18 @@ const ingredients = (recipe: ImageRecipe): readonly string[] => [
   ...preparation(recipe),
 ];
 
+/** Runs that begin together wait for one build. */
+const building = new Map<string, Promise<string>>();
+
 /** Reference of a target's image: Debian packages upon the base. */
-export async function targetImage(recipe: ImageRecipe, { engine, progress }: ImageOptions): Promise<string> {
+export function targetImage(recipe: ImageRecipe, options: ImageOptions): Promise<string> {
+  const reference = referenceOf(recipe);
+  const build = building.get(reference) ?? findOrBuild(recipe, options).finally(() => building.delete(reference));
+  building.set(reference, build);
+  return build;
+}
+
+async function findOrBuild(recipe: ImageRecipe, { engine, progress }: ImageOptions): Promise<string> {
   const base = await baseImage({ engine, progress });
   const reference = referenceOf(recipe);
   if (await exists(engine, reference)) return reference;
@@ -235,15 +245,6 @@ async function buildUpon(
 
 const dockerfile = (name: string, lines: readonly string[]): string =>
   [...lines, `LABEL ${imageLabel}=${name}`, ''].join('\n');
-
-async function inFolder(work: (folder: string) => Promise<void>): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), 'pitchpole-image-'));
-  try {
-    await work(folder);
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
-}
 
 function imageError(name: string, cause: unknown, refusal = 'no registry answers'): HarnessError {
   if (cause instanceof HarnessError) return cause;
