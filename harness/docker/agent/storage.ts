@@ -22,6 +22,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import type { Corruption } from '../../core/cluster.ts';
+import { nodesName } from '../../core/file-names.ts';
 import type { Evidence, NodeId } from '../../core/types.ts';
 import type { AgentContext } from './context.ts';
 import { canary, devicesBehind } from './power.ts';
@@ -108,8 +109,9 @@ export async function empty(place: string): Promise<Evidence> {
 export async function damage(place: string, corruption: Corruption): Promise<Evidence> {
   const short = (file: string): string => file.slice(place.length + 1);
   const meant = new RegExp(corruption.file ?? '');
+  const isMeant = (name: string): boolean => meant.test(name) || meant.test(nodesName(name) ?? name);
   const byte = corruption.kind === 'bit-flip' ? corruption.byte : undefined;
-  const files = filesIn(place).filter(({ file, size }) => size > (byte ?? 0) && meant.test(short(file)));
+  const files = filesIn(place).filter(({ file, size }) => size > (byte ?? 0) && isMeant(short(file)));
   const total = files.reduce((sum, { size }) => sum + size, 0);
   if (total === 0) return { took: false, how: 'there was nothing on its disk to damage', nothingToDo: true };
   const draw = (): { file: string; size: number; offset: number } => {

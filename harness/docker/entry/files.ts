@@ -17,13 +17,13 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { nodesName, storedName } from '../../core/file-names.ts';
 import type { Disk } from '../../core/node.ts';
 
 /** @param take runs a handler of the node; a completion must not slip in between the lines of another one */
 export function createFiles(folder: string, take: (handler: () => void) => void): Disk {
   mkdirSync(folder, { recursive: true });
-  // Any name is allowed, a path out of the folder is not. Names of ours and of the file system begin otherwise.
-  const path = (file: string): string => join(folder, `f-${encodeURIComponent(file)}`);
+  const path = (file: string): string => join(folder, storedName(file));
   const opened = <T>(file: string, flags: string | number, use: (handle: number) => T): T => {
     const handle = openSync(path(file), flags);
     try {
@@ -82,8 +82,7 @@ export function createFiles(folder: string, take: (handler: () => void) => void)
     remove: (file) => rmSync(path(file)),
     list: () =>
       readdirSync(folder)
-        .filter((name) => name.startsWith('f-'))
-        .map((name) => decodeURIComponent(name.slice(2)))
+        .flatMap((name) => nodesName(name) ?? [])
         .sort(),
     sync: (file, done) => synced(path(file), done),
     syncDirectory: (done) => synced(folder, done),
