@@ -57,6 +57,8 @@ describe('stable storage', () => {
     expect(restarted(node(4, 9, { acknowledged: 8 }), node(4, 8))).toBeUndefined();
     expect(restarted(node(4, 9, { acknowledged: 8 }), node(4, 6, { acknowledged: 6 }))).toBe('forgotten-entry');
     expect(restarted(node(4, 9, { acknowledged: 8 }), node(5, 6, { acknowledged: 5 }))).toBeUndefined();
+    expect(restarted(node(4, 9, { acknowledged: 8 }), shown({ term: 5, log: [1, 5] }))).toBeUndefined();
+    expect(restarted(node(4, 9, { acknowledged: 8 }), node(5, 2))).toBe('forgotten-entry');
     expect(restarted(node(4, 9, { acknowledged: 8, votedIn: 4 }), node(0, 0))).toBeUndefined();
   });
 });

@@ -83,11 +83,11 @@ export function consensusInvariants(): Invariants {
    */
   function stableStorage(
     node: NodeId,
-    { term, vote = null, lastIndex, votedIn = 0, acknowledged = -1 }: Shown,
+    { term, vote = null, lastIndex, terms, votedIn = 0, acknowledged = -1 }: Shown,
   ): Violation | undefined {
     let known = promised.get(node);
     if (known === undefined || (term === 0 && lastIndex === 0)) {
-      known = { term: 0, vote: null, index: 0, since: 0 };
+      known = { term: 0, vote: null, index: 0, since: 0, lastTerm: 0 };
       promised.set(node, known);
     }
     if (votedIn > known.term) {
@@ -99,6 +99,10 @@ export function consensusInvariants(): Invariants {
       if (acknowledged > known.index) known.since = term;
       known.index = acknowledged;
     }
+    // It may have died in the very handler in which that leader's entries took their place.
+    const lastTerm = terms[terms.length - 1]?.[1] ?? known.lastTerm;
+    if (term > known.since && lastTerm !== known.lastTerm) known.index = Math.min(known.index, lastIndex);
+    known.lastTerm = lastTerm;
     if (term < known.term) {
       const because = `${node} is in term ${term}, though others have its vote of term ${known.term}`;
       return { name: 'forgotten-vote', because, onDisk: true };
@@ -200,6 +204,8 @@ interface Promised {
   vote: NodeId | null;
   index: number;
   since: number;
+  /** Of the last entry that it has shown. */
+  lastTerm: number;
 }
 
 /** What of it may break an invariant when it changes. */
