@@ -301,7 +301,8 @@ const bottleneck = definePattern({
         settings: { requestMs: 6.5 },
         checkers: [mostAreServed, steady, crashes()],
       },
-      inDocker: unhurried({ requestMs: 160 }),
+      // Few requests come unevenly: one of three proxies would be full for a second now and then.
+      inDocker: { ...unhurried({ requestMs: 160 }), nodes: backends + 4 },
       signal: busyProxy('Proxy bottleneck'),
     }),
   ],

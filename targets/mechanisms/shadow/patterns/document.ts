@@ -66,7 +66,8 @@ export const twofold: Claim = {
   id: 'shadow/overhead-double',
   quote: 'Overhead: 2x compute for shadow',
   measure({ fixed }) {
-    if (fixed === undefined) return undefined;
+    // Where production is ill, or requests come twice, the two do not get the same work.
+    if (fixed === undefined || fixed.faults.some(({ nodes }) => nodes.includes('v1'))) return undefined;
     const production = fixed.header.nodes.find((node) => node === 'v1');
     const served = increasesOf(fixed, 'shadow_requests_total');
     const sum = (ofProduction: boolean): number =>
