@@ -59,7 +59,7 @@ export const statusMeanings: Readonly<Record<ToldStatus, string>> = {
   reproduced: 'As it should be: without the prevention the failure shows, with it the failure stays away.',
   noticed: 'As it should be: this test notices when the system answers so.',
   'not-noticed': 'A system with such a bug would pass this test: a check is missing, or the load never comes by it.',
-  'not-reproduced': 'The flawed variant passed, so this test cannot detect the flaw yet.',
+  'not-reproduced': 'The flawed variant passed, or its alert was wrong, so this test cannot detect the flaw yet.',
   regressed: 'The variant that should be correct broke what it promises.',
   broken: 'What the workload promises did not hold.',
   unknown: 'Not enough evidence to convict or to acquit.',

@@ -43,16 +43,16 @@ import { pages } from './workloads/pages.ts';
 
 const recovery = { detectionTime: '1-5s', recoveryTime: '1-10s' };
 
-const crowdedStore = (fromMs: number) =>
+const crowdedStore = (fromMs: number, limit = 9) =>
   above('store-load', 'Backend latency spikes, cache miss rate increases', {
-    ...{ metric: 'cache_store_queue_length', limit: 9, fromMs },
+    ...{ metric: 'cache_store_queue_length', limit, fromMs },
     what: 'queries waited',
   });
 
-/** A cold cache crowds its store too. */
+/** A cold cache crowds its store too, and of a hundred keys a dozen may expire together by chance. */
 const crowdedWhenWarm = defineSignal({
   ...crowdedStore(0),
-  fires: (history) => crowdedStore((history.header.schedule[0]?.at ?? 0) / 1e6).fires(history),
+  fires: (history) => crowdedStore((history.header.schedule[0]?.at ?? 0) / 1e6, 16).fires(history),
 });
 
 const stampedes = definePattern({

@@ -115,7 +115,7 @@ const healthFlapping = definePattern({
       },
       inDocker: { ...unhurried(), faults: [{ ...failingBackends, lasts: seconds(4) }], duration: seconds(9) },
       signal: portion('refused-requests', 'Review error rates and failed health checks', {
-        ...{ metric: 'proxy_shed_total', of: 'proxy_requests_total', limit: 0.1 },
+        ...{ metric: 'proxy_shed_total', of: 'proxy_requests_total', limit: 0.5 },
         what: 'the requests were refused',
       }),
     }),
@@ -297,12 +297,12 @@ const bottleneck = definePattern({
       expect: ['unavailable'],
       scenario: {
         ...scenario,
-        nodes: backends + 3,
+        // Requests come unevenly: one of three proxies would be full for a second now and then.
+        nodes: backends + 5,
         settings: { requestMs: 6.5 },
         checkers: [mostAreServed, steady, crashes()],
       },
-      // Few requests come unevenly: one of three proxies would be full for a second now and then.
-      inDocker: { ...unhurried({ requestMs: 160 }), nodes: backends + 4 },
+      inDocker: unhurried({ requestMs: 160 }),
       signal: busyProxy('Proxy bottleneck'),
     }),
   ],
