@@ -63,7 +63,12 @@ const stateLoss = definePattern({
       about: 'a checkpoint is taken when its barrier comes from the first source: it lacks events that lie before it',
       switches: { alignsBarriers: false },
       expect: ['lost-events'],
-      scenario: restarted,
+      // The checkpoint is on the disk before the slower source is heard.
+      scenario: scenario(...restarts, {
+        nemesis: 'slow',
+        options: { target: 'q2', meanMs: 20, jitterMs: 5 },
+        lasts: usual.duration,
+      }),
     }),
     defineFlaw({
       name: 'timers-not-saved',

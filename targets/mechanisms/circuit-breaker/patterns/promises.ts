@@ -1,6 +1,6 @@
 /**
  * What the settings of a circuit breaker promise to the letter. Each of these may never happen, so one case convicts: it opened
- * on fewer calls than the minimum volume, closed before so many trials had succeeded, tried before the reset time was over, or
+ * on fewer calls than the minimum volume, closed before so many trials had succeeded, tried before the reset time or not after it, or
  * still refused calls when it had long been closed. Only the gradual re-enable is a share, and judged as one (`ramp`).
  *
  * Calls whose outcome the client never heard may have been counted by the breaker: they speak for it.
@@ -111,6 +111,21 @@ function* refusals(history: History, { rampMs }: Settings, turns: readonly Turn[
   }
 }
 
+/** Refused by an open circuit, though its reset time was over. */
+function* keptOpen(history: History, { resetMs }: Settings, turns: readonly Turn[]): Iterable<Anomaly> {
+  const tolerance = toleranceOf(history);
+  for (const call of callsOf(history)) {
+    if (call.outcome !== 'rejected' || call.state !== 'Open') continue;
+    const opened = turns.findLast(
+      (turn) => turn.to === 'Open' && isOn(turn, call) && turn.at <= call.returnedAt + tolerance,
+    );
+    if (opened === undefined || call.calledAt <= opened.at + milliseconds(resetMs) + tolerance) continue;
+    const because = `${circuitOf(opened)} refused a call ${inMs(call.calledAt - opened.at)} after it had opened; the reset time is ${resetMs} ms.`;
+    yield { name: 'stuck-open', because, operations: [call.index], at: call.calledAt };
+    return;
+  }
+}
+
 /** The way from a client and back, at its slowest. */
 const roundTrip = milliseconds(160);
 
@@ -147,6 +162,8 @@ export const promises: Checker = {
       }),
     );
     anomalies.push(...refusals(history, settings, turns), ...overdue(history, settings));
+    // A busy machine may tell of a transition at any time.
+    if (history.header.world === 'sim') anomalies.push(...keptOpen(history, settings, turns));
     anomalies.push(...ramp.check(history).anomalies, ...reopening.check(history).anomalies);
     const text = `${turns.length} transitions, ${anomalies.length} against the settings`;
     if (anomalies.length > 0) return invalid('promises', anomalies.slice(0, 10), `${text}. ${anomalies[0]?.because}`);

@@ -14,15 +14,15 @@ export interface Flapping {
   readonly changes: number;
 }
 
-/** The first time at which a backend's state had changed more often than that. */
+/** The first time at which a backend's state had changed more often than that at one proxy. */
 export function flappingOf({ events }: Pick<History, 'events'>, options: FlappingOptions = {}): Flapping | undefined {
   const { atMost = 8, withinMs = 5000 } = options;
   const changes = events
     .filter((event) => event.kind === 'note' && event.name === 'backend')
-    .map(({ at, data }) => ({ at, backend: (data as { readonly backend: string }).backend }));
-  for (const { at, backend } of changes) {
+    .map(({ at, node, data }) => ({ at, node, backend: (data as { readonly backend: string }).backend }));
+  for (const { at, node, backend } of changes) {
     const recent = changes.filter(
-      (one) => one.backend === backend && one.at <= at && one.at > at - milliseconds(withinMs),
+      (one) => one.node === node && one.backend === backend && one.at <= at && one.at > at - milliseconds(withinMs),
     );
     if (recent.length > atMost) return { backend, at, changes: recent.length };
   }
