@@ -53,6 +53,17 @@ describe('convicts a circuit', () => {
     expect(judge([opened, tried], before).valid).toBe('valid');
   });
 
+  test('that is still open when its reset time is over', () => {
+    const refusedAt = (at: number) => judge([opened], calls(20, 500, 20, 'error'), calls(1, at, 1, 'rejected', 'Open'));
+    expect([names(refusedAt(2100)), names(refusedAt(1990))]).toEqual([['stuck-open'], []]);
+  });
+
+  test('that closed without trials, unless they had waited for a paused caller and were lost', () => {
+    const parts = { events: [tried, closed], operations: calls(3, 1500, 10, 'lost') };
+    expect(names(promises.check(historyOf(parts)))).toEqual(['closed-too-soon']);
+    expect(names(promises.check(historyOf({ ...parts, faults: [fault('pause', ['c1'], 1400, 2000)] })))).toEqual([]);
+  });
+
   test('that refuses calls when it has long been closed', () => {
     const closing = [tried, closed];
     const trials = calls(3, 2010, 10, 'ok', 'HalfOpen');

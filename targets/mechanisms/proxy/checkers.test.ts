@@ -3,6 +3,7 @@ import { fault, note, ok } from '../../../checkers/history.fixture.ts';
 import { outcomeOf } from '../testing/outcome.ts';
 import { costs } from './checkers/costs.ts';
 import { ejection } from './checkers/ejection.ts';
+import { flapping } from './checkers/flapping.ts';
 import { riseAndFall, wellBackendsPass } from './checkers/health-checks.ts';
 import { restraint } from './checkers/restraint.ts';
 
@@ -43,4 +44,12 @@ test("only a client's first request must have waited for a handshake", () => {
   const of = (...times: number[]) =>
     outcomeOf(costs(), { operations: times.map((ms) => ok('call', null, { tookMs: 10 }, 0, ms)) });
   expect([of(17, 11), of(11, 17)]).toEqual(['valid', 'skipped-work']);
+});
+
+test('what several proxies think of a backend does not add up to flapping', () => {
+  const of = (...proxies: string[]) =>
+    outcomeOf(flapping({ atMost: 1 }), {
+      events: proxies.map((proxy) => note(proxy, 'backend', { backend: 'b1' }, 1)),
+    });
+  expect([of('p1', 'p2'), of('p1', 'p1')]).toEqual(['valid', 'health-flapping']);
 });
