@@ -111,7 +111,7 @@ it('the page "How much does my test find?" comes from its first score to a bette
     }
   }
   rmSync(elsewhere, { recursive: true });
-  expect(scores).toEqual([85, 95]);
+  expect(scores).toEqual([90, 100]);
 }, 900_000);
 
 it('can demand a score, of changed lines too', async () => {
