@@ -112,7 +112,9 @@ export const electionStormPattern = definePattern({
         // Whatever is written is a sign of life too: few writes, so that it is the heartbeats that count.
         rate: 10,
         duration: seconds(12),
-        faults: [{ ...jitter, first: within(900, 900), lasts: seconds(60) }],
+        // As long as the slowest round trip: with less, a leader misses its majority now and then.
+        settings: { electionTimeoutMs: 600 },
+        faults: [{ ...jitter, first: within(1500, 1500), lasts: seconds(60) }],
       },
       inDocker: {
         ...commonInDocker,
