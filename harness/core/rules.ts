@@ -31,6 +31,8 @@ export interface NodeStep {
   /** `request` is the very `cause` of this step or of an earlier one. */
   readonly answers: readonly { readonly request: Cause & { readonly body: Json }; readonly body: Json }[];
   readonly disk: readonly DiskCall[];
+  /** Those that it has set. */
+  readonly timers: readonly { readonly name: string; readonly after: Nanos }[];
   /** What `inspect` shows afterwards: the node's own, so copy what is to be kept. */
   readonly state: Json;
 }

@@ -9,6 +9,7 @@ interface Draft extends NodeStep {
   readonly sent: NodeStep['sent'][number][];
   readonly answers: NodeStep['answers'][number][];
   readonly disk: DiskCall[];
+  readonly timers: NodeStep['timers'][number][];
 }
 
 export interface StepRecorder {
@@ -21,7 +22,7 @@ export function createStepRecorder(node: NodeId, now: () => Nanos): StepRecorder
   let step: Draft | undefined;
   const begin = <C extends Cause>(cause: C): C => {
     const from = now();
-    step = { node, from, to: from, cause, sent: [], answers: [], disk: [], state: null };
+    step = { node, from, to: from, cause, sent: [], answers: [], disk: [], timers: [], state: null };
     return cause;
   };
   const called = (operation: DiskCall['operation'], file: string): DiskCall => {
@@ -63,11 +64,13 @@ export function createStepRecorder(node: NodeId, now: () => Nanos): StepRecorder
     },
     timers: {
       cancel: timers.cancel,
-      set: (name, after, handler) =>
+      set(name, after, handler) {
+        step?.timers.push({ name, after });
         timers.set(name, after, () => {
           begin({ kind: 'timer', name });
           return handler();
-        }),
+        });
+      },
     },
   });
   const watchNode = (inner: Node): Node => ({

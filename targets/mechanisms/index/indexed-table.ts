@@ -39,6 +39,8 @@ export const indexedTableNode: NodeFactory = ({ disk, metrics, timers }, variant
   const settings = readSettings(reference, variant);
   let open = false;
   let late = 0;
+  /** Of the index, at the last search. */
+  let height = 0;
   const pages = openPages(disk, settings, () => {
     open = true;
     repair();
@@ -131,7 +133,8 @@ export const indexedTableNode: NodeFactory = ({ disk, metrics, timers }, variant
   const find = ([from, to]: readonly [number, number]): Json => {
     const at = transaction();
     const found = range(at, at.roots().index, numberKey(from), numberKey(to + 1));
-    metrics.set('index_height', heightOf(at, at.roots().index));
+    height = heightOf(at, at.roots().index);
+    metrics.set('index_height', height);
     return found.map(([key, row]) => [Number(key.slice(0, digits)), row]);
   };
 
@@ -151,7 +154,7 @@ export const indexedTableNode: NodeFactory = ({ disk, metrics, timers }, variant
         pages.settled(() => reply({ value }));
       }, refuse);
     },
-    inspect: () => ({ role: 'table' }),
+    inspect: () => ({ role: 'table', height }),
     control(command) {
       if (field(command, 'rebuild') === true) guarded(rebuild, () => {});
       return command;

@@ -56,17 +56,16 @@ export function openPages(disk: Disk, { writeAheadLog, checkpointEvery }: PageOp
     }
   }
 
-  const checkpoint = (next: number, done: () => void): void => {
+  const checkpoint = (_next: number, done: () => void): void => {
     for (const page of dirty)
       for (const place of page === 0 ? [0, copyOfFirst] : [page])
         disk.write(file, place * pageBytes, sealPage(pages.get(page) as Json));
     dirty.clear();
     disk.append(file, new Uint8Array());
-    const older = logsOn(disk).filter((number) => number < next);
     disk.sync(
       file,
       durably(() => {
-        for (const number of older) disk.remove(logFile(number));
+        for (const number of logsOn(disk)) disk.remove(logFile(number));
         done();
       }),
     );

@@ -2,12 +2,14 @@
 
 import { backlog } from '../../../checkers/backlog.ts';
 import { crashes } from '../../../checkers/crashes.ts';
+import { invariants } from '../../../checkers/invariants.ts';
 import { served } from '../../../checkers/served.ts';
 import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, usual, within } from '../parts/scenario.ts';
+import { indexRules } from './checkers/rules.ts';
 import { queryTime, rebuilding, strayed, updateCost } from './document.ts';
 import { indexedTableNode, reference } from './indexed-table.ts';
 
@@ -69,7 +71,12 @@ const corruption = definePattern({
         ...scenario(often('crash-loop', { everyMs: 100 })),
         settings: { fanout: 3 },
         workloadOptions: { removeShare: 0.5 },
-        checkers: [crashes(), backlog({ index_pages: 150, index_height: 8 }, { despite: ['crash-loop'] })],
+        rules: indexRules,
+        checkers: [
+          crashes(),
+          invariants(),
+          backlog({ index_pages: 150, index_height: 8 }, { despite: ['crash-loop'] }),
+        ],
       },
     },
     {
@@ -79,7 +86,8 @@ const corruption = definePattern({
         ...scenario(),
         settings: { fanout: 2 },
         workloadOptions: { rows: 4, removeShare: 0.5 },
-        checkers: [crashes(), backlog({ index_pages: 50 })],
+        rules: indexRules,
+        checkers: [crashes(), invariants(), backlog({ index_pages: 50 })],
       },
     },
     {

@@ -37,10 +37,8 @@ export function range(store: Store, root: PageNumber, from: string, to: string):
   const content = contentOf(store, root);
   if ('entries' in content) return content.entries.filter(([key]) => key >= from && key < to);
   const { children } = content;
-  const first = children.indexOf(placeOf(children, from));
-  return children.flatMap(([start, page], index) =>
-    index < first || (index > first && start >= to) ? [] : range(store, page, from, to),
-  );
+  const [first, last] = [from, to].map((key) => children.indexOf(placeOf(children, key))) as [number, number];
+  return children.slice(first, last + 1).flatMap(([, page]) => range(store, page, from, to));
 }
 
 /** Returns the root, which is another one where the old one has split. */
@@ -105,8 +103,9 @@ function without(store: Store, page: PageNumber, key: string): PageNumber | unde
   const content = contentOf(store, page);
   if ('entries' in content) {
     const left = content.entries.filter(([own]) => own !== key);
-    if (left.length > 0 && left.length < content.entries.length) store.write(page, { entries: left });
-    return left.length > 0 ? page : released(store, page);
+    if (left.length === 0) return released(store, page);
+    if (left.length < content.entries.length) store.write(page, { entries: left });
+    return page;
   }
   const below = placeOf(content.children, key);
   if (without(store, below[1], key) !== undefined) return page;

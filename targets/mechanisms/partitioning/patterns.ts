@@ -15,6 +15,7 @@ import { bankClient, registerClient } from './client.ts';
 import { busyWithOthers, mappings, movesAtOnce, separation, throttle } from './document.ts';
 import { partitioningNode } from './partitioning.ts';
 import { gossipStorm } from './patterns/gossip-storm.ts';
+import { lateMoves, lateTransfers } from './patterns/step-by-step.ts';
 import { reference } from './settings.ts';
 
 const recovery = { detectionTime: '30-60s', recoveryTime: '5-30 min' };
@@ -52,6 +53,7 @@ const lostOwnership = definePattern({
     }),
   ],
   controls: [
+    lateMoves,
     {
       name: 'moves-under-faults',
       about: 'slots move while shards, routers and the placement die, lose power and are cut off',
@@ -175,6 +177,7 @@ const crossShard = definePattern({
     }),
   ],
   controls: [
+    lateTransfers,
     {
       name: 'transfers-under-faults',
       about: 'money moves between shards that die, lose power and are cut off, while accounts move from shard to shard',

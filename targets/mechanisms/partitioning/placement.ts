@@ -41,6 +41,8 @@ export function createPlacement(
   let wanted: readonly NodeId[] | undefined;
   /** Slots on their way, and to whom. */
   const moves = new Map<number, Owner>();
+  /** Moves that are being written. A second one of the same slot would have the same epoch, and perhaps another shard. */
+  let unwritten = 0;
   let isolated: { readonly slot: number; readonly shard: NodeId } | undefined;
   /** How often in a row a shard has said that the same slot keeps it busy. */
   const suspects = new Map<NodeId, { readonly slot: number; readonly times: number }>();
@@ -75,11 +77,8 @@ export function createPlacement(
     else log({ do: 'reserve', until: moment + 1000 }, answer);
   };
 
-  const give = (slot: number): void => {
-    const move = moves.get(slot);
-    if (move !== undefined)
-      send((owners[slot] as Owner).shard, { kind: 'give', slot, to: move.shard, epoch: move.epoch });
-  };
+  const give = (slot: number, { shard, epoch }: Owner): void =>
+    send((owners[slot] as Owner).shard, { kind: 'give', slot, to: shard, epoch });
   const wantedOwners = (): readonly NodeId[] => {
     const used = shards.slice(0, inUse);
     if (isolated === undefined || !used.includes(isolated.shard)) return ownersOf(used, settings);
@@ -90,21 +89,26 @@ export function createPlacement(
   /** The document's "Separate Big User infrastructure". */
   const isolate = (shard: NodeId, { busy, hottest, share }: Extract<Message, { kind: 'load' }>): void => {
     const isHot = busy >= hotFrom && share >= 0.5;
-    const times = isHot ? 1 + (suspects.get(shard)?.slot === hottest ? (suspects.get(shard)?.times ?? 0) : 0) : 0;
+    const last = suspects.get(shard);
+    const times = isHot ? 1 + (last?.slot === hottest ? last.times : 0) : 0;
     suspects.set(shard, { slot: hottest, times });
     if (!settings.isolatesHotSlots || times < hotReports || isolated?.slot === hottest) return;
     log({ do: 'isolate', slot: hottest, shard }, () => note('isolated', { slot: hottest, shard }));
   };
   /** Goes on with what is under way, and begins as much as may move at a time. */
   const balance = (): void => {
-    for (const slot of moves.keys()) give(slot);
+    for (const [slot, owner] of moves) give(slot, owner);
     wanted ??= wantedOwners();
     const target = wanted;
-    const free = Math.max(0, settings.concurrentMoves - moves.size);
+    const free = unwritten > 0 ? 0 : Math.max(0, settings.concurrentMoves - moves.size);
     const misplaced = owners.flatMap(({ shard }, slot) => (shard === target[slot] || moves.has(slot) ? [] : [slot]));
     for (const slot of misplaced.slice(0, free)) {
       const owner = { shard: target[slot] as NodeId, epoch: (owners[slot] as Owner).epoch + 1 };
-      log({ do: 'move', slot, owner }, () => give(slot));
+      unwritten++;
+      log({ do: 'move', slot, owner }, () => {
+        unwritten--;
+        give(slot, owner);
+      });
     }
     metrics.set('rebalancing_operations_in_progress', moves.size);
     timers.set('balance', settings.moveEveryMs * 1e6, balance);
@@ -128,6 +132,8 @@ export function createPlacement(
       if (settings.resizeEveryMs > 0) timers.set('resize', settings.resizeEveryMs * 1e6, resize);
     },
     onMessage(from, body) {
+      // What was found in the journal may still be lost until it is open.
+      if (journal === undefined) return;
       const message = body as unknown as Message;
       if (message.kind === 'where') send(from, { kind: 'table', owners });
       if (message.kind === 'moment') giveMoment(from, message.id);
@@ -142,7 +148,7 @@ export function createPlacement(
       });
     },
     onRequest() {},
-    inspect: () => ({ role: 'placement', inUse, moving: moves.size }),
+    inspect: () => ({ role: 'placement', inUse, moving: moves.size, isolated: isolated ?? null }),
     control(command) {
       const wanted = numberField(command, 'shards', inUse);
       if (wanted !== inUse && wanted > 0 && wanted <= shards.length) log({ do: 'resize', shards: wanted }, () => {});

@@ -11,6 +11,8 @@ export function hash(text: string): number {
   return (value ^ (value >>> 16)) >>> 0;
 }
 
+type Place = { readonly at: number; readonly shard: NodeId };
+
 export const slotOf = (key: string, slots: number): number => hash(key) % slots;
 
 /**
@@ -31,9 +33,9 @@ export function ownersOf(
     let [low, high] = [0, places.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if ((places[middle]?.at ?? 0) < at) low = middle + 1;
+      if ((places[middle] as Place).at < at) low = middle + 1;
       else high = middle;
     }
-    return (places[low] ?? places[0])?.shard as NodeId;
+    return (places[low % places.length] as Place).shard;
   });
 }

@@ -65,10 +65,7 @@ export function createRouter(
         placement,
         (id) => ({ kind: 'moment', id }),
         momentPatience,
-        (body) => {
-          const at = field(body ?? null, 'value');
-          done(typeof at === 'number' ? at : undefined);
-        },
+        (body) => done((body as { readonly value: number } | undefined)?.value),
       );
     },
     later: (action) => timers.set(`pause ${++pauses}`, pause * (0.5 + random.unit()), action),
@@ -98,8 +95,8 @@ export function createRouter(
       // Tables may overtake each other; of each slot the later owner is right.
       if (message.kind !== 'table') return;
       owners = message.owners.map((owner, slot) => {
-        const known = owners[slot];
-        return known !== undefined && known.epoch > owner.epoch ? known : owner;
+        const known = owners[slot] as Owner;
+        return known.epoch > owner.epoch ? known : owner;
       });
     },
     onRequest(body, reply) {

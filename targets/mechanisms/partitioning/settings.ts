@@ -14,6 +14,8 @@ export const reference = {
   resizeEveryMs: 0,
   /** So many requests of a router may wait for answers: at each shard, or at all together. */
   pool: 16,
+  /** So many versions of a row are kept: who asks for older ones has to begin anew. */
+  keptVersions: 32,
   /** How often each node probes another, so that routers know which shards are down; 0 is never. */
   gossipEveryMs: 0,
   /** Who gives a slot away stops serving it before it is copied. */

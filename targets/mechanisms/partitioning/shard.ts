@@ -52,7 +52,7 @@ export function createShard(
     const value = rows.get(key) ?? null;
     if (action === 'read') return value;
     if (action === 'row') {
-      const { answer, row } = act(rows.get(key), input as unknown as RowAction);
+      const { answer, row } = act(rows.get(key), input as unknown as RowAction, settings.keptVersions);
       if (row !== undefined) rows.set(key, row);
       return answer;
     }
@@ -130,7 +130,7 @@ export function createShard(
       case 'forget': {
         const { slot, epoch } = message;
         if (slotAt(slot).epoch < epoch) log({ do: 'release', slot, epoch }, () => {});
-        else if (slotAt(slot).epoch === epoch && !slotAt(slot).owned) slotAt(slot).rows.clear();
+        else if (slotAt(slot).epoch === epoch) slotAt(slot).rows.clear();
         return;
       }
       default:

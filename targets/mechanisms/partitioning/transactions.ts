@@ -3,6 +3,7 @@
  * none. The first key of a transaction decides: when its lock has become a version, so will the others, whoever comes upon them.
  */
 import type { Json } from '../../../harness/core/types.ts';
+import { field } from '../parts/fields.ts';
 import type { RowAction, RowAnswer } from './versions.ts';
 
 export interface Surroundings {
@@ -123,4 +124,4 @@ export function changeBoth(
   });
 }
 
-const isDone = (answer: RowAnswer | undefined): boolean => answer !== undefined && 'done' in answer && answer.done;
+const isDone = (answer: RowAnswer | undefined): boolean => field(answer ?? null, 'done') === true;

@@ -4,15 +4,19 @@
  */
 import type { Json } from '../../../harness/core/types.ts';
 
-/** `start` names the transaction, and `at` is the moment from which on others see it. */
-type Version = { readonly at: number; readonly start: number; readonly value: Json };
+/** `at` is the moment from which on others see it. */
+type Version = { readonly at: number; readonly value: Json };
+/** `start` names the transaction. */
 export type Lock = { readonly start: number; readonly primary: string; readonly value: Json };
 
 type Row = {
   readonly versions: readonly Version[];
   readonly lock: Lock | null;
-  /** Transactions that were given up: a late message may not bring them back. */
-  readonly undone: readonly number[];
+  /**
+   * When each transaction was settled, by its start; null where it was given up. Kept for longer than versions are: a lock elsewhere may
+   * still wait for it, and a late message may not bring it back.
+   */
+  readonly outcomes: Readonly<Record<number, number | null>>;
 };
 
 export type RowAction =
@@ -31,43 +35,45 @@ export type RowAnswer =
   | { readonly settledAt: number | null }
   | { readonly open: true };
 
-/** So many are kept: who asks for older ones has to begin anew. */
-const most = 32;
-const empty: Row = { versions: [], lock: null, undone: [] };
+const empty: Row = { versions: [], lock: null, outcomes: {} };
 
-export function act(found: Json | undefined, action: RowAction): { readonly answer: RowAnswer; readonly row?: Json } {
+/** @param most so many versions are kept */
+export function act(
+  found: Json | undefined,
+  action: RowAction,
+  most: number,
+): { readonly answer: RowAnswer; readonly row?: Json } {
   const row = (found as unknown as Row | undefined) ?? empty;
   const changed = (answer: RowAnswer, more: Partial<Row>) => ({ answer, row: { ...row, ...more } as unknown as Json });
   switch (action.do) {
     case 'look':
-      return { answer: look(row, action.at) };
+      return { answer: look(row, action.at, most) };
     case 'lock': {
       const { start, primary, value } = action;
-      const isFree = row.lock === null && (row.versions.at(-1)?.at ?? 0) < start && !row.undone.includes(start);
+      const isFree = row.lock === null && (row.versions.at(-1)?.at ?? 0) < start && !(start in row.outcomes);
       return isFree ? changed({ done: true }, { lock: { start, primary, value } }) : { answer: { done: false } };
     }
     case 'settle': {
       const { start, at } = action;
-      if (row.lock?.start !== start)
-        return { answer: { done: row.versions.some((version) => version.start === start) } };
-      const versions = [...row.versions, { at, start, value: row.lock.value }].slice(-most);
-      return changed({ done: true }, { versions, lock: null });
+      if (row.lock?.start !== start) return { answer: { done: typeof row.outcomes[start] === 'number' } };
+      const versions = [...row.versions, { at, value: row.lock.value }].slice(-most);
+      return changed({ done: true }, { versions, lock: null, outcomes: { ...row.outcomes, [start]: at } });
     }
     case 'outcome': {
       const { start, force } = action;
-      const settled = row.versions.find((version) => version.start === start);
-      if (settled !== undefined) return { answer: { settledAt: settled.at } };
+      const settledAt = row.outcomes[start];
+      if (settledAt !== undefined) return { answer: { settledAt } };
       const isOpen = row.lock?.start === start;
       if (isOpen && !force) return { answer: { open: true } };
       return changed(
         { settledAt: null },
-        { lock: isOpen ? null : row.lock, undone: [...row.undone, start].slice(-most) },
+        { lock: isOpen ? null : row.lock, outcomes: { ...row.outcomes, [start]: null } },
       );
     }
   }
 }
 
-function look({ versions, lock }: Row, at: number | null): RowAnswer {
+function look({ versions, lock }: Row, at: number | null, most: number): RowAnswer {
   if (at === null) return { value: versions.at(-1)?.value ?? null };
   if (lock !== null && lock.start <= at) return { locked: lock };
   const version = versions.findLast((one) => one.at <= at);

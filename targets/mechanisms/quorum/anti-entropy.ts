@@ -37,12 +37,12 @@ export function compareNow(parts: Parts): void {
   environment.metrics.set('quorum_hints_waiting', [...store.hints()].length);
   if (!settings.compares || trees.size === 0) return;
   const peer = environment.random.pick([...trees.keys()]);
-  send(parts, peer, { type: 'compare', place: root, sum: trees.get(peer)?.at(root) ?? 0 });
+  send(parts, peer, { type: 'compare', place: root, sum: (trees.get(peer) as Tree).at(root) });
 }
 
 export function onCompare(parts: Parts, from: NodeId, place: number, sum: number): void {
-  const tree = parts.trees.get(from);
-  if (tree === undefined || tree.at(place) === sum) return;
+  const tree = parts.trees.get(from) as Tree;
+  if (tree.at(place) === sum) return;
   if (isLeaf(place)) send(parts, from, { type: 'leaf', place, back: true, cells: cellsAt(parts, from, place) });
   else
     for (const below of [2 * place, 2 * place + 1])
@@ -57,10 +57,9 @@ export function onLeaf(parts: Parts, from: NodeId, place: number, back: boolean,
 }
 
 /** What this node and the other one both keep, at one leaf or at all of them. */
-function cellsAt({ store, ring, environment }: Parts, other: NodeId, place?: number): Cells {
-  const isShared = (key: string): boolean => [other, environment.self].every((node) => ring.homes(key).includes(node));
+function cellsAt({ store, ring }: Parts, other: NodeId, place?: number): Cells {
   return [...store.keys()]
-    .filter((key) => (place === undefined || leafOf(key) === place) && isShared(key))
+    .filter((key) => (place === undefined || leafOf(key) === place) && ring.homes(key).includes(other))
     .map((key) => [key, store.get(key)]);
 }
 

@@ -43,9 +43,10 @@ export function createCoordinator(environment: Environment, settings: Settings, 
   ): void => {
     const homes = ring.homes(key);
     const id = calls.collect(homes, question, { count, patience, again: patience / 4 }, done);
-    missing.set(id, new Set(homes));
+    const silent = new Set(homes);
+    missing.set(id, silent);
     timers.set(`missing ${id}`, settings.hintMs * 1e6, () => {
-      for (const home of missing.get(id) ?? []) instead(id, home);
+      for (const home of silent) instead(id, home);
       missing.delete(id);
     });
   };

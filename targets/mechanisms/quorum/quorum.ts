@@ -20,10 +20,8 @@ export const quorumNode: NodeFactory = (environment, variant) => {
   const ring = createRing(self, nodes, settings.copies);
   const trees = new Map(nodes.filter((node) => node !== self).map((node) => [node, createTree()] as const));
   const changed = (key: string, before: Cell, after: Cell): void => {
-    const homes = ring.homes(key);
-    if (!homes.includes(self)) return;
     const change = changeOf(key, before, after);
-    for (const node of homes) trees.get(node)?.change(change);
+    for (const node of ring.homes(key)) trees.get(node)?.change(change);
   };
   let parts: Parts | undefined;
 
@@ -46,7 +44,7 @@ export const quorumNode: NodeFactory = (environment, variant) => {
       else parts.coordinator.handle(body as Request, reply);
     },
     inspect: () => ({
-      role: parts?.store.isRecovered ? 'replica' : 'recovering',
+      role: parts === undefined ? 'starting' : parts.store.isRecovered ? 'replica' : 'recovering',
       keys: [...(parts?.store.keys() ?? [])].length,
       hints: [...(parts?.store.hints() ?? [])].length,
       open: parts?.coordinator.open() ?? 0,

@@ -30,13 +30,14 @@ export function union(a: Context, b: Context): Context {
   const all = { ...a };
   for (const name in b) all[name] = both(a[name] ?? [0], b[name] as readonly number[]);
   const names = Object.keys(all);
-  // Sorted, so that equal contexts have equal hashes. `a` is so already.
+  // Stryker disable next-line ConditionalExpression: only quicker, as `a` is sorted already
   if (names.length === Object.keys(a).length) return all;
+  // Sorted, so that equal contexts have equal hashes.
   return Object.fromEntries(names.sort().map((name) => [name, all[name] as readonly number[]]));
 }
 
 function both(a: readonly number[], b: readonly number[]): readonly number[] {
-  if (a.length === 1 && b.length === 1) return (a[0] as number) > (b[0] as number) ? a : b;
+  if (a.length === 1 && b.length === 1) return [Math.max(a[0] as number, b[0] as number)];
   const [[first = 0, ...some], [second = 0, ...others]] = [a, b];
   let upTo = Math.max(first, second);
   const beyond = [...new Set([...some, ...others])].sort((x, y) => x - y).filter((count) => count > upTo);
@@ -49,21 +50,18 @@ export const sameDot = (a: Version, b: Version): boolean => a.dot[0] === b.dot[0
 const byDot = (a: Version, b: Version): number =>
   a.dot[0] === b.dot[0] ? a.dot[1] - b.dot[1] : a.dot[0] < b.dot[0] ? -1 : 1;
 
-const isLater = (a: Version, b: Version): boolean => a.number > b.number || (a.number === b.number && byDot(a, b) > 0);
-
 /** What both know together: a version stays unless the other side has seen it and has it no more. */
 export function merge(a: Cell, b: Cell): Cell {
   if (a === nothing) return b;
-  const kept = (mine: Cell, other: Cell): readonly Version[] =>
-    mine.versions.filter((one) => other.versions.some((its) => sameDot(one, its)) || !has(other.context, one.dot));
-  const versions = [...kept(a, b), ...kept(b, a).filter((one) => !a.versions.some((its) => sameDot(one, its)))];
+  const kept = a.versions.filter((one) => !has(b.context, one.dot) || b.versions.some((its) => sameDot(one, its)));
+  const versions = [...kept, ...b.versions.filter(({ dot }) => !has(a.context, dot))];
   return { context: union(a.context, b.context), versions: versions.sort(byDot) };
 }
 
-/** Of concurrent versions only the latest: the others count as replaced. */
+/** Of concurrent versions only the latest, and of equals the last by its dot: the others count as replaced. */
 export const latest = ({ context, versions }: Cell): Cell => ({
   context,
-  versions: versions.length < 2 ? versions : [versions.reduce((a, b) => (isLater(b, a) ? b : a))],
+  versions: versions.toSorted((a, b) => a.number - b.number).slice(-1),
 });
 
 /** A write that replaces what `seen` has. */

@@ -3,6 +3,7 @@
  * (its lease), nor one whose log lacks something that is in the voter's.
  */
 import type { NodeId } from '../../../harness/core/types.ts';
+import type { Campaign } from './member.ts';
 import { leaseOf, type Member, majorityOf, send } from './member.ts';
 import type { Stand, Vote } from './messages.ts';
 import { lead, resign } from './primary.ts';
@@ -15,7 +16,7 @@ export function awaitElection(member: Member): void {
     if (member.reign === undefined && member.log.pledge.belongs && !hasPrimary(member, 1.15)) {
       const epoch = member.log.pledge.epoch + 1;
       if (member.settings.elected) stand(member, true);
-      else enter(member, epoch, member.environment.self, () => lead(member));
+      else enter(member, epoch, () => lead(member));
     }
     awaitElection(member);
   });
@@ -24,14 +25,13 @@ export function awaitElection(member: Member): void {
 const hasPrimary = (member: Member, leases = 1): boolean =>
   member.environment.clock.monotonic() - member.heardAt < leases * leaseOf(member);
 
-/** Goes on to a later epoch, in which nobody leads yet. */
-export function enter(member: Member, epoch: number, vote: NodeId | null, durable: () => void = () => {}): void {
+/** Goes on to a later epoch, in which nobody leads yet. A node votes only as it does so, and therefore once in an epoch. */
+export function enter(member: Member, epoch: number, durable: () => void = () => {}): void {
   resign(member);
   member.primary = null;
   member.campaign = undefined;
-  member.log.promise({ epoch, vote, belongs: member.log.pledge.belongs }, () => {
-    const { pledge } = member.log;
-    if (pledge.epoch === epoch && pledge.vote === vote) durable();
+  member.log.promise({ epoch, belongs: member.log.pledge.belongs }, () => {
+    if (member.log.pledge.epoch === epoch) durable();
   });
 }
 
@@ -46,13 +46,13 @@ function stand(member: Member, trial: boolean): void {
     count(member, self);
   };
   if (trial) ask();
-  else enter(member, epoch, self, ask);
+  else enter(member, epoch, ask);
 }
 
 export function onStand(member: Member, from: NodeId, message: Stand): void {
   const { log, environment } = member;
-  const { epoch, vote, belongs } = log.pledge;
-  const isFree = message.epoch > epoch || (!message.trial && message.epoch === epoch && vote === from);
+  const { epoch, belongs } = log.pledge;
+  const isFree = message.epoch > epoch;
   const granted = belongs && isFree && !hasPrimary(member) && !isLeading(member) && hasAllOf(member, message);
   const answer = (): void =>
     send(member, from, { type: 'vote', trial: message.trial, epoch: message.epoch, granted: true });
@@ -60,7 +60,7 @@ export function onStand(member: Member, from: NodeId, message: Stand): void {
   else if (message.trial) answer();
   else {
     member.heardAt = environment.clock.monotonic();
-    enter(member, message.epoch, from, answer);
+    enter(member, message.epoch, answer);
   }
 }
 
@@ -74,12 +74,11 @@ const hasAllOf = ({ log }: Member, { length, lastEpoch }: Stand): boolean => {
 export function onVote(member: Member, from: NodeId, { trial, epoch, granted }: Vote): void {
   const { campaign } = member;
   if (granted && campaign?.trial === trial && campaign.epoch === epoch) count(member, from);
-  else if (!granted && epoch > member.log.pledge.epoch) enter(member, epoch, null);
+  else if (!granted && epoch > member.log.pledge.epoch) enter(member, epoch);
 }
 
 function count(member: Member, from: NodeId): void {
-  const { campaign } = member;
-  if (campaign === undefined) return;
+  const campaign = member.campaign as Campaign;
   campaign.votes.add(from);
   if (campaign.votes.size < majorityOf(member)) return;
   if (campaign.trial) stand(member, false);

@@ -22,7 +22,7 @@ export function onJoin(member: Member, from: NodeId, { life }: Join): void {
 }
 
 export function onWelcome(member: Member, from: NodeId, { life, epoch, length }: Welcome): void {
-  if (life === member.life && !member.welcomes.has(from)) member.welcomes.set(from, { epoch, length });
+  if (life === member.life) member.welcomes.set(from, { epoch, length });
 }
 
 /** @param epoch of the primary whose whole log is here */
@@ -32,7 +32,6 @@ export function belong(member: Member, epoch: number): void {
   // A vote that it has forgotten was given in one of these.
   const latest = Math.max(log.pledge.epoch, ...[...welcomes.values()].map((one) => one.epoch));
   if (epoch < latest) return;
-  const isNew = latest === 0;
   environment.note('joined', { position: log.length });
-  log.promise({ epoch: latest, vote: isNew ? null : environment.self, belongs: true }, () => {});
+  log.promise({ epoch: latest, belongs: true }, () => {});
 }

@@ -55,8 +55,8 @@ export interface Progress {
   /** When it was last told that it may answer reads, and what tells it so. */
   readsSince: Nanos;
   said: Moment | null;
-  /** Its processes of before. */
-  readonly former: Set<number>;
+  /** Its process, as far as it has answered. */
+  life: number | undefined;
 }
 
 export const send = ({ environment }: Member, to: NodeId, message: Message): void =>

@@ -82,6 +82,6 @@ export type Welcome = {
 };
 
 /** The replica's table is not what the log makes of it. */
-export type Rebuild = { readonly type: 'rebuild'; readonly epoch: number };
+export type Rebuild = { readonly type: 'rebuild' };
 
 export type Message = Ship | Shipped | Stand | Vote | Join | Welcome | Rebuild;

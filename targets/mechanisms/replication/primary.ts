@@ -4,6 +4,7 @@
  */
 import type { Nanos, NodeId } from '../../../harness/core/types.ts';
 import { enter } from './election.ts';
+import type { Written } from './log.ts';
 import { leaseOf, type Member, majorityOf, type Progress, perform, type Reign, send } from './member.ts';
 import type { Answer, Command, Entry, Read, Shipped } from './messages.ts';
 
@@ -19,20 +20,21 @@ export function lead(member: Member): void {
     // The last primary may have let it answer reads until a moment ago.
     readsSince: now,
     said: null,
-    former: new Set(),
+    life: undefined,
   });
-  member.reign = {
+  const reign: Reign = {
     first: log.length + 1,
     progress: new Map(others.map((node) => [node, begin(node)] as const)),
     waiting: [],
   };
+  member.reign = reign;
   member.primary = self;
   member.campaign = undefined;
   metrics.add('replication_failovers_total');
   note('leader', { term: log.pledge.epoch });
   // What earlier primaries have left becomes certain with this entry, never by itself (figure 8 of the Raft paper).
-  append(member, { epoch: log.pledge.epoch, command: null });
-  beat(member);
+  append(member, reign, { epoch: log.pledge.epoch, command: null });
+  beat(member, reign);
 }
 
 /** Whoever waits hears that nobody knows: the next primary may have the write, or not. */
@@ -46,14 +48,13 @@ export function resign(member: Member): void {
   for (const { reply } of reign.waiting) reply({ ok: false, error: 'deposed' });
 }
 
-function beat(member: Member): void {
-  const { reign, settings, environment } = member;
-  if (reign === undefined) return;
+function beat(member: Member, reign: Reign): void {
+  const { settings, environment } = member;
   if (!isHeard(member, reign)) {
     resign(member);
     return;
   }
-  environment.timers.set('heartbeat', settings.heartbeatMs * 1e6, () => beat(member));
+  environment.timers.set('heartbeat', settings.heartbeatMs * 1e6, () => beat(member, reign));
   for (const [node, progress] of reign.progress) ship(member, node, progress, true);
   settle(member);
 }
@@ -68,16 +69,16 @@ const heardBy = (member: Member, { progress }: Reign): readonly Progress[] => {
   return [...progress.values()].filter(({ heardAt }) => heardAt > since);
 };
 
-function append(member: Member, entry: Entry): void {
+function append(member: Member, reign: Reign, entry: Entry): void {
   member.log.append([entry], () => settle(member));
-  for (const [node, progress] of member.reign?.progress ?? []) ship(member, node, progress, false);
+  for (const [node, progress] of reign.progress) ship(member, node, progress, false);
 }
 
 function ship(member: Member, to: NodeId, progress: Progress, isBeat: boolean): void {
   const { log, settings, environment, reign } = member;
   const after = progress.sent;
   const entries = log.behind(after, settings.batchEntries);
-  if (reign === undefined || (entries.length === 0 && !isBeat)) return;
+  if (entries.length === 0 && !isBeat) return;
   progress.sent += entries.length;
   send(member, to, {
     type: 'ship',
@@ -86,7 +87,7 @@ function ship(member: Member, to: NodeId, progress: Progress, isBeat: boolean): 
     afterEpoch: log.epochAt(after),
     entries,
     length: log.length,
-    visible: settings.mode === 'async' ? committed(member, reign) : member.visible,
+    visible: settings.mode === 'async' ? committed(member, reign as Reign) : member.visible,
     sentAt: environment.clock.monotonic(),
     heard: progress.said,
   });
@@ -94,7 +95,10 @@ function ship(member: Member, to: NodeId, progress: Progress, isBeat: boolean): 
 
 export function onShipped(member: Member, from: NodeId, message: Shipped): void {
   const { log, reign, settings, environment } = member;
-  if (message.epoch > log.pledge.epoch) enter(member, message.epoch, null);
+  if (message.epoch > log.pledge.epoch) {
+    enter(member, message.epoch);
+    return;
+  }
   const progress = reign?.progress.get(from);
   if (progress === undefined || message.epoch !== log.pledge.epoch || isFormer(progress, message)) return;
   progress.heardAt = Math.max(progress.heardAt, message.sentAt);
@@ -113,14 +117,12 @@ export function onShipped(member: Member, from: NodeId, message: Shipped): void 
   ship(member, from, progress, false);
 }
 
-/** A node that was started again says anew what it has: its disk may be another one. */
-function isFormer(progress: Progress, { said }: Shipped): boolean {
-  if (progress.former.has(said.life)) return true;
-  if (progress.said !== null && progress.said.life !== said.life) {
-    progress.former.add(progress.said.life);
-    progress.said = null;
-    progress.has = 0;
-  }
+/** A node that was started again says anew what it has: its disk may be another one. The newer process answers the newer message. */
+function isFormer(progress: Progress, { said, sentAt }: Shipped): boolean {
+  if (said.life === progress.life) return false;
+  if (sentAt < progress.heardAt) return true;
+  progress.life = said.life;
+  progress.has = 0;
   return false;
 }
 
@@ -128,7 +130,7 @@ function compare(member: Member, from: NodeId, { table }: Shipped): void {
   const own = member.table.checksumAt(table.position);
   if (own === undefined || own === table.checksum || !member.settings.comparesTables) return;
   member.environment.metrics.add('replication_checksum_mismatches_total');
-  send(member, from, { type: 'rebuild', epoch: member.log.pledge.epoch });
+  send(member, from, { type: 'rebuild' });
 }
 
 /** Shows as much of the log as may be shown, and answers those who have waited for that. */
@@ -139,7 +141,6 @@ function settle(member: Member): void {
   perform(member);
   const { visible } = member;
   const ready = reign.waiting.filter(({ position }) => position <= visible);
-  if (ready.length === 0) return;
   reign.waiting = reign.waiting.filter(({ position }) => position > visible);
   for (const { position, reply } of ready) reply({ ok: true, value: null, position });
 }
@@ -175,8 +176,8 @@ export function write(member: Member, command: Command, reply: (answer: Answer) 
     reply({ ok: false, error: 'outdated' });
     return;
   }
-  if (last?.number !== command.number) append(member, { epoch: log.pledge.epoch, command });
-  reign.waiting.push({ position: last?.number === command.number ? last.position : log.length, reply });
+  if (last?.number !== command.number) append(member, reign, { epoch: log.pledge.epoch, command });
+  reign.waiting.push({ position: (log.lastOf(command.session) as Written).position, reply });
   settle(member);
 }
 

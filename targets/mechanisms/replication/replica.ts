@@ -1,8 +1,9 @@
 /** The replica: takes over the primary's log, shows as much of it as it is told, and answers reads while it keeps up. */
 import { enter } from './election.ts';
 import { belong } from './joining.ts';
+import type { Start } from './log.ts';
 import { leaseOf, type Member, perform, rebuild, send } from './member.ts';
-import type { Answer, Entry, Read, Rebuild, Ship } from './messages.ts';
+import type { Answer, Entry, Read, Ship } from './messages.ts';
 
 export function onShip(member: Member, from: string, message: Ship): void {
   const { log, environment } = member;
@@ -11,13 +12,13 @@ export function onShip(member: Member, from: string, message: Ship): void {
     answer(member, from, message, false, log.length);
     return;
   }
-  if (message.epoch > epoch) enter(member, message.epoch, null);
+  if (message.epoch > epoch) enter(member, message.epoch);
   member.primary = from;
   member.campaign = undefined;
   member.heardAt = environment.clock.monotonic();
   const { after, afterEpoch, entries } = message;
-  if (after > log.length || log.epochAt(after) !== afterEpoch) {
-    answer(member, from, message, false, Math.min(log.length, startOfEpoch(member, after)));
+  if (log.epochAt(after) !== afterEpoch) {
+    answer(member, from, message, false, startOfEpoch(member, after));
     return;
   }
   const end = after + entries.length;
@@ -32,12 +33,8 @@ export function onShip(member: Member, from: string, message: Ship): void {
 }
 
 /** What stands there of this epoch is not the primary's: they are to be compared before it. */
-function startOfEpoch({ log }: Member, position: number): number {
-  const epoch = log.epochAt(position);
-  let start = position;
-  while (start > 0 && log.epochAt(start) === epoch) start--;
-  return start;
-}
+const startOfEpoch = ({ log }: Member, position: number): number =>
+  position > log.length ? log.length : (log.starts.findLast(([start]) => start <= position) as Start)[0] - 1;
 
 /** Entries that are here already stay: the message may be an old one, overtaken by others. */
 function takeOver(member: Member, after: number, entries: readonly Entry[], durable: () => void): void {
@@ -72,12 +69,12 @@ function answer(member: Member, to: string, message: Ship, matches: boolean, has
     has,
     sentAt: message.sentAt,
     said: { life, at: environment.clock.monotonic() },
-    table: { position: table.position, checksum: table.checksumAt(table.position) ?? 0 },
+    table: { position: table.position, checksum: table.checksumAt(table.position) as number },
   });
 }
 
-export function onRebuild(member: Member, { epoch }: Rebuild): void {
-  if (epoch !== member.log.pledge.epoch || member.reign !== undefined) return;
+/** A late or repeated one costs work and does no harm. */
+export function onRebuild(member: Member): void {
   member.environment.note('rebuilt', { position: member.table.position });
   rebuild(member);
 }
@@ -96,7 +93,6 @@ export function readAtReplica(member: Member, read: Read, reply: (answer: Answer
 
 /** Something that this client has seen, or that others may have read already. */
 function lacks({ settings, log, visible }: Member, { key, seen }: Read): boolean {
-  if (settings.mode === 'sync')
-    return log.behind(visible, log.length - visible).some(({ command }) => command?.key === key);
+  if (settings.mode === 'sync') return log.behind(visible, log.length).some(({ command }) => command?.key === key);
   return settings.mode === 'semi-sync' && seen > visible;
 }

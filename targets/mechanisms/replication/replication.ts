@@ -5,7 +5,7 @@
  * After MySQL's and PostgreSQL's replication, with the epochs and the comparison of logs of Raft (Ongaro and Ousterhout, 2014).
  */
 import type { NodeFactory } from '../../../harness/core/node.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { NodeId } from '../../../harness/core/types.ts';
 import { field } from '../parts/fields.ts';
 import { awaitElection, onStand, onVote } from './election.ts';
 import { join, onJoin, onWelcome } from './joining.ts';
@@ -55,10 +55,10 @@ export const replicationNode: NodeFactory = (environment, variant) => {
     },
     /** What an operator does against a split brain, tables that differ, and replicas that lag. */
     control(command) {
-      if (member !== undefined && field(command, 'follow') === true) resign(member);
-      if (member !== undefined && field(command, 'rebuild') === true) rebuild(member);
-      if (member !== undefined && field(command, 'lagAware') === true)
-        member.settings = { ...member.settings, lagAware: true };
+      if (member === undefined) return command;
+      if (field(command, 'follow') === true) resign(member);
+      if (field(command, 'rebuild') === true) rebuild(member);
+      if (field(command, 'lagAware') === true) member.settings = { ...member.settings, lagAware: true };
       return command;
     },
     inspect: () => (member === undefined ? { role: 'starting' } : describe(member)),
@@ -72,16 +72,18 @@ function receive(member: Member, from: NodeId, message: Message): void {
   else if (message.type === 'vote') onVote(member, from, message);
   else if (message.type === 'join') onJoin(member, from, message);
   else if (message.type === 'welcome') onWelcome(member, from, message);
-  else onRebuild(member, message);
+  else onRebuild(member);
 }
 
-function describe({ log, table, visible, reign, primary }: Member): Json {
+export type Shown = ReturnType<typeof describe>;
+
+function describe({ log, table, visible, reign, primary }: Member) {
   const { epoch, belongs } = log.pledge;
   // Nodes are a few entries apart at any moment: told of every so many, checksums can be compared.
   const position = table.position - (table.position % 16);
   return {
     role: reign !== undefined ? 'primary' : belongs ? 'replica' : 'joining',
-    ...{ epoch, primary, visible, length: log.length },
+    ...{ epoch, primary, visible, length: log.length, durable: log.durable, starts: log.starts },
     table: { position, checksum: table.checksumAt(position) ?? 0 },
   };
 }

@@ -2,7 +2,7 @@
  * A bank of several branches (M14, P14). Each keeps its accounts in snapshots of its own state and a log, and is quickly back after a crash; a
  * snapshot of all branches is taken while money moves between them.
  */
-import type { NodeFactory } from '../../../harness/core/node.ts';
+import type { Node, NodeFactory } from '../../../harness/core/node.ts';
 import { readSettings } from '../../../harness/core/settings.ts';
 import type { Json, NodeId, VariantSettings } from '../../../harness/core/types.ts';
 import { field } from '../parts/fields.ts';
@@ -33,16 +33,23 @@ export const reference = {
 /** So often what was not acknowledged is sent again. */
 const resendEvery = 60_000_000;
 
-type Message =
+export type Message =
   | { readonly kind: 'entries'; readonly first: number; readonly entries: readonly Entry[] }
   | { readonly kind: 'heard'; readonly number: number };
+
+const damaged: Node = {
+  start() {},
+  onMessage() {},
+  onRequest: (_request, reply) => reply({ error: 'no snapshot can be read' }),
+  inspect: () => ({ role: 'branch' }),
+};
 
 export const bankNode: NodeFactory = ({ self, nodes, disk, network, timers, random, metrics }, variant) => {
   const settings = readSettings(reference, variant);
   const peers = nodes.filter((node) => node !== self);
   const asked = new Map<string, (balances: Balances) => void>();
   let open = false;
-  const { state, log } = openSavedState(
+  const { state, log, redone } = openSavedState(
     disk,
     settings,
     (past, command) => void createBranch(past, { self, nodes, ...settings }).perform(command as unknown as Command),
@@ -52,13 +59,15 @@ export const bankNode: NodeFactory = ({ self, nodes, disk, network, timers, rand
     },
   );
   const branch = createBranch(state, { self, nodes, ...settings });
-  if (log === undefined) metrics.set('snapshot_damaged', 1);
+  if (log === undefined) {
+    metrics.set('snapshot_damaged', 1);
+    return damaged;
+  }
 
   const send = (to: NodeId): void => {
     const { first, entries } = branch.queued(to);
     // Others may only hear of what no power failure can take back.
-    if (entries.length > 0)
-      log?.settled(() => network.send(to, { kind: 'entries', first, entries } as unknown as Json));
+    if (entries.length > 0) log.settled(() => network.send(to, { kind: 'entries', first, entries } as unknown as Json));
   };
   const resend = (): void => {
     for (const peer of peers) send(peer);
@@ -70,12 +79,12 @@ export const bankNode: NodeFactory = ({ self, nodes, disk, network, timers, rand
   const perform = (command: Command, durable: () => void): void => {
     const before = peers.map((peer) => branch.queued(peer));
     const complete = branch.perform(command);
-    log?.append(command as unknown as Json, durable);
+    log.append(command as unknown as Json, durable);
     for (const [index, peer] of peers.entries()) if (branch.queued(peer) !== before[index]) send(peer);
     if (complete === undefined) return;
     const answer = asked.get(complete.id);
     asked.delete(complete.id);
-    if (answer !== undefined) log?.settled(() => answer(complete.balances));
+    if (answer !== undefined) log.settled(() => answer(complete.balances));
   };
 
   return {
@@ -89,10 +98,10 @@ export const bankNode: NodeFactory = ({ self, nodes, disk, network, timers, rand
         if (number === branch.heard(from) + 1) perform({ do: 'hear', from, number, entry }, () => {});
       }
       const number = branch.heard(from);
-      log?.settled(() => network.send(from, { kind: 'heard', number }));
+      log.settled(() => network.send(from, { kind: 'heard', number }));
     },
     onRequest(request, reply) {
-      if (!open) return reply({ error: log === undefined ? 'no snapshot can be read' : 'starting' });
+      if (!open) return reply({ error: 'starting' });
       if (field(request, 'action') === 'transfer') {
         const [from, to, amount] = field(request, 'input') as readonly [string, string, number];
         if (branch.balance(from) < amount) return reply({ error: 'not enough' });
@@ -102,6 +111,6 @@ export const bankNode: NodeFactory = ({ self, nodes, disk, network, timers, rand
       asked.set(id, (balances) => reply({ value: balances }));
       perform({ do: 'snapshot', id }, () => {});
     },
-    inspect: () => ({ role: 'branch' }),
+    inspect: () => ({ role: 'branch', redone }),
   };
 };

@@ -2,6 +2,7 @@
 
 import { backlog } from '../../../checkers/backlog.ts';
 import { crashes } from '../../../checkers/crashes.ts';
+import { invariants } from '../../../checkers/invariants.ts';
 import { served } from '../../../checkers/served.ts';
 import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
@@ -11,6 +12,7 @@ import { field } from '../parts/fields.ts';
 import { often, usual, within } from '../parts/scenario.ts';
 import { bankNode, reference } from './bank.ts';
 import { ownerOf } from './branch.ts';
+import { branchRules } from './checkers/rules.ts';
 
 const isAnswered = ({ completion }: Operation): boolean =>
   completion.type === 'ok' || completion.error === 'not enough';
@@ -107,6 +109,8 @@ const corruption = definePattern({
           ].map((fault) => ({ ...fault, first: within(200, 800), lasts: within(800, 1200), times: 1 })),
         ),
         settings: { snapshotEvery: 5 },
+        rules: branchRules,
+        checkers: [...tidy().checkers, invariants()],
       },
     },
     {

@@ -37,14 +37,14 @@ const snapshotsOn = (disk: Disk): readonly number[] =>
 
 /**
  * @param redo does a record of the log again
- * @returns no log where too much is damaged to know the state
+ * @returns no log where too much is damaged to know the state; `redone` is the number of logs that were done again
  */
 export function openSavedState(
   disk: Disk,
   options: SavingOptions,
   redo: (state: State, record: Json) => void,
   ready: () => void,
-): { readonly state: State; readonly log: WriteAheadLog | undefined } {
+): { readonly state: State; readonly log: WriteAheadLog | undefined; readonly redone: number } {
   const found = restore(disk, options);
   const values = found?.values ?? new Map<string, Json>();
   let changed = new Set<string>();
@@ -60,7 +60,7 @@ export function openSavedState(
   const logs = logsOn(disk).filter((number) => number >= (found?.number ?? 0));
   const past = logs.map((number) => readLog(disk, number));
   for (const record of past.flatMap(({ records }) => records)) redo(state, record);
-  if (found === undefined || past.some(({ whole }) => !whole)) return { state, log: undefined };
+  if (found === undefined || past.some(({ whole }) => !whole)) return { state, redone: logs.length, log: undefined };
 
   /** The whole ones that are kept; the first snapshot of a process is whole. */
   let kept = snapshotsOn(disk).filter((number) => read(disk, number, options)?.[0] === true);
@@ -76,7 +76,7 @@ export function openSavedState(
     disk.append('new', seal(next, content as Json));
     const replace = (): void => {
       disk.rename('new', snapshotFile(next));
-      if (isWhole) kept = [...kept.filter((number) => number < next).slice(-1), next];
+      if (isWhole) kept = [...kept.filter((number) => number !== next).slice(-1), next];
       // Before there are two, the logs from the first on stand for the older one.
       const oldest = kept.at(-2) ?? 0;
       const remove = (): void => {
@@ -91,7 +91,11 @@ export function openSavedState(
     else replace();
   };
   const opened = (): void => secure(disk, logs, ready);
-  return { state, log: openLog(disk, { checkpointEvery: options.snapshotEvery, checkpoint }, opened) };
+  return {
+    state,
+    redone: logs.length,
+    log: openLog(disk, { checkpointEvery: options.snapshotEvery, checkpoint }, opened),
+  };
 }
 
 /** The latest state that can be read; undefined where there were snapshots, and none can. */
@@ -120,9 +124,8 @@ function build(disk: Disk, number: number, options: SavingOptions): Map<string, 
 }
 
 function baseOf(disk: Disk, number: number, options: SavingOptions): Map<string, Json> | undefined {
-  const before = snapshotsOn(disk).filter((other) => other < number);
-  if (options.deltasOnTheirBase) return before.includes(number - 1) ? build(disk, number - 1, options) : undefined;
-  const base = before.findLast((other) => read(disk, other, options) !== undefined);
+  if (options.deltasOnTheirBase) return build(disk, number - 1, options);
+  const base = snapshotsOn(disk).findLast((other) => other < number && read(disk, other, options) !== undefined);
   return base === undefined ? undefined : build(disk, base, options);
 }
 

@@ -1,9 +1,10 @@
 /** How a leader changes who belongs to the cluster (Raft thesis 4.1 and 4.2.1). */
 
 import type { Cause } from '../../../../harness/core/rules.ts';
+import { hasPassed, type Moment, mayHavePassed } from '../../parts/rules.ts';
 import type { Answer, Change, Request } from '../messages.ts';
 import type { Reign } from './followers.ts';
-import { hasPassed, type Moment, type Move, mayHavePassed, type Rule, type Surroundings } from './move.ts';
+import type { Move, Rule, Surroundings } from './move.ts';
 
 /** Election timeouts for which a node that is to join may get nowhere. */
 const patience = 10;

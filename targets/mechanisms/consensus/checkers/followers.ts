@@ -1,9 +1,10 @@
 /** What a leader can know of its followers, worked out from the messages of its term alone. */
 
 import type { NodeId } from '../../../../harness/core/types.ts';
+import { type Moment, never } from '../../parts/rules.ts';
 import type { AppendReply, InstallReply, Request } from '../messages.ts';
 import type { Shown } from '../view.ts';
-import { endOfTerm, type Moment, type Move, never, termAt } from './move.ts';
+import { endOfTerm, type Move, termAt } from './move.ts';
 
 export interface Follower {
   /** Answers to earlier rounds were given before it was asked to join. */

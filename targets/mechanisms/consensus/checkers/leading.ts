@@ -1,19 +1,10 @@
 /** What a leader sends to whom and when, what it commits, and when it steps down (Raft paper 5.3 and 5.4.2; thesis 6.2 and 10.2.2). */
 
+import { hasPassed, mayHavePassed, never } from '../../parts/rules.ts';
 import type { Append } from '../messages.ts';
 import type { Shown } from '../view.ts';
 import type { Follower, Reign } from './followers.ts';
-import {
-  endOfTerm,
-  hasPassed,
-  type Move,
-  mayHavePassed,
-  never,
-  ofMajority,
-  type Rule,
-  type Surroundings,
-  termAt,
-} from './move.ts';
+import { endOfTerm, type Move, ofMajority, type Rule, type Surroundings, termAt } from './move.ts';
 
 export function leading({ settings, demand }: Surroundings, reign: Reign): Rule {
   const { heartbeat, electionTimeout, batchGap, maxBatch } = settings;

@@ -3,9 +3,10 @@
 import type { Cause } from '../../../../harness/core/rules.ts';
 import type { NodeId } from '../../../../harness/core/types.ts';
 import { field } from '../../parts/fields.ts';
+import { hasPassed, type Moment, mayHavePassed } from '../../parts/rules.ts';
 import type { Answer, Command } from '../messages.ts';
 import type { Reign } from './followers.ts';
-import { hasPassed, type Moment, type Move, mayHavePassed, type Rule, type Surroundings } from './move.ts';
+import type { Move, Rule, Surroundings } from './move.ts';
 
 export function proposing({ settings, demand }: Surroundings, reign: Reign): Rule {
   const { electionTimeout, maxPending, sessionLimit } = settings;

@@ -3,9 +3,9 @@
  * shows, and share no code with it. Each says "just when" where it can: a step that is left out is as wrong as one too many.
  */
 
-import type { Cause, NodeStep, Rules } from '../../../../harness/core/rules.ts';
-import type { NodeId } from '../../../../harness/core/types.ts';
-import type { Message } from '../messages.ts';
+import type { NodeStep } from '../../../../harness/core/rules.ts';
+import type { Moment } from '../../parts/rules.ts';
+import { protocolRules, stepOf } from '../../parts/rules.ts';
 import { settingsOf } from '../settings.ts';
 import type { Shown } from '../view.ts';
 import { agreeing, redirecting } from './agreeing.ts';
@@ -15,32 +15,19 @@ import { compacting } from './compacting.ts';
 import { beginReign, learn } from './followers.ts';
 import { following } from './following.ts';
 import { leading } from './leading.ts';
-import type { Moment, Move, Rule, Surroundings } from './move.ts';
+import type { Move, Rule, Surroundings } from './move.ts';
 import { proposing } from './proposing.ts';
 import { reading } from './reading.ts';
 import { standing } from './standing.ts';
 import { syncing } from './syncing.ts';
 import { voting } from './voting.ts';
 
-export const raftRules: Rules = (variant, nodes) => {
-  const settings = settingsOf(variant);
+export const raftRules = protocolRules(settingsOf, (surroundings) => {
   // Behind a queue a replica's steps are no longer those of its process.
-  if (settings.requestMs > 0) return () => undefined;
-  let broken: string | undefined;
-  const demand = (holds: boolean, rule: string): void => {
-    if (!holds) broken ??= rule;
-  };
-  const surroundings = { settings, nodes, demand };
+  if (surroundings.settings.requestMs > 0) return () => () => {};
   const ofAll = [agreeing(surroundings), answering(surroundings)];
-  const processes = new Map<NodeId, (step: NodeStep) => void>();
-  return (step) => {
-    if (broken !== undefined) return undefined;
-    if (step.cause.kind === 'start') processes.set(step.node, ofProcess(surroundings, step, ofAll));
-    processes.get(step.node)?.(step);
-    if (broken === undefined) return undefined;
-    return { name: 'protocol-violation', because: `${step.node} broke a rule on ${inWords(step.cause)}: ${broken}` };
-  };
-};
+  return (start) => ofProcess(surroundings, start, ofAll);
+});
 
 function ofProcess(surroundings: Surroundings, started: Moment, ofAll: readonly Rule[]): (step: NodeStep) => void {
   const disk = syncing(surroundings);
@@ -77,35 +64,14 @@ function ofReign(surroundings: Surroundings, first: Move): Rule {
   };
 }
 
-function moveOf(
-  { node, from, to, cause, sent, answers, disk, state: shown }: NodeStep,
-  before: Shown | undefined,
-): Move {
-  const state = { ...(shown as Shown) };
+function moveOf(step: NodeStep, before: Shown | undefined): Move {
+  const state = { ...(step.state as Shown) };
   state.terms =
     before !== undefined && areSame(before.terms, state.terms)
       ? before.terms
       : state.terms.map(([index, term]) => [index, term]);
-  return {
-    node,
-    from,
-    to,
-    cause,
-    answers,
-    disk,
-    state,
-    before: before ?? state,
-    sent: sent as Move['sent'],
-    heard: cause.kind === 'message' ? (cause.body as Message) : undefined,
-    peer: cause.kind === 'message' ? cause.from : node,
-    timer: cause.kind === 'timer' ? cause.name : undefined,
-  };
+  return stepOf(step, state, before);
 }
 
 const areSame = (a: Shown['terms'], b: Shown['terms']): boolean =>
   a.length === b.length && a.every((one, place) => one[0] === b[place]?.[0] && one[1] === b[place][1]);
-
-function inWords(cause: Cause): string {
-  if (cause.kind === 'message') return `${(cause.body as Message).type} from ${cause.from}`;
-  return cause.kind === 'timer' ? `its timer ${cause.name}` : `a ${cause.kind}`;
-}

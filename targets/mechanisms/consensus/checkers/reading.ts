@@ -1,18 +1,10 @@
 /** When a leader may answer a read, and when it has to (Raft thesis 6.4). */
 
 import type { Cause } from '../../../../harness/core/rules.ts';
+import { hasPassed, type Moment, mayHavePassed, never } from '../../parts/rules.ts';
 import type { Request } from '../messages.ts';
 import type { Reign } from './followers.ts';
-import {
-  hasPassed,
-  type Moment,
-  type Move,
-  mayHavePassed,
-  never,
-  ofMajority,
-  type Rule,
-  type Surroundings,
-} from './move.ts';
+import { type Move, ofMajority, type Rule, type Surroundings } from './move.ts';
 
 export function reading({ settings, demand }: Surroundings, reign: Reign): Rule {
   /** The round that each read waits for, the oldest first. */

@@ -1,19 +1,10 @@
 /** When a replica stands for election, and when it has won (Raft paper 5.2; thesis 3.10 for a transfer, 4.2.2 for who has left). */
 
 import type { NodeId } from '../../../../harness/core/types.ts';
+import { hasPassed, type Moment, mayHavePassed } from '../../parts/rules.ts';
 import { firstMembers } from '../settings.ts';
 import type { Shown } from '../view.ts';
-import {
-  hasPassed,
-  isFromLeader,
-  type Moment,
-  type Move,
-  majorityOf,
-  mayHavePassed,
-  type Rule,
-  type Surroundings,
-  sentOf,
-} from './move.ts';
+import { isFromLeader, type Move, majorityOf, type Rule, type Surroundings, sentOf } from './move.ts';
 
 interface Ballot {
   readonly answer: 'pre-vote-reply' | 'vote-reply';

@@ -1,18 +1,9 @@
 /** Terms and votes (Raft paper, figure 2; thesis 9.6 for the pre-vote, 6.4.1 for a lease). */
 
+import { hasPassed, type Moment, mayHavePassed, never } from '../../parts/rules.ts';
 import type { Vote } from '../messages.ts';
 import type { Shown } from '../view.ts';
-import {
-  hasPassed,
-  isFromLeader,
-  type Moment,
-  type Move,
-  mayHavePassed,
-  never,
-  type Rule,
-  type Surroundings,
-  sentOf,
-} from './move.ts';
+import { isFromLeader, type Move, type Rule, type Surroundings, sentOf } from './move.ts';
 
 export function voting({ settings, demand }: Surroundings, started: Moment): Rule {
   const { electionTimeout, leaseReads } = settings;

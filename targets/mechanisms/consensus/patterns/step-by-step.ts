@@ -6,21 +6,9 @@ import { crashes } from '../../../../checkers/crashes.ts';
 import { invariants } from '../../../../checkers/invariants.ts';
 import { milliseconds, seconds } from '../../../../harness/core/define.ts';
 import type { Control, FaultRule, Scenario } from '../../../../harness/core/target.ts';
+import { again, lateMessages } from '../../parts/rules.ts';
 import { raftRules } from '../checkers/raft.ts';
 import { common, commonInDocker, slowTimes, within } from './scenario.ts';
-
-const again = (nemesis: string, options: FaultRule['options'] = {}, lasts = within(100, 500)): FaultRule => ({
-  ...{ nemesis, options, lasts },
-  first: within(300, 1500),
-  gap: within(300, 1200),
-});
-
-const lateMessages = [
-  again('duplicate', { target: 'all', share: 0.3 }, within(400, 900)),
-  again('reorder', { target: 'all', byMs: 400 }, within(300, 900)),
-  again('clog', { target: 'random' }),
-  again('disk-slow', { byMs: 120 }),
-];
 
 const newLeaders = [
   again('partition', { shape: 'isolate-primary' }, within(200, 600)),

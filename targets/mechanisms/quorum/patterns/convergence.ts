@@ -10,6 +10,7 @@ import { field } from '../../parts/fields.ts';
 import { roundsOf } from '../../parts/leaders.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { mishaps, patient, sets } from './scenario.ts';
+import { stepByStep } from './step-by-step.ts';
 
 const card = {
   section: 'M6: Quorum (P6), Specification; the document has no failure pattern of this name',
@@ -34,6 +35,7 @@ export const lostUpdate = definePattern({
     }),
   ],
   controls: [
+    stepByStep(sets, { copies: [3, 4], read: [2], writesBack: [false, true], repairs: [true, true, false] }),
     {
       name: 'forgets-nothing',
       about: 'nodes lose their disks, their power and their peers, and every member that was added is there in the end',

@@ -2,6 +2,7 @@
 import { defineFlaw, definePattern } from '../../../../harness/core/define.ts';
 import { often } from '../../parts/scenario.ts';
 import { mishaps, registers } from './scenario.ts';
+import { stepByStep } from './step-by-step.ts';
 
 const wrongReads = ['nonlinearizable', 'stale-read'] as const;
 
@@ -51,6 +52,7 @@ export const insufficientReplicas = definePattern({
     }),
   ],
   controls: [
+    stepByStep(registers, { copies: [3, 5] }),
     {
       name: 'one-register',
       about: 'nodes lose their disks, their power and their peers, and every read is still the newest',

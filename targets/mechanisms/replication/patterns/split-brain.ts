@@ -6,6 +6,7 @@ import { leadersAtOnce } from '../../parts/leaders.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { reference } from '../settings.ts';
 import { appends, commonInDocker, recoveryTimes } from './scenario.ts';
+import { stepByStep } from './step-by-step.ts';
 
 const isolated = { shape: 'isolate-primary' };
 const scenario: Scenario = {
@@ -82,4 +83,5 @@ export const splitBrain = definePattern({
       signal: leadersAtOnce('Multiple writable instances, conflicting data'),
     }),
   ],
+  controls: [3, 5].map(stepByStep),
 });

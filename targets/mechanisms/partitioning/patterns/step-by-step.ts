@@ -1,0 +1,51 @@
+/** Controls in which each step of each node is held against the rules. Slots are few and messages late, so that rare steps are common. */
+
+import { crashes } from '../../../../checkers/crashes.ts';
+import { invariants } from '../../../../checkers/invariants.ts';
+import { seconds } from '../../../../harness/core/define.ts';
+import type { Control, Scenario } from '../../../../harness/core/target.ts';
+import { again, lateMessages } from '../../parts/rules.ts';
+import { often, usual, within } from '../../parts/scenario.ts';
+import { partitioningRules } from '../checkers/rules.ts';
+
+const stepByStep = (about: string, { settings, ...more }: Partial<Scenario> & Pick<Scenario, 'workload'>): Control => ({
+  name: 'late-messages',
+  about: `${about} while messages come late, twice or never: each step follows the rules`,
+  scenario: {
+    ...usual,
+    duration: seconds(4),
+    settle: seconds(2),
+    settings: { slots: 12, virtualNodes: 8, copyMs: 5, resizeEveryMs: 500, ...settings },
+    faults: [
+      {
+        keep: 0.6,
+        swarm: [
+          ...lateMessages,
+          again('power', { target: 'random' }, within(10, 900)),
+          again('kill', { role: 'placement' }, within(10, 400)),
+        ],
+      },
+    ],
+    rules: partitioningRules,
+    checkers: [crashes(), invariants()],
+    ...more,
+  },
+  // Nobody sees the steps there: the history decides.
+  inDocker: { varied: {}, faults: [often('pause')] },
+});
+
+export const lateMoves = stepByStep('slots move and run hot', {
+  workload: 'register',
+  workloadOptions: { keys: 6, distribution: 'hot', hotShare: 0.5 },
+  concurrency: 20,
+  rate: 50,
+  varied: { settings: { requestMs: [1, 25], concurrentMoves: [1, 3], gossipEveryMs: [0, 120], pool: [16, 4] } },
+});
+
+export const lateTransfers = stepByStep('transactions meet', {
+  workload: 'bank',
+  concurrency: 10,
+  rate: 30,
+  settings: { pool: 64 },
+  varied: { settings: { keptVersions: [1, 3] } },
+});
