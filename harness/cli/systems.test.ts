@@ -47,6 +47,7 @@ it('an image is made anew when its programs change, or the image below it', () =
     { go: ['a@v1'] },
     { conda: ['a=1'] },
     { wheels: ['a==1'] },
+    { npm: ['a@1'] },
     { upon: plain },
     { upon: { ...plain, prepare: 'true' } },
   ];

@@ -141,6 +141,8 @@ export interface ImageRecipe {
   readonly go?: readonly string[];
   /** Wheels of PyPI, as `name==version`: unpacked into `/opt/<name>/wheels`. */
   readonly wheels?: readonly string[];
+  /** Packages of npm, as `name@version`: unpacked into `/opt/<name>/npm/node_modules`; their scripts are not run. */
+  readonly npm?: readonly string[];
   /** For bash, as root: run once in the new image, such as to make an empty database with which every run begins. */
   readonly prepare?: string;
 }

@@ -6,16 +6,17 @@ import { HarnessError } from '../core/errors.ts';
 import type { ImageRecipe } from '../core/target.ts';
 import { fetchJars } from './jars.ts';
 
-export const programsOf = ({ jars = [], conda = [], go = [], wheels = [] }: ImageRecipe): readonly string[] => [
-  ...jars,
-  ...conda,
-  ...go,
-  ...wheels,
-];
+export const programsOf = ({
+  jars = [],
+  conda = [],
+  go = [],
+  wheels = [],
+  npm = [],
+}: ImageRecipe): readonly string[] => [...jars, ...conda, ...go, ...wheels, ...npm];
 
 /** Returns the names of the folders that it has filled below `folder`. */
 export async function fetchPrograms(
-  { name, jars, conda, go, wheels }: ImageRecipe,
+  { name, jars, conda, go, wheels, npm }: ImageRecipe,
   folder: string,
   progress?: (text: string) => void,
 ): Promise<readonly string[]> {
@@ -62,5 +63,7 @@ export async function fetchPrograms(
   if (wheels !== undefined) {
     await run('pip3', ['install', '--no-deps', '--only-binary=:all:', '--target', into('wheels'), ...wheels]);
   }
+  if (npm !== undefined)
+    await run('npm', ['install', '--ignore-scripts', '--no-audit', '--prefix', into('npm'), ...npm]);
   return filled;
 }

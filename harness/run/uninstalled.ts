@@ -8,6 +8,7 @@ const imageTools = [
   ['conda', 'micromamba'],
   ['go', 'go'],
   ['wheels', 'pip3'],
+  ['npm', 'npm'],
 ] as const;
 
 /** Whether the package managers are there with which its image is made. */

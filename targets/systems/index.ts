@@ -22,6 +22,7 @@ import { postgres } from './postgres/patterns.ts';
 import { rabbitmq } from './rabbitmq/patterns.ts';
 import { redis } from './redis/patterns.ts';
 import { resilience4j } from './resilience4j/patterns.ts';
+import { rqlite } from './rqlite/patterns.ts';
 import { serf } from './serf/patterns.ts';
 import { shardedMysql } from './sharded-mysql/patterns.ts';
 import { untestedSystems } from './untested/index.ts';
@@ -37,6 +38,7 @@ export const systems = {
   kafka,
   zookeeper,
   consul,
+  rqlite,
   mysql,
   mariadb,
   galera,

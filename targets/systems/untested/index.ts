@@ -5,10 +5,9 @@ import type { Json } from '../../../harness/core/types.ts';
 import { ask, tables } from '../mysql/client.ts';
 import { family } from '../mysql/family.ts';
 import { comparing } from '../parts/actions.ts';
-import { realSystem, statedLeader } from '../parts/define.ts';
+import { realSystem } from '../parts/define.ts';
 import { httpClient, request } from '../parts/http.ts';
 import { installOf } from '../parts/library.ts';
-import { raftPatterns } from '../parts/raft.ts';
 import { allOfRole, between, underMixedFaults } from '../parts/scenarios.ts';
 import { registerClient } from '../postgres/client.ts';
 import * as postgres from '../postgres/connection.ts';
@@ -98,81 +97,6 @@ const vitess = defineTarget({
   patterns: [alone('vitess')],
 });
 
-const rqliteImage = 'rqlite/rqlite:8.26.8';
-
-async function sqlite(address: string, path: string, ...statement: readonly Json[]) {
-  type Result = {
-    readonly error?: string;
-    readonly rows_affected?: number;
-    readonly values?: readonly (readonly Json[])[];
-  };
-  // A follower names the leader, which a client does not follow, in place of forwarding with retries.
-  const { results: [result] = [], error } = await request<{ results?: Result[]; error?: string }>(
-    address,
-    `/db/${path}redirect`,
-    { body: [statement] },
-  );
-  if (result === undefined || result.error !== undefined) throw new Error(result?.error ?? error);
-  return result;
-}
-
-const execute = (address: string, ...statement: readonly Json[]) => sqlite(address, 'execute?', ...statement);
-
-const rqlite = defineTarget({
-  ...untested(rqliteImage, 'consul'),
-  name: 'rqlite',
-  defaultNodes: 3,
-  reference: { level: 'strong' },
-  system: {
-    container: (node, nodes) => ({
-      image: rqliteImage,
-      entrypoint: ['rqlited'],
-      command: [
-        ...[
-          `-node-id=${node}`,
-          `-http-addr=${node}:4001`,
-          `-raft-addr=${node}:4002`,
-          `-bootstrap-expect=${nodes.length}`,
-        ],
-        ...[`-join=${nodes.map((other) => `${other}:4002`).join()}`, '/data'],
-      ],
-      ports: [4001, 4002],
-    }),
-    async inspect(address) {
-      const { store } = await request<{ store: { raft: { state: string; term: number } } }>(address, '/status', {
-        method: 'GET',
-      });
-      return { leads: store.raft.state === 'Leader', term: store.raft.term };
-    },
-    async assemble(addresses) {
-      const all = Object.values(addresses);
-      await Promise.any(
-        all.map((address) => execute(address, 'create table if not exists registers (k text primary key, v integer)')),
-      );
-      await Promise.all(all.map((address) => sqlite(address, 'query?level=none&', 'select * from registers')));
-      return 'the table that the leader made is at every node';
-    },
-  },
-  clients: {
-    register: httpClient({
-      read: async ({ address }, { key, variant }) =>
-        (await sqlite(address, `query?level=${variant.level}&`, 'select v from registers where k = ?', key))
-          .values?.[0]?.[0],
-      write: ({ address }, { key, input }) => execute(address, 'replace into registers values (?, ?)', key, input),
-      cas: comparing(async ({ address }, key, expected, replacement) => {
-        const statement = 'replace into registers select ?, ? where (select v from registers where k = ?) is ?';
-        return (await execute(address, statement, key, replacement, key, expected)).rows_affected === 1;
-      }),
-    }),
-  },
-  leads: statedLeader,
-  patterns: raftPatterns('rqlite', {
-    section: 'rqlite: Read Consistency',
-    prevention: '`level=strong`',
-    flaws: { none: { about: 'reads with `level=none`', switches: { level: 'none' } } },
-  }),
-});
-
 const dynamoImage = 'amazon/dynamodb-local:2.5.2';
 
 const dynamo = <T>(address: string, operation: string, body: Readonly<Record<string, Json>>) =>
@@ -236,4 +160,4 @@ const dynamodb = defineTarget({
   patterns: [alone('dynamodb')],
 });
 
-export const untestedSystems = { cockroachdb, vitess, rqlite, dynamodb } as const;
+export const untestedSystems = { cockroachdb, vitess, dynamodb } as const;
