@@ -1,14 +1,18 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { damage } from './agent/storage.ts';
 import { createFiles } from './entry/files.ts';
+import { dataFolder, nodeFolder } from './fleet.ts';
 
 test('a fault finds a file by the name that its node has given it', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-files-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const disk = createFiles(folder, (handler) => handler());
+  // As in a container: faults are given the whole volume.
+  const own = join(folder, relative(dataFolder, nodeFolder));
+  mkdirSync(own);
+  const disk = createFiles(own, (handler) => handler());
   for (const file of ['my pages', 'log']) disk.append(file, new Uint8Array(8));
   await damage(folder, { kind: 'truncate', bytes: 3, file: '^my pages$' });
   expect(disk.list().map((file) => [file, disk.read(file)?.length])).toEqual([

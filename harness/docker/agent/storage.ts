@@ -18,7 +18,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { open } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import type { Corruption } from '../../core/cluster.ts';
@@ -109,7 +109,7 @@ export async function empty(place: string): Promise<Evidence> {
 export async function damage(place: string, corruption: Corruption): Promise<Evidence> {
   const short = (file: string): string => file.slice(place.length + 1);
   const meant = new RegExp(corruption.file ?? '');
-  const isMeant = (name: string): boolean => meant.test(name) || meant.test(nodesName(name) ?? name);
+  const isMeant = (name: string): boolean => meant.test(name) || meant.test(nodesName(basename(name)) ?? name);
   const byte = corruption.kind === 'bit-flip' ? corruption.byte : undefined;
   const files = filesIn(place).filter(({ file, size }) => size > (byte ?? 0) && isMeant(short(file)));
   const total = files.reduce((sum, { size }) => sum + size, 0);
