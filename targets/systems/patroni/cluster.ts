@@ -17,7 +17,7 @@ const startScript = `${preamble}
 chmod 1777 /tmp /dev/shm /data
 # Left by a process that was killed; its number may be another's by now.
 rm -f /data/postgres/postmaster.pid
-HOME=/tmp exec setpriv --reuid=65534 --regid=65534 --clear-groups -- patroni
+HOME=/tmp PYTHONPATH=/opt/patroni/wheels exec setpriv --reuid=65534 --regid=65534 --clear-groups -- python3 -m patroni
 `;
 
 export const system: System = {
@@ -25,8 +25,11 @@ export const system: System = {
   image: {
     name: 'patroni',
     packages: ['postgresql', 'patroni', 'python3-etcd', 'etcd-server'],
+    // Debian's package brings the libraries. Its own 3.0.2 loses writes in any mode: a primary that was away may overwrite the leader key
+    // of its successor (https://github.com/patroni/patroni/pull/2689). Version 4 allows no lease as short as ours.
+    wheels: ['patroni==3.1.0'],
     // Patroni starts several Pythons, and none of them may keep what it has compiled.
-    prepare: `${prepareScript}python3 -m compileall -q /usr/lib/python3*`,
+    prepare: `${prepareScript}python3 -m compileall -q /usr/lib/python3* /opt/patroni/wheels`,
   },
   container: (node, nodes, variant) => ({
     image: 'patroni',
