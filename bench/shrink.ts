@@ -1,31 +1,34 @@
 /**
- * How small a failure becomes: for each flaw of consensus the first seeds that convict it are shrunk, and what is left is
- * told. `npm run bench:shrink -- [--scripts 3] [--limit 10] [--flaw name]`, the limit in seconds for each script.
+ * How small a failure becomes: for each flaw of a target the first seeds that convict it are shrunk, and what is left is
+ * told. `npm run bench:shrink -- [--target consensus] [--scripts 3] [--limit 10] [--flaw name] [--operations 9]`,
+ * the limit in seconds for each script.
  *
  * It is one thread, since what is measured is how long a person waits for one script. The exit code is 1
- * where a script has ten operations or more, three faults or more, or was not finished within the limit.
+ * where a script has more operations than that, three faults or more, or was not finished within the limit.
  */
 import { parseArgs } from 'node:util';
 import Table from 'cli-table3';
 import { seedText } from '../harness/core/random.ts';
-import type { FailurePattern, Flaw } from '../harness/core/target.ts';
+import type { FailurePattern, Flaw, Target } from '../harness/core/target.ts';
 import { scenarioOf, variantOf } from '../harness/run/circumstances.ts';
 import { type FullRunResult, runOnce } from '../harness/run/run.ts';
-import { nemeses } from '../harness/shipped.ts';
+import { nemeses, targets, workloads } from '../harness/shipped.ts';
 import { shrink } from '../harness/suite/shrink.ts';
-import { consensus as target } from '../targets/mechanisms/consensus/patterns.ts';
-import { workloads } from '../workloads/index.ts';
 
 const { values } = parseArgs({
   options: {
+    target: { type: 'string', default: 'consensus' },
+    operations: { type: 'string', default: '9' },
     scripts: { type: 'string', default: '3' },
     limit: { type: 'string', default: '10' },
     flaw: { type: 'string' },
   },
 });
+if (!(values.target in targets)) throw new Error(`There is no target ${values.target}: \`pitchpole list\` names them.`);
+const target: Target = targets[values.target as keyof typeof targets];
 const [scripts, limit] = [Number(values.scripts), Number(values.limit)];
 /** A script is small with fewer than these. */
-const bounds = { operations: 10, faults: 3 };
+const bounds = { operations: Number(values.operations) + 1, faults: 3 };
 const tries = 1000;
 
 const table = new Table({

@@ -10,6 +10,8 @@ const tsx = (...words) => node('node_modules/tsx/dist/cli.mjs', ...words);
 const first = (...statuses) => statuses.find((status) => status !== 0) ?? 0;
 
 const stores = ['log/corruption', 'snapshot/corruption', 'index/corruption'];
+const writers = [...stores, 'batch/batch-failure-affects-all', 'stream/state-loss'];
+const everyPoint = ['--variant', 'fixed', '--duration', '1s', '--points', '100000'];
 
 runStages({
   build: () => node('scripts/build.mjs'),
@@ -24,16 +26,11 @@ runStages({
     ),
   /** Consensus under everything at once, and whether it serves in the end. */
   hurricane: () => tsx('bench/hurricane.ts'),
-  /** The power fails at operations of the disks, all over a run; and bits are flipped in what stores have written. */
+  /** The power fails at operations of the disks, all over a long run and at each of a short one; and bits are flipped in what stores have written. */
   crash: () =>
     first(
-      ...[
-        ...stores,
-        'consensus/unsynced-log',
-        'lock/double-grant',
-        'batch/batch-failure-affects-all',
-        'stream/state-loss',
-      ].map((pattern) => pitchpole('crash', pattern)),
+      ...[...writers, 'consensus/unsynced-log', 'lock/double-grant'].map((pattern) => pitchpole('crash', pattern)),
+      ...writers.map((pattern) => pitchpole('crash', pattern, ...everyPoint)),
       ...stores.map((pattern) => pitchpole('crash', pattern, '--flip-bits')),
     ),
   /** Bugs that others have reported, in our references: nearly all must be convicted. */
@@ -51,7 +48,6 @@ runStages({
       'consensus/split-brain',
       'replication/async-loss',
       'cache/eviction',
-
       'circuit-breaker/false-positive',
     ];
     const results = '.pitchpole/claims-on-containers';

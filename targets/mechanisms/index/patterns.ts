@@ -25,6 +25,14 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   ],
 });
 const powerCuts = [often('power'), often('torn-write')];
+const pageDamage: FaultRule = {
+  nemesis: 'bit-flip',
+  options: { file: '^pages$', unbounded: 'yes', bits: 1 },
+  first: within(400, 500),
+  lasts: within(20, 40),
+  gap: within(200, 300),
+  times: 8,
+};
 
 const corruption = definePattern({
   id: 'index/corruption',
@@ -94,17 +102,12 @@ const corruption = definePattern({
       name: 'damaged-page',
       about: 'a page is damaged while the node is down, and its tree is built again from the other one',
       scenario: {
-        ...scenario({
-          nemesis: 'bit-flip',
-          options: { file: '^pages$', unbounded: 'yes', bits: 1 },
-          first: within(400, 500),
-          lasts: within(20, 40),
-          gap: within(200, 300),
-          times: 8,
-        }),
+        ...scenario(pageDamage),
         // Few pages stand in the log, from which they would be restored.
         settings: { checkpointEvery: 2 },
       },
+      // Once: hit again before it is back, it could lose both trees.
+      inDocker: { faults: [{ ...pageDamage, times: 1 }] },
     },
   ],
 });

@@ -70,12 +70,13 @@ export function openLog(disk: Disk, key: string, settings: Settings, ready: () =
   const removeOldest = (): void => {
     if (retainRecords === 0) return;
     for (;;) {
-      const others = records.slice(segmentRecords);
+      // What is not on the disk yet replaces nothing, and its file is still needed.
+      const others = records.slice(segmentRecords, durable - first);
       if (others.filter((message) => message !== undefined).length < retainRecords) return;
       const file = fileOf(segmentOf(first));
       if (disk.list().includes(file)) disk.remove(file);
       first += segmentRecords;
-      records = others;
+      records = records.slice(segmentRecords);
     }
   };
   const add = (message: Message, acknowledge: (offset: number) => void): void => {

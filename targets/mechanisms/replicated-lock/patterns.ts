@@ -1,5 +1,7 @@
 /** The lock on the consensus mechanism (P13 on P5): three lock services, and holders that are served as long as two of them are there. */
 import { crashes } from '../../../checkers/crashes.ts';
+import { served } from '../../../checkers/served.ts';
+import { splitBrain } from '../../../checkers/split-brain.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
 import type { FaultPlan, FaultRule, Scenario } from '../../../harness/core/target.ts';
 import type { NodeId } from '../../../harness/core/types.ts';
@@ -59,6 +61,20 @@ const serverLoss = definePattern({
     }),
   ],
   controls: [
+    {
+      name: 'one-server-down',
+      about: 'the serving lock dies for good: one other takes its place, and passes on at once what is released',
+      scenario: {
+        ...scenario({
+          nemesis: 'kill',
+          options: { role: 'lock', target: 'primary' },
+          first: within(900, 1000),
+          lasts: seconds(5),
+        }),
+        concurrency: 3,
+        checkers: [crashes(), splitBrain(), served({ medianMs: 150, recoveryMs: 3500, despite: ['kill'] })],
+      },
+    },
     {
       name: 'all-faults',
       about: 'servers, holders and the resource killed, without power, cut off and standing still',

@@ -5,7 +5,7 @@
 import type { Nanos, NodeId } from '../../../harness/core/types.ts';
 import { enter } from './election.ts';
 import type { Written } from './log.ts';
-import { leaseOf, type Member, majorityOf, type Progress, perform, type Reign, send } from './member.ts';
+import { leaseOf, type Member, majorityOf, type Progress, perform, type Reign, rebuild, send } from './member.ts';
 import type { Answer, Command, Entry, Read, Shipped } from './messages.ts';
 
 /** The election is won. */
@@ -27,6 +27,8 @@ export function lead(member: Member): void {
     progress: new Map(others.map((node) => [node, begin(node)] as const)),
     waiting: [],
   };
+  // Its table is what all others are compared with.
+  if (member.settings.comparesTables) rebuild(member);
   member.reign = reign;
   member.primary = self;
   member.campaign = undefined;

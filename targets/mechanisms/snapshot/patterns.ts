@@ -4,7 +4,7 @@ import { backlog } from '../../../checkers/backlog.ts';
 import { crashes } from '../../../checkers/crashes.ts';
 import { invariants } from '../../../checkers/invariants.ts';
 import { served } from '../../../checkers/served.ts';
-import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/define.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
 import type { Invocation, Operation } from '../../../harness/core/types.ts';
 import { askOnce } from '../parts/clients.ts';
@@ -42,6 +42,18 @@ const damage: FaultRule = {
   lasts: within(50, 200),
   gap: within(900, 1500),
 };
+/** On containers a branch takes seconds to be back and write a new snapshot: hit again before that, it would rightly serve nobody. */
+const inTurn: Partial<Scenario> = {
+  duration: seconds(12),
+  settle: seconds(2),
+  faults: [1, 2, 3].map((branch) => ({
+    ...damage,
+    options: { ...damage.options, bits: 1, target: `b${branch}` },
+    first: seconds(2 * branch - 1),
+    gap: seconds(5.5),
+  })),
+};
+
 const ask = askOnce({
   completion(body) {
     const error = field(body, 'error');
@@ -66,7 +78,9 @@ const corruption = definePattern({
       switches: { checksum: false },
       expect: ['wrong-total', 'wrong-balance', 'negative-balance', 'node-crashed'],
       // Few files, so that the one is hit that is needed.
-      scenario: { ...scenario(damage), settings: { wholeEvery: 1 } },
+      scenario: { ...scenario(damage), settings: { wholeEvery: 1, snapshotEvery: 3 } },
+      // Many accounts, so that most bytes are theirs: damage elsewhere only makes the branch stand still.
+      inDocker: { ...inTurn, workloadOptions: { accounts: 150 }, settings: { wholeEvery: 1, accounts: 150 } },
     }),
     defineFlaw({
       name: 'removes-too-early',
@@ -74,7 +88,7 @@ const corruption = definePattern({
         'the old snapshots are removed before the new one is on the disk: a power failure takes all of them, and it starts with nothing',
       switches: { syncBeforeRemoving: false, refusesToStartEmpty: false },
       expect: ['wrong-total', 'wrong-balance'],
-      scenario: { ...scenario(often('power'), often('torn-write')), settings: { snapshotEvery: 5 } },
+      scenario: { ...scenario(often('power'), often('torn-write')), settings: { snapshotEvery: 2 } },
     }),
     defineFlaw({
       name: 'changes-on-the-wrong-base',
@@ -87,6 +101,7 @@ const corruption = definePattern({
         workloadOptions: { accounts: 60 },
         settings: { snapshotEvery: 4, wholeEvery: 12, accounts: 60 },
       },
+      inDocker: inTurn,
     }),
     defineFlaw({
       name: 'forgets-what-is-under-way',
@@ -123,6 +138,7 @@ const corruption = definePattern({
         gap: within(400, 450),
         times: 5,
       }),
+      inDocker: inTurn,
     },
   ],
 });

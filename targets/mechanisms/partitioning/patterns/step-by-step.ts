@@ -17,6 +17,7 @@ const stepByStep = (about: string, { settings, ...more }: Partial<Scenario> & Pi
     settle: seconds(2),
     settings: { slots: 12, virtualNodes: 8, copyMs: 5, resizeEveryMs: 500, ...settings },
     faults: [
+      again('disk-slow', { role: 'placement', byMs: 120 }),
       {
         keep: 0.6,
         swarm: [

@@ -135,7 +135,16 @@ export const divergence = definePattern({
           often('partition', { shape: 'isolate-random' }, within(400, 900)),
         ],
       },
-      inDocker: { ...patient, settings: { ...eventually, ...patient.settings } },
+      // Few runs, so nothing is left to chance: all are restarted while hints wait, of keys that nobody writes again.
+      inDocker: {
+        ...patient,
+        settings: { ...eventually, ...patient.settings },
+        workloadOptions: { keys: 4, operationsPerKey: 10 },
+        faults: [
+          { nemesis: 'partition', options: { shape: 'isolate-random' }, first: within(500, 700), lasts: seconds(4) },
+          { nemesis: 'kill', options: { target: 'all' }, first: within(2500, 2700), lasts: within(100, 200) },
+        ],
+      },
       signal: differentSums,
     }),
   ],
