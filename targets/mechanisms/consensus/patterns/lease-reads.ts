@@ -38,6 +38,37 @@ const handsOverDeaf: FaultPlan = {
   },
 };
 
+/**
+ * The same where a cut takes longer than an election: the word to the successor is still on a slow link when the cut begins. No client
+ * writes meanwhile, so that the successor has the whole log.
+ */
+const handsOverSlowly: FaultPlan = {
+  every: within(2300, 2400),
+  of: {
+    parallel: [
+      { nemesis: 'lull', lasts: milliseconds(900) },
+      {
+        nemesis: 'slow',
+        options: { target: 'primary', meanMs: 400, jitterMs: 0 },
+        first: milliseconds(150),
+        lasts: milliseconds(1600),
+      },
+      {
+        nemesis: 'operator',
+        options: { target: 'primary', command: { handOver: true } },
+        first: milliseconds(450),
+        lasts: milliseconds(500),
+      },
+      {
+        nemesis: 'partition',
+        options: { shape: 'one-way', of: 'primary', direction: 'deaf' },
+        first: milliseconds(500),
+        lasts: milliseconds(1250),
+      },
+    ],
+  },
+};
+
 const onRegisters = { ...common, workload: 'register', workloadOptions: { keys: 1 }, rate: 90 } as const;
 const expected = ['nonlinearizable', 'stale-read'] as const;
 
@@ -81,7 +112,7 @@ export const leaseFlaws = [
       rate: 80,
       duration: seconds(12),
       settings: { leaseReads: true, heartbeatMs: 100, electionTimeoutMs: 1500 },
-      faults: [{ at: seconds(3), of: handsOverDeaf }],
+      faults: [{ at: seconds(3), of: handsOverSlowly }],
     },
     signal: leasedAfterAll,
   }),

@@ -143,8 +143,13 @@ export const logCompactionPattern = definePattern({
       },
       inDocker: {
         ...commonInDocker,
-        duration: seconds(8),
-        settings: { ...slowTimes, snapshotThreshold: 10, snapshotTrailing: 0 },
+        duration: seconds(14),
+        // One snapshot follows the other, and the cluster has time to come back between the kills.
+        settings: { ...slowTimes, snapshotThreshold: 2, snapshotTrailing: 0 },
+        faults: [
+          { nemesis: 'disk-slow', options: { target: 'all', byMs: 30 }, lasts: seconds(60) },
+          { nemesis: 'kill', options: { target: 'all' }, first: seconds(4), lasts: within(50, 100), gap: seconds(6) },
+        ],
       },
       signal: gapAfterSnapshot,
     }),

@@ -154,7 +154,8 @@ export const divergence = definePattern({
       name: 'hints-alone',
       about: 'a node that was cut off gets what it has missed from hints',
       // Where every node keeps every key, hints stay with the coordinator, and no cut loses one.
-      scenario: away(3, { compares: false }),
+      // A coordinator may still die before it has kept one, so only quorums that overlap find every write.
+      scenario: away(3, { compares: false, read: 2, write: 2 }),
     },
     {
       name: 'trees-alone',
