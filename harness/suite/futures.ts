@@ -7,7 +7,8 @@
  */
 import type { FutureMoment } from '../core/finding.ts';
 import type { Nanos } from '../core/types.ts';
-import { runScript, type SeededScript, type ShrinkOptions } from './shrink.ts';
+import { runScript, type SeededScript } from './seeded-script.ts';
+import type { ShrinkOptions } from './shrink.ts';
 
 export interface FuturesOptions {
   /** How many moments, evenly over the run (40). */

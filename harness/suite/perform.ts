@@ -15,7 +15,8 @@ import { classify } from './conclude.ts';
 import { pathsOf } from './corpus.ts';
 import { tryCrashes } from './crash-trials.ts';
 import { tryFaultPlans } from './fault-plans.ts';
-import { failedAt, runScript, type ShrinkOptions, shrink } from './shrink.ts';
+import { failedAt, runScript } from './seeded-script.ts';
+import { type ShrinkOptions, shrink } from './shrink.ts';
 import { serve } from './stability.ts';
 import {
   type AcquitResult,

@@ -8,7 +8,8 @@ import { nemeses, notebook, patterns, scenario, workloads } from '../run/noteboo
 import { type FullRunResult, runOnce } from '../run/run.ts';
 import { scriptOf } from '../run/script.ts';
 import { minimize } from './minimize.ts';
-import { runScript, type ShrinkOptions, shrink } from './shrink.ts';
+import { runScript } from './seeded-script.ts';
+import { type ShrinkOptions, shrink } from './shrink.ts';
 
 const registries = { workloads, nemeses };
 const pattern = patterns[0] as FailurePattern;

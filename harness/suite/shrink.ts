@@ -8,28 +8,13 @@
  * luck is as good.
  */
 import { createHash } from 'node:crypto';
-import { defined } from '../core/defined.ts';
 import { assert } from '../core/errors.ts';
-import type {
-  History,
-  Json,
-  Nanos,
-  Operation,
-  ScheduledFault,
-  Script,
-  ScriptOperation,
-  VariantSettings,
-} from '../core/types.ts';
+import type { History, Nanos, Operation, ScheduledFault, ScriptOperation, VariantSettings } from '../core/types.ts';
 import { variantOf } from '../run/circumstances.ts';
-import { type FullRunResult, type RunOptions, runOnce } from '../run/run.ts';
+import type { FullRunResult } from '../run/run.ts';
 import { scriptOf } from '../run/script.ts';
 import { minimize } from './minimize.ts';
-
-/** Of the run that failed: the scenario's checkers, settle time and nodes count, and not its faults or load. */
-type Circumstances = Pick<
-  RunOptions,
-  'target' | 'pattern' | 'flaw' | 'twin' | 'scenario' | 'variant' | 'changed' | 'registries'
->;
+import { type Circumstances, drawnSettings, failedAt, runScript, type SeededScript } from './seeded-script.ts';
 
 export interface ShrinkOptions extends Circumstances {
   /** The run that failed. */
@@ -54,18 +39,6 @@ export interface ShrinkProgress {
   readonly nodes: number;
 }
 
-/** One candidate: everything that makes a run but the target. */
-export interface SeededScript {
-  readonly seed: number;
-  readonly nodes: number;
-  readonly schedule: readonly ScheduledFault[];
-  readonly story: Script;
-  /** Nodes stand still in the middle of a handler now and then. */
-  readonly stalls?: boolean;
-  /** Settings, where some that the seed drew are the scenario's again. */
-  readonly variant?: VariantSettings;
-}
-
 export interface Shrunk {
   readonly seeded: SeededScript;
   /** The run of the script. */
@@ -86,6 +59,27 @@ const otherSeeds = 2;
 
 /** Undefined where the told run does not fail as the generated one did, on any of a few seeds. */
 export async function shrink(options: ShrinkOptions): Promise<Shrunk | undefined> {
+  const quick = await search(options, false);
+  if (quick === undefined || !(await failsWithoutFlaw(options, quick.seeded))) return quick;
+  // It has left out what a checker relies on, such as one of the last reads. That is rare, so only now is every candidate run twice.
+  const { limitMs = Number.POSITIVE_INFINITY } = options;
+  const careful = await search({ ...options, limitMs: limitMs - quick.milliseconds }, true);
+  if (careful === undefined) return quick;
+  return { ...careful, runs: quick.runs + careful.runs, milliseconds: quick.milliseconds + careful.milliseconds };
+}
+
+/** A script that convicts the fixed variant too shows nothing of the flaw. */
+async function failsWithoutFlaw(options: ShrinkOptions, seeded: SeededScript): Promise<boolean> {
+  const { target, flaw, scenario, twin } = options;
+  if (flaw === undefined || twin !== 'flawed') return false;
+  const unswitched = Object.entries(seeded.variant ?? options.variant).filter(([name]) => !(name in flaw.switches));
+  const variant = { ...variantOf(target, flaw, scenario, 'fixed'), ...Object.fromEntries(unswitched) };
+  const { valid } = await runScript({ ...options, twin: 'fixed' }, { ...seeded, variant });
+  return valid === 'invalid';
+}
+
+/** @param needsFlaw only scripts count that do not convict the fixed variant */
+async function search(options: ShrinkOptions, needsFlaw: boolean): Promise<Shrunk | undefined> {
   const began = performance.now();
   const {
     history,
@@ -110,7 +104,8 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk | undefined
       if (inVain.has(name)) continue;
       runs++;
       const run = await attempt(seeded);
-      if (run?.valid === 'invalid' && run.anomalies.includes(options.anomaly)) {
+      const shows = run?.valid === 'invalid' && run.anomalies.includes(options.anomaly);
+      if (shows && !(needsFlaw && (await failsWithoutFlaw(options, seeded)))) {
         best = { seeded, run };
         const { nodes, schedule, story } = seeded;
         options.progress?.({ runs, nodes, faults: schedule.length, operations: story.operations.length });
@@ -253,58 +248,6 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk | undefined
       }
     }
   }
-}
-
-/** Settings that the seed drew otherwise than the scenario has them, each with its usual value. */
-export function drawnSettings(
-  { target, flaw, scenario, twin = 'flawed' }: Circumstances,
-  variant: VariantSettings,
-): readonly (readonly [name: string, usual: Json])[] {
-  if (flaw === undefined) return [];
-  const usual = variantOf(target, flaw, scenario, twin);
-  return Object.keys(scenario.varied?.settings ?? {}).flatMap((name) => {
-    const value = usual[name];
-    return value === undefined || value === variant[name] ? [] : [[name, value] as const];
-  });
-}
-
-/** The first moment by which all that proves the anomaly had happened; undefined where that is not told, or came after the load. */
-export function failedAt({ verdicts, history }: FullRunResult, anomaly: string): Nanos | undefined {
-  let first = Number.POSITIVE_INFINITY;
-  for (const { name, at, operations } of verdicts.flatMap(({ anomalies }) => anomalies)) {
-    if (name !== anomaly) continue;
-    const ends = operations.map((index) => history.operations[index]?.returnedAt ?? Number.POSITIVE_INFINITY);
-    const end = Math.max(at ?? 0, ...ends);
-    // One nanosecond more, so that what happened at that moment still belongs to the load.
-    if (end > 0) first = Math.min(first, end + 1);
-  }
-  return first === Number.POSITIVE_INFINITY ? undefined : first;
-}
-
-/** Runs a script on the options' target: what was told, and nothing else. */
-export function runScript(
-  {
-    target,
-    pattern,
-    flaw,
-    twin,
-    scenario,
-    variant,
-    changed,
-    registries,
-    fork,
-  }: Circumstances & Pick<RunOptions, 'fork'>,
-  { seed, nodes, schedule, story, stalls = false, variant: settings }: SeededScript,
-  sink?: (line: string) => void,
-): Promise<FullRunResult> {
-  return runOnce({
-    target,
-    ...defined({ pattern, flaw, twin }),
-    scenario: { ...scenario, nodes },
-    ...{ variant: settings ?? variant, seed, world: 'sim', registries, schedule, story, stalls },
-    ...defined({ changed, fork }),
-    ...(sink === undefined ? {} : { sink, messages: true }),
-  });
 }
 
 /**

@@ -20,7 +20,8 @@ import { changesOf, circumstancesOf, scenarioOf, type VariantName } from '../../
 import { originOf } from '../../run/replay.ts';
 import { type FullRunResult, type RunOptions, runOnce } from '../../run/run.ts';
 import { futuresOf } from '../../suite/futures.ts';
-import { drawnSettings, runScript, type ShrinkOptions, type Shrunk, shrink as smallest } from '../../suite/shrink.ts';
+import { drawnSettings, runScript } from '../../suite/seeded-script.ts';
+import { type ShrinkOptions, type Shrunk, shrink as smallest } from '../../suite/shrink.ts';
 import type { Context } from '../context.ts';
 import { type Chosen, findPattern, flawNamed, openProject, type Project } from '../lookup.ts';
 import { settle } from '../options.ts';

@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest';
+import type { Flaw } from '../../../harness/core/target.ts';
+import { circumstancesOf } from '../../../harness/run/circumstances.ts';
+import { runOnce } from '../../../harness/run/run.ts';
+import { nemeses, workloads } from '../../../harness/shipped.ts';
+import { shrink } from '../../../harness/suite/shrink.ts';
+import { events } from './patterns.ts';
+
+test('the smallest run keeps its fault, though any event looks lost once the read of its consumer is left out', async () => {
+  const [pattern] = events.patterns;
+  const flaw = pattern.flaws.find(({ name }) => name === 'no-replay') as Flaw;
+  const options = {
+    ...circumstancesOf({ target: events, pattern, flaw }, 'flawed', 'sim', {}),
+    registries: { workloads, nemeses },
+  };
+  const { history } = await runOnce({ ...options, seed: 1 });
+  const shrunk = await shrink({ ...options, history, anomaly: 'lost-event' });
+  expect(shrunk?.seeded.schedule.map(({ nemesis }) => nemesis)).toEqual(['wipe']);
+  expect(shrunk?.seeded.story.operations.length).toBeLessThan(5);
+});
