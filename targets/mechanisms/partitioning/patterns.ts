@@ -1,4 +1,5 @@
 /** Partitioning as a target, and its patterns: a key with two owners, storms of moves, a shard that takes others with it. */
+import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
 import { crashes } from '../../../checkers/crashes.ts';
 import { deadline } from '../../../checkers/deadline.ts';
 import { served } from '../../../checkers/served.ts';
@@ -134,6 +135,13 @@ const hotPartition = definePattern({
         rate: 420,
         duration: seconds(9),
         checkers: [crashes(), bystanders({ withinMs: 150, fromMs: 5000, atLeast: 0.98 })],
+      },
+      // Half the load on shards half as quick. Each move waits in the hot shard's line, so several go at once.
+      inDocker: {
+        rate: 210,
+        duration: seconds(10),
+        settings: { requestMs: 8, copyMs: 8, concurrentMoves: 4, moveEveryMs: 200 },
+        checkers: [crashes(), unlessTooBusy(bystanders({ withinMs: 250, fromMs: 6500, atLeast: 0.98 }))],
       },
       signal: busyWithOthers,
     }),

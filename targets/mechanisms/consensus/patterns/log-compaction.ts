@@ -147,7 +147,12 @@ export const logCompactionPattern = definePattern({
         // One snapshot follows the other, and the cluster has time to come back between the kills.
         settings: { ...slowTimes, snapshotThreshold: 2, snapshotTrailing: 0 },
         faults: [
-          { nemesis: 'disk-slow', options: { target: 'all', byMs: 30 }, lasts: seconds(60) },
+          // Each at its own pace, so that a kill finds them at different steps.
+          ...[1, 2, 3, 4, 5].map((node) => ({
+            nemesis: 'disk-slow',
+            options: { target: `n${node}`, byMs: 20 + 11 * node },
+            lasts: seconds(60),
+          })),
           { nemesis: 'kill', options: { target: 'all' }, first: seconds(4), lasts: within(50, 100), gap: seconds(6) },
         ],
       },

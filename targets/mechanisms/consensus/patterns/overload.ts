@@ -37,8 +37,11 @@ export const overloadPattern = definePattern({
       },
       inDocker: {
         ...commonInDocker,
-        duration: seconds(10),
-        settings: { requestMs: 10, mostWaiting: 10, ...slowTimes },
+        duration: seconds(12),
+        // The timeouts are longer here: so is the line that outlasts them.
+        rate: 15,
+        settings: { requestMs: 30, mostWaiting: 4, ...slowTimes },
+        faults: [{ nemesis: 'overload', options: { factor: 10 }, first: seconds(2), lasts: seconds(7) }],
       },
       signal: above('requests wait', 'High election frequency, latency spikes', {
         ...{ metric: 'consensus_waiting', limit: 50, what: 'requests and messages waited' },

@@ -80,8 +80,7 @@ export const gossipStorm = definePattern({
     symptoms: 'gossip storm caused 15min degradation at 10M req/s',
     prevention: 'Added gossip rate limiting, batching updates',
   },
-  // A storm takes more nodes than a small machine carries as containers.
-  worlds: ['sim'],
+  worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({
       name: 'tells-everybody',
@@ -90,6 +89,8 @@ export const gossipStorm = definePattern({
       switches: { batchesGossip: false },
       expect: ['gossip-storm'],
       scenario: shardsDie,
+      // As few containers as a storm takes.
+      inDocker: { nodes: 16 },
     }),
   ],
 });
