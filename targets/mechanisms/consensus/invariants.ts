@@ -33,49 +33,30 @@ export function consensusInvariants(): Invariants {
   const digestNodes: NodeId[] = [];
   const commits: number[] = [];
   const commitNodes: NodeId[] = [];
-  const sound = new Map<NodeId, Looks>();
   const committed = { index: 0, term: 0, node: '' };
-  const promised = new Map<NodeId, Promised>();
-  /** What each process knows to be committed, since it started. */
-  const knownOf = new Map<NodeId, number>();
+  const pasts = new Map<NodeId, Past>();
 
   return {
     see(node, state) {
+      let past = pasts.get(node);
+      if (past === undefined) {
+        past = { commit: 0, promised: noPromise(), sound: undefined };
+        pasts.set(node, past);
+      }
       const shown = readShown(state);
       if (shown === undefined) {
         // Its process has just started, and knows of its disk only.
-        knownOf.delete(node);
+        past.commit = 0;
         return undefined;
       }
-      const fallen = monotony(node, shown) ?? ownCommitFirst(node, shown);
-      if (fallen !== undefined) return fallen;
-      const forgotten = stableStorage(node, shown);
-      if (forgotten !== undefined) return forgotten;
-      const before = sound.get(node);
-      if (before !== undefined && looksAlike(before, shown)) return undefined;
+      const own = monotony(node, past, shown) ?? ownCommitFirst(node, shown) ?? stableStorage(node, past, shown);
+      if (own !== undefined) return own;
+      if (past.sound !== undefined && looksAlike(past.sound, shown)) return undefined;
       const violation = electionSafety(node, shown) ?? stateMachineSafety(node, shown) ?? logMatching(node, shown);
-      if (violation === undefined) remember(before, node, shown);
+      if (violation === undefined) past.sound = looksOf(shown);
       return violation;
     },
   };
-
-  /** Most events change nothing of this, and what was held against all others once need not be so again. */
-  function remember(
-    before: Looks | undefined,
-    node: NodeId,
-    { role, term, commit, commitTerm, applied, digest }: Shown,
-  ) {
-    if (before === undefined) {
-      sound.set(node, { role, term, commit, commitTerm, applied, digest });
-      return;
-    }
-    before.role = role;
-    before.term = term;
-    before.commit = commit;
-    before.commitTerm = commitTerm;
-    before.applied = applied;
-    before.digest = digest;
-  }
 
   /**
    * What others were told is on the disk (figure 2, persistent state): after a restart a node knows the term in which it voted, and for
@@ -83,13 +64,11 @@ export function consensusInvariants(): Invariants {
    */
   function stableStorage(
     node: NodeId,
+    past: Past,
     { term, vote = null, lastIndex, terms, votedIn = 0, acknowledged = -1 }: Shown,
   ): Violation | undefined {
-    let known = promised.get(node);
-    if (known === undefined || (term === 0 && lastIndex === 0)) {
-      known = { term: 0, vote: null, index: 0, since: 0, lastTerm: 0 };
-      promised.set(node, known);
-    }
+    if (term === 0 && lastIndex === 0) past.promised = noPromise();
+    const known = past.promised;
     if (votedIn > known.term) {
       known.term = votedIn;
       known.vote = votedIn === term ? vote : null;
@@ -117,9 +96,9 @@ export function consensusInvariants(): Invariants {
   }
 
   /** What is known to be committed, and is applied, stays so (figure 2, volatile state). */
-  function monotony(node: NodeId, { commit, applied }: Shown): Violation | undefined {
-    const before = knownOf.get(node) ?? 0;
-    if (commit > before) knownOf.set(node, commit);
+  function monotony(node: NodeId, past: Past, { commit, applied }: Shown): Violation | undefined {
+    const before = past.commit;
+    if (commit > before) past.commit = commit;
     if (commit < before) {
       const because = `${node} knew of ${before} committed entries, and now of ${commit}`;
       return { name: 'commit-taken-back', because };
@@ -198,6 +177,15 @@ export function consensusInvariants(): Invariants {
   }
 }
 
+/** What one node has shown before. */
+interface Past {
+  /** What its process knows to be committed, since it started. */
+  commit: number;
+  promised: Promised;
+  /** Most events change nothing of this, and what was held against all others once need not be so again. */
+  sound: Looks | undefined;
+}
+
 /** What others were told: a vote and its term; how much of the log, and in which term that was said. */
 interface Promised {
   term: number;
@@ -208,8 +196,14 @@ interface Promised {
   lastTerm: number;
 }
 
+const noPromise = (): Promised => ({ term: 0, vote: null, index: 0, since: 0, lastTerm: 0 });
+
 /** What of it may break an invariant when it changes. */
-type Looks = { -readonly [Field in 'role' | 'term' | 'commit' | 'commitTerm' | 'applied' | 'digest']: Shown[Field] };
+type Looks = Pick<Shown, 'role' | 'term' | 'commit' | 'commitTerm' | 'applied' | 'digest'>;
+
+function looksOf({ role, term, commit, commitTerm, applied, digest }: Shown): Looks {
+  return { role, term, commit, commitTerm, applied, digest };
+}
 
 const looksAlike = (a: Looks, b: Shown): boolean =>
   a.applied === b.applied &&

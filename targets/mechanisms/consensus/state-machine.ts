@@ -38,20 +38,16 @@ export function createStateMachine(sessionLimit: number): StateMachine {
     digest: 0,
     sessions: 0,
     read: (key: string) => values.get(key) ?? null,
-    remembered({ session, seq }: Command): Answer | undefined {
-      const known = sessions.get(session);
-      if (known === undefined || known.seq < seq) return undefined;
-      return known.seq === seq ? { ok: true, value: known.value } : { ok: false, error: 'stale-session' };
-    },
+    remembered: ({ session, seq }: Command) => answerOf(sessions.get(session), seq),
     apply({ index, term, command }: Entry): Answer {
       machine.digest = (Math.imul(machine.digest ^ index, 0x01000193) ^ Math.imul(term, 0x85ebca6b)) | 0;
       if (command === null || command.op === 'members') return { ok: true, value: null };
-      const before = machine.remembered(command);
+      const known = sessions.get(command.session);
+      const before = answerOf(known, command.seq);
       if (before !== undefined) return before;
-      const isKnown = sessions.has(command.session);
-      if (!isKnown && (command.begun ?? 0) < forgotten) return { ok: false, error: 'expired-session', index };
+      if (known === undefined && (command.begun ?? 0) < forgotten) return { ok: false, error: 'expired-session', index };
       const value = perform(command);
-      remember(command, value, index);
+      remember(known, command, value, index);
       return { ok: true, value };
     },
     save: (withSessions: boolean): MachineImage => ({
@@ -73,8 +69,7 @@ export function createStateMachine(sessionLimit: number): StateMachine {
   };
   return machine;
 
-  function remember({ session: id, seq }: Command, value: Json, usedAt: number): void {
-    const known = sessions.get(id);
+  function remember(known: Session | undefined, { session: id, seq }: Command, value: Json, usedAt: number): void {
     if (known !== undefined) {
       known.seq = seq;
       known.value = value;
@@ -123,6 +118,12 @@ export function createStateMachine(sessionLimit: number): StateMachine {
       }
     }
   }
+}
+
+/** What the command with this number was told; undefined when it is new. */
+function answerOf(known: Session | undefined, seq: number): Answer | undefined {
+  if (known === undefined || known.seq < seq) return undefined;
+  return known.seq === seq ? { ok: true, value: known.value } : { ok: false, error: 'stale-session' };
 }
 
 /** Values are compared as data: those of the workloads are scalars, for which the first test decides. */
