@@ -14,6 +14,7 @@ it('minds an election for which there was no reason', () => {
   const stands = note('n2', 'candidate', { term: 2 }, 5000);
   expect(judge({ events: [stands] })).toEqual(['needless-election']);
   expect(judge({ events: [stands], faults: [fault('kill', ['n1'], 4000, 4500)] })).toEqual([]);
+  expect(judge({ events: [note('n1', 'members', { members: ['n2', 'n3'] }, 4550), stands] })).toEqual([]);
 });
 
 it('minds decisions that take long where nothing is wrong, and not a few of them', () => {

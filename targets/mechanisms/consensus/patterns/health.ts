@@ -52,7 +52,9 @@ function calmOf({ header, events, faults, observations, endedAt }: History): Cal
     disturbed.every(([begin, end]) => until < begin || from > end);
 }
 
-const disturbs = (event: NodeEvent): boolean => event.kind !== 'note' || stalledMs(event) > noticed;
+/** A change of members counts as a fault from when it is done; a leader that removes itself has left before that. */
+const disturbs = (event: NodeEvent): boolean =>
+  event.kind !== 'note' || event.name === 'members' || stalledMs(event) > noticed;
 
 const isReal = ({ skipped }: Fault): boolean => skipped === undefined;
 
