@@ -5,6 +5,7 @@ import { amplification } from './amplification.ts';
 import { answered } from './answered.ts';
 import { availability } from './availability.ts';
 import { backlog } from './backlog.ts';
+import { balance } from './balance.ts';
 import { causal } from './causal.ts';
 import { conservation } from './conservation.ts';
 import { convergence } from './convergence.ts';
@@ -22,6 +23,7 @@ import { isolation } from './isolation.ts';
 import { kafka } from './kafka.ts';
 import { limits } from './limits.ts';
 import { linearizable } from './linearizable.ts';
+import { movement } from './movement.ts';
 import { mutualExclusion } from './mutual-exclusion.ts';
 import { okShare } from './ok-share.ts';
 import { overtaking } from './overtaking.ts';
@@ -70,6 +72,8 @@ export const checkers = {
   causal,
   rows,
   conservation,
+  balance,
+  movement,
   agreement,
   answered,
   effects,

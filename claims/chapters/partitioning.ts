@@ -4,7 +4,7 @@ import { metricsOf } from '../../harness/core/series.ts';
 import { compared, grows, onlyTold, ratio, shrinks, varying } from '../comparisons.ts';
 import { advice, beyond, type Evidence, needs, remarked, rowsOf, untried } from '../evidence.ts';
 import { failures, type Gauge, greatest, latency, messagesPerCall, peak, throughput } from '../gauges.ts';
-import { claimed, detects, keeps, shows } from '../patterns.ts';
+import { claimed, detects, keeps, resolves, shows } from '../patterns.ts';
 import { fault, fixed, flatOut, flawed, loaded, onlyWrites, type Setup } from '../setups.ts';
 
 const shards = (count: number): Setup =>
@@ -133,8 +133,12 @@ export const partitioningRows = rowsOf('partitioning/', {
     { 'where calls touch one row': lookups, 'where they touch several shards': scans },
     grows(),
   ),
-  'cross-shard-cause-modelling cross-shard-cause-denormalization cross-shard-denormalize cross-shard-other-replicas cross-shard-materialized-views':
-    noOtherModel,
+  'cross-shard-cause-modelling': shows('partitioning scattered-keys'),
+  'cross-shard-denormalize': remarked(
+    resolves('partitioning scattered-keys'),
+    'The rows of a query are put side by side; none is kept twice.',
+  ),
+  'cross-shard-cause-denormalization cross-shard-other-replicas cross-shard-materialized-views': noOtherModel,
   'deploy-automatic-rebalancing deploy-test-split-merge': advice,
   'scaling-vertical-limited': untried(
     'A simulated shard is as fast as it is told to be; the limit would be one of real hardware.',

@@ -1,7 +1,7 @@
 /** What the document says of partitions, held against what runs have measured, and its mappings tried as they are written there. */
 import { defineSignal } from '../../../harness/core/define.ts';
 import type { Claim, Resolution, Signal } from '../../../harness/core/target.ts';
-import { answeredWithin, wellAgain } from '../parts/recovery.ts';
+import { answeredWithin, changeSettings, wellAgain } from '../parts/recovery.ts';
 import { above } from '../parts/signals.ts';
 import { hottestOf } from './checkers/bystanders.ts';
 import { ownersOf } from './ring.ts';
@@ -29,15 +29,10 @@ export const busyWithOthers: Signal = defineSignal({
   },
 });
 
-const ask = (change: Readonly<Record<string, boolean | number>>): Resolution['act'] => ({
-  nemesis: 'operator',
-  options: { command: { change }, undo: {} },
-});
-
 export const separation: Resolution = {
   quote: 'Separate "Big User" infrastructure',
   about: 'the slot that keeps a shard busy gets it for itself',
-  act: ask({ isolatesHotSlots: true }),
+  act: changeSettings({ isolatesHotSlots: true }),
   recoveredAt(history, since) {
     const hot = hottestOf(history);
     const isWell = answeredWithin(150);
@@ -54,8 +49,35 @@ export const movesAtOnce = above('slots on their way', 'Partition reassignment >
 export const throttle: Resolution = {
   quote: 'Emergency throttle to 10MB/s per broker',
   about: 'one slot moves at a time',
-  act: ask({ concurrentMoves: 1 }),
+  act: changeSettings({ concurrentMoves: 1 }),
   recoveredAt: wellAgain(answeredWithin(200)),
+};
+
+/** By then the keys of a query have been gathered, where somebody gathers them. */
+export const gatheredByMs = 2500;
+/** A query that takes longer has waited for the slow shard. */
+export const promptQueryMs = 100;
+
+export const scatterGather: Signal = defineSignal({
+  name: 'slow queries over several shards',
+  quote: 'Query analysis showing scatter-gather patterns',
+  fires({ observations }) {
+    for (const { at, node, metrics } of observations) {
+      const { partition_shards_per_query: shards = 0, cross_shard_query_latency_seconds: took = 0 } = metrics;
+      if (at >= gatheredByMs * 1e6 && shards > 1 && took * 1000 > promptQueryMs)
+        return { at, because: `a query of ${node} went to ${shards} shards and took ${Math.round(took * 1000)} ms` };
+    }
+    return undefined;
+  },
+});
+
+export const gathering: Resolution = {
+  quote: 'Denormalize data for common access patterns',
+  about: 'the keys that are asked for together are moved onto one shard',
+  act: changeSettings({ gathersKeys: true }),
+  recoveredAt: wellAgain((operation) =>
+    operation.action === 'read' ? answeredWithin(promptQueryMs)(operation) : undefined,
+  ),
 };
 
 const nodes = (count: number): readonly string[] => Array.from({ length: count }, (_, index) => `s${index + 1}`);

@@ -18,6 +18,14 @@ test('a shard that joins takes its share from the others, and nothing else moves
   expect(then.filter((owner, slot) => owner !== first[slot]).length / ring.slots).toBeGreaterThan(0.7);
 });
 
+test('a shard that joins takes the upper half of the widest range, and nothing else moves', () => {
+  const ranges = (...shards: string[]) => ownersOf(shards, { slots: 9, virtualNodes: 1, mapping: 'range' }).join('');
+  expect(ranges('a')).toBe('aaaaaaaaa');
+  expect(ranges('a', 'b')).toBe('aaaaabbbb');
+  expect(ranges('a', 'b', 'c')).toBe('aaaccbbbb');
+  expect(ranges('a', 'b', 'c', 'd')).toBe('aaaccbbdd');
+});
+
 test('of the mappings that the document describes the rings hold, and the printed class does not', () => {
   expect(mappings.map(({ id, measure }) => [id, measure({})?.holds])).toEqual([
     ['partitioning/ringpop-replica-points', true],

@@ -36,7 +36,7 @@ function createRole(environment: Environment, variant: VariantSettings, isDead: 
     case 'placement':
       return createPlacement(environment, settings, shards, control);
     case 'router':
-      return createRouter(environment, settings, shards, isDead);
+      return { ...createRouter(environment, settings, shards, isDead), control };
     default:
       // One more than is in use at first.
       return createShard(environment, settings, shards.slice(0, -1));

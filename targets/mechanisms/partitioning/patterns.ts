@@ -1,7 +1,10 @@
 /** Partitioning as a target, and its patterns: a key with two owners, storms of moves, a shard that takes others with it. */
+
+import { balance } from '../../../checkers/balance.ts';
 import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
 import { crashes } from '../../../checkers/crashes.ts';
 import { deadline } from '../../../checkers/deadline.ts';
+import { movement } from '../../../checkers/movement.ts';
 import { served } from '../../../checkers/served.ts';
 import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
@@ -11,15 +14,14 @@ import { accountName, initialBalance } from '../../../workloads/bank.ts';
 import { often, usual, within } from '../parts/scenario.ts';
 import { bystanders } from './checkers/bystanders.ts';
 import { isolatedFailure } from './checkers/isolated-failure.ts';
-import { movement } from './checkers/movement.ts';
 import { bankClient, registerClient } from './client.ts';
 import { busyWithOthers, mappings, movesAtOnce, separation, throttle } from './document.ts';
 import { partitioningNode } from './partitioning.ts';
+import { accounts, crossShard } from './patterns/cross-shard-query.ts';
 import { gossipStorm } from './patterns/gossip-storm.ts';
-import { lateMoves, lateTransfers } from './patterns/step-by-step.ts';
+import { recovery, resizing } from './patterns/scenario.ts';
+import { lateMoves } from './patterns/step-by-step.ts';
 import { reference } from './settings.ts';
-
-const recovery = { detectionTime: '30-60s', recoveryTime: '5-30 min' };
 
 /** Many keys, so that all shards have some. */
 const manyKeys: Scenario = {
@@ -31,7 +33,6 @@ const manyKeys: Scenario = {
   faults: [],
   checkers: [crashes()],
 };
-const resizing = { resizeEveryMs: 1200 };
 
 const lostOwnership = definePattern({
   id: 'partitioning/lost-ownership',
@@ -57,12 +58,14 @@ const lostOwnership = definePattern({
     lateMoves,
     {
       name: 'moves-under-faults',
-      about: 'slots move while shards, routers and the placement die, lose power and are cut off',
+      about:
+        'slots move, and ranges are split and merged, while shards, routers and the placement die, lose power and are cut off',
       scenario: {
         ...manyKeys,
         duration: seconds(7),
         settle: seconds(1),
         settings: resizing,
+        varied: { settings: { mapping: ['ring', 'range'] } },
         faults: [often('kill'), often('power'), often('partition', { shape: 'random' }), often('slow', { meanMs: 50 })],
       },
     },
@@ -145,58 +148,18 @@ const hotPartition = definePattern({
       },
       signal: busyWithOthers,
     }),
-  ],
-});
-
-const accounts = [0, 1, 2, 3, 4, 5, 6, 7];
-/** Money moves between accounts that are spread over all shards, and queries ask for all of them. */
-const bank: Scenario = {
-  ...usual,
-  workload: 'bank',
-  workloadOptions: { accounts: accounts.length },
-  rate: 80,
-  // A query waits for an answer to each of its keys.
-  settings: { pool: 64 },
-  faults: [],
-  checkers: [crashes()],
-};
-
-const crossShard = definePattern({
-  id: 'partitioning/cross-shard-query',
-  title: 'Cross-Shard Queries',
-  card: {
-    section: 'M1: Partitioning (P1), Common Failure Patterns, 3',
-    symptoms: 'High latency for queries spanning multiple partitions',
-    causes: 'Poor data modeling, lack of denormalization',
-    detection: 'Query analysis showing scatter-gather patterns',
-    resolution:
-      'Denormalize data for common access patterns; Implement read replicas with different partitioning; Use materialized views',
-    ...recovery,
-  },
-  worlds: ['sim', 'docker'],
-  flaws: [
     defineFlaw({
-      name: 'each-shard-as-it-is',
-      about:
-        'a query over several shards gets from each what is there when it is asked, and so sees half of a transfer',
-      switches: { consistentCut: false },
-      expect: ['wrong-total'],
-      scenario: bank,
-    }),
-  ],
-  controls: [
-    lateTransfers,
-    {
-      name: 'transfers-under-faults',
-      about: 'money moves between shards that die, lose power and are cut off, while accounts move from shard to shard',
+      name: 'one-place-each',
+      about: 'each shard has one place on the ring and no virtual nodes, so one of them gets most of the keys',
+      switches: { virtualNodes: 1 },
+      expect: ['unbalanced'],
       scenario: {
-        ...bank,
-        duration: seconds(7),
-        settle: seconds(2),
-        settings: { ...bank.settings, ...resizing },
-        faults: [often('kill'), often('power'), often('partition', { shape: 'random' }), often('slow', { meanMs: 50 })],
+        ...manyKeys,
+        rate: 100,
+        duration: seconds(1),
+        checkers: [crashes(), onlyAsPlanned(balance({ gauge: 'partition_slots', atMost: 1.5 }))],
       },
-    },
+    }),
   ],
 });
 
@@ -252,6 +215,6 @@ export const partitioning = defineTarget({
   reference,
   node: partitioningNode,
   clients: { register: registerClient, bank: bankClient(accounts.map(accountName), initialBalance) },
-  checkers: { bystanders, 'isolated-failure': isolatedFailure, movement },
+  checkers: { bystanders, 'isolated-failure': isolatedFailure },
   patterns: [lostOwnership, hotPartition, storm, crossShard, unavailable, gossipStorm],
 });

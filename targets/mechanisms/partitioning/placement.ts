@@ -15,6 +15,8 @@ type Entry =
   | { readonly do: 'moved'; readonly slot: number }
   /** The slot has its shard for itself. */
   | { readonly do: 'isolate'; readonly slot: number; readonly shard: NodeId }
+  /** These slots belong on the shard of the first. */
+  | { readonly do: 'gather'; readonly slots: readonly number[] }
   /** So many shards are in use. */
   | { readonly do: 'resize'; readonly shards: number }
   /** Moments below this one may have been given. */
@@ -44,6 +46,7 @@ export function createPlacement(
   /** Moves that are being written. A second one of the same slot would have the same epoch, and perhaps another shard. */
   let unwritten = 0;
   let isolated: { readonly slot: number; readonly shard: NodeId } | undefined;
+  let gathered: readonly number[] = [];
   /** How often in a row a shard has said that the same slot keeps it busy. */
   const suspects = new Map<NodeId, { readonly slot: number; readonly times: number }>();
   /** Moments for transactions: of each thousand only the end is in the journal. */
@@ -55,9 +58,10 @@ export function createPlacement(
     for (const router of routers) send(router, { kind: 'table', owners });
   };
   const apply = (entry: Entry): void => {
-    if (entry.do === 'resize' || entry.do === 'isolate') wanted = undefined;
+    if (entry.do === 'resize' || entry.do === 'isolate' || entry.do === 'gather') wanted = undefined;
     if (entry.do === 'resize') inUse = entry.shards;
     else if (entry.do === 'isolate') isolated = entry;
+    else if (entry.do === 'gather') gathered = entry.slots;
     else if (entry.do === 'reserve') reserved = Math.max(reserved, entry.until);
     else if (entry.do === 'move') moves.set(entry.slot, entry.owner);
     else {
@@ -79,12 +83,17 @@ export function createPlacement(
 
   const give = (slot: number, { shard, epoch }: Owner): void =>
     send((owners[slot] as Owner).shard, { kind: 'give', slot, to: shard, epoch });
+  /** The document's "Denormalize data for common access patterns": what is asked for together lies together. */
+  const placedOn = (used: readonly NodeId[]): readonly NodeId[] =>
+    ownersOf(used, settings).map((shard, slot, all) =>
+      gathered.includes(slot) ? (all[gathered[0] as number] as NodeId) : shard,
+    );
   const wantedOwners = (): readonly NodeId[] => {
     const used = shards.slice(0, inUse);
-    if (isolated === undefined || !used.includes(isolated.shard)) return ownersOf(used, settings);
+    if (isolated === undefined || !used.includes(isolated.shard)) return placedOn(used);
     const { slot, shard } = isolated;
     const others = used.filter((other) => other !== shard);
-    return ownersOf(others, settings).with(slot, shard);
+    return placedOn(others).with(slot, shard);
   };
   /** The document's "Separate Big User infrastructure". */
   const isolate = (shard: NodeId, { busy, hottest, share }: Extract<Message, { kind: 'load' }>): void => {
@@ -138,6 +147,7 @@ export function createPlacement(
       if (message.kind === 'where') send(from, { kind: 'table', owners });
       if (message.kind === 'moment') giveMoment(from, message.id);
       if (message.kind === 'load') isolate(from, message);
+      if (message.kind === 'scattered' && gathered.length === 0) log({ do: 'gather', slots: message.slots }, () => {});
       if (message.kind !== 'taken' || moves.get(message.slot)?.epoch !== message.epoch) return;
       const { slot, epoch } = message;
       const before = (owners[slot] as Owner).shard;

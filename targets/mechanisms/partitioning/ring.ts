@@ -25,6 +25,7 @@ export function ownersOf(
 ): readonly NodeId[] {
   const all = Array.from({ length: slots }, (_, slot) => slot);
   if (mapping === 'modulo') return all.map((slot) => shards[slot % shards.length] as NodeId);
+  if (mapping === 'range') return inRanges(shards, slots);
   const places = shards
     .flatMap((shard) => Array.from({ length: virtualNodes }, (_, index) => ({ at: hash(`${shard} ${index}`), shard })))
     .sort((a, b) => a.at - b.at);
@@ -38,4 +39,19 @@ export function ownersOf(
     }
     return (places[low % places.length] as Place).shard;
   });
+}
+
+/**
+ * Ranges, as the document's `SplitShard` makes `-40` and `40-80` of `-80`: a shard that joins takes the upper half of the widest one, and
+ * when it leaves the halves are merged again.
+ */
+function inRanges(shards: readonly NodeId[], slots: number): readonly NodeId[] {
+  const ranges = shards.slice(0, 1).map((shard) => ({ shard, width: slots }));
+  for (const shard of shards.slice(1)) {
+    const widest = ranges.reduce((wider, range) => (range.width > wider.width ? range : wider));
+    const width = widest.width >> 1;
+    widest.width -= width;
+    ranges.splice(ranges.indexOf(widest) + 1, 0, { shard, width });
+  }
+  return ranges.flatMap(({ shard, width }) => Array.from({ length: width }, () => shard));
 }

@@ -72,7 +72,12 @@ export function createRouter(
   };
   const readMany = (keys: readonly string[], reply: (body: Json) => void): void => {
     const began = clock.monotonic();
+    const slots = keys.map((key) => slotOf(key, settings.slots));
+    const touched = new Set(slots.map((slot) => (owners[slot] as Owner).shard)).size;
+    if (touched > 1 && settings.gathersKeys)
+      for (const node of placements) network.send(node, { kind: 'scattered', slots });
     readAll(around, keys, settings.consistentCut, (outcome) => {
+      metrics.set('partition_shards_per_query', touched);
       metrics.set('cross_shard_query_latency_seconds', (clock.monotonic() - began) / 1e9);
       reply(outcome);
     });

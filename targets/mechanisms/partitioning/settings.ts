@@ -31,11 +31,13 @@ export const reference = {
   isolatesHotSlots: true,
   /** News of members goes with the probes; without it each change makes a node tell everybody all that it knows. */
   batchesGossip: true,
-  /** `ring`: consistent hashing. `modulo`: the document's `ShardMapper`. */
+  /** Keys that one query asks for are brought onto one shard. */
+  gathersKeys: false,
+  /** `ring`: consistent hashing. `range`: one stretch of the slots for each shard. `modulo`: the document's `ShardMapper`. */
   mapping: 'ring',
 } as const satisfies VariantSettings;
 
-const mappings = { mapping: ['ring', 'modulo'] } as const;
+const mappings = { mapping: ['ring', 'range', 'modulo'] } as const;
 
 export const settingsOf = (variant: JsonObject) => readSettings(reference, variant, mappings);
 export type Settings = SettingsOf<typeof reference, typeof mappings>;

@@ -1,7 +1,14 @@
-/** When all was well again, where a pattern is about more than whether calls are answered. */
+/** Parts of resolutions: what an operator does, and when all was well again where that is more than whether calls are answered. */
+import { defined } from '../../../harness/core/defined.ts';
 import { servedAgain } from '../../../harness/core/series.ts';
 import type { Resolution } from '../../../harness/core/target.ts';
-import type { Completion, Operation } from '../../../harness/core/types.ts';
+import type { Completion, Operation, VariantSettings } from '../../../harness/core/types.ts';
+
+/** For nodes whose settings are `adjustable`: all of them, or those of one role. */
+export const changeSettings = (change: VariantSettings, role?: string): Resolution['act'] => ({
+  nemesis: 'operator',
+  options: { ...defined({ role }), command: { change }, undo: {} },
+});
 
 const well: Completion = { type: 'ok', output: null };
 const ill: Completion = { type: 'info', error: 'not as it should be' };
