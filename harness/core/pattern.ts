@@ -170,6 +170,8 @@ export interface Resolution {
   readonly quote: string;
   /** One line: what is done here. */
   readonly about: string;
+  /** The flaws that it is meant for, by name; all where nothing is said. */
+  readonly flaws?: readonly string[];
   /** From the moment of the signal on: `heal` ends all faults, a nemesis such as `operator` gives the nodes a command. */
   readonly act: 'heal' | { readonly nemesis: string; readonly options?: JsonObject };
   /** When all was well again after `since`; undefined where it never was. Without it: when clients were served again (`servedAgain`). */

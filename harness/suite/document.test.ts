@@ -55,6 +55,19 @@ test('the resolution is applied when the signal fires, and its effect and the cl
   ]);
 });
 
+test('a resolution that is meant for other flaws is not applied', async () => {
+  const other: FailurePattern = {
+    ...pattern,
+    resolution: { quote: 'Knock', about: 'no', act: 'heal', flaws: ['another'] },
+  };
+  const targets = { notebook: { ...notebook, patterns: [other] } };
+  const { findings } = await suite([other], { registry: { ...registered, targets } });
+  const { status, flawed, resolved } = findings[0]?.flaws[0] ?? {};
+  expect(status).toBe('reproduced');
+  expect(flawed?.signal).toBeDefined();
+  expect(resolved).toBeUndefined();
+});
+
 test('clients are served again from when most calls of each second succeed', () => {
   const calls = (from: number, to: number, make: typeof ok | typeof info) =>
     Array.from({ length: (to - from) / 10 }, (_, place) => from + 10 * place).map((at) =>

@@ -20,6 +20,7 @@ export function appliedAt(
     return undefined;
   }
   if (signal.at >= duration || flawed === undefined) return undefined;
+  if (resolution.flaws?.includes(history.header.flaw ?? '') === false) return undefined;
   return { seed: flawed.seed, bred: scheduleWith(resolution.act, signal.at, duration, history.header.schedule) };
 }
 

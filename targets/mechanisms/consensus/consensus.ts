@@ -6,7 +6,8 @@
  * writes behind that no disk holds yet.
  */
 import type { Environment, Node, NodeFactory } from '../../../harness/core/node.ts';
-import type { VariantSettings } from '../../../harness/core/types.ts';
+import { adjustable } from '../parts/adjustable.ts';
+import { field } from '../parts/fields.ts';
 import { onElectionDue, onVote, onVoteReply } from './election.ts';
 import { onAppend } from './following.ts';
 import { createLog } from './log.ts';
@@ -19,11 +20,11 @@ import { onRead } from './reads.ts';
 import { failProposal, note, type Replica } from './replica.ts';
 import { advanceCommit, appendOwn, onReply, pushEntries } from './replication.ts';
 import { armElection } from './roles.ts';
-import { firstMembers, settingsOf } from './settings.ts';
+import { firstMembers, type Settings, settingsOf } from './settings.ts';
 import { configurationOf, onInstall, readSnapshot } from './snapshot.ts';
 import { createStateMachine, emptyImage } from './state-machine.ts';
 import { openStorage } from './storage.ts';
-import { onCommand, onTakeOver } from './transfer.ts';
+import { handOver, onTakeOver } from './transfer.ts';
 import { createView, type View } from './view.ts';
 
 /** Shown after each event until the disk is known: a new process has begun, and what the one before knew is gone. */
@@ -38,11 +39,12 @@ export const consensusNode: NodeFactory = (environment, variant): Node => {
 };
 
 const createReplica: NodeFactory = (environment, variant): Node => {
+  const { settings, control: adjust } = adjustable(settingsOf, variant);
   let replica: Replica | undefined;
   let view: View | undefined;
   return {
     start() {
-      const opened = open(environment, variant);
+      const opened = open(environment, settings);
       opened.storage.whenDurable(() => {
         replica = opened;
         view = createView(opened);
@@ -56,15 +58,18 @@ const createReplica: NodeFactory = (environment, variant): Node => {
       if (replica === undefined) reply({ ok: false, error: 'not-leader', leader: null });
       else serve(replica, body as Request, reply);
     },
-    control: (command) => (replica === undefined ? {} : onCommand(replica, command)),
+    control(command) {
+      if (field(command, 'handOver') === true) return replica === undefined ? {} : handOver(replica);
+      adjust(command);
+      return field(command, 'change') ?? {};
+    },
     inspect: () => view?.whole() ?? starting,
     inspectChanged: () => (view === undefined ? starting : view.changed()),
   };
 };
 
-function open(environment: Environment, variant: VariantSettings): Replica {
+function open(environment: Environment, settings: Settings): Replica {
   const { disk, clock, self, nodes } = environment;
-  const settings = settingsOf(variant);
   const snapshot = readSnapshot(disk) ?? { index: 0, term: 0, data: emptyImage };
   const { storage, recovered } = openStorage({
     disk,

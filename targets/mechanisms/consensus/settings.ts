@@ -74,7 +74,7 @@ export const reference = {
   quorum: 'majority',
 } as const satisfies VariantSettings;
 
-export interface Settings {
+export type Settings = {
   readonly heartbeat: Nanos;
   readonly electionTimeout: Nanos;
   readonly snapshotThreshold: number;
@@ -109,7 +109,7 @@ export interface Settings {
   readonly reachableQuorum: boolean;
   /** How many fewer than a majority are taken for one. */
   readonly shortOfMajority: number;
-}
+};
 
 /** With whom a cluster of these nodes begins; see `reference.members`. */
 export const firstMembers = (nodes: readonly NodeId[], members: number): readonly NodeId[] =>

@@ -3,17 +3,16 @@
  * follower that has most of its log up to date, and tells it to stand for election at once. Where that comes to nothing it leads on.
  */
 import type { Json, NodeId } from '../../../harness/core/types.ts';
-import { field } from '../parts/fields.ts';
 import { stand } from './election.ts';
 import { marks } from './marks.ts';
 import type { TakeOver } from './messages.ts';
 import { type Leadership, note, type Progress, progressOf, type Replica, send } from './replica.ts';
 
 /** An operator's command: `{ handOver: true }`. */
-export function onCommand(replica: Replica, command: Json): Json {
+export function handOver(replica: Replica): Json {
   const { leadership, environment, settings } = replica;
   const [first, ...others] = leadership?.voters ?? [];
-  if (leadership === undefined || first === undefined || field(command, 'handOver') !== true) return {};
+  if (leadership === undefined || first === undefined) return {};
   const { peer } = others.reduce((best: Progress, one) => (one.match > best.match ? one : best), first);
   leadership.successor = { node: peer, until: environment.clock.monotonic() + settings.electionTimeout };
   note(replica, 'hands over', { to: peer });

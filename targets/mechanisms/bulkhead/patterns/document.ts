@@ -5,7 +5,7 @@ import { readSettings } from '../../../../harness/core/settings.ts';
 import type { Claim, Resolution, Signal } from '../../../../harness/core/target.ts';
 import type { History, Operation } from '../../../../harness/core/types.ts';
 import { field, numberField } from '../../parts/fields.ts';
-import { wellAgain } from '../../parts/recovery.ts';
+import { changeSettings, wellAgain } from '../../parts/recovery.ts';
 import { reference } from '../bulkhead.ts';
 
 /** Whether it is for a service that is well; one that hangs cannot be helped. */
@@ -15,13 +15,7 @@ const isForHealthy = ({ faults }: History, { input }: Operation): boolean =>
 export const queueOrReject: Resolution = {
   quote: 'Recovery: Queue or reject',
   about: 'each service gets a pool of its own with a short queue, and whoever finds that full is refused',
-  act: {
-    nemesis: 'operator',
-    options: {
-      role: 'caller',
-      command: { change: { isPartitioned: true, isBounded: true, returnsPermits: true } },
-    },
-  },
+  act: changeSettings({ isPartitioned: true, isBounded: true, returnsPermits: true }, 'caller'),
   recoveredAt: (history, since) =>
     wellAgain((call) => (isForHealthy(history, call) ? call.completion.type === 'ok' : undefined))(history, since),
 };

@@ -3,7 +3,7 @@ import { quantile } from '../../../../harness/core/series.ts';
 import type { Claim, Resolution } from '../../../../harness/core/target.ts';
 import type { History, JsonObject, Nanos } from '../../../../harness/core/types.ts';
 import { field, numberField } from '../../parts/fields.ts';
-import { answeredWithin, wellAgain } from '../../parts/recovery.ts';
+import { answeredWithin, changeSettings, wellAgain } from '../../parts/recovery.ts';
 import { reference } from '../settings.ts';
 import { loadsOf, readersOf, tierOf } from '../traces.ts';
 
@@ -15,7 +15,7 @@ const command = (role: string, said: JsonObject): Resolution['act'] => ({
 export const lockBasedRefresh: Resolution = {
   quote: 'Lock-based cache refresh',
   about: "fronts and caches change to the document's `get_with_lock`",
-  act: { nemesis: 'operator', options: { command: { change: { refresh: 'document' } } } },
+  act: changeSettings({ refresh: 'document' }),
   recoveredAt: wellAgain(answeredWithin(reference.timeoutMs)),
 };
 

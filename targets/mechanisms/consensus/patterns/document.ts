@@ -2,17 +2,45 @@
 import { electionTimes } from '../../../../checkers/election-storm.ts';
 import { quantile } from '../../../../harness/core/series.ts';
 import type { Claim, Resolution } from '../../../../harness/core/target.ts';
+import type { NodeId } from '../../../../harness/core/types.ts';
+import { changeSettings } from '../../parts/recovery.ts';
+import { logLimit } from './log-growth.ts';
+
+/** From then on whoever says that it leads is the same node, in the same term. */
+const oneLeader: NonNullable<Resolution['recoveredAt']> = ({ observations }, since) => {
+  const signs = observations.filter(({ at, leads }) => leads !== undefined && at >= since);
+  const last = signs.at(-1);
+  const other = signs.findLastIndex(({ node, leads }) => node !== last?.node || leads?.term !== last.leads?.term);
+  return signs[other + 1]?.at;
+};
 
 export const healing: Resolution = {
   quote: 'Network healing restores single leader',
   about: 'all faults are healed',
   act: 'heal',
-  /** From then on whoever says that it leads is the same node, in the same term. */
-  recoveredAt({ observations }, since) {
-    const signs = observations.filter(({ at, leads }) => leads !== undefined && at >= since);
-    const last = signs.at(-1);
-    const other = signs.findLastIndex(({ node, leads }) => node !== last?.node || leads?.term !== last.leads?.term);
-    return signs[other + 1]?.at;
+  recoveredAt: oneLeader,
+};
+
+export const longerTimeouts: Resolution = {
+  quote: 'Tune election timeouts (increase for stability)',
+  about: 'election timeouts are drawn from 900 to 1800 ms',
+  act: changeSettings({ electionTimeoutMs: 900, randomizedTimeouts: true }),
+  recoveredAt: oneLeader,
+};
+
+export const moreSnapshots: Resolution = {
+  quote: 'Increase snapshot frequency',
+  about: 'snapshots are switched on',
+  flaws: ['never-compacts'],
+  act: changeSettings({ compaction: true }),
+  recoveredAt({ header, observations }, since) {
+    const tooLong = new Set<NodeId>();
+    for (const { at, node, metrics } of observations) {
+      if ((metrics.consensus_log_size_bytes ?? 0) > logLimit(header)) tooLong.add(node);
+      else tooLong.delete(node);
+      if (at > since && tooLong.size === 0) return at;
+    }
+    return undefined;
   },
 };
 

@@ -4,7 +4,7 @@
 import { electionStorm } from '../../../../checkers/election-storm.ts';
 import { onlyAsPlanned } from '../../../../harness/core/as-planned.ts';
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/define.ts';
-import { templateTimeouts } from './document.ts';
+import { longerTimeouts, templateTimeouts } from './document.ts';
 import { common, commonInDocker, recoveryTimes, slowTimes, within } from './scenario.ts';
 import { electionFrequency } from './signals.ts';
 
@@ -34,6 +34,7 @@ export const electionStormPattern = definePattern({
       'Tune election timeouts (increase for stability); Fix network issues; Add randomization to election timeouts',
     ...recoveryTimes,
   },
+  resolution: longerTimeouts,
   claims: [templateTimeouts],
   worlds: ['sim', 'docker'],
   flaws: [

@@ -3,6 +3,7 @@ import { onlyAsPlanned } from '../../../../harness/core/as-planned.ts';
 import { defineFlaw, definePattern, milliseconds, seconds } from '../../../../harness/core/define.ts';
 import type { FaultPlan } from '../../../../harness/core/target.ts';
 import { often } from '../../parts/scenario.ts';
+import { moreSnapshots } from './document.ts';
 import { logGrowth } from './log-growth.ts';
 import { common, commonInDocker, lost, recoveryTimes, slowTimes, within } from './scenario.ts';
 import { diskUsage, gapAfterSnapshot, membersWentBack, sessionTables } from './signals.ts';
@@ -61,6 +62,7 @@ export const logCompactionPattern = definePattern({
     resolution: 'Reduce snapshot threshold; Increase snapshot frequency; Monitor and alert on disk usage',
     ...recoveryTimes,
   },
+  resolution: moreSnapshots,
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({

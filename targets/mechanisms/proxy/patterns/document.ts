@@ -1,13 +1,15 @@
 /** What the document recommends and claims of proxies, for runs to show. */
+
 import { quantile, servedAgain } from '../../../../harness/core/series.ts';
 import type { Claim, Resolution } from '../../../../harness/core/target.ts';
 import type { History, JsonObject, Nanos, NodeId } from '../../../../harness/core/types.ts';
 import { field, numberField } from '../../parts/fields.ts';
+import { changeSettings } from '../../parts/recovery.ts';
 
 const change = (quote: string, about: string, settings: JsonObject): Resolution => ({
   quote,
   about,
-  act: { nemesis: 'operator', options: { role: 'proxy', command: { change: settings } } },
+  act: changeSettings(settings, 'proxy'),
 });
 
 export const longerIntervals: Resolution = {

@@ -8,6 +8,7 @@ import type { Resolution, Scenario } from '../../../../harness/core/target.ts';
 import type { History, Nanos, VariantSettings } from '../../../../harness/core/types.ts';
 import { field } from '../../parts/fields.ts';
 import { roundsOf } from '../../parts/leaders.ts';
+import { changeSettings } from '../../parts/recovery.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { mishaps, patient, sets } from './scenario.ts';
 import { stepByStep } from './step-by-step.ts';
@@ -82,7 +83,7 @@ const differentSums = defineSignal({
 const comparing: Resolution = {
   quote: 'Hinted handoff',
   about: 'hints that are gone cannot be handed over, so nodes compare what they keep',
-  act: { nemesis: 'operator', options: { command: { change: { compares: true } }, undo: {} } },
+  act: changeSettings({ compares: true }),
   recoveredAt: (history, from) => [...apart(history)].find(({ at, since }) => at > from && since === undefined)?.at,
 };
 

@@ -1,14 +1,16 @@
 /** What the document recommends and claims of retries, for runs to show. */
+
 import { quantile } from '../../../../harness/core/series.ts';
 import type { Claim, Resolution } from '../../../../harness/core/target.ts';
 import type { History, Operation } from '../../../../harness/core/types.ts';
 import { numberField } from '../../parts/fields.ts';
+import { changeSettings } from '../../parts/recovery.ts';
 import { reference } from '../retry.ts';
 
 export const breaker: Resolution = {
   quote: 'Recovery: Circuit breaker',
   about: 'attempts go through a circuit breaker',
-  act: { nemesis: 'operator', options: { role: 'caller', command: { change: { hasBreaker: true } } } },
+  act: changeSettings({ hasBreaker: true }, 'caller'),
 };
 
 const setting = ({ header }: History, name: 'maxAttempts' | 'attemptTimeoutMs'): number =>

@@ -1,7 +1,9 @@
 /** What the document says of biased samples: when they show, and what helps. */
+
 import type { Resolution, Signal } from '../../../../harness/core/target.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/types.ts';
 import { numberField } from '../../parts/fields.ts';
+import { changeSettings } from '../../parts/recovery.ts';
 import type { Part } from '../sampling.ts';
 
 /** More than a sound sample is off by, and more than changes between two looks. */
@@ -30,7 +32,7 @@ export const wrongEstimate: Signal = {
 export const otherRate: Resolution = {
   quote: 'Recovery: Adjust rate',
   about: 'samples are begun anew, and keep one event of two',
-  act: { nemesis: 'operator', options: { command: { change: { oneOf: 2, size: 1000 } } } },
+  act: changeSettings({ oneOf: 2, size: 1000 }),
   recoveredAt(history, since) {
     const wrong = history.operations.findLast(
       (operation) => operation.action === 'estimate' && errorOf(history, operation) > tolerated,

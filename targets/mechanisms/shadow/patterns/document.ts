@@ -2,7 +2,7 @@
 import { increasesOf, quantile, type Stretch } from '../../../../harness/core/series.ts';
 import type { Claim, Resolution } from '../../../../harness/core/target.ts';
 import type { History } from '../../../../harness/core/types.ts';
-import { answeredWithin, wellAgain } from '../../parts/recovery.ts';
+import { answeredWithin, changeSettings, wellAgain } from '../../parts/recovery.ts';
 import { above, portion } from '../../parts/signals.ts';
 
 /** The document gives M20 no detection line; each signal quotes the line of its table that it watches. */
@@ -32,7 +32,7 @@ export const untoldErrors = above('untold-errors', quotes.divergence, {
 export const switchedOff: Resolution = {
   quote: 'Recovery: Disable shadow',
   about: 'no request is copied any more',
-  act: { nemesis: 'operator', options: { role: 'mirror', command: { change: { copiedShare: 0 } } } },
+  act: changeSettings({ copiedShare: 0 }, 'mirror'),
   recoveredAt: wellAgain(answeredWithin(200)),
 };
 
