@@ -1,13 +1,17 @@
 // Everything that a clone needs to run: compiled folders, the two programs that run inside containers, the report's app.
 // It begins from nothing each time, so that no file of a folder that has moved can linger in the package.
 import { spawnSync } from 'node:child_process';
-import { chmodSync, copyFileSync, rmSync } from 'node:fs';
+import { chmodSync, copyFileSync, existsSync, rmSync } from 'node:fs';
 import { posix, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 process.chdir(root);
+
+// In a clone the first `npx pitchpole` links the package into npm's cache, and so asks for the build that `npm ci` has just made.
+const { npm_command: command, npm_lifecycle_event: event } = process.env;
+if (command === 'exec' && event === 'prepare' && existsSync('dist/claims/claims.tsv')) process.exit(0);
 
 for (const folder of ['dist', 'checkers/porcupine/dist', 'checkers/elle/dist'])
   rmSync(folder, { recursive: true, force: true });
