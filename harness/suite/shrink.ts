@@ -57,6 +57,9 @@ interface Failing {
 /** Seeds that a candidate gets at last, beyond its own. Before that, another candidate is the better use of a run. */
 const otherSeeds = 2;
 
+/** Without it, a run that fails however short it is would be halved for ever. */
+const finestStep: Nanos = 1_000_000;
+
 /** Undefined where the told run does not fail as the generated one did, on any of a few seeds. */
 export async function shrink(options: ShrinkOptions): Promise<Shrunk | undefined> {
   const quick = await search(options, false);
@@ -224,7 +227,7 @@ async function search(options: ShrinkOptions, needsFlaw: boolean): Promise<Shrun
     }
     // It fails at the very end: that it would do so earlier as well is worth a run only when runs have become short.
     if (end === now().story.duration && luck === 0) return;
-    for (let step = now().story.duration / 2; step > now().story.duration / 16; ) {
+    for (let step = now().story.duration / 2; step > Math.max(now().story.duration / 16, finestStep); ) {
       const duration = Math.round(now().story.duration - step);
       if (duration <= 0 || !(await fails(endedAt(now(), duration), 0))) step /= 2;
     }

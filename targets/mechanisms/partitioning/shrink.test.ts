@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest';
+import type { Flaw } from '../../../harness/core/target.ts';
+import { circumstancesOf } from '../../../harness/run/circumstances.ts';
+import { runOnce } from '../../../harness/run/run.ts';
+import { nemeses, workloads } from '../../../harness/shipped.ts';
+import { shrink } from '../../../harness/suite/shrink.ts';
+import { partitioning } from './patterns.ts';
+
+test('shrinking comes to an end where a run fails however short it is', async () => {
+  const [, pattern] = partitioning.patterns;
+  const flaw = pattern.flaws.find(({ name }) => name === 'one-place-each') as Flaw;
+  const options = {
+    ...circumstancesOf({ target: partitioning, pattern, flaw }, 'flawed', 'sim', {}),
+    registries: { workloads, nemeses },
+  };
+  const { history } = await runOnce({ ...options, seed: 1 });
+  const shrunk = await shrink({ ...options, history, anomaly: 'unbalanced', mostRuns: 200 });
+  expect(shrunk?.finished).toBe(true);
+  expect(shrunk?.seeded.story.operations).toEqual([]);
+});
