@@ -14,3 +14,5 @@ export interface Edit {
   readonly from: string;
   readonly to: string;
 }
+
+export const oneEdit = (name: string, about: string, edit: Edit): Bug => ({ name, about, edits: [edit] });

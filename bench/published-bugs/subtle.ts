@@ -1,5 +1,7 @@
 /** Bugs of our own that only a full table, a death at one moment or a check of one promise shows. Each has to be convicted. */
 import type { Bug } from './bug.ts';
+import { subtleData } from './subtle-data.ts';
+import { subtleStreams } from './subtle-streams.ts';
 
 export const subtle: Readonly<Record<string, readonly Bug[]>> = {
   consensus: [
@@ -67,4 +69,6 @@ export const subtle: Readonly<Record<string, readonly Bug[]>> = {
       edits: [{ file: 'breaker.ts', from: '++successes >= settings.trialCalls', to: '++successes >= trials' }],
     },
   ],
+  ...subtleData,
+  ...subtleStreams,
 };

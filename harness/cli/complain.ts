@@ -38,7 +38,7 @@ function commanderInWords({ code, message }: CommanderError): Pick<HarnessError,
   // Without a command: the help has been printed and says it all.
   if (code === 'commander.help') return { code: 'bad-usage', message: '', hint: '' };
   const [what = '', suggestion] = message.replace(/^error: /, '').split('\n');
-  const sentence = `${what.charAt(0).toUpperCase()}${what.slice(1).replaceAll("'", '`')}.`;
+  const sentence = `${what.charAt(0).toUpperCase()}${what.slice(1).replaceAll("'", '`').replace(/\.$/, '')}.`;
   const hint = suggestion?.replace(/^\(Did you mean (.*)\?\)$/, 'Did you mean `$1`?') ?? 'See `pitchpole --help`.';
   return { code: 'bad-usage', message: sentence, hint };
 }

@@ -45,7 +45,8 @@ export function createStateMachine(sessionLimit: number): StateMachine {
       const known = sessions.get(command.session);
       const before = answerOf(known, command.seq);
       if (before !== undefined) return before;
-      if (known === undefined && (command.begun ?? 0) < forgotten) return { ok: false, error: 'expired-session', index };
+      if (known === undefined && (command.begun ?? 0) < forgotten)
+        return { ok: false, error: 'expired-session', index };
       const value = perform(command);
       remember(known, command, value, index);
       return { ok: true, value };

@@ -8,7 +8,7 @@ import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/d
 import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
-import { often, usual, within } from '../parts/scenario.ts';
+import { often, powerOnSlowDisk, usual, within } from '../parts/scenario.ts';
 import { indexRules } from './checkers/rules.ts';
 import { queryTime, rebuilding, strayed, updateCost } from './document.ts';
 import { indexedTableNode, reference } from './indexed-table.ts';
@@ -96,6 +96,17 @@ const corruption = definePattern({
         workloadOptions: { rows: 4, removeShare: 0.5 },
         rules: indexRules,
         checkers: [crashes(), invariants(), backlog({ index_pages: 50 })],
+      },
+    },
+    {
+      name: 'reads-before-the-sync',
+      about: 'rows are read while their changes wait for the disk, and the power fails',
+      scenario: {
+        ...scenario(...powerOnSlowDisk(60)),
+        concurrency: 20,
+        rate: 80,
+        workloadOptions: { rows: 4, readShare: 0.6, findShare: 0.1 },
+        checkers: [crashes()],
       },
     },
     {

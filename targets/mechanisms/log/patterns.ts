@@ -7,7 +7,7 @@ import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/d
 import type { Claim, FaultRule, Scenario } from '../../../harness/core/target.ts';
 import { kafkaClient } from '../../programs/kafka-client.ts';
 import { textKey } from '../../programs/keys.ts';
-import { often, usual, within } from '../parts/scenario.ts';
+import { often, powerOnSlowDisk, usual, within } from '../parts/scenario.ts';
 import { commits } from './checkers/commits.ts';
 import { idempotentProducer } from './client.ts';
 import { logNode, reference } from './log.ts';
@@ -128,6 +128,17 @@ const duplicates = definePattern({
         rate: 20,
         workloadOptions: { keys: 1, writesPerKey: 1000 },
         checkers: [crashes(), commits, served({ despite: ['disk-slow'] })],
+      },
+    },
+    {
+      name: 'asks-before-the-sync',
+      about: 'a message comes again while its first copy waits for the disk, and the power fails',
+      scenario: {
+        ...scenario(...powerOnSlowDisk(250)),
+        concurrency: 30,
+        rate: 40,
+        workloadOptions: { keys: 1, writesPerKey: 1000 },
+        checkers: [crashes(), commits],
       },
     },
     {

@@ -65,7 +65,7 @@ const lostOwnership = definePattern({
         duration: seconds(7),
         settle: seconds(1),
         settings: resizing,
-        varied: { settings: { mapping: ['ring', 'range'] } },
+        varied: { settings: { mapping: ['ring', 'range'], slots: [64, 45] } },
         faults: [often('kill'), often('power'), often('partition', { shape: 'random' }), often('slow', { meanMs: 50 })],
       },
     },

@@ -1,5 +1,7 @@
 /** Shorter ways to write the scenarios of patterns. */
+
 import { milliseconds, seconds } from '../../../harness/core/define.ts';
+import { defined } from '../../../harness/core/defined.ts';
 import type { FaultRule, Range } from '../../../harness/core/target.ts';
 
 /** A short run under a light load, for patterns whose faults are aimed. */
@@ -22,3 +24,15 @@ export const often = (nemesis: string, options: FaultRule['options'] = {}, lasts
   lasts,
   gap: within(800, 2500),
 });
+
+/** Syncs take so long that somebody asks meanwhile, and then the power fails: whatever was said before a sync had ended may be gone. */
+export const powerOnSlowDisk = (byMs: number, role?: string): readonly FaultRule[] => [
+  { nemesis: 'disk-slow', options: { byMs, ...defined({ role }) }, first: within(500, 600), lasts: seconds(60) },
+  {
+    nemesis: 'power',
+    options: defined({ role }),
+    first: within(1200, 1800),
+    lasts: within(20, 60),
+    gap: within(1500, 2000),
+  },
+];

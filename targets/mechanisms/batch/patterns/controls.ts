@@ -11,7 +11,7 @@ import { seconds } from '../../../../harness/core/define.ts';
 import type { Control } from '../../../../harness/core/target.ts';
 import type { Operation } from '../../../../harness/core/types.ts';
 import { field } from '../../parts/fields.ts';
-import { usual, within } from '../../parts/scenario.ts';
+import { powerOnSlowDisk, usual, within } from '../../parts/scenario.ts';
 import { backPressure } from '../checkers/back-pressure.ts';
 
 /** Stored, or refused where it cannot be. */
@@ -75,6 +75,17 @@ export const controls: readonly Control[] = [
         lasts: seconds(3),
       })),
       checkers: [crashes(), answered({ despite: ['loss', 'duplicate'] })],
+    },
+  },
+  {
+    name: 'sent-before-the-sync',
+    about: 'a batch comes again while its first copy waits for the disk, and the power fails',
+    scenario: {
+      ...light,
+      rate: 40,
+      settings: { attemptMs: 60, attempts: 20, storeMs: 0 },
+      faults: powerOnSlowDisk(300, 'store'),
+      checkers: [crashes()],
     },
   },
   {
