@@ -29,9 +29,18 @@ export const subtleStreams: Readonly<Record<string, readonly Bug[]>> = {
   batch: [
     oneEdit('unsynced-repeat', 'a batch that comes again is acknowledged while its first copy waits for the disk', {
       file: 'store.ts',
-      from: 'if (stored.has(name)) return',
-      to: 'if (stored.has(name) || writing.has(name)) return',
+      from: 'if (journal === undefined || writing.has(name)) return;',
+      to: 'if (journal === undefined) return;\nif (writing.has(name)) return done({});',
     }),
+    oneEdit(
+      'found-is-not-synced',
+      'a store that starts acknowledges a batch that it has found, before it has synced it',
+      {
+        file: 'store.ts',
+        from: 'if (journal === undefined || writing.has(name)) return;',
+        to: 'if (!stored.has(name) && (journal === undefined || writing.has(name))) return;',
+      },
+    ),
     oneEdit('halves-share-a-name', 'both halves of a refused batch keep its name', {
       file: 'batch.ts',
       from: 'send(part, nameOf(), settings.attempts)',

@@ -23,9 +23,9 @@ export function createStore(environment: Environment, { storeMs }: Settings): No
         const name = String(field(body, 'name'));
         const items = field(body, 'batch') as readonly Json[];
         if (items.some((item) => field(item, 'isPoison') === true)) return done({ refused: true });
-        if (stored.has(name)) return done({});
-        // Nothing is said of a batch that is on its way to the disk: it will be asked for again.
+        // Nothing is said of a batch that is on its way to the disk, as are those found at the start: it will be asked for again.
         if (journal === undefined || writing.has(name)) return;
+        if (stored.has(name)) return done({});
         const batch = { name, items: items.map((item) => Number(field(item, 'id'))) };
         writing.add(name);
         journal.append(batch, () => {

@@ -84,7 +84,11 @@ export const controls: readonly Control[] = [
       ...light,
       rate: 40,
       settings: { attemptMs: 60, attempts: 20, storeMs: 0 },
-      faults: powerOnSlowDisk(300, 'store'),
+      faults: [
+        ...powerOnSlowDisk(300, 'store'),
+        // A process that takes over finds what the one before had not synced.
+        { nemesis: 'kill', options: { role: 'store' }, first: within(900, 1800), lasts: within(20, 40) },
+      ],
       checkers: [crashes()],
     },
   },
