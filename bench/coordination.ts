@@ -20,6 +20,9 @@ const calm = {
   ...{ faults: [], checkers: [] },
 } satisfies Partial<Scenario>;
 
+/** More than any cluster here serves: each client asks again as soon as it is answered. */
+const flatOut = 20_000;
+
 async function histories(
   target: Target,
   settings: VariantSettings,
@@ -48,10 +51,16 @@ const ms = (nanos: number | undefined): string => (nanos === undefined ? '-' : `
 const perSecond = (count: number): string => (count / seeds / 2).toFixed(0);
 
 const decisions = new Table({
-  head: ['nodes', 'decisions a second', 'median', '99 %', 'answered again after the leader died'],
+  head: ['nodes', 'decisions a second for 20 clients', 'median', '99 %', 'answered again after the leader died'],
 });
 for (const nodes of [3, 5, 7, 9]) {
-  const load = { workload: 'register', workloadOptions: { keys: 8, casShare: 0 }, nodes, concurrency: 20, rate: 2000 };
+  const load = {
+    workload: 'register',
+    workloadOptions: { keys: 8, readShare: 0, casShare: 0 },
+    nodes,
+    concurrency: 20,
+    rate: flatOut,
+  };
   const times = latenciesOf(await histories(targets.consensus, {}, load), 'write');
   const kill = { nemesis: 'kill', options: { target: 'primary' }, first: seconds(2), lasts: seconds(2) };
   const killed = await histories(targets.consensus, {}, { ...load, rate: 100, duration: seconds(5), faults: [kill] });
@@ -97,10 +106,17 @@ for (const workers of [2, 4, 8, 12]) {
 }
 console.log(`${speedUp}\nThe document: "Near-linear with workers"\n`);
 
-const batches = new Table({ head: ['items in a batch', 'items a second'] });
-for (const batchItems of [1, 5, 20, 50]) {
-  const load = { workload: 'items', workloadOptions: { poisonShare: 0 }, concurrency: 200, rate: 3000 };
-  const times = latenciesOf(await histories(targets.batch, { batchItems }, load), 'submit');
-  batches.push([batchItems, perSecond(times.length)]);
+/** Items come whether or not others were answered, and too many make all of them late: the load is raised until no more are served. */
+async function mostItems(batchItems: number): Promise<number> {
+  let most = 0;
+  for (let rate = 100 * batchItems; ; rate *= 1.2) {
+    const load = { workload: 'items', workloadOptions: { poisonShare: 0 }, concurrency: 400, rate };
+    const served = latenciesOf(await histories(targets.batch, { batchItems }, load), 'submit').length;
+    if (served <= most) return most;
+    most = served;
+  }
 }
+
+const batches = new Table({ head: ['items in a batch', 'items a second, at most'] });
+for (const batchItems of [1, 5, 20, 50]) batches.push([batchItems, perSecond(await mostItems(batchItems))]);
 console.log(`${batches}\nThe document: "10-100x throughput"`);

@@ -1,7 +1,7 @@
 /**
  * What replication and quorums cost and promise, measured in the simulator beside the document's words: the latency of a write by mode,
  * the time to a failover, and whether reads miss acknowledged writes for every N, R and W up to `--most` (5).
- * `npm run bench:replicas -- [--seeds 5] [--most 5]`. The exit code is 1 where W + R > N missed a write.
+ * `npm run bench:replicas -- [--seeds 20] [--most 5]`. The exit code is 1 where W + R > N missed a write.
  */
 import { parseArgs } from 'node:util';
 import Table from 'cli-table3';
@@ -14,7 +14,7 @@ import { runOnce } from '../harness/run/run.ts';
 import { nemeses, targets, workloads } from '../harness/shipped.ts';
 
 const { values } = parseArgs({
-  options: { seeds: { type: 'string', default: '5' }, most: { type: 'string', default: '5' } },
+  options: { seeds: { type: 'string', default: '20' }, most: { type: 'string', default: '5' } },
 });
 const [seeds, most] = [Number(values.seeds), Number(values.most)];
 
@@ -79,27 +79,32 @@ async function failovers(): Promise<void> {
   );
 }
 
-/** Whether any read missed an acknowledged write, in calm and under partitions. */
+/** Partitions, and one node whose writes reach the others one by one, so that a read may find just those that lack them. */
+const uneven: readonly FaultPlan[] = [
+  { every: seconds(1), of: { nemesis: 'partition', options: { shape: 'random' }, lasts: seconds(0.5) } },
+  { nemesis: 'slow', options: { target: 'n1', meanMs: 80, jitterMs: 80 }, first: seconds(0.2), lasts: seconds(60) },
+];
+
+/** On how many seeds a read missed an acknowledged write. */
+async function missesOf(copies: number, read: number, write: number): Promise<number> {
+  // Repairs would close the gap that is looked for.
+  const settings = { copies, read, write, conflicts: 'latest', repairs: false };
+  let missed = 0;
+  for await (const { verdicts } of runs(targets.quorum, settings, uneven, copies))
+    if (verdicts.some(({ valid }) => valid === 'invalid')) missed++;
+  return missed;
+}
+
 async function overlaps(): Promise<boolean> {
-  const table = new Table({ head: ['N', 'R', 'W', 'W + R > N', 'linearizable'] });
+  const table = new Table({ head: ['N', 'R', 'W', 'W + R > N', 'a read missed a write'], style: { compact: true } });
   let isRight = true;
-  const cuts = { every: seconds(1), of: { nemesis: 'partition', options: { shape: 'random' }, lasts: seconds(0.5) } };
   for (let copies = 1; copies <= most; copies++) {
     for (let read = 1; read <= copies; read++) {
       for (let write = 1; write <= copies; write++) {
-        const settings = { copies, read, write, conflicts: 'latest' };
-        let missed = 0;
-        for await (const { verdicts } of runs(targets.quorum, settings, [cuts], copies))
-          if (verdicts.some(({ valid }) => valid === 'invalid')) missed++;
+        const missed = await missesOf(copies, read, write);
         const isOverlapping = read + write > copies;
         isRight &&= !isOverlapping || missed === 0;
-        table.push([
-          copies,
-          read,
-          write,
-          isOverlapping ? 'yes' : 'no',
-          missed === 0 ? 'yes' : `not on ${missed} of ${seeds}`,
-        ]);
+        table.push([copies, read, write, isOverlapping ? 'yes' : 'no', `on ${missed} of ${seeds} seeds`]);
       }
     }
   }
