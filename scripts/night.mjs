@@ -1,5 +1,6 @@
 // What is too slow for every commit: many seeds, storms, crash points, every mechanism on containers. `npm run test:night` runs it
 // all, `npm run test:night -- containers` only that.
+import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { node, runStages, vitest } from './stages.mjs';
 
@@ -24,6 +25,8 @@ runStages({
         pitchpole('run', '--world', 'sim', '--fault-plan', plan, '--variant', 'fixed', '--seeds', '200'),
       ),
     ),
+  /** The same on more seeds, of which each goes to one scenario of a mechanism. */
+  storms: () => tsx('bench/storms.ts'),
   /** Consensus under everything at once, and whether it serves in the end. */
   hurricane: () => tsx('bench/hurricane.ts'),
   /** The power fails at operations of the disks, all over a long run and at each of a short one; and bits are flipped in what stores have written. */
@@ -35,6 +38,13 @@ runStages({
     ),
   /** Bugs that others have reported, in our references: nearly all must be convicted. */
   bugs: () => tsx('bench/published-bugs.ts'),
+  /** Small bugs all over each mechanism: its patterns have to find most of them. */
+  mutants: () =>
+    first(
+      ...readdirSync('targets/mechanisms', { withFileTypes: true })
+        .filter((entry) => entry.isDirectory() && !['parts', 'testing'].includes(entry.name))
+        .map(({ name }) => pitchpole('mutate', name, '--min-score', '85')),
+    ),
   /** The checkers against each other on random histories. */
   differential: () => tsx('bench/differential.ts'),
   /** Every mechanism on containers, three runs of each flaw. */
