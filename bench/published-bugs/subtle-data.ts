@@ -36,6 +36,11 @@ export const subtleData: Readonly<Record<string, readonly Bug[]>> = {
       from: 'if (others === undefined) again();\n        else others.push(again);',
       to: 'again();',
     }),
+    oneEdit('producers-forgotten', 'a restarted log does not know the producers whose last messages have expired', {
+      file: 'segments.ts',
+      from: 'newest.set(producer, last);',
+      to: ';',
+    }),
     oneEdit('directory-unsynced', 'a new segment is synced, and its name is not', {
       file: 'segments.ts',
       from: 'disk.syncDirectory(durably(() => disk.sync(file, durably(done))))',

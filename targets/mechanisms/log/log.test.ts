@@ -1,8 +1,11 @@
 import { expect, test } from 'vitest';
 import { historyOf, ok } from '../../../checkers/history.fixture.ts';
+import { slowDisk } from '../parts/solitary.fixture.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
 import { commits } from './checkers/commits.ts';
+import { reference } from './log.ts';
 import { log } from './patterns.ts';
+import { openLog } from './segments.ts';
 
 provePatterns(log, [1, 2, 3]);
 
@@ -15,4 +18,18 @@ test('a consumer has to begin at the last commit, or at one that was under way',
   const judge = (k0: number) =>
     commits.check(historyOf({ operations: [...done, ok('assign', ['k0'], { k0 }, 5, 6)] })).valid;
   expect([0, 3, 5, 7].map(judge)).toEqual(['invalid', 'invalid', 'valid', 'valid']);
+});
+
+test('a message that comes again after a restart is known, though its segment has gone', () => {
+  const { disk, sync } = slowDisk(undefined, { overwrites: true });
+  const open = () => openLog(disk, 'k0', { ...reference, segmentRecords: 2, retainRecords: 2 }, () => {});
+  const offsets: number[] = [];
+  const before = open();
+  before.append(['first', 'patient', 1], (offset) => offsets.push(offset));
+  for (const number of [1, 2, 3, 4]) before.append(['other', 'busy', number], () => {});
+  sync();
+  expect(disk.list()).not.toContain('k0-000000');
+  open().append(['first', 'patient', 1], (offset) => offsets.push(offset));
+  sync();
+  expect(offsets).toEqual([0, 0]);
 });

@@ -3,7 +3,7 @@
 import { backlog } from '../../../checkers/backlog.ts';
 import { crashes } from '../../../checkers/crashes.ts';
 import { served } from '../../../checkers/served.ts';
-import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/define.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
 import type { Claim, FaultRule, Scenario } from '../../../harness/core/target.ts';
 import { kafkaClient } from '../../programs/kafka-client.ts';
 import { textKey } from '../../programs/keys.ts';
@@ -179,7 +179,7 @@ const retention = definePattern({
       about: 'a consumer whose next message is no longer kept goes on at the first that is, and does not hear of it',
       switches: { saysExpired: false },
       expect: ['poll-skip', 'lost-write'],
-      scenario: { ...short, checkers: [...short.checkers, backlog({ log_records: 56, log_files: 10 })] },
+      scenario: { ...short, checkers: [...short.checkers, backlog({ log_records: 56, log_files: 12 })] },
     }),
   ],
   controls: [
@@ -187,6 +187,24 @@ const retention = definePattern({
       name: 'keeps-what-it-should',
       about: 'old segments go while the power fails, and what was to be kept is there',
       scenario: { ...short, faults: [often('power'), often('torn-write')] },
+    },
+    {
+      name: 'remembers-producers',
+      about: 'the log dies again and again and keeps next to nothing, so a message comes again whose segment has gone',
+      scenario: {
+        ...scenario({
+          nemesis: 'crash-loop',
+          options: { everyMs: 30, downMs: 30, by: 'kill' },
+          first: within(300, 400),
+          lasts: within(2000, 2500),
+        }),
+        concurrency: 20,
+        rate: 300,
+        duration: seconds(3),
+        settings: { segmentRecords: 2, retainRecords: 2 },
+        workloadOptions: { keys: 1, writesPerKey: 1000, retains: 1 },
+        checkers: [crashes()],
+      },
     },
   ],
 });

@@ -5,6 +5,7 @@
 import type { Disk } from '../../../harness/core/node.ts';
 import type { Json } from '../../../harness/core/types.ts';
 import { durably } from '../parts/journal.ts';
+import { openKeptValue } from '../parts/kept-value.ts';
 import { seal, unseal } from '../parts/sealed-records.ts';
 import type { Settings } from './log.ts';
 
@@ -16,6 +17,9 @@ export type Message = readonly [value: Json, producer: Json, number: number];
  * `{ expired: true }` for one that is no longer kept, as all before it.
  */
 export type Served = readonly [offset: number, value: Json];
+
+/** A producer's last message. */
+type Newest = { readonly number: number; readonly offset: number };
 
 export interface Log {
   /** `acknowledge` runs when the record may be acknowledged; never for one that its producer has long followed by others. */
@@ -53,31 +57,40 @@ export function openLog(disk: Disk, key: string, settings: Settings, ready: () =
   let durable = next;
   const synced = new Set<number>();
   /** The newest of each producer; and who waits until a record is on the disk. */
-  const newest = new Map<Json, { readonly number: number; readonly offset: number }>();
+  const newest = new Map<Json, Newest>();
   const waiting = new Map<number, (() => void)[]>();
   const remember = (offset: number, [, producer, number]: Message): void => {
     if (settings.knowsProducers && producer !== null) newest.set(producer, { number, offset });
   };
-  for (const [offset, message] of found) remember(offset, message);
 
-  let left = files.length + 1;
+  let left = files.length + (retainRecords === 0 ? 1 : 2);
   const one = (): void => {
     if (--left === 0) ready();
   };
   disk.syncDirectory(durably(one));
   for (const file of files) disk.sync(file, durably(one));
+  /** A producer may still ask for a message whose segment has gone, as with Kafka's producer snapshots. */
+  const producers = retainRecords === 0 ? undefined : openKeptValue(disk, `${key}.producers`, one);
+  for (const [producer, last] of (producers?.found ?? []) as readonly (readonly [Json, Newest])[])
+    newest.set(producer, last);
+  for (const [offset, message] of found) remember(offset, message);
 
+  let isRemoving = false;
   const removeOldest = (): void => {
-    if (retainRecords === 0) return;
-    for (;;) {
-      // What is not on the disk yet replaces nothing, and its file is still needed.
-      const others = records.slice(segmentRecords, durable - first);
-      if (others.filter((message) => message !== undefined).length < retainRecords) return;
+    if (producers === undefined || isRemoving) return;
+    // What is not on the disk yet replaces nothing, and its file is still needed.
+    const others = records.slice(segmentRecords, durable - first);
+    if (others.filter((message) => message !== undefined).length < retainRecords) return;
+    isRemoving = true;
+    const going = [...newest].filter(([, { offset }]) => offset < first + segmentRecords);
+    producers.save(going, () => {
       const file = fileOf(segmentOf(first));
       if (disk.list().includes(file)) disk.remove(file);
       first += segmentRecords;
       records = records.slice(segmentRecords);
-    }
+      isRemoving = false;
+      removeOldest();
+    });
   };
   const add = (message: Message, acknowledge: (offset: number) => void): void => {
     const offset = first + records.push(message) - 1;
