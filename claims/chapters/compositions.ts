@@ -48,10 +48,8 @@ export const compositionRows = [
       { 'of about 3600 requests in one second': flood },
       { text: 'Asked for: 2000 and 1000, less 5 % at most.', holds: (count) => count >= 2850 && count <= 3010 },
     ),
-    'partition-election-timeout': claimed('consensus template-1', 'templates/partition-election-timeout'),
-    'partition-count partition-hash partition-replicas partition-raft partition-heartbeat': untried(
-      'The target replicated-partition is deployed with it; it was not measured by itself.',
-    ),
+    'partition-count partition-hash partition-replicas partition-raft partition-election-timeout partition-heartbeat':
+      untried('The target replicated-partition is deployed with it; it was not measured by itself.'),
     'service-l1-ttl service-l2-ttl service-l3-ttl': untried(
       'The target cached-service is deployed with it; it was not measured by itself.',
     ),
