@@ -95,7 +95,7 @@ export const consensus: readonly Bug[] = [
     edits: [
       {
         file: 'state-machine.ts',
-        from: 'const before = machine.remembered(command);\n      if (before !== undefined) return before;',
+        from: 'const before = answerOf(known, command.seq);\n      if (before !== undefined) return before;',
         to: '',
       },
     ],
