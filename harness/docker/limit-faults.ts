@@ -83,9 +83,7 @@ async function squeeze(
       await container.update({ NanoCpus, Memory: bytes, MemorySwap: bytes });
       return bytes;
     } catch (error) {
-      // One that is just ending is neither running nor stopped to the engine; a moment later its settings can be changed.
-      const ending = /stopped container/i.test(reasonOf(error)) && attempt < 40;
-      if (ending) await pause(50);
+      if (isEnding(reasonOf(error)) && attempt < 40) await pause(50);
       else if (bytes >= most || !isTooLow(reasonOf(error))) throw error;
       else bytes = Math.min(most, Math.ceil(bytes * 1.2));
     }
@@ -98,6 +96,12 @@ async function squeeze(
  */
 export const isTooLow = (refusal: string): boolean =>
   /busy|unable to set memory limit|rejecting memory(\+swap)? limit/i.test(refusal);
+
+/**
+ * A container that is just ending is neither running nor stopped to the engine, or its shim has closed the connection already; a moment
+ * later its settings can be changed. Exported for its test.
+ */
+export const isEnding = (refusal: string): boolean => /stopped container|ttrpc: closed/i.test(refusal);
 
 /** Only an upgrade removes a container while its run goes on. */
 const isReplaced = (refusal: string): boolean => /no such container|marked for removal/i.test(refusal);

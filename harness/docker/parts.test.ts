@@ -10,7 +10,7 @@ import { createTimers } from './entry/timers.ts';
 import { exposition } from './entry.ts';
 import { isTaken } from './fleet.ts';
 import { lastOutputOf } from './last-output.ts';
-import { isTooLow } from './limit-faults.ts';
+import { isEnding, isTooLow } from './limit-faults.ts';
 import { untilReady } from './serving.ts';
 import { tarball } from './tarball.ts';
 
@@ -69,13 +69,18 @@ describe('a refusal of the engine', () => {
     expect(isTooLow(words)).toBe(false);
   });
 
-  test('for another reason is taken for neither', () => {
+  test.each(['cannot update a stopped container', 'Cannot update container f3e5853b: ttrpc: closed: unknown'])(
+    'to limit a container that is just ending is known in the words `%s`',
+    (words) => expect([isEnding(words), isTooLow(words)]).toEqual([true, false]),
+  );
+
+  test('for another reason is taken for none of these', () => {
     for (const words of [
       'permission denied',
       'network name pitchpole-1 already used',
       'Minimum memory limit allowed is 6MB',
     ]) {
-      expect([isTooLow(words), isTaken(words)]).toEqual([false, false]);
+      expect([isTooLow(words), isTaken(words), isEnding(words)]).toEqual([false, false, false]);
     }
   });
 });
