@@ -31,7 +31,7 @@ export type Message =
   | { readonly kind: 'moment'; readonly id: number }
   /** How busy a shard was since it last said so, and its most wanted slot. */
   | { readonly kind: 'load'; readonly busy: number; readonly hottest: number; readonly share: number }
-  /** A query of a router has gone to several shards for these slots. */
+  /** A slow query of a router has gone to several shards for these slots. */
   | { readonly kind: 'scattered'; readonly slots: readonly number[] }
   /** The placement has a shard give a slot to another one, which says when it has it. */
   | { readonly kind: 'give'; readonly slot: number; readonly to: NodeId; readonly epoch: number }

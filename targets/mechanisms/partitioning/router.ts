@@ -74,11 +74,13 @@ export function createRouter(
     const began = clock.monotonic();
     const slots = keys.map((key) => slotOf(key, settings.slots));
     const touched = new Set(slots.map((slot) => (owners[slot] as Owner).shard)).size;
-    if (touched > 1 && settings.gathersKeys)
-      for (const node of placements) network.send(node, { kind: 'scattered', slots });
     readAll(around, keys, settings.consistentCut, (outcome) => {
+      const tookMs = (clock.monotonic() - began) / 1e6;
       metrics.set('partition_shards_per_query', touched);
-      metrics.set('cross_shard_query_latency_seconds', (clock.monotonic() - began) / 1e9);
+      metrics.set('cross_shard_query_latency_seconds', tookMs / 1000);
+      const isSlow = settings.slowQueryMs > 0 && tookMs > settings.slowQueryMs;
+      if (isSlow && touched > 1 && settings.gathersKeys)
+        for (const node of placements) network.send(node, { kind: 'scattered', slots });
       reply(outcome);
     });
   };

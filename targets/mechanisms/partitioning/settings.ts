@@ -18,6 +18,8 @@ export const reference = {
   keptVersions: 32,
   /** How often each node probes another, so that routers know which shards are down; 0 is never. */
   gossipEveryMs: 0,
+  /** A query that takes longer is slow; 0 is never. */
+  slowQueryMs: 0,
   /** Who gives a slot away stops serving it before it is copied. */
   releasesFirst: true,
   /** So many slots move at a time, with a pause after each. */
@@ -31,8 +33,8 @@ export const reference = {
   isolatesHotSlots: true,
   /** News of members goes with the probes; without it each change makes a node tell everybody all that it knows. */
   batchesGossip: true,
-  /** Keys that one query asks for are brought onto one shard. */
-  gathersKeys: false,
+  /** Keys that a slow query asks several shards for are brought onto one. */
+  gathersKeys: true,
   /** `ring`: consistent hashing. `range`: one stretch of the slots for each shard. `modulo`: the document's `ShardMapper`. */
   mapping: 'ring',
 } as const satisfies VariantSettings;

@@ -57,7 +57,7 @@ export const crossShard = definePattern({
         workloadOptions: { ...bank.workloadOptions, readShare: 0.9 },
         concurrency: 10,
         rate: 25,
-        settings: { ...bank.settings, gathersKeys: true },
+        settings: { ...bank.settings, slowQueryMs: promptQueryMs },
         // Not the shard of the first account, where they are gathered.
         faults: [{ nemesis: 'slow', options: { target: 's3', meanMs: 150, jitterMs: 10 }, lasts: seconds(60) }],
         checkers: [
