@@ -157,6 +157,8 @@ const hotPartition = definePattern({
         ...manyKeys,
         rate: 100,
         duration: seconds(1),
+        // A few slots fall unevenly on any ring, the more so the more shards there are.
+        settings: { slots: 1024 },
         checkers: [crashes(), onlyAsPlanned(balance({ gauge: 'partition_slots', atMost: 1.5 }))],
       },
     }),
