@@ -14,7 +14,7 @@ export default defineConfig({
     ],
   },
   test: {
-    include: ['{harness,workloads,nemeses,checkers,targets,reports,claims,test}/**/*.test.ts'],
+    include: ['{harness,cli,api,workloads,nemeses,checkers,targets,reports,claims,test}/**/*.test.ts'],
     exclude: ['**/dist/**', '**/node_modules/**', '**/*.docker.test.ts', '**/*.e2e.test.ts', '**/*.night.test.ts'],
     testTimeout: 30_000,
     // By itself Vitest leaves a core idle, and on a machine of two that is half of it.

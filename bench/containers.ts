@@ -4,9 +4,9 @@
  * `npx tsx bench/containers.ts`.
  */
 import Table from 'cli-table3';
-import type { ActiveFault } from '../harness/core/cluster.ts';
-import { HarnessError } from '../harness/core/errors.ts';
-import { connectEngine, requireEngine } from '../harness/docker/engine.ts';
+import type { ActiveFault } from '../harness/core/faults/cluster.ts';
+import { HarnessError } from '../harness/core/util/errors.ts';
+import { connectEngine, requireEngine } from '../harness/docker/engine/engine.ts';
 import { createToyWorld, type ToyWorld } from '../harness/docker/testing/toy-world.ts';
 
 /** How long each load is kept up. */

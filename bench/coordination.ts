@@ -5,12 +5,12 @@
  */
 import { parseArgs } from 'node:util';
 import Table from 'cli-table3';
-import { seconds } from '../harness/core/define.ts';
-import { quantile } from '../harness/core/series.ts';
-import type { Scenario, Target } from '../harness/core/target.ts';
-import type { History, VariantSettings } from '../harness/core/types.ts';
+import { quantile } from '../harness/core/measure/series.ts';
+import { seconds } from '../harness/core/model/define.ts';
+import type { Scenario, Target } from '../harness/core/model/target.ts';
+import type { History, VariantSettings } from '../harness/core/model/types.ts';
 import { runOnce } from '../harness/run/run.ts';
-import { nemeses, targets, workloads } from '../harness/shipped.ts';
+import { nemeses, targets, workloads } from '../targets/catalogue.ts';
 
 const { values } = parseArgs({ options: { seeds: { type: 'string', default: '3' } } });
 const seeds = Number(values.seeds);

@@ -8,8 +8,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import Table from 'cli-table3';
-import { examine, mutantOf } from '../harness/cli/testing/fuzz.ts';
-import { wordsOf } from '../harness/core/errors.ts';
+import { examine, mutantOf } from '../cli/testing/fuzz.ts';
+import { wordsOf } from '../harness/core/util/errors.ts';
 import { type Specimen, specimens } from '../harness/histories/formats/testing/specimens.ts';
 
 const files = Number(process.argv[2] ?? 100_000);

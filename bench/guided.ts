@@ -8,10 +8,10 @@
  */
 import { parseArgs } from 'node:util';
 import Table from 'cli-table3';
-import { flawsOf, type Overrides, scenarioOf, seedOf } from '../harness/run/circumstances.ts';
-import { createMutator } from '../harness/suite/corpus.ts';
-import { createPool, defaultWorkers } from '../harness/suite/pool.ts';
-import type { Task, TaskResult } from '../harness/suite/task.ts';
+import { flawsOf, type Overrides, scenarioOf, seedOf } from '../harness/run/run-config.ts';
+import { createMutator } from '../harness/suite/search/corpus.ts';
+import { createPool, defaultWorkers } from '../harness/suite/workers/pool.ts';
+import type { Task, TaskResult } from '../harness/suite/workers/task.ts';
 import { presets } from '../nemeses/presets.ts';
 import * as registry from './hurricane-registry.ts';
 

@@ -2,14 +2,14 @@
  * What the workers of `bench/hurricane.ts` import: consensus with one more pattern, whose controls drive the reference
  * through a hurricane. It stands here and not with the target, because a suite of everything need not take this long.
  */
-import { progress } from '../checkers/progress.ts';
-import { definePattern, seconds } from '../harness/core/define.ts';
-import type { Control, Target } from '../harness/core/target.ts';
+import { progress } from '../checkers/availability/progress.ts';
+import { definePattern, seconds } from '../harness/core/model/define.ts';
+import type { Control, Target } from '../harness/core/model/target.ts';
 import { presets } from '../nemeses/presets.ts';
 import { common } from '../targets/mechanisms/consensus/patterns/scenario.ts';
 import { consensus } from '../targets/mechanisms/consensus/patterns.ts';
 
-export { nemeses } from '../harness/shipped.ts';
+export { nemeses } from '../targets/catalogue.ts';
 export { workloads } from '../workloads/index.ts';
 
 /** @param members with so many of the five nodes the cluster begins, and the others are spares; 0: with all */

@@ -8,11 +8,11 @@
  */
 import { parseArgs } from 'node:util';
 import Table from 'cli-table3';
-import type { RunResult } from '../harness/core/finding.ts';
-import { seedText } from '../harness/core/random.ts';
-import { addMarks } from '../harness/suite/coverage.ts';
-import { createPool, defaultWorkers, type Pool } from '../harness/suite/pool.ts';
-import type { AcquitResult, SearchResult } from '../harness/suite/task.ts';
+import type { RunResult } from '../harness/core/model/finding.ts';
+import { seedText } from '../harness/core/util/random.ts';
+import { addMarks } from '../harness/suite/search/coverage.ts';
+import { createPool, defaultWorkers, type Pool } from '../harness/suite/workers/pool.ts';
+import type { AcquitResult, SearchResult } from '../harness/suite/workers/task.ts';
 import * as registry from './hurricane-registry.ts';
 
 const { values } = parseArgs({

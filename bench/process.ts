@@ -11,12 +11,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import Table from 'cli-table3';
-import { seconds } from '../harness/core/define.ts';
-import { flawOf } from '../harness/core/target.ts';
+import { seconds } from '../harness/core/model/define.ts';
+import { flawOf } from '../harness/core/model/target.ts';
 import { createProcessWorld } from '../harness/process/world.ts';
-import { scenarioOf } from '../harness/run/circumstances.ts';
 import { runOnce } from '../harness/run/run.ts';
-import { nemeses } from '../harness/shipped.ts';
+import { scenarioOf } from '../harness/run/run-config.ts';
+import { nemeses } from '../targets/catalogue.ts';
 import { greetingsOf, ownProgram, programWorkloads } from '../targets/programs/program.ts';
 import { workloads } from '../workloads/index.ts';
 

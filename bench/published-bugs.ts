@@ -8,7 +8,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
-import { seedText } from '../harness/core/random.ts';
+import { seedText } from '../harness/core/util/random.ts';
 import { presets } from '../nemeses/presets.ts';
 import type { Bug } from './published-bugs/bug.ts';
 import { circuitBreaker } from './published-bugs/circuit-breaker.ts';

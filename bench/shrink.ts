@@ -8,12 +8,12 @@
  */
 import { parseArgs } from 'node:util';
 import Table from 'cli-table3';
-import { seedText } from '../harness/core/random.ts';
-import type { FailurePattern, Flaw, Target } from '../harness/core/target.ts';
-import { scenarioOf, variantOf } from '../harness/run/circumstances.ts';
+import type { FailurePattern, Flaw, Target } from '../harness/core/model/target.ts';
+import { seedText } from '../harness/core/util/random.ts';
 import { type FullRunResult, runOnce } from '../harness/run/run.ts';
-import { nemeses, targets, workloads } from '../harness/shipped.ts';
-import { shrink } from '../harness/suite/shrink.ts';
+import { scenarioOf, variantOf } from '../harness/run/run-config.ts';
+import { shrink } from '../harness/suite/shrink/shrink.ts';
+import { nemeses, targets, workloads } from '../targets/catalogue.ts';
 
 const { values } = parseArgs({
   options: {

@@ -7,16 +7,16 @@
  * busy neighbour changes them less. Those of different machines, or of different days, say little beside each other.
  */
 import Table from 'cli-table3';
-import { linearizable } from '../checkers/linearizable.ts';
-import { milliseconds, seconds } from '../harness/core/define.ts';
-import { createRecorder } from '../harness/core/history.ts';
-import type { NodeFactory } from '../harness/core/node.ts';
-import type { Client, Scenario, Target } from '../harness/core/target.ts';
-import type { History, Json, Nanos, NodeId, VariantSettings } from '../harness/core/types.ts';
+import { linearizable } from '../checkers/consistency/linearizable.ts';
+import { createRecorder } from '../harness/core/history/history.ts';
+import { milliseconds, seconds } from '../harness/core/model/define.ts';
+import type { NodeFactory } from '../harness/core/model/node.ts';
+import type { Client, Scenario, Target } from '../harness/core/model/target.ts';
+import type { History, Json, Nanos, NodeId, VariantSettings } from '../harness/core/model/types.ts';
 import { runOnce } from '../harness/run/run.ts';
-import { nemeses } from '../harness/shipped.ts';
 import { createScheduler } from '../harness/sim/scheduler.ts';
 import { createSimWorld, type SimWorld } from '../harness/sim/world.ts';
+import { nemeses } from '../targets/catalogue.ts';
 import { consensus } from '../targets/mechanisms/consensus/patterns.ts';
 import { workloads } from '../workloads/index.ts';
 import { simulateSkeleton } from './skeleton.ts';

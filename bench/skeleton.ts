@@ -6,10 +6,10 @@
  * The leader never changes, so most of what makes the protocol hard is missing; what is left is what each
  * operation costs whatever is built around it: a request, an entry to each follower, a sync on each disk, the answers.
  */
-import type { Recorder } from '../harness/core/history.ts';
-import { createRandom } from '../harness/core/random.ts';
-import type { Nanos } from '../harness/core/types.ts';
-import { createDelay } from '../harness/sim/delay.ts';
+import type { Recorder } from '../harness/core/history/history.ts';
+import type { Nanos } from '../harness/core/model/types.ts';
+import { createRandom } from '../harness/core/util/random.ts';
+import { createDelay } from '../harness/sim/network/delay.ts';
 import { diskDefaults, networkDefaults } from '../harness/sim/options.ts';
 import { createScheduler } from '../harness/sim/scheduler.ts';
 

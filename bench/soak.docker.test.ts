@@ -1,6 +1,6 @@
 /** The short version of `soak.ts`. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { connectEngine } from '../harness/docker/engine.ts';
+import { connectEngine } from '../harness/docker/engine/engine.ts';
 import { type Compiled, compileController } from './soak/compile.ts';
 import { soak } from './soak/schedule.ts';
 

@@ -12,8 +12,8 @@
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { createRandom } from '../harness/core/random.ts';
-import { connectEngine, requireEngine } from '../harness/docker/engine.ts';
+import { createRandom } from '../harness/core/util/random.ts';
+import { connectEngine, requireEngine } from '../harness/docker/engine/engine.ts';
 import { compileController } from './soak/compile.ts';
 import { remainsOf, type Soaked, soak } from './soak/schedule.ts';
 

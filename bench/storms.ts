@@ -5,12 +5,12 @@
  * each run has other faults. The exit code is 1 where a run was convicted.
  */
 import { parseArgs } from 'node:util';
-import { seedText } from '../harness/core/random.ts';
-import type { Target } from '../harness/core/target.ts';
-import { circumstancesOf, flawsOf } from '../harness/run/circumstances.ts';
+import type { Target } from '../harness/core/model/target.ts';
+import { seedText } from '../harness/core/util/random.ts';
 import { runOnce } from '../harness/run/run.ts';
-import { nemeses, targets, workloads } from '../harness/shipped.ts';
+import { circumstancesOf, flawsOf } from '../harness/run/run-config.ts';
 import { presets } from '../nemeses/presets.ts';
+import { nemeses, targets, workloads } from '../targets/catalogue.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Finding } from '../harness/core/finding.ts';
+import type { Finding } from '../harness/core/model/finding.ts';
 import { renderClaims } from '../reports/html/render.ts';
 import { atMost, compared, grows, shrinks } from './comparisons.ts';
 import { counterexample, type Evidence } from './evidence.ts';

@@ -1,6 +1,6 @@
 /** Experiments that read one number off runs which differ in one thing. */
 
-import type { Scenario } from '../harness/core/pattern.ts';
+import type { Scenario } from '../harness/core/model/pattern.ts';
 import { percent } from '../targets/compositions/checkers/figures.ts';
 import { type Evidence, inTurn, seeds, verdictOf } from './evidence.ts';
 import type { Gauge } from './gauges.ts';

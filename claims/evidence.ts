@@ -1,7 +1,7 @@
 /** What speaks to a row: a measurement, or the reason why there is none. */
 
-import type { ClaimVerdict } from '../harness/core/claims.ts';
-import type { Finding } from '../harness/core/finding.ts';
+import type { ClaimVerdict } from '../harness/core/model/claims.ts';
+import type { Finding } from '../harness/core/model/finding.ts';
 
 /** @param stored findings of runs on containers */
 export type Evidence = (stored: readonly Finding[]) => Promise<ClaimVerdict>;

@@ -1,8 +1,8 @@
 /** What is read off a run, as one number. NaN where the run does not show it. */
 
-import { seconds } from '../harness/core/define.ts';
-import { increasesOf, quantile } from '../harness/core/series.ts';
-import type { History, Nanos, Operation } from '../harness/core/types.ts';
+import { increasesOf, quantile } from '../harness/core/measure/series.ts';
+import { seconds } from '../harness/core/model/define.ts';
+import type { History, Nanos, Operation } from '../harness/core/model/types.ts';
 import { callsBetween, isOk, shareOf, tookMs } from '../targets/compositions/checkers/figures.ts';
 import { notesOf } from '../targets/mechanisms/parts/notes.ts';
 

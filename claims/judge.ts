@@ -1,8 +1,8 @@
 /** From the rows to their verdicts. An experiment that speaks to several rows is made once. */
 
-import type { ClaimVerdict, JudgedClaim } from '../harness/core/claims.ts';
-import { assert } from '../harness/core/errors.ts';
-import type { Finding } from '../harness/core/finding.ts';
+import type { ClaimVerdict, JudgedClaim } from '../harness/core/model/claims.ts';
+import type { Finding } from '../harness/core/model/finding.ts';
+import { assert } from '../harness/core/util/errors.ts';
 import { cacheRows } from './chapters/cache.ts';
 import { compositionRows } from './chapters/compositions.ts';
 import { consensusRows } from './chapters/consensus.ts';

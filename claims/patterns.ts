@@ -1,11 +1,11 @@
 /** Evidence from failure patterns: their flaws, controls, signals, resolutions and claims. */
 
-import { defined } from '../harness/core/defined.ts';
-import { assert } from '../harness/core/errors.ts';
-import type { Flaw } from '../harness/core/pattern.ts';
-import type { History, Nanos, VariantSettings } from '../harness/core/types.ts';
-import type { Anomaly, Validity } from '../harness/core/verdict.ts';
-import { appliedAt, documented } from '../harness/suite/document.ts';
+import type { Flaw } from '../harness/core/model/pattern.ts';
+import type { History, Nanos, VariantSettings } from '../harness/core/model/types.ts';
+import type { Anomaly, Validity } from '../harness/core/model/verdict.ts';
+import { defined } from '../harness/core/util/defined.ts';
+import { assert } from '../harness/core/util/errors.ts';
+import { appliedAt, documented } from '../harness/suite/results/resolutions.ts';
 import { type Evidence, inTurn, seeds, verdictOf } from './evidence.ts';
 import { changed, type FlawName, fixed, flawed, type PatternSetup, type Run, run, type Setup } from './setups.ts';
 

@@ -1,7 +1,7 @@
 /** The rows of `claims.tsv`: the statements of the document in its order, model-labelled. */
 
 import { readFileSync } from 'node:fs';
-import type { ClaimVerdict, JudgedClaim } from '../harness/core/claims.ts';
+import type { ClaimVerdict, JudgedClaim } from '../harness/core/model/claims.ts';
 
 export interface Row extends Omit<JudgedClaim, keyof ClaimVerdict> {
   /** How it could be tried. */

@@ -1,14 +1,14 @@
 /** What an experiment runs in the simulator: a variant of a pattern, or a target under a load of its own. */
 
-import { milliseconds, seconds } from '../harness/core/define.ts';
-import { assert } from '../harness/core/errors.ts';
-import type { NodeFactory } from '../harness/core/node.ts';
-import type { FaultRule, Scenario } from '../harness/core/pattern.ts';
-import type { Target, Workload } from '../harness/core/target.ts';
-import type { JsonObject } from '../harness/core/types.ts';
-import { circumstancesOf, flawsOf, type VariantName } from '../harness/run/circumstances.ts';
+import { milliseconds, seconds } from '../harness/core/model/define.ts';
+import type { NodeFactory } from '../harness/core/model/node.ts';
+import type { FaultRule, Scenario } from '../harness/core/model/pattern.ts';
+import type { Target, Workload } from '../harness/core/model/target.ts';
+import type { JsonObject } from '../harness/core/model/types.ts';
+import { assert } from '../harness/core/util/errors.ts';
 import { type FullRunResult, type RunOptions, runOnce } from '../harness/run/run.ts';
-import { nemeses, targets, workloads } from '../harness/shipped.ts';
+import { circumstancesOf, flawsOf, type VariantName } from '../harness/run/run-config.ts';
+import { nemeses, targets, workloads } from '../targets/catalogue.ts';
 import { usual } from '../targets/mechanisms/parts/scenario.ts';
 import { createService } from '../targets/mechanisms/parts/service.ts';
 

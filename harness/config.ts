@@ -1,9 +1,9 @@
 /**
  * What `pitchpole.config.ts` may say: targets of one's own, and defaults for the settings of the command line.
  */
-import type { Nemesis } from './core/cluster.ts';
-import type { FaultPlan, Target, Workload } from './core/target.ts';
-import type { WorldKind } from './core/types.ts';
+import type { Nemesis } from './core/faults/cluster.ts';
+import type { FaultPlan, Target, Workload } from './core/model/target.ts';
+import type { WorldKind } from './core/model/types.ts';
 
 export interface Config {
   /** Systems and mechanisms of one's own; they stand beside those that ship with pitchpole, under their `name`. */

@@ -1,8 +1,8 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Connection } from './core/target.ts';
-import type { Completion, Invocation } from './core/types.ts';
+import type { Connection } from './core/model/target.ts';
+import type { Completion, Invocation } from './core/model/types.ts';
 import { type HttpActions, httpClient } from './http-client.ts';
 
 /** Answers with the status that the path names, and keeps what is put. */

@@ -4,9 +4,9 @@
  * What an answer means is decided here, once. A 4xx was refused and a refused connection never made: both certainly did not
  * happen. After a 5xx, a time-out or a broken connection nobody knows, unless it was only a read.
  */
-import { promisedClient } from './core/define.ts';
-import type { ClientFactory } from './core/target.ts';
-import type { Completion, Invocation, Json } from './core/types.ts';
+import { promisedClient } from './core/model/define.ts';
+import type { ClientFactory } from './core/model/target.ts';
+import type { Completion, Invocation, Json } from './core/model/types.ts';
 
 export interface HttpRequests {
   /** What the node answers: JSON as its value, any other text as it is, and null for 404. */

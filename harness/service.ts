@@ -4,12 +4,12 @@
  *
  * It has no known bug, so there is nothing to reproduce. Each fault is a pattern of its own, which the service must hold.
  */
-import { milliseconds, seconds } from './core/define.ts';
-import { defined } from './core/defined.ts';
-import { HarnessError } from './core/errors.ts';
-import type { ClientFactory, FailurePattern, FaultPlan, Scenario, System, Target } from './core/target.ts';
-import type { NodeId, VariantSettings } from './core/types.ts';
-import type { Checker } from './core/verdict.ts';
+import { milliseconds, seconds } from './core/model/define.ts';
+import type { ClientFactory, FailurePattern, FaultPlan, Scenario, System, Target } from './core/model/target.ts';
+import type { NodeId, VariantSettings } from './core/model/types.ts';
+import type { Checker } from './core/model/verdict.ts';
+import { defined } from './core/util/defined.ts';
+import { HarnessError } from './core/util/errors.ts';
 import type { HttpClient } from './http-client.ts';
 
 export interface Service extends Pick<System, 'container' | 'helpers' | 'image' | 'inspect' | 'ready'> {

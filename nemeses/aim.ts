@@ -4,9 +4,9 @@
  * Who is primary is asked of the nodes themselves, at that moment, and asked again for a
  * while when nobody says so; a cluster without a primary is skipped, not hit blindly.
  */
-import type { Cluster, DefinedNemesis, FaultContext, Heal } from '../harness/core/cluster.ts';
-import { defineNemesis } from '../harness/core/define.ts';
-import type { JsonObject, Nanos, NodeId } from '../harness/core/types.ts';
+import type { Cluster, DefinedNemesis, FaultContext, Heal } from '../harness/core/faults/cluster.ts';
+import { defineNemesis } from '../harness/core/model/define.ts';
+import type { JsonObject, Nanos, NodeId } from '../harness/core/model/types.ts';
 import { choiceOption, durationOption, numberOption, stringOption } from './options.ts';
 
 /** The names of all options that are read here. */

@@ -5,10 +5,10 @@
  * Options besides those of `aim`: `mode` (`jump`, `strobe`), `offsetMs` (drawn up to this far, forwards or backwards;
  * 10 000), `direction` (`either`, `forwards`, `backwards`), `everyMs` (strobe, 100).
  */
-import type { FaultContext } from '../harness/core/cluster.ts';
-import { defineNemesis } from '../harness/core/define.ts';
-import type { Random } from '../harness/core/random.ts';
-import type { Nanos, NodeId } from '../harness/core/types.ts';
+import type { FaultContext } from '../harness/core/faults/cluster.ts';
+import { defineNemesis } from '../harness/core/model/define.ts';
+import type { Nanos, NodeId } from '../harness/core/model/types.ts';
+import type { Random } from '../harness/core/util/random.ts';
 import { aim, aimOptions, endOf } from './aim.ts';
 import { choiceOption, durationOption, numberOption } from './options.ts';
 

@@ -5,7 +5,7 @@
  * Options besides those of `aim` (`role` is `dependency` where nothing is said, `target` is `all`): `failureRate` (0…1),
  * `latencyMs`; both 0 where left out, which is also what the nodes are told at the end.
  */
-import { defineNemesis } from '../harness/core/define.ts';
+import { defineNemesis } from '../harness/core/model/define.ts';
 import { aim, aimOptions } from './aim.ts';
 import { numberOption } from './options.ts';
 

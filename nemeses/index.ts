@@ -1,30 +1,31 @@
 // The nemeses that any target can use, by name. A new one is a file and a line; one that only a single target needs belongs to
 // that target (`Target.nemeses`).
-import { churn } from './churn.ts';
+
 import { clock, drift } from './clock.ts';
-import { clog, swizzle } from './clog.ts';
-import { connectionExhaustion } from './connections.ts';
-import { crashLoop } from './crash-loop.ts';
-import { crashPoint } from './crash-point.ts';
 import { dependency } from './dependency.ts';
-import { diskNemeses } from './disk.ts';
-import { bandwidth, corrupt, duplicate, loss, reorder, slow } from './disturb.ts';
-import { thunderingHerd } from './herd.ts';
-import { celebrity, hotKey } from './keys.ts';
-import { kill } from './kill.ts';
-import { cpu, files, memory } from './limits.ts';
-import { lull } from './lull.ts';
+import { crashPoint } from './disk/crash-point.ts';
+import { diskNemeses } from './disk/disk.ts';
+import { power } from './disk/power.ts';
+import { churn } from './lifecycle/churn.ts';
+import { crashLoop } from './lifecycle/crash-loop.ts';
+import { kill } from './lifecycle/kill.ts';
+import { cpu, files, memory } from './lifecycle/limits.ts';
+import { pause } from './lifecycle/pause.ts';
+import { rollingRestart, stop, wipe } from './lifecycle/stop.ts';
+import { upgrade } from './lifecycle/upgrade.ts';
+import { thunderingHerd } from './load/herd.ts';
+import { celebrity, hotKey } from './load/keys.ts';
+import { lull } from './load/lull.ts';
+import { overload } from './load/overload.ts';
 import { membership } from './membership.ts';
+import { clog, swizzle } from './network/clog.ts';
+import { connectionExhaustion } from './network/connections.ts';
+import { bandwidth, corrupt, duplicate, loss, reorder, slow } from './network/disturb.ts';
+import { partition } from './network/partition.ts';
+import { partitions } from './network/partitions.ts';
+import { reset } from './network/reset.ts';
+import { services } from './network/services.ts';
 import { operator } from './operator.ts';
-import { overload } from './overload.ts';
-import { partition } from './partition.ts';
-import { partitions } from './partitions.ts';
-import { pause } from './pause.ts';
-import { power } from './power.ts';
-import { reset } from './reset.ts';
-import { services } from './services.ts';
-import { rollingRestart, stop, wipe } from './stop.ts';
-import { upgrade } from './upgrade.ts';
 
 export const nemeses = {
   partition,

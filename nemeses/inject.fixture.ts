@@ -1,10 +1,18 @@
 /** A cluster that only writes down what is done to it: enough to see whom a nemesis hits, and what it takes back. */
 
-import type { ActiveFault, Capability, Cluster, FaultSpec, Grudge, Heal, Nemesis } from '../harness/core/cluster.ts';
-import { injectionOf } from '../harness/core/cluster.ts';
-import { methodsOf } from '../harness/core/cluster-methods.ts';
-import { createRandom } from '../harness/core/random.ts';
-import type { JsonObject, NodeId } from '../harness/core/types.ts';
+import type {
+  ActiveFault,
+  Capability,
+  Cluster,
+  FaultSpec,
+  Grudge,
+  Heal,
+  Nemesis,
+} from '../harness/core/faults/cluster.ts';
+import { injectionOf } from '../harness/core/faults/cluster.ts';
+import { methodsOf } from '../harness/core/faults/cluster-methods.ts';
+import type { JsonObject, NodeId } from '../harness/core/model/types.ts';
+import { createRandom } from '../harness/core/util/random.ts';
 
 export const nodesOf = (count: number): NodeId[] => Array.from({ length: count }, (_, index) => `n${index + 1}`);
 

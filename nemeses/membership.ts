@@ -8,9 +8,9 @@
  * one, then the other), or `random` (the default: any that there are nodes for). `target`: who leaves: `random` (the default)
  * or `primary`; `patienceMs` (2000): how long to wait for a primary.
  */
-import type { Administration, FaultContext } from '../harness/core/cluster.ts';
-import { defineNemesis } from '../harness/core/define.ts';
-import type { Evidence, NodeId } from '../harness/core/types.ts';
+import type { Administration, FaultContext } from '../harness/core/faults/cluster.ts';
+import { defineNemesis } from '../harness/core/model/define.ts';
+import type { Evidence, NodeId } from '../harness/core/model/types.ts';
 import { findPrimary } from './aim.ts';
 import { choiceOption } from './options.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { Grudge } from '../harness/core/cluster.ts';
-import { HarnessError } from '../harness/core/errors.ts';
-import type { JsonObject, NodeId } from '../harness/core/types.ts';
-import { nemeses } from '../harness/shipped.ts';
+import type { Grudge } from '../harness/core/faults/cluster.ts';
+import type { JsonObject, NodeId } from '../harness/core/model/types.ts';
+import { HarnessError } from '../harness/core/util/errors.ts';
+import { nemeses } from '../targets/catalogue.ts';
 import { drops, injectWith, nodesOf } from './inject.fixture.ts';
 
 describe('what is hit', () => {

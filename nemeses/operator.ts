@@ -4,8 +4,8 @@
  *
  * Options besides those of `aim` (`target` is `all` where nothing is said): `command`, and `undo`, the command that takes it back.
  */
-import { defineNemesis } from '../harness/core/define.ts';
-import type { JsonObject } from '../harness/core/types.ts';
+import { defineNemesis } from '../harness/core/model/define.ts';
+import type { JsonObject } from '../harness/core/model/types.ts';
 import { aim, aimOptions } from './aim.ts';
 import { objectOption } from './options.ts';
 

@@ -1,6 +1,7 @@
 /** How nemeses read their options, before anything is hit: some are of a kind that only they have. */
-import { optionReaders } from '../harness/core/options.ts';
-import type { JsonObject, Nanos } from '../harness/core/types.ts';
+
+import type { JsonObject, Nanos } from '../harness/core/model/types.ts';
+import { optionReaders } from '../harness/core/util/options.ts';
 
 export const { numberOption, stringOption, choiceOption, refuse } = optionReaders('nemesis');
 

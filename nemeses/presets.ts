@@ -5,8 +5,8 @@
  * time as in ten minutes of containers.
  */
 
-import { during, every, fault, mix, parallel, swarm } from '../harness/core/fault-plan.ts';
-import type { FaultPlan, Span } from '../harness/core/target.ts';
+import { during, every, fault, mix, parallel, swarm } from '../harness/core/faults/fault-plan.ts';
+import type { FaultPlan, Span } from '../harness/core/model/target.ts';
 
 /** From one `least`-th to one `most`-th of the run. */
 const share = (least: number, most: number): Span => ({ share: [1 / least, 1 / most] });

@@ -1,5 +1,5 @@
 /** The verdicts on the document's claims in words, for the terminal and the page. */
-import { type ClaimStatus, claimStatuses, type JudgedClaim } from '../harness/core/claims.ts';
+import { type ClaimStatus, claimStatuses, type JudgedClaim } from '../harness/core/model/claims.ts';
 import { countText, plural, visible } from './text.ts';
 
 export const claimWords: Readonly<

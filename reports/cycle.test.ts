@@ -1,7 +1,7 @@
 /** A cycle of transactions in every medium: in the terminal, and in the page, where nothing of it may become markup. */
 import { describe, expect, it } from 'vitest';
-import type { Finding, FlawFinding } from '../harness/core/finding.ts';
-import type { CycleStep } from '../harness/core/verdict.ts';
+import type { Finding, FlawFinding } from '../harness/core/model/finding.ts';
+import type { CycleStep } from '../harness/core/model/verdict.ts';
 import { fixtureFinding, fixtureSuite, hostileStrings } from './fixtures.ts';
 import { renderFinding } from './html/render.ts';
 import { createTerminalReporter } from './terminal.ts';

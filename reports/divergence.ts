@@ -1,5 +1,5 @@
 /** Where two runs of one seed part: the first operation or event that only one of them has, or has otherwise. */
-import type { History, Nanos, Operation } from '../harness/core/types.ts';
+import type { History, Nanos, Operation } from '../harness/core/model/types.ts';
 import { answerText, requestText } from './text.ts';
 
 export interface Divergence {

@@ -9,9 +9,8 @@ import type {
   RunResult,
   ShrunkRun,
   SuiteResult,
-} from '../harness/core/finding.ts';
-import { createRandom } from '../harness/core/random.ts';
-import type { Flaw, Scenario } from '../harness/core/target.ts';
+} from '../harness/core/model/finding.ts';
+import type { Flaw, Scenario } from '../harness/core/model/target.ts';
 import type {
   Completion,
   Fault,
@@ -20,8 +19,9 @@ import type {
   Observation,
   Operation,
   VariantSettings,
-} from '../harness/core/types.ts';
-import { type Anomaly, invalid, valid } from '../harness/core/verdict.ts';
+} from '../harness/core/model/types.ts';
+import { type Anomaly, invalid, valid } from '../harness/core/model/verdict.ts';
+import { createRandom } from '../harness/core/util/random.ts';
 
 const ms = 1_000_000;
 const nodes = ['n1', 'n2', 'n3'] as const;

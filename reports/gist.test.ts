@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { historyOf, ok } from '../checkers/history.fixture.ts';
-import type { Operation } from '../harness/core/types.ts';
+import { historyOf, ok } from '../checkers/lib/history.fixture.ts';
+import type { Operation } from '../harness/core/model/types.ts';
 import { membershipText, stepsText } from './gist.ts';
 
 it.each([

@@ -1,5 +1,5 @@
 /** Of an answer that is too long for its box in a picture, the part that proves the anomaly. */
-import type { Json, Operation } from '../harness/core/types.ts';
+import type { Json, Operation } from '../harness/core/model/types.ts';
 import { jsonText, plural, visible, wordsOf } from './text.ts';
 
 /** Lists up to this length are understood as they are. */

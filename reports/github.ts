@@ -4,8 +4,8 @@
  * Only what is not as expected is told in full. Whoever opens the summary in the morning looks for that, and for the command that
  * shows it again.
  */
-import type { Finding, SuiteResult } from '../harness/core/finding.ts';
-import { seedText } from '../harness/core/random.ts';
+import type { Finding, SuiteResult } from '../harness/core/model/finding.ts';
+import { seedText } from '../harness/core/util/random.ts';
 import { findingReplay, findingSentence, toldStatus, totalsOf } from './model.ts';
 import { durationText, plural, statusGlyphs, statusWords, type ToldStatus } from './text.ts';
 

@@ -6,7 +6,7 @@
  * its `message`, and Jenkins either.
  */
 import { stripVTControlCharacters } from 'node:util';
-import type { FindingStatus, SuiteResult } from '../harness/core/finding.ts';
+import type { FindingStatus, SuiteResult } from '../harness/core/model/finding.ts';
 import { findingReplay, findingSentence, statusOf } from './model.ts';
 import { statusWords } from './text.ts';
 

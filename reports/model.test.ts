@@ -1,9 +1,9 @@
 /** What the reports tell, apart from how it is drawn. */
 import { describe, expect, it } from 'vitest';
-import { historyOf, ok } from '../checkers/history.fixture.ts';
-import { type Finding, pointOfNoReturn } from '../harness/core/finding.ts';
-import { type Bin, binsOf, recoveriesOf } from '../harness/core/series.ts';
-import type { Json } from '../harness/core/types.ts';
+import { historyOf, ok } from '../checkers/lib/history.fixture.ts';
+import { type Bin, binsOf, recoveriesOf } from '../harness/core/measure/series.ts';
+import { type Finding, pointOfNoReturn } from '../harness/core/model/finding.ts';
+import type { Json } from '../harness/core/model/types.ts';
 import { fixtureFinding, fixtureHistory, fixtureSuite } from './fixtures.ts';
 import { renderFinding } from './html/render.ts';
 import { findingPage, findingSentence, toldStatus } from './model.ts';

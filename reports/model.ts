@@ -3,7 +3,6 @@
  * a terminal are poured from the same jug.
  */
 
-import { defined } from '../harness/core/defined.ts';
 import {
   type ClaimFinding,
   type Finding,
@@ -14,13 +13,14 @@ import {
   runName,
   type ShrunkRun,
   type SuiteResult,
-} from '../harness/core/finding.ts';
-import { seedText } from '../harness/core/random.ts';
-import { configFlags, shellWord } from '../harness/core/shell.ts';
-import type { StabilityMap } from '../harness/core/stability.ts';
-import type { DocumentCard } from '../harness/core/target.ts';
-import type { Nanos, WorldKind } from '../harness/core/types.ts';
-import { abstentionsOf, type CycleStep, measuresOf } from '../harness/core/verdict.ts';
+} from '../harness/core/model/finding.ts';
+import type { StabilityMap } from '../harness/core/model/stability.ts';
+import type { DocumentCard } from '../harness/core/model/target.ts';
+import type { Nanos, WorldKind } from '../harness/core/model/types.ts';
+import { abstentionsOf, type CycleStep, measuresOf } from '../harness/core/model/verdict.ts';
+import { defined } from '../harness/core/util/defined.ts';
+import { seedText } from '../harness/core/util/random.ts';
+import { configFlags, shellWord } from '../harness/core/util/shell.ts';
 import { type Divergence, divergenceOf } from './divergence.ts';
 import { anomalyOf, type RunPage, runPage } from './run-page.ts';
 import type { Summary } from './summary.ts';

@@ -1,6 +1,6 @@
 /** What `pitchpole mutate` found, for a terminal: the mutants that nobody convicted, in the order in which they deserve a look. */
 import { Chalk, type ChalkInstance } from 'chalk';
-import { type MutantResult, type MutantStatus, type MutationResult, scoreOf } from '../harness/core/mutants.ts';
+import { type MutantResult, type MutantStatus, type MutationResult, scoreOf } from '../harness/core/model/mutants.ts';
 import type { Screen } from './reporter.ts';
 import { countText, durationText, plural, replayCommand } from './text.ts';
 

@@ -2,8 +2,8 @@
  * What a reporter is told while a suite runs, and the screen it may write on. The screen is a value that is passed in:
  * nothing in this folder looks at `process.stdout`, so every line can be tested.
  */
-import type { Finding, Shard, SuiteResult } from '../harness/core/finding.ts';
-import type { WorldKind } from '../harness/core/types.ts';
+import type { Finding, Shard, SuiteResult } from '../harness/core/model/finding.ts';
+import type { WorldKind } from '../harness/core/model/types.ts';
 
 export interface Screen {
   write(text: string): void;

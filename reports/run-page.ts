@@ -5,12 +5,13 @@
  * Of those left out the page still knows when they were called, when they returned and how. Rates counted
  * from a part would tell of a system that stood still.
  */
-import { defined } from '../harness/core/defined.ts';
-import type { FlawFinding, RunResult } from '../harness/core/finding.ts';
-import { seedText } from '../harness/core/random.ts';
-import { type Outcome, recoveriesOf } from '../harness/core/series.ts';
-import type { History, Nanos, NodeId, Operation } from '../harness/core/types.ts';
-import type { Anomaly, Validity } from '../harness/core/verdict.ts';
+
+import { type Outcome, recoveriesOf } from '../harness/core/measure/series.ts';
+import type { FlawFinding, RunResult } from '../harness/core/model/finding.ts';
+import type { History, Nanos, NodeId, Operation } from '../harness/core/model/types.ts';
+import type { Anomaly, Validity } from '../harness/core/model/verdict.ts';
+import { defined } from '../harness/core/util/defined.ts';
+import { seedText } from '../harness/core/util/random.ts';
 import { mainAnomaly, type Summary, summarize } from './summary.ts';
 import { type Shown, sentence, visible } from './text.ts';
 

@@ -4,7 +4,7 @@
  *
  * This shows less of the same run; it does not run a smaller one. What is left out is counted.
  */
-import { deathsOf } from '../harness/core/deaths.ts';
+import { deathsOf } from '../harness/core/measure/deaths.ts';
 import {
   assembledNote,
   type Fault,
@@ -13,8 +13,8 @@ import {
   type Nanos,
   type NodeId,
   type Operation,
-} from '../harness/core/types.ts';
-import type { Anomaly } from '../harness/core/verdict.ts';
+} from '../harness/core/model/types.ts';
+import type { Anomaly } from '../harness/core/model/verdict.ts';
 import { jsonText, wordsOf } from './text.ts';
 
 export interface Summary {

@@ -14,8 +14,8 @@ import {
   runName,
   type SuiteResult,
   shardText,
-} from '../harness/core/finding.ts';
-import { seedText } from '../harness/core/random.ts';
+} from '../harness/core/model/finding.ts';
+import { seedText } from '../harness/core/util/random.ts';
 import {
   abstentions,
   findingReplay,

@@ -6,12 +6,12 @@
  * markup). Control characters are shown as what they are.
  */
 
-import type { FindingStatus } from '../harness/core/finding.ts';
-import { seedText } from '../harness/core/random.ts';
-import { configFlags, shellWord } from '../harness/core/shell.ts';
-import type { Documentation } from '../harness/core/target.ts';
-import type { Json, JsonObject, Nanos, Operation, WorldKind } from '../harness/core/types.ts';
-import type { CycleStep, Validity } from '../harness/core/verdict.ts';
+import type { FindingStatus } from '../harness/core/model/finding.ts';
+import type { Documentation } from '../harness/core/model/target.ts';
+import type { Json, JsonObject, Nanos, Operation, WorldKind } from '../harness/core/model/types.ts';
+import type { CycleStep, Validity } from '../harness/core/model/verdict.ts';
+import { seedText } from '../harness/core/util/random.ts';
+import { configFlags, shellWord } from '../harness/core/util/shell.ts';
 
 export type VariantName = 'flawed' | 'fixed';
 

@@ -20,7 +20,7 @@ run('node_modules/typescript/bin/tsc', '-b', 'tsconfig.build.json');
 
 // A container holds Node and nothing else, so these two carry all that they import.
 await build({
-  entryPoints: { entry: 'harness/cli/container-entry.ts', agent: 'harness/docker/agent.ts' },
+  entryPoints: { entry: 'cli/container-entry.ts', agent: 'harness/docker/agent.ts' },
   outdir: 'dist/container',
   bundle: true,
   platform: 'node',
@@ -52,7 +52,7 @@ run('reports/html/build.mjs');
 
 copyFileSync('claims/claims.tsv', 'dist/claims/claims.tsv');
 
-chmodSync('dist/harness/cli/main.js', 0o755);
+chmodSync('dist/cli/main.js', 0o755);
 
 function run(script, ...args) {
   const { status } = spawnSync(process.execPath, [script, ...args], { stdio: 'inherit' });

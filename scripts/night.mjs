@@ -6,7 +6,7 @@ import { node, runStages, vitest } from './stages.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
-const pitchpole = (...words) => node('dist/harness/cli/main.js', ...words);
+const pitchpole = (...words) => node('dist/cli/main.js', ...words);
 const tsx = (...words) => node('node_modules/tsx/dist/cli.mjs', ...words);
 const first = (...statuses) => statuses.find((status) => status !== 0) ?? 0;
 

@@ -21,7 +21,7 @@ try {
     '--out',
     results,
   ];
-  const { status } = spawnSync(process.execPath, ['--import', 'tsx', 'harness/cli/main.ts', ...run], {
+  const { status } = spawnSync(process.execPath, ['--import', 'tsx', 'cli/main.ts', ...run], {
     stdio: 'inherit',
   });
   if (status !== 0) throw new Error(`the run ended with ${status}`);

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { clientProgram } from '../harness/index.ts';
+import { clientProgram } from '../api/index.ts';
 import { runRegister } from './testing/loopback.ts';
 import { root } from './testing/program.ts';
 

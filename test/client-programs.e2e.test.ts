@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { clientProgram } from '../harness/index.ts';
+import { clientProgram } from '../api/index.ts';
 import { runRegister } from './testing/loopback.ts';
 import { root } from './testing/program.ts';
 
@@ -32,7 +32,7 @@ test('whoever is killed with -9 leaves no client program behind', async () => {
     "(line) => { const { id } = JSON.parse(line); if (id) console.log(JSON.stringify({ id, type: 'ok', output: process.pid })); }";
   const program = `require('node:readline').createInterface({ input: process.stdin }).on('line', ${answer}); setInterval(() => {}, 1000);`;
   const tester = `
-    import { clientProgram } from ${JSON.stringify(join(root, 'dist/harness/index.js'))};
+    import { clientProgram } from ${JSON.stringify(join(root, 'dist/api/index.js'))};
     const connection = { node: 'n1', nodes: ['n1'], address: () => 'a:1', after() {} };
     const client = clientProgram([process.execPath, '-e', ${JSON.stringify(program)}])(connection, {});
     client.invoke({ action: 'read', input: null }, ({ output }) => console.log(output));

@@ -5,12 +5,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { checkers } from '../checkers/index.ts';
-import { models } from '../checkers/models.ts';
-import { transactionWorkloads } from '../checkers/transactions.ts';
-import { seconds } from '../harness/core/define.ts';
-import { nemesesOf } from '../harness/core/fault-plan.ts';
-import { createRandom } from '../harness/core/random.ts';
-import type { DocumentCard, FailurePattern } from '../harness/core/target.ts';
+import { models } from '../checkers/models/models.ts';
+import { transactionWorkloads } from '../checkers/transactions/transactions.ts';
+import { nemesesOf } from '../harness/core/faults/fault-plan.ts';
+import { seconds } from '../harness/core/model/define.ts';
+import type { DocumentCard, FailurePattern } from '../harness/core/model/target.ts';
+import { createRandom } from '../harness/core/util/random.ts';
 import { parseHistory } from '../harness/histories/store.ts';
 import {
   nemeses,

@@ -1,11 +1,11 @@
 /** Crash points of a run: each is where it was counted, the reference survives them, and who acknowledges too early does not. */
 import { describe, expect, it } from 'vitest';
-import { seconds } from '../harness/core/define.ts';
-import type { FaultPlan } from '../harness/core/target.ts';
+import { seconds } from '../harness/core/model/define.ts';
+import type { FaultPlan } from '../harness/core/model/target.ts';
 import { runOnce, type WorldFactory } from '../harness/run/run.ts';
-import { type CrashPointOfRun, crashPointsOf, evenly, tryPoints } from '../harness/suite/crash-points.ts';
-import { type CrashTrials, tryCrashes } from '../harness/suite/crash-trials.ts';
-import { createPool } from '../harness/suite/pool.ts';
+import { type CrashPointOfRun, crashPointsOf, evenly, tryPoints } from '../harness/suite/crash/crash-points.ts';
+import { type CrashTrials, tryCrashes } from '../harness/suite/crash/crash-trials.ts';
+import { createPool } from '../harness/suite/workers/pool.ts';
 import { nemeses, targets, twins, type VariantRun, workloads } from './testing/registries.ts';
 
 const seed = 1;

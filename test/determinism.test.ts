@@ -3,8 +3,8 @@
  * flaw under its own faults, and for a target under every nemesis.
  */
 import { describe, expect, it } from 'vitest';
-import { seconds } from '../harness/core/define.ts';
-import type { Scenario } from '../harness/core/target.ts';
+import { seconds } from '../harness/core/model/define.ts';
+import type { Scenario } from '../harness/core/model/target.ts';
 import { nemeses, oneFault, runVariant, short, twins, type VariantRun } from './testing/registries.ts';
 
 const seed = 0x5eed1a7e;

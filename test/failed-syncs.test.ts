@@ -3,12 +3,12 @@
  * was to carry over loses it.
  */
 import { expect, test } from 'vitest';
-import { milliseconds, seconds } from '../harness/core/define.ts';
-import type { FaultRule, Scenario, Target } from '../harness/core/target.ts';
-import type { VariantSettings } from '../harness/core/types.ts';
-import { scenarioOf } from '../harness/run/circumstances.ts';
+import { milliseconds, seconds } from '../harness/core/model/define.ts';
+import type { FaultRule, Scenario, Target } from '../harness/core/model/target.ts';
+import type { VariantSettings } from '../harness/core/model/types.ts';
 import * as notebooks from '../harness/run/notebook.fixture.ts';
 import { type FullRunResult, runOnce } from '../harness/run/run.ts';
+import { scenarioOf } from '../harness/run/run-config.ts';
 import { nemeses } from '../nemeses/index.ts';
 import { common } from '../targets/mechanisms/consensus/patterns/scenario.ts';
 import { consensus } from '../targets/mechanisms/consensus/patterns.ts';

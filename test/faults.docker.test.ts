@@ -2,9 +2,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { Capability } from '../harness/core/cluster.ts';
-import { createRecorder } from '../harness/core/history.ts';
-import { connectEngine } from '../harness/docker/engine.ts';
+import type { Capability } from '../harness/core/faults/cluster.ts';
+import { createRecorder } from '../harness/core/history/history.ts';
+import { connectEngine } from '../harness/docker/engine/engine.ts';
 import { leavingsOf } from '../harness/docker/testing/leavings.ts';
 import { createDockerWorld, type DockerWorld } from '../harness/docker/world.ts';
 import { checks } from './faults/conformance.ts';

@@ -1,7 +1,7 @@
 /** Every fault of the simulator, by what a node feels of it. The containers' variant is `faults.docker.test.ts`. */
 import { expect, it } from 'vitest';
-import type { Capability } from '../harness/core/cluster.ts';
-import { createRecorder } from '../harness/core/history.ts';
+import type { Capability } from '../harness/core/faults/cluster.ts';
+import { createRecorder } from '../harness/core/history/history.ts';
 import { createSimWorld } from '../harness/sim/world.ts';
 import { checks } from './faults/conformance.ts';
 import { probe } from './faults/probe.ts';

@@ -1,11 +1,11 @@
 /** Bits that flip in what a node has written: the log's reference tells of each, and who compares no checksums is convicted. */
 import { expect, test } from 'vitest';
-import { seconds } from '../harness/core/define.ts';
-import type { FaultPlan, Flaw, Target } from '../harness/core/target.ts';
-import { scenarioOf, variantOf } from '../harness/run/circumstances.ts';
+import { seconds } from '../harness/core/model/define.ts';
+import type { FaultPlan, Flaw, Target } from '../harness/core/model/target.ts';
 import { runOnce, type WorldFactory } from '../harness/run/run.ts';
-import { nemeses, targets, workloads } from '../harness/shipped.ts';
-import { flipPointsOf } from '../harness/suite/flip-points.ts';
+import { scenarioOf, variantOf } from '../harness/run/run-config.ts';
+import { flipPointsOf } from '../harness/suite/crash/flip-points.ts';
+import { nemeses, targets, workloads } from '../targets/catalogue.ts';
 
 const target: Target = targets.log;
 const flaw = target.patterns.flatMap(({ flaws }) => flaws).find(({ name }) => name === 'no-checksum') as Flaw;

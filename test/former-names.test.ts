@@ -1,7 +1,5 @@
 /** A project that was written for the first release: its types, functions, flags, variables and config keys have the names of then. */
 import { expect, it } from 'vitest';
-import { settle, table } from '../harness/cli/options.ts';
-import { runProgram } from '../harness/cli/program.ts';
 import {
   type Config,
   type DiskSpoil,
@@ -20,7 +18,9 @@ import {
   type Variant,
   type Weather,
   weather,
-} from '../harness/index.ts';
+} from '../api/index.ts';
+import { settle, table } from '../cli/options/options.ts';
+import { runProgram } from '../cli/program.ts';
 import { notebook, workloads } from '../harness/run/notebook.fixture.ts';
 import { quiet, run } from '../harness/run/run.fixture.ts';
 import { presets } from '../nemeses/presets.ts';

@@ -1,11 +1,11 @@
 /** The second phase of a run: a majority is healed, the others are gone for good, and whoever is left must serve. */
 import { expect, test } from 'vitest';
-import { progress } from '../checkers/progress.ts';
-import { milliseconds, seconds } from '../harness/core/define.ts';
+import { progress } from '../checkers/availability/progress.ts';
+import { milliseconds, seconds } from '../harness/core/model/define.ts';
 import * as notebooks from '../harness/run/notebook.fixture.ts';
 import type { FullRunResult } from '../harness/run/run.ts';
 import { runOnce } from '../harness/run/run.ts';
-import { nemeses } from '../harness/shipped.ts';
+import { nemeses } from '../targets/catalogue.ts';
 import { common } from '../targets/mechanisms/consensus/patterns/scenario.ts';
 import { consensus } from '../targets/mechanisms/consensus/patterns.ts';
 import { workloads } from '../workloads/index.ts';

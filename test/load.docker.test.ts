@@ -1,7 +1,7 @@
 /** Every fault of load on containers, by the operations that come of it. The simulator's variant is `load.test.ts`. */
 import { expect, it } from 'vitest';
 import { runOnce } from '../harness/run/run.ts';
-import { nemeses } from '../harness/shipped.ts';
+import { nemeses } from '../targets/catalogue.ts';
 import { consensus } from '../targets/mechanisms/consensus/patterns.ts';
 import { workloads } from '../workloads/index.ts';
 import { loadFaults, loadScenario } from './faults/load.ts';

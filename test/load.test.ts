@@ -1,9 +1,9 @@
 /** Every fault of load in the simulator, by the operations that come of it. The containers' variant is `load.docker.test.ts`. */
 import { describe, expect, it } from 'vitest';
-import type { Scenario } from '../harness/core/target.ts';
+import type { Scenario } from '../harness/core/model/target.ts';
 import { runOnce } from '../harness/run/run.ts';
 import { scriptOf } from '../harness/run/script.ts';
-import { nemeses } from '../harness/shipped.ts';
+import { nemeses } from '../targets/catalogue.ts';
 import { consensus } from '../targets/mechanisms/consensus/patterns.ts';
 import { workloads } from '../workloads/index.ts';
 import { loadFaults, loadScenario, rate } from './faults/load.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { MutationResult } from '../harness/core/mutants.ts';
+import type { MutationResult } from '../harness/core/model/mutants.ts';
 import { stepsOf } from './testing/page.ts';
 import { run } from './testing/program.ts';
 

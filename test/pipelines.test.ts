@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { typeIn } from '../harness/cli/testing/type.ts';
+import { typeIn } from '../cli/testing/type.ts';
 import { readSuite } from '../harness/histories/store.ts';
 import { root } from './testing/program.ts';
 

@@ -8,8 +8,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { connectEngine } from '../harness/docker/engine.ts';
-import { baseImage } from '../harness/docker/images.ts';
+import { connectEngine } from '../harness/docker/engine/engine.ts';
+import { baseImage } from '../harness/docker/images/images.ts';
 import { root, run } from './testing/program.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-release-'));
@@ -42,7 +42,7 @@ createServer((request, response) => {
 `;
 
 const config = `
-import { checkers, defineConfig, defineService, httpClient, seconds } from '${join(root, 'dist/harness/index.js')}';
+import { checkers, defineConfig, defineService, httpClient, seconds } from '${join(root, 'dist/api/index.js')}';
 const upgradeTo = (image) => [{ nemesis: 'upgrade', options: { image, back: 'no' }, first: seconds(2), lasts: seconds(4), times: 1 }];
 const store = defineService({
   name: 'store',

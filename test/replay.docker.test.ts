@@ -1,11 +1,11 @@
 /** From the simulator to containers: what convicts a flaw in virtual time convicts it in real time too. */
 import { expect, test } from 'vitest';
-import type { History } from '../harness/core/types.ts';
-import { injectedOf, judgeElsewhere } from '../harness/run/elsewhere.ts';
+import type { History } from '../harness/core/model/types.ts';
+import { injectedOf, judgeElsewhere } from '../harness/run/cross-backend-replay.ts';
 import { originOf, replay } from '../harness/run/replay.ts';
-import { nemeses } from '../harness/shipped.ts';
-import { runScript } from '../harness/suite/seeded-script.ts';
-import { type ShrinkOptions, shrink } from '../harness/suite/shrink.ts';
+import { runScript } from '../harness/suite/shrink/seeded-script.ts';
+import { type ShrinkOptions, shrink } from '../harness/suite/shrink/shrink.ts';
+import { nemeses } from '../targets/catalogue.ts';
 import { targets } from '../targets/index.ts';
 import { unsyncedLogPattern } from '../targets/mechanisms/consensus/patterns/unsynced-log.ts';
 import { workloads } from '../workloads/index.ts';

@@ -9,16 +9,17 @@
  * the load are checked too, against the list; false: only what is lost, doubled or never written counts), `lossWithinMs` (a failover may
  * cost what the old primary acknowledged in its last so many milliseconds; 0: nothing), and `distribution` (`keys.ts`).
  */
-import { type DataLossOptions, dataLoss } from '../checkers/data-loss.ts';
-import { linearizable } from '../checkers/linearizable.ts';
-import { defineWorkload } from '../harness/core/define.ts';
-import type { Generator } from '../harness/core/generator.ts';
-import { stagger } from '../harness/core/generators.ts';
-import type { Skew } from '../harness/core/skew.ts';
-import type { WorkloadPlan } from '../harness/core/target.ts';
-import type { JsonObject } from '../harness/core/types.ts';
-import { drawKey, finalReads, type KeyPlan, keyed, keyName, keysOf, skewOf } from './keys.ts';
-import { booleanOption, numberOption } from './options.ts';
+
+import { linearizable } from '../checkers/consistency/linearizable.ts';
+import { type DataLossOptions, dataLoss } from '../checkers/durability/data-loss.ts';
+import type { Generator } from '../harness/core/generators/generator.ts';
+import { stagger } from '../harness/core/generators/generators.ts';
+import type { Skew } from '../harness/core/generators/skew.ts';
+import { defineWorkload } from '../harness/core/model/define.ts';
+import type { WorkloadPlan } from '../harness/core/model/target.ts';
+import type { JsonObject } from '../harness/core/model/types.ts';
+import { drawKey, finalReads, type KeyPlan, keyed, keyName, keysOf, skewOf } from './lib/keys.ts';
+import { booleanOption, numberOption } from './lib/options.ts';
 
 export const append = defineWorkload({
   name: 'append',

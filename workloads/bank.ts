@@ -7,16 +7,16 @@
  *
  * Options: `accounts` (8), `readShare` (0.2), `most` (in one transfer, 10), `mayBeNegative` (false).
  */
-import { conservation } from '../checkers/conservation.ts';
-import { transfers } from '../checkers/transfers.ts';
-import { defineWorkload } from '../harness/core/define.ts';
-import { defined } from '../harness/core/defined.ts';
-import type { Generator } from '../harness/core/generator.ts';
-import { stagger, transform } from '../harness/core/generators.ts';
-import type { Random } from '../harness/core/random.ts';
-import type { Invocation, JsonObject } from '../harness/core/types.ts';
-import { finalReads } from './keys.ts';
-import { numberOption } from './options.ts';
+import { conservation } from '../checkers/transactions/conservation.ts';
+import { transfers } from '../checkers/transactions/transfers.ts';
+import type { Generator } from '../harness/core/generators/generator.ts';
+import { stagger, transform } from '../harness/core/generators/generators.ts';
+import { defineWorkload } from '../harness/core/model/define.ts';
+import type { Invocation, JsonObject } from '../harness/core/model/types.ts';
+import { defined } from '../harness/core/util/defined.ts';
+import type { Random } from '../harness/core/util/random.ts';
+import { finalReads } from './lib/keys.ts';
+import { numberOption } from './lib/options.ts';
 
 /** What each account has at first. */
 export const initialBalance = 100;

@@ -9,12 +9,13 @@
  *
  * Options: `from` (role of the nodes that are asked, `caller`), `to` (role of the instances, `dependency`), `badShare` (0).
  */
-import { defineWorkload } from '../harness/core/define.ts';
-import type { Generator } from '../harness/core/generator.ts';
-import { openLoop } from '../harness/core/generators.ts';
-import type { WorkloadPlan } from '../harness/core/target.ts';
-import type { NodeId } from '../harness/core/types.ts';
-import { numberOption, stringOption } from './options.ts';
+
+import type { Generator } from '../harness/core/generators/generator.ts';
+import { openLoop } from '../harness/core/generators/generators.ts';
+import { defineWorkload } from '../harness/core/model/define.ts';
+import type { WorkloadPlan } from '../harness/core/model/target.ts';
+import type { NodeId } from '../harness/core/model/types.ts';
+import { numberOption, stringOption } from './lib/options.ts';
 
 export const calls = defineWorkload({
   name: 'calls',

@@ -6,13 +6,13 @@
  *
  * Options: `readShare` (0.3), `largest` (5, the largest number that is added), `convergeWithinMs` (10000).
  */
-import { counterSums } from '../checkers/counter-sums.ts';
-import { defineWorkload } from '../harness/core/define.ts';
-import type { Generator } from '../harness/core/generator.ts';
-import { stagger } from '../harness/core/generators.ts';
-import type { Workload } from '../harness/core/target.ts';
-import { agreedReads } from './agreed-reads.ts';
-import { numberOption } from './options.ts';
+import { counterSums } from '../checkers/consistency/counter-sums.ts';
+import type { Generator } from '../harness/core/generators/generator.ts';
+import { stagger } from '../harness/core/generators/generators.ts';
+import { defineWorkload } from '../harness/core/model/define.ts';
+import type { Workload } from '../harness/core/model/target.ts';
+import { agreedReads } from './lib/agreed-reads.ts';
+import { numberOption } from './lib/options.ts';
 
 const counting = (name: string, signed: boolean, about: string): Workload =>
   defineWorkload({

@@ -6,14 +6,14 @@
  *
  * Options: `atLeastOnce` (false: true allows repeats), `quietMs` (0: for so long before the end of the load nothing is sent).
  */
-import { dataLoss } from '../checkers/data-loss.ts';
-import { defineWorkload, milliseconds, seconds } from '../harness/core/define.ts';
-import type { Generator } from '../harness/core/generator.ts';
-import { concat, sleep, stagger, timeLimit } from '../harness/core/generators.ts';
-import { untilOk } from '../harness/core/generators-apart.ts';
-import type { Json, Operation } from '../harness/core/types.ts';
-import type { Checker } from '../harness/core/verdict.ts';
-import { booleanOption, numberOption } from './options.ts';
+import { dataLoss } from '../checkers/durability/data-loss.ts';
+import type { Generator } from '../harness/core/generators/generator.ts';
+import { concat, sleep, stagger, timeLimit } from '../harness/core/generators/generators.ts';
+import { untilOk } from '../harness/core/generators/generators-by-thread.ts';
+import { defineWorkload, milliseconds, seconds } from '../harness/core/model/define.ts';
+import type { Json, Operation } from '../harness/core/model/types.ts';
+import type { Checker } from '../harness/core/model/verdict.ts';
+import { booleanOption, numberOption } from './lib/options.ts';
 
 export const deliveries = defineWorkload({
   name: 'deliveries',

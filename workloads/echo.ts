@@ -4,10 +4,10 @@
  *
  * Action: `echo` (input: a text that is used once; output: what came back).
  */
-import { echoes } from '../checkers/echoes.ts';
-import { defineWorkload } from '../harness/core/define.ts';
-import type { Generator } from '../harness/core/generator.ts';
-import { stagger } from '../harness/core/generators.ts';
+import { echoes } from '../checkers/consistency/echoes.ts';
+import type { Generator } from '../harness/core/generators/generator.ts';
+import { stagger } from '../harness/core/generators/generators.ts';
+import { defineWorkload } from '../harness/core/model/define.ts';
 
 export const echo = defineWorkload({
   name: 'echo',

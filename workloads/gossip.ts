@@ -6,13 +6,13 @@
  *
  * Options: `readShare` (of `broadcast` 0.5, of `g-set` 0.2), `convergeWithinMs` (10000): how long the last reads wait for all nodes to say the same.
  */
-import { convergence } from '../checkers/convergence.ts';
-import { defineWorkload } from '../harness/core/define.ts';
-import type { Generator } from '../harness/core/generator.ts';
-import { stagger } from '../harness/core/generators.ts';
-import type { Workload } from '../harness/core/target.ts';
-import { agreedReads } from './agreed-reads.ts';
-import { numberOption } from './options.ts';
+import { convergence } from '../checkers/consistency/convergence.ts';
+import type { Generator } from '../harness/core/generators/generator.ts';
+import { stagger } from '../harness/core/generators/generators.ts';
+import { defineWorkload } from '../harness/core/model/define.ts';
+import type { Workload } from '../harness/core/model/target.ts';
+import { agreedReads } from './lib/agreed-reads.ts';
+import { numberOption } from './lib/options.ts';
 
 const converging = (name: string, action: 'broadcast' | 'add', about: string, reads = 0.2): Workload =>
   defineWorkload({

@@ -10,16 +10,16 @@
  * Options: `keys` (in use at one time, 2), `writesPerKey` (16, as in Maelstrom, then a fresh key takes its place),
  * `retains` (of each log so many of the newest messages are always kept; all), `distribution` of sends (`keys.ts`), `convergeWithinMs` (10000): how long the last reads wait for all nodes to show as much.
  */
-import { kafka as logs } from '../checkers/kafka.ts';
-import { defineWorkload } from '../harness/core/define.ts';
-import type { Generator } from '../harness/core/generator.ts';
-import { stagger } from '../harness/core/generators.ts';
-import type { Skew } from '../harness/core/skew.ts';
-import type { WorkloadPlan } from '../harness/core/target.ts';
-import type { Invocation } from '../harness/core/types.ts';
-import { drawKey, type KeyPlan, keyed, keyName, skewOf } from './keys.ts';
-import { lastPolls } from './last-polls.ts';
-import { numberOption } from './options.ts';
+import { kafka as logs } from '../checkers/durability/kafka.ts';
+import type { Generator } from '../harness/core/generators/generator.ts';
+import { stagger } from '../harness/core/generators/generators.ts';
+import type { Skew } from '../harness/core/generators/skew.ts';
+import { defineWorkload } from '../harness/core/model/define.ts';
+import type { WorkloadPlan } from '../harness/core/model/target.ts';
+import type { Invocation } from '../harness/core/model/types.ts';
+import { drawKey, type KeyPlan, keyed, keyName, skewOf } from './lib/keys.ts';
+import { lastPolls } from './lib/last-polls.ts';
+import { numberOption } from './lib/options.ts';
 
 export const kafka = defineWorkload({
   name: 'kafka',

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Completion, Json } from '../harness/core/types.ts';
-import { drive, planOf } from './drive.fixture.ts';
+import type { Completion, Json } from '../harness/core/model/types.ts';
+import { drive, planOf } from './lib/drive.fixture.ts';
 import { linKv } from './lin-kv.ts';
 
 test('every cas of lin-kv is from a whole number, though nobody knows the key or it is not there', () => {

@@ -6,9 +6,10 @@
  * that is still written mostly hides it. And no `cas` is from null, since all values are whole numbers in Maelstrom: the first
  * one of a key is from 0, which no key ever holds, and later ones are writes until somebody has heard what is there.
  */
-import { defineWorkload } from '../harness/core/define.ts';
-import { transform } from '../harness/core/generators.ts';
-import type { Invocation, Json } from '../harness/core/types.ts';
+
+import { transform } from '../harness/core/generators/generators.ts';
+import { defineWorkload } from '../harness/core/model/define.ts';
+import type { Invocation, Json } from '../harness/core/model/types.ts';
 import { registers } from './register.ts';
 
 const linear = registers({ live: 5, operationsPerKey: 20, revisit: 0.3 });

@@ -7,17 +7,17 @@
  * Options: `keys` (3), `ttlMs` (600), `ordered` (false; true: everybody takes the lock with the smaller name first, so that nobody
  * waits in a circle), `holder` and `resource` (roles, as of `lock`).
  */
-import { deadlock } from '../checkers/deadlock.ts';
-import { mutualExclusion } from '../checkers/mutual-exclusion.ts';
-import { defineWorkload } from '../harness/core/define.ts';
-import type { Generator } from '../harness/core/generator.ts';
-import { stagger } from '../harness/core/generators.ts';
-import type { Random } from '../harness/core/random.ts';
-import type { WorkloadPlan } from '../harness/core/target.ts';
-import type { NodeId } from '../harness/core/types.ts';
+import { deadlock } from '../checkers/coordination/deadlock.ts';
+import { mutualExclusion } from '../checkers/coordination/mutual-exclusion.ts';
+import type { Generator } from '../harness/core/generators/generator.ts';
+import { stagger } from '../harness/core/generators/generators.ts';
+import { defineWorkload } from '../harness/core/model/define.ts';
+import type { WorkloadPlan } from '../harness/core/model/target.ts';
+import type { NodeId } from '../harness/core/model/types.ts';
+import type { Random } from '../harness/core/util/random.ts';
 import { nodesOf } from './calls.ts';
-import { finalReads, keyName } from './keys.ts';
-import { numberOption, stringOption } from './options.ts';
+import { finalReads, keyName } from './lib/keys.ts';
+import { numberOption, stringOption } from './lib/options.ts';
 
 export const lockPairs = defineWorkload({
   name: 'lock-pairs',

@@ -10,16 +10,16 @@
  * Options: `keys` (1), `ttlMs` (600), `writes` (in one critical section, at most, 3), `holder` and `resource` (roles of the
  * nodes that are asked to hold and to be read), and `distribution` (`keys.ts`).
  */
-import { mutualExclusion } from '../checkers/mutual-exclusion.ts';
-import { defineWorkload } from '../harness/core/define.ts';
-import type { Generator, Step } from '../harness/core/generator.ts';
-import { stagger } from '../harness/core/generators.ts';
-import type { Skew } from '../harness/core/skew.ts';
-import type { WorkloadPlan } from '../harness/core/target.ts';
-import type { Json, NodeId } from '../harness/core/types.ts';
+import { mutualExclusion } from '../checkers/coordination/mutual-exclusion.ts';
+import type { Generator, Step } from '../harness/core/generators/generator.ts';
+import { stagger } from '../harness/core/generators/generators.ts';
+import type { Skew } from '../harness/core/generators/skew.ts';
+import { defineWorkload } from '../harness/core/model/define.ts';
+import type { WorkloadPlan } from '../harness/core/model/target.ts';
+import type { Json, NodeId } from '../harness/core/model/types.ts';
 import { nodesOf } from './calls.ts';
-import { drawKey, finalReads, keyName, skewOf } from './keys.ts';
-import { numberOption, stringOption } from './options.ts';
+import { drawKey, finalReads, keyName, skewOf } from './lib/keys.ts';
+import { numberOption, stringOption } from './lib/options.ts';
 
 export const lock = defineWorkload({
   name: 'lock',

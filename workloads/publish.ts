@@ -4,17 +4,17 @@
  *
  * Options: `keys` (6), `producer` and `consumer` (roles of the nodes that are asked).
  */
-import { effects } from '../checkers/effects.ts';
-import { defineWorkload } from '../harness/core/define.ts';
-import { defined } from '../harness/core/defined.ts';
-import type { Generator } from '../harness/core/generator.ts';
-import { stagger, transform } from '../harness/core/generators.ts';
-import type { Skew } from '../harness/core/skew.ts';
-import type { NodeId } from '../harness/core/types.ts';
+import { effects } from '../checkers/durability/effects.ts';
+import type { Generator } from '../harness/core/generators/generator.ts';
+import { stagger, transform } from '../harness/core/generators/generators.ts';
+import type { Skew } from '../harness/core/generators/skew.ts';
+import { defineWorkload } from '../harness/core/model/define.ts';
+import type { NodeId } from '../harness/core/model/types.ts';
+import { defined } from '../harness/core/util/defined.ts';
 import { nodesOf } from './calls.ts';
-import { drawKey, finalReads, keyed, keyName, skewOf } from './keys.ts';
-import { lastRounds } from './last-rounds.ts';
-import { numberOption, stringOption } from './options.ts';
+import { drawKey, finalReads, keyed, keyName, skewOf } from './lib/keys.ts';
+import { lastRounds } from './lib/last-rounds.ts';
+import { numberOption, stringOption } from './lib/options.ts';
 
 const defaultKeys = 6;
 

@@ -13,15 +13,15 @@
  * that go to any key there has been, also one that is written no more), and `distribution` (`keys.ts`).
  */
 
-import { defineWorkload } from '../harness/core/define.ts';
-import type { Generator } from '../harness/core/generator.ts';
-import { stagger } from '../harness/core/generators.ts';
-import type { Skew } from '../harness/core/skew.ts';
-import type { WorkloadPlan } from '../harness/core/target.ts';
-import type { Invocation, Json } from '../harness/core/types.ts';
-import { hasCas, promisedBy } from './consistency.ts';
-import { drawKey, finalReads, type KeyPlan, keyed, keyName, keysOf, skewOf } from './keys.ts';
-import { numberOption } from './options.ts';
+import type { Generator } from '../harness/core/generators/generator.ts';
+import { stagger } from '../harness/core/generators/generators.ts';
+import type { Skew } from '../harness/core/generators/skew.ts';
+import { defineWorkload } from '../harness/core/model/define.ts';
+import type { WorkloadPlan } from '../harness/core/model/target.ts';
+import type { Invocation, Json } from '../harness/core/model/types.ts';
+import { hasCas, promisedBy } from './lib/consistency.ts';
+import { drawKey, finalReads, type KeyPlan, keyed, keyName, keysOf, skewOf } from './lib/keys.ts';
+import { numberOption } from './lib/options.ts';
 
 /** What the options are where nothing is said makes the difference between workloads of this kind. */
 export const registers = (defaults: RegisterDefaults) => ({

@@ -3,20 +3,20 @@
  *
  * Actions: `write` (key: the row; input: its number, or null to remove it), `read` (output: the number, or null), and `find`
  * (input: `[from, to]`; output: `[number, row]` of every row within, smallest number first, as the index tells it). No number is
- * written twice. Rows are linearizable one by one, and every search agrees with what they held (`checkers/rows.ts`).
+ * written twice. Rows are linearizable one by one, and every search agrees with what they held (`checkers/consistency/rows.ts`).
  *
  * Options: `rows` (40), `readShare` (0.2), `findShare` (0.2), `removeShare` (0.15).
  */
-import { linearizable } from '../checkers/linearizable.ts';
-import { rows as rowsChecker } from '../checkers/rows.ts';
-import { defineWorkload } from '../harness/core/define.ts';
-import { defined } from '../harness/core/defined.ts';
-import type { Generator } from '../harness/core/generator.ts';
-import { concat, stagger, transform } from '../harness/core/generators.ts';
-import type { Skew } from '../harness/core/skew.ts';
-import type { Invocation, JsonObject } from '../harness/core/types.ts';
-import { drawKey, finalReads, keyed, keyName, skewOf } from './keys.ts';
-import { numberOption } from './options.ts';
+import { linearizable } from '../checkers/consistency/linearizable.ts';
+import { rows as rowsChecker } from '../checkers/consistency/rows.ts';
+import type { Generator } from '../harness/core/generators/generator.ts';
+import { concat, stagger, transform } from '../harness/core/generators/generators.ts';
+import type { Skew } from '../harness/core/generators/skew.ts';
+import { defineWorkload } from '../harness/core/model/define.ts';
+import type { Invocation, JsonObject } from '../harness/core/model/types.ts';
+import { defined } from '../harness/core/util/defined.ts';
+import { drawKey, finalReads, keyed, keyName, skewOf } from './lib/keys.ts';
+import { numberOption } from './lib/options.ts';
 
 export const rows = defineWorkload({
   name: 'rows',

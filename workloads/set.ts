@@ -8,13 +8,14 @@
  * Options: those of `append`; `linearizable` is false by default, since a read of many members is not always promised to
  * be one instant.
  */
-import { dataLoss } from '../checkers/data-loss.ts';
-import { linearizable } from '../checkers/linearizable.ts';
-import { defineWorkload } from '../harness/core/define.ts';
-import { stagger } from '../harness/core/generators.ts';
+
+import { linearizable } from '../checkers/consistency/linearizable.ts';
+import { dataLoss } from '../checkers/durability/data-loss.ts';
+import { stagger } from '../harness/core/generators/generators.ts';
+import { defineWorkload } from '../harness/core/model/define.ts';
 import { growingKeys, growth, lossOption } from './append.ts';
-import { finalReads, keyed } from './keys.ts';
-import { booleanOption } from './options.ts';
+import { finalReads, keyed } from './lib/keys.ts';
+import { booleanOption } from './lib/options.ts';
 
 export const set = defineWorkload({
   name: 'set',

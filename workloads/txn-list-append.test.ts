@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { historyOf, info, ok } from '../checkers/history.fixture.ts';
-import type { Completion, Invocation, Json } from '../harness/core/types.ts';
-import { drive, planOf } from './drive.fixture.ts';
+import { historyOf, info, ok } from '../checkers/lib/history.fixture.ts';
+import type { Completion, Invocation, Json } from '../harness/core/model/types.ts';
+import { drive, planOf } from './lib/drive.fixture.ts';
 import { txnListAppend } from './txn-list-append.ts';
 
 type Step = readonly ['append' | 'r', string, Json];

@@ -7,9 +7,9 @@
  *
  * Options: those of `txn-steps.ts`.
  */
-import { transactional } from '../checkers/transactional.ts';
-import { defineWorkload } from '../harness/core/define.ts';
-import { levelsOf, transactionsOf } from './txn-steps.ts';
+import { transactional } from '../checkers/transactions/transactional.ts';
+import { defineWorkload } from '../harness/core/model/define.ts';
+import { levelsOf, transactionsOf } from './lib/txn-steps.ts';
 
 export const txnListAppend = defineWorkload({
   name: 'txn-list-append',

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { historyOf, ok } from '../checkers/history.fixture.ts';
-import type { Invocation, Json } from '../harness/core/types.ts';
-import { drive, planOf } from './drive.fixture.ts';
+import { historyOf, ok } from '../checkers/lib/history.fixture.ts';
+import type { Invocation, Json } from '../harness/core/model/types.ts';
+import { drive, planOf } from './lib/drive.fixture.ts';
 import { txnRwRegister } from './txn-rw-register.ts';
 
 type Step = readonly ['w' | 'r', string, Json];

@@ -10,9 +10,9 @@
  * output is the same with what was read in place of null, and null where nothing was written. Options: those of
  * `txn-steps.ts`.
  */
-import { transactional } from '../checkers/transactional.ts';
-import { defineWorkload } from '../harness/core/define.ts';
-import { levelsOf, transactionsOf } from './txn-steps.ts';
+import { transactional } from '../checkers/transactions/transactional.ts';
+import { defineWorkload } from '../harness/core/model/define.ts';
+import { levelsOf, transactionsOf } from './lib/txn-steps.ts';
 
 export const txnRwRegister = defineWorkload({
   name: 'txn-rw-register',

@@ -3,10 +3,10 @@
  *
  * Action: `generate` (no input; output: an id of any kind).
  */
-import { uniqueIds as unique } from '../checkers/unique-ids.ts';
-import { defineWorkload } from '../harness/core/define.ts';
-import type { Generator } from '../harness/core/generator.ts';
-import { stagger } from '../harness/core/generators.ts';
+import { uniqueIds as unique } from '../checkers/consistency/unique-ids.ts';
+import type { Generator } from '../harness/core/generators/generator.ts';
+import { stagger } from '../harness/core/generators/generators.ts';
+import { defineWorkload } from '../harness/core/model/define.ts';
 
 export const uniqueIds = defineWorkload({
   name: 'unique-ids',

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { HarnessError } from '../harness/core/errors.ts';
-import type { Completion, Invocation, Json } from '../harness/core/types.ts';
-import { drive, planOf } from './drive.fixture.ts';
+import type { Completion, Invocation, Json } from '../harness/core/model/types.ts';
+import { HarnessError } from '../harness/core/util/errors.ts';
 import { workloads } from './index.ts';
+import { drive, planOf } from './lib/drive.fixture.ts';
 
 const { append, calls, lock, register, set } = workloads;
 

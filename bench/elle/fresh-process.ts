@@ -15,7 +15,7 @@ import {
   type Transaction,
 } from 'pitchpole/elle-ts';
 import { simulateLists, simulateRegisters } from '../../checkers/elle/src/testing/database.ts';
-import { appendsOf } from '../../checkers/transactions.ts';
+import { appendsOf } from '../../checkers/transactions/transactions.ts';
 import { readEdn } from '../../harness/histories/formats/edn.ts';
 import { sourceOf } from '../../harness/histories/formats/source.ts';
 import { dataFolder } from '../../harness/histories/formats/testing/data-set.ts';

@@ -3,13 +3,13 @@
  * then a few crash points. It is bundled with the reference that has the bug.
  */
 
-import type { RunResult } from '../../harness/core/finding.ts';
-import type { Target } from '../../harness/core/target.ts';
-import { circumstancesOf, flawsOf, type Overrides, seedOf } from '../../harness/run/circumstances.ts';
+import type { RunResult } from '../../harness/core/model/finding.ts';
+import type { Target } from '../../harness/core/model/target.ts';
 import type { NamedFlaw } from '../../harness/run/registry.ts';
 import { type RunOptions, runOnce } from '../../harness/run/run.ts';
-import { nemeses, targets, workloads } from '../../harness/shipped.ts';
-import { tryCrashes } from '../../harness/suite/crash-trials.ts';
+import { circumstancesOf, flawsOf, type Overrides, seedOf } from '../../harness/run/run-config.ts';
+import { tryCrashes } from '../../harness/suite/crash/crash-trials.ts';
+import { nemeses, targets, workloads } from '../../targets/catalogue.ts';
 
 export interface Trial {
   readonly runs: number;

@@ -41,7 +41,7 @@ export async function compileController(): Promise<Compiled> {
     }),
     build({
       ...common,
-      entryPoints: { entry: source('harness/cli/container-entry.ts'), agent: source('harness/docker/agent.ts') },
+      entryPoints: { entry: source('cli/container-entry.ts'), agent: source('harness/docker/agent.ts') },
       outdir: join(folder, 'container'),
     }),
   ]);

@@ -2,12 +2,13 @@
  * One random schedule on containers, for `bench/soak.ts`, which may kill it at any moment. Its argument is the seed; its
  * last line on stdout says how the run went.
  */
-import { milliseconds, seconds } from '../../harness/core/define.ts';
-import { every, fault, mix } from '../../harness/core/fault-plan.ts';
-import type { FaultPlan } from '../../harness/core/target.ts';
+
+import { every, fault, mix } from '../../harness/core/faults/fault-plan.ts';
+import { milliseconds, seconds } from '../../harness/core/model/define.ts';
+import type { FaultPlan } from '../../harness/core/model/target.ts';
 import { runOnce } from '../../harness/run/run.ts';
-import { nemeses } from '../../harness/shipped.ts';
 import { presets } from '../../nemeses/presets.ts';
+import { nemeses } from '../../targets/catalogue.ts';
 import { common } from '../../targets/mechanisms/consensus/patterns/scenario.ts';
 import { consensus } from '../../targets/mechanisms/consensus/patterns.ts';
 import { workloads } from '../../workloads/index.ts';

@@ -8,8 +8,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Engine } from '../../harness/docker/engine.ts';
-import { findLeavings, sweep } from '../../harness/docker/sweep.ts';
+import type { Engine } from '../../harness/docker/engine/engine.ts';
+import { findLeavings, sweep } from '../../harness/docker/engine/sweep.ts';
 import { leavingsOf } from '../../harness/docker/testing/leavings.ts';
 import { tracesOf } from '../../harness/docker/testing/traces.ts';
 

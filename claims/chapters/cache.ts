@@ -1,7 +1,7 @@
 /** M11: Cache. */
 
-import { seconds } from '../../harness/core/define.ts';
-import type { Scenario } from '../../harness/core/pattern.ts';
+import { seconds } from '../../harness/core/model/define.ts';
+import type { Scenario } from '../../harness/core/model/pattern.ts';
 import { callsBetween, shareOf } from '../../targets/compositions/checkers/figures.ts';
 import { allAs, numbered } from '../../targets/compositions/parts/host.ts';
 import { field } from '../../targets/mechanisms/parts/fields.ts';

@@ -1,6 +1,6 @@
 /** The cascade, the rules of composition, and the templates. */
 
-import { seconds } from '../../harness/core/define.ts';
+import { seconds } from '../../harness/core/model/define.ts';
 import { compared } from '../comparisons.ts';
 import { advice, rowsOf, untried } from '../evidence.ts';
 import { total } from '../gauges.ts';

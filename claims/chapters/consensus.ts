@@ -1,8 +1,8 @@
 /** M5: Consensus. */
 
-import { seconds } from '../../harness/core/define.ts';
-import type { Scenario } from '../../harness/core/pattern.ts';
-import { increasesOf } from '../../harness/core/series.ts';
+import { increasesOf } from '../../harness/core/measure/series.ts';
+import { seconds } from '../../harness/core/model/define.ts';
+import type { Scenario } from '../../harness/core/model/pattern.ts';
 import { roundsOf } from '../../targets/mechanisms/parts/leaders.ts';
 import { atMost, compared, grows, onlyTold, rises, shrinks, stops, varying } from '../comparisons.ts';
 import { advice, beyond, needs, remarked, rowsOf, untried } from '../evidence.ts';

@@ -1,6 +1,6 @@
 /** M1: Partitioning. */
 
-import { metricsOf } from '../../harness/core/series.ts';
+import { metricsOf } from '../../harness/core/measure/series.ts';
 import { compared, grows, onlyTold, ratio, shrinks, varying } from '../comparisons.ts';
 import { advice, beyond, type Evidence, needs, remarked, rowsOf, untried } from '../evidence.ts';
 import { failures, type Gauge, greatest, latency, messagesPerCall, peak, throughput } from '../gauges.ts';

@@ -1,8 +1,8 @@
 /** M12: Proxy and load balancer. */
 
-import { seconds } from '../../harness/core/define.ts';
-import type { Scenario } from '../../harness/core/pattern.ts';
-import { quantile } from '../../harness/core/series.ts';
+import { quantile } from '../../harness/core/measure/series.ts';
+import { seconds } from '../../harness/core/model/define.ts';
+import type { Scenario } from '../../harness/core/model/pattern.ts';
 import { callsBetween, shareOf } from '../../targets/compositions/checkers/figures.ts';
 import { field, numberField } from '../../targets/mechanisms/parts/fields.ts';
 import { atMost, compared, grows, rises, shrinks, varying } from '../comparisons.ts';

@@ -1,6 +1,6 @@
 /** The table "Failure Recovery Times". A time is read as a limit, and judged only where the document gives the time-outs that lead to it. */
 
-import { seconds } from '../../harness/core/define.ts';
+import { seconds } from '../../harness/core/model/define.ts';
 import { notesOf } from '../../targets/mechanisms/parts/notes.ts';
 import { atMost, compared, onlyTold, type Rule } from '../comparisons.ts';
 import { counterexample, rating, remarked, rowsOf, untried } from '../evidence.ts';

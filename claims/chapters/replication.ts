@@ -1,6 +1,6 @@
 /** M2: Replication. */
 
-import { seconds } from '../../harness/core/define.ts';
+import { seconds } from '../../harness/core/model/define.ts';
 import { compared, grows, ratio, varying } from '../comparisons.ts';
 import { advice, beyond, needs, remarked, rowsOf, untried } from '../evidence.ts';
 import { peak, servedInFault, throughput } from '../gauges.ts';

@@ -1,6 +1,6 @@
 /** The tables "Mechanism Selection": whether a choice does what it is chosen for. Which of two is the first choice is not measured. */
 
-import { seconds } from '../../harness/core/define.ts';
+import { seconds } from '../../harness/core/model/define.ts';
 import { compared, grows, ratio, shrinks, varying } from '../comparisons.ts';
 import { counterexample, remarked, rowsOf, untried } from '../evidence.ts';
 import { latency, throughput, untilWell } from '../gauges.ts';

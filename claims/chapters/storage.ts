@@ -1,6 +1,6 @@
 /** The short chapters on what keeps and orders data: log, quorum, events, lock, snapshot, index, stream. */
 
-import { milliseconds, seconds } from '../../harness/core/define.ts';
+import { milliseconds, seconds } from '../../harness/core/model/define.ts';
 import { notesOf } from '../../targets/mechanisms/parts/notes.ts';
 import { atMost, compared, grows, ratio, shrinks, stops, varying } from '../comparisons.ts';
 import { remarked, rowsOf, untried } from '../evidence.ts';

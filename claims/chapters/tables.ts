@@ -1,6 +1,6 @@
 /** The tables "Scaling Limits" and "Performance Characteristics". */
 
-import { quantile } from '../../harness/core/series.ts';
+import { quantile } from '../../harness/core/measure/series.ts';
 import { notesOf } from '../../targets/mechanisms/parts/notes.ts';
 import { atMost, compared, grows, onlyTold, ratio } from '../comparisons.ts';
 import { beyond, counterexample, type Evidence, rating, remarked, rowsOf, untried } from '../evidence.ts';

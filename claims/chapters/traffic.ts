@@ -1,6 +1,6 @@
 /** The short chapters on what guards and shapes requests: fan-out, retry, circuit breaker, bulkhead, rate limit, batch, sampling, shadow. */
 
-import { seconds } from '../../harness/core/define.ts';
+import { seconds } from '../../harness/core/model/define.ts';
 import { numberField } from '../../targets/mechanisms/parts/fields.ts';
 import { atMost, compared, grows, ratio, shrinks, varying } from '../comparisons.ts';
 import { counterexample, remarked, rowsOf, untried } from '../evidence.ts';

@@ -6,13 +6,22 @@ import { createInterface } from 'node:readline';
 import { PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
-import { HarnessError } from '../core/errors.ts';
-import type { Evidence } from '../core/types.ts';
+import type { Evidence } from '../core/model/types.ts';
+import { HarnessError } from '../core/util/errors.ts';
 import { type AgentReply, type AgentRequest, mostSilentMs } from './agent/protocol.ts';
 import { agentProgram } from './bundle.ts';
-import { type Engine, engineSocket, gone, ownerLabel, partLabel, reasonOf, runLabel, statusOf } from './engine.ts';
-import { fateOf, owner } from './owner.ts';
-import { tarball } from './tarball.ts';
+import {
+  type Engine,
+  engineSocket,
+  gone,
+  ownerLabel,
+  partLabel,
+  reasonOf,
+  runLabel,
+  statusOf,
+} from './engine/engine.ts';
+import { fateOf, owner } from './engine/owner.ts';
+import { tarball } from './images/tarball.ts';
 
 export interface AgentLink {
   ask(request: AgentRequest): Promise<AgentReply>;

@@ -14,7 +14,7 @@ import { openJournal } from './agent/journal.ts';
 import { createLane } from './agent/lane.ts';
 import { type AgentReply, type AgentRequest, mostSilentMs } from './agent/protocol.ts';
 import { removeRun } from './agent/removal.ts';
-import { reason } from './agent/words.ts';
+import { reason } from './agent/tool-errors.ts';
 
 /** How long the engine may still be at work for a controller that is dead. */
 const latecomersMs = 1_500;

@@ -7,7 +7,7 @@ import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type { BuildFailure, Plugin } from 'esbuild';
-import { HarnessError } from '../core/errors.ts';
+import { HarnessError } from '../core/util/errors.ts';
 
 const built = import.meta.url.endsWith('.js');
 const cache = new Map<string, Promise<string>>();
@@ -23,7 +23,7 @@ export const agentProgram = (): Promise<string> =>
 export const nodeProgram = (file?: string): Promise<string> =>
   file === undefined && built
     ? ready('entry')
-    : bundled(file ?? fileURLToPath(new URL('../cli/container-entry.ts', import.meta.url)));
+    : bundled(file ?? fileURLToPath(new URL('../../cli/container-entry.ts', import.meta.url)));
 
 const ready = (name: string): Promise<string> =>
   readFile(new URL(`../../container/${name}.js`, import.meta.url), 'utf8');
@@ -63,7 +63,7 @@ const ownPackage: Plugin = {
     // From the sources nothing may be built.
     const source = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
     const sources: Readonly<Record<string, string>> = {
-      pitchpole: source('../index.ts'),
+      pitchpole: source('../../api/index.ts'),
       'pitchpole/porcupine-ts': source('../../checkers/porcupine/src/index.ts'),
       'pitchpole/elle-ts': source('../../checkers/elle/src/index.ts'),
     };

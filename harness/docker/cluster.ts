@@ -7,26 +7,26 @@
  */
 
 import { setTimeout as pause } from 'node:timers/promises';
-import { caughtUp } from '../core/caught-up.ts';
-import type { Cluster } from '../core/cluster.ts';
-import { methodsOf } from '../core/cluster-methods.ts';
-import { wordsOf } from '../core/errors.ts';
-import { type FaultTable, injectFrom } from '../core/faults.ts';
-import { createAdministration } from '../core/membership.ts';
-import type { Reply, System } from '../core/target.ts';
-import type { Evidence, Json, JsonObject, Nanos, NodeId } from '../core/types.ts';
+import { caughtUp } from '../core/faults/caught-up.ts';
+import type { Cluster } from '../core/faults/cluster.ts';
+import { methodsOf } from '../core/faults/cluster-methods.ts';
+import { type FaultTable, injectFrom } from '../core/faults/faults.ts';
+import { createAdministration } from '../core/faults/membership.ts';
+import type { Reply, System } from '../core/model/target.ts';
+import type { Evidence, Json, JsonObject, Nanos, NodeId } from '../core/model/types.ts';
+import { wordsOf } from '../core/util/errors.ts';
 import { impossible } from './agent/protocol.ts';
-import { capabilitiesOf } from './capabilities.ts';
-import { connectionFaults } from './connection-faults.ts';
-import type { ContainerNode } from './container-node.ts';
 import { ports } from './entry/settings.ts';
-import { asking } from './http.ts';
-import { type ClusterParts, createInjector } from './injector.ts';
-import { inspectionOf } from './inspection.ts';
-import { lifeFaults } from './life-faults.ts';
-import { createLimits } from './limit-faults.ts';
-import { machineFaults } from './machine-faults.ts';
-import { networkFaults } from './network-faults.ts';
+import { capabilitiesOf } from './faults/capabilities.ts';
+import { connectionFaults } from './faults/connection-faults.ts';
+import { type ClusterParts, createInjector } from './faults/injector.ts';
+import { createLimits } from './faults/limit-faults.ts';
+import { machineFaults } from './faults/machine-faults.ts';
+import { networkFaults } from './faults/network-faults.ts';
+import { lifeFaults } from './faults/process-faults.ts';
+import type { ContainerNode } from './nodes/container-node.ts';
+import { asking } from './nodes/http.ts';
+import { inspectionOf } from './nodes/inspection.ts';
 
 /** Promotions and their like take seconds on a busy machine. */
 const controlWithinMs = 20_000;

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test } from 'vitest';
-import { connectEngine, partLabel, runLabel } from './engine.ts';
-import { findLeavings, sweep } from './sweep.ts';
+import { connectEngine, partLabel, runLabel } from './engine/engine.ts';
+import { findLeavings, sweep } from './engine/sweep.ts';
 import { leavingsOf } from './testing/leavings.ts';
 import { createToyWorld } from './testing/toy-world.ts';
 

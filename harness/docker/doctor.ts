@@ -4,17 +4,17 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { defined } from '../core/defined.ts';
-import { membershipMeans } from '../core/membership.ts';
-import type { ImageRecipe } from '../core/target.ts';
-import type { WorldKind } from '../core/types.ts';
-import { diskFaultKinds, diskFaults } from './agent/disk-faults.ts';
+import { membershipMeans } from '../core/faults/membership.ts';
+import type { ImageRecipe } from '../core/model/target.ts';
+import type { WorldKind } from '../core/model/types.ts';
+import { defined } from '../core/util/defined.ts';
+import { diskFaultKinds, diskFaults } from './agent/disk/disk-faults.ts';
 import { type Abilities, type Ability, type AbilityName, impossible } from './agent/protocol.ts';
 import { startAgent } from './agent-link.ts';
-import { byEngine } from './capabilities.ts';
-import { connectEngine, type Engine, reasonOf, requireEngine } from './engine.ts';
-import { baseImage, foreignImage, targetImage } from './images.ts';
-import { findLeavings, type Leaving, sweep } from './sweep.ts';
+import { connectEngine, type Engine, reasonOf, requireEngine } from './engine/engine.ts';
+import { findLeavings, type Leaving, sweep } from './engine/sweep.ts';
+import { byEngine } from './faults/capabilities.ts';
+import { baseImage, foreignImage, targetImage } from './images/images.ts';
 
 export interface Diagnosis {
   readonly name: string;

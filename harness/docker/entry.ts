@@ -7,9 +7,9 @@
  * harness reads that line into the history.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { type Environment, mostConnections, type Node, type NodeFactory } from '../core/node.ts';
-import { createRandom } from '../core/random.ts';
-import type { Json } from '../core/types.ts';
+import { type Environment, mostConnections, type Node, type NodeFactory } from '../core/model/node.ts';
+import type { Json } from '../core/model/types.ts';
+import { createRandom } from '../core/util/random.ts';
 import { createFiles } from './entry/files.ts';
 import { freeze } from './entry/freeze.ts';
 import { createLinks } from './entry/links.ts';

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import type { Evidence } from '../core/types.ts';
-import { connectEngine } from './engine.ts';
+import type { Evidence } from '../core/model/types.ts';
+import { connectEngine } from './engine/engine.ts';
 import { leavingsOf } from './testing/leavings.ts';
 import { createToyWorld, type ToyWorld } from './testing/toy-world.ts';
 

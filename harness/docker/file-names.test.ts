@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { damage } from './agent/storage.ts';
+import { damage } from './agent/disk/storage.ts';
 import { createFiles } from './entry/files.ts';
-import { dataFolder, nodeFolder } from './fleet.ts';
+import { dataFolder, nodeFolder } from './nodes/fleet.ts';
 
 test('a fault finds a file by the name that its node has given it', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-files-'));

@@ -4,15 +4,15 @@ import { Agent } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { reasonOf } from './engine.ts';
+import { reasonOf } from './engine/engine.ts';
 import { createFiles } from './entry/files.ts';
 import { createTimers } from './entry/timers.ts';
 import { exposition } from './entry.ts';
-import { isTaken } from './fleet.ts';
-import { lastOutputOf } from './last-output.ts';
-import { isEnding, isTooLow } from './limit-faults.ts';
-import { untilReady } from './serving.ts';
-import { tarball } from './tarball.ts';
+import { isEnding, isTooLow } from './faults/limit-faults.ts';
+import { tarball } from './images/tarball.ts';
+import { isTaken } from './nodes/fleet.ts';
+import { lastOutputOf } from './nodes/last-output.ts';
+import { untilReady } from './nodes/readiness.ts';
 
 describe('an archive', () => {
   test('is what tar itself unpacks, bytes and modes', () => {

@@ -1,5 +1,5 @@
 /** The time of one run on containers: it begins when all nodes serve, and whoever waits for something looks up when anything happens. */
-import type { Nanos } from '../core/types.ts';
+import type { Nanos } from '../core/model/types.ts';
 import { createTimerQueue } from './timer-queue.ts';
 
 export interface RunClock {

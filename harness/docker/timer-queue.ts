@@ -1,5 +1,5 @@
 /** Time in containers: it passes by itself, and what is to happen is done when its moment has come. */
-import type { Nanos } from '../core/types.ts';
+import type { Nanos } from '../core/model/types.ts';
 
 /**
  * Actions at their times; never early, which a timer of Node may be, by a millisecond. What has not come by the end does

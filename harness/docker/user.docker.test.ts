@@ -2,8 +2,8 @@ import { statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import { connectEngine, engineSocket } from './engine.ts';
-import { baseImage } from './images.ts';
+import { connectEngine, engineSocket } from './engine/engine.ts';
+import { baseImage } from './images/images.ts';
 import { leavingsOf } from './testing/leavings.ts';
 
 const program = fileURLToPath(new URL('./testing/short-run.ts', import.meta.url));

@@ -7,24 +7,32 @@
  */
 import { randomBytes } from 'node:crypto';
 import { Agent } from 'node:http';
-import { HarnessError } from '../core/errors.ts';
-import { createRandom } from '../core/random.ts';
-import { assembledNote, type NodeId } from '../core/types.ts';
-import type { World, WorldOptions } from '../core/world.ts';
+import { assembledNote, type NodeId } from '../core/model/types.ts';
+import type { World, WorldOptions } from '../core/model/world.ts';
+import { HarnessError } from '../core/util/errors.ts';
+import { createRandom } from '../core/util/random.ts';
 import type { AgentLink } from './agent-link.ts';
-import { untilAssembled, untilLinked } from './assembly.ts';
 import { createCluster } from './cluster.ts';
-import type { ContainerNode } from './container-node.ts';
-import { connectEngine, type Engine, ownerLabel, reasonOf, requireEngine, runLabel, statusOf } from './engine.ts';
+import {
+  connectEngine,
+  type Engine,
+  ownerLabel,
+  reasonOf,
+  requireEngine,
+  runLabel,
+  statusOf,
+} from './engine/engine.ts';
+import { owner } from './engine/owner.ts';
+import { removeAll } from './engine/sweep.ts';
 import { ports } from './entry/settings.ts';
-import { dataFolder } from './fleet.ts';
-import { createHearing } from './hearing.ts';
-import { ask } from './http.ts';
-import { owner } from './owner.ts';
-import { prepare } from './preparation.ts';
+import { prepare } from './images/preparation.ts';
+import { untilAssembled, untilLinked } from './nodes/assembly.ts';
+import type { ContainerNode } from './nodes/container-node.ts';
+import { dataFolder } from './nodes/fleet.ts';
+import { ask } from './nodes/http.ts';
+import { createHearing } from './nodes/log-collector.ts';
+import { type Started, startUp } from './nodes/start-up.ts';
 import { createRunClock, type RunClock } from './run-clock.ts';
-import { type Started, startUp } from './start-up.ts';
-import { removeAll } from './sweep.ts';
 
 export interface DockerOptions {
   readonly engine?: Engine;

@@ -8,10 +8,10 @@
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { z } from 'zod';
-import { defined } from '../core/defined.ts';
-import { HarnessError } from '../core/errors.ts';
-import { createBuilder, type HistoryLine } from '../core/history.ts';
-import type { Fault, History, HistoryHeader, Json } from '../core/types.ts';
+import { createBuilder, type HistoryLine } from '../core/history/history.ts';
+import type { Fault, History, HistoryHeader, Json } from '../core/model/types.ts';
+import { defined } from '../core/util/defined.ts';
+import { HarnessError } from '../core/util/errors.ts';
 
 export interface ReadHistory {
   readonly history: History;

@@ -2,9 +2,9 @@ import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFi
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { HarnessError } from '../core/errors.ts';
-import type { SuiteResult } from '../core/finding.ts';
-import { linesOf } from '../core/history.ts';
+import { linesOf } from '../core/history/history.ts';
+import type { SuiteResult } from '../core/model/finding.ts';
+import { HarnessError } from '../core/util/errors.ts';
 import { nemeses, notebook, scenario, workloads } from '../run/notebook.fixture.ts';
 import { runOnce } from '../run/run.ts';
 import { createRunId, createStore, latestRun, parseHistory, readHistory, readSuite } from './store.ts';

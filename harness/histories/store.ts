@@ -18,10 +18,10 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { HarnessError, isDiskFull } from '../core/errors.ts';
-import type { Finding, RunResult, SuiteResult } from '../core/finding.ts';
-import type { FailurePattern, Flaw } from '../core/target.ts';
-import type { NodeId } from '../core/types.ts';
+import type { Finding, RunResult, SuiteResult } from '../core/model/finding.ts';
+import type { FailurePattern, Flaw } from '../core/model/target.ts';
+import type { NodeId } from '../core/model/types.ts';
+import { HarnessError, isDiskFull } from '../core/util/errors.ts';
 import { createHistoryFile, type HistoryFile, readHistory, writeHistory } from './history-file.ts';
 
 export { parseHistory, readHistory } from './history-file.ts';

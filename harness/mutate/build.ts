@@ -7,7 +7,7 @@ import { createRequire, isBuiltin } from 'node:module';
 import { dirname, extname, join, relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build, type Loader, type Plugin } from 'esbuild';
-import { HarnessError } from '../core/errors.ts';
+import { HarnessError } from '../core/util/errors.ts';
 import { switchVariable } from './rewrite.ts';
 import { switchName } from './switch.ts';
 
@@ -55,7 +55,7 @@ const isCompiled = import.meta.url.endsWith('.js');
 
 /** The folder of this package: in a clone the sources lie there, beside the folder of what runs. */
 export const ownFolder =
-  isCompiled && existsSync(join(compiled, '..', 'harness', 'index.ts')) ? dirname(compiled) : compiled;
+  isCompiled && existsSync(join(compiled, '..', 'api', 'index.ts')) ? dirname(compiled) : compiled;
 
 const isIn = (folder: string, file: string): boolean => file.startsWith(`${folder}${sep}`);
 const folders = (...names: readonly string[]): string[] =>
@@ -63,9 +63,11 @@ const folders = (...names: readonly string[]): string[] =>
 
 /** Files of ours that a target may be made of: they are mutated, or import what is. */
 const targetFolders = folders('targets');
-const harnessFolders = folders('harness', 'checkers', 'workloads', 'nemeses', 'reports');
+const harnessFolders = folders('harness', 'cli', 'api', 'checkers', 'workloads', 'nemeses', 'reports');
+const catalogueFiles = folders(join('targets', 'catalogue.ts'), join('targets', 'catalogue.js'));
 
 function isOutside(file: string): boolean {
+  if (catalogueFiles.includes(file)) return true;
   if (targetFolders.some((folder) => isIn(folder, file))) return false;
   return file.includes(`${sep}node_modules${sep}`) || harnessFolders.some((folder) => isIn(folder, file));
 }
@@ -85,7 +87,7 @@ const outside: Plugin = {
     building.onResolve({ filter: /./ }, async ({ path, kind, importer, resolveDir, pluginData }) => {
       if (pluginData === outside || isBuiltin(path)) return undefined;
       const external = (file: string) => ({ path: pathToFileURL(file).href, external: true });
-      if (path === 'pitchpole') return external(join(compiled, 'harness', isCompiled ? 'index.js' : 'index.ts'));
+      if (path === 'pitchpole') return external(join(compiled, 'api', isCompiled ? 'index.js' : 'index.ts'));
       if (path.startsWith('pitchpole/')) return external(resolvePackage(path));
       const found = await building.resolve(path, { kind, importer, resolveDir, pluginData: outside });
       if (found.errors.length > 0 || found.external) return found;

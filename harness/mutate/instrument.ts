@@ -2,8 +2,9 @@
  * All mutants of some files, written into them behind a switch. `@stryker-mutator/instrumenter` makes them; whoever wants mutants
  * installs it, so that nobody else has to carry a compiler.
  */
-import { HarnessError } from '../core/errors.ts';
-import type { Mutant, Place } from '../core/mutants.ts';
+
+import type { Mutant, Place } from '../core/model/mutants.ts';
+import { HarnessError } from '../core/util/errors.ts';
 import { notBehaviour, onlyTold } from './not-behaviour.ts';
 import { isComparable, withCoverage, withSwitch } from './rewrite.ts';
 

@@ -3,7 +3,7 @@
  * that runs for ever.
  */
 import type { Worker } from 'node:worker_threads';
-import { startThread } from '../suite/thread.ts';
+import { startThread } from '../suite/workers/thread.ts';
 import type { Answers, MutantTask, MutantWorkerData, Told } from './worker.ts';
 
 export interface MutantPool {

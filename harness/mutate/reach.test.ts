@@ -1,6 +1,6 @@
 /** What counts as node code, where nobody says it. */
 import { expect, it } from 'vitest';
-import type { Mutant } from '../core/mutants.ts';
+import type { Mutant } from '../core/model/mutants.ts';
 import { type CoveredRun, reachedBy } from './reach.ts';
 
 const mutant = (id: string, file: string, line: number, endLine = line): Mutant => ({

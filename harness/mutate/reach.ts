@@ -5,7 +5,7 @@
  * that runs is node code as a whole, with what is evaluated once and what nothing ever reaches. In other files, such as one that holds
  * clients and patterns too, what nothing reaches belongs to the code around it.
  */
-import type { Mutant, MutantRun, Place } from '../core/mutants.ts';
+import type { Mutant, MutantRun, Place } from '../core/model/mutants.ts';
 import type { Coverage } from './runner.ts';
 import type { KnownRun } from './tally.ts';
 

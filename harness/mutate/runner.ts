@@ -7,13 +7,13 @@
  * in a module's variables.
  */
 import type { Config } from '../config.ts';
-import { messageOf } from '../core/errors.ts';
-import type { MutantRun } from '../core/mutants.ts';
-import type { Node } from '../core/node.ts';
-import type { Target } from '../core/target.ts';
-import { circumstancesOf } from '../run/circumstances.ts';
+import type { MutantRun } from '../core/model/mutants.ts';
+import type { Node } from '../core/model/node.ts';
+import type { Target } from '../core/model/target.ts';
+import { messageOf } from '../core/util/errors.ts';
 import { findFlaw, type Registry } from '../run/registry.ts';
 import { type FullRunResult, runOnce } from '../run/run.ts';
+import { circumstancesOf } from '../run/run-config.ts';
 import { isInNode } from '../sim/guard.ts';
 import { createSimWorld, type SimWorld, TooManyEvents } from '../sim/world.ts';
 import type { BuildName } from './instrument.ts';

@@ -1,5 +1,5 @@
 /** What the runs of one mutant come to, from the first that reaches it until one settles the matter. */
-import type { MutantRun, MutantStatus } from '../core/mutants.ts';
+import type { MutantRun, MutantStatus } from '../core/model/mutants.ts';
 import type { FullRunResult } from '../run/run.ts';
 
 /** A run as it was without the mutant. */

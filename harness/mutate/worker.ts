@@ -1,8 +1,8 @@
 /** A worker thread: it has the build and its switch, and does as it is told, one thing at a time. */
 import { parentPort, workerData } from 'node:worker_threads';
 import type { Config } from '../config.ts';
-import { messageOf } from '../core/errors.ts';
-import type { MutantRun } from '../core/mutants.ts';
+import type { MutantRun } from '../core/model/mutants.ts';
+import { messageOf } from '../core/util/errors.ts';
 import type { Registry } from '../run/registry.ts';
 import type { BuildName } from './instrument.ts';
 import { type Attempted, type Coverage, createRunner } from './runner.ts';

@@ -4,9 +4,10 @@
  * An answer belongs to its operation by `id`. Whatever else the program prints is a mistake in it, of which
  * no verdict can come, and so is its end: both are told with what it said last.
  */
-import { HarnessError } from '../core/errors.ts';
-import { parseExactly, withPlainDigits } from '../core/exact-json.ts';
-import type { Completion, Json, JsonObject } from '../core/types.ts';
+
+import { parseExactly, withPlainDigits } from '../core/history/exact-json.ts';
+import type { Completion, Json, JsonObject } from '../core/model/types.ts';
+import { HarnessError } from '../core/util/errors.ts';
 import { lastOutput } from './last-output.ts';
 import { isObject } from './message.ts';
 import { startProgram } from './program.ts';

@@ -3,9 +3,9 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { createRandom } from '../core/random.ts';
-import type { Client, Connection } from '../core/target.ts';
-import type { Completion, Invocation, Json } from '../core/types.ts';
+import type { Client, Connection } from '../core/model/target.ts';
+import type { Completion, Invocation, Json } from '../core/model/types.ts';
+import { createRandom } from '../core/util/random.ts';
 import { type ClientProgramOptions, clientProgram } from './client-program.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-client-test-'));

@@ -9,8 +9,8 @@ import { randomBytes } from 'node:crypto';
 import { closeSync, mkdtempSync, openSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import type { ClientFactory, Connection } from '../core/target.ts';
-import type { Completion, NodeId } from '../core/types.ts';
+import type { ClientFactory, Connection } from '../core/model/target.ts';
+import type { Completion, NodeId } from '../core/model/types.ts';
 import { type ClientProcess, startClientProcess } from './client-process.ts';
 import { startWatchdog } from './watchdog.ts';
 

@@ -2,15 +2,15 @@
  * What a nemesis may do to processes: signals to their groups, and everything that the simulated network between them
  * can do. The machine that they run on is one and the same, so its power, clocks, disks and limits are out of reach.
  */
-import type { ActiveFault, Capability, Cluster } from '../core/cluster.ts';
-import { methodsOf } from '../core/cluster-methods.ts';
-import { assert } from '../core/errors.ts';
-import { type FaultTable, injectFrom } from '../core/faults.ts';
-import type { Evidence, Nanos, NodeId } from '../core/types.ts';
-import { diskFaultKinds } from '../sim/disk-faults.ts';
+import type { ActiveFault, Capability, Cluster } from '../core/faults/cluster.ts';
+import { methodsOf } from '../core/faults/cluster-methods.ts';
+import { type FaultTable, injectFrom } from '../core/faults/faults.ts';
+import type { Evidence, Nanos, NodeId } from '../core/model/types.ts';
+import { assert } from '../core/util/errors.ts';
+import { diskFaultKinds } from '../sim/disk/disk-faults.ts';
 import { type Injector, together } from '../sim/injector.ts';
-import type { SimNetwork } from '../sim/network.ts';
-import { networkFaults, type Wired } from '../sim/network-faults.ts';
+import type { SimNetwork } from '../sim/network/network.ts';
+import { networkFaults, type Wired } from '../sim/network/network-faults.ts';
 import { type Machine, stateOf } from './machine.ts';
 import { serviceNames } from './services.ts';
 

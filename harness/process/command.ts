@@ -7,8 +7,8 @@
  */
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
-import { HarnessError } from '../core/errors.ts';
-import { splitWords } from '../core/shell.ts';
+import { HarnessError } from '../core/util/errors.ts';
+import { splitWords } from '../core/util/shell.ts';
 
 /** @throws HarnessError `bad-usage` where there is no word, or a quotation mark without its partner. */
 export function commandOf(text: string, folder: string): readonly [program: string, ...words: string[]] {

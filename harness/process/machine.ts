@@ -5,9 +5,9 @@
  * and what is started while a fault pauses it is paused before it could say a word.
  */
 import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
-import { HarnessError, wordsOf } from '../core/errors.ts';
-import { writeExactly } from '../core/exact-json.ts';
-import type { JsonObject, NodeEvent, NodeId } from '../core/types.ts';
+import { writeExactly } from '../core/history/exact-json.ts';
+import type { JsonObject, NodeEvent, NodeId } from '../core/model/types.ts';
+import { HarnessError, wordsOf } from '../core/util/errors.ts';
 import { lastOutput } from './last-output.ts';
 import type { Letter } from './message.ts';
 import { readLetters, tooLong } from './message.ts';

@@ -7,9 +7,10 @@
  *
  * Source: doc/protocol.md and src/maelstrom/{process,net}.clj of jepsen-io/maelstrom.
  */
-import { HarnessError } from '../core/errors.ts';
-import { parseExactly } from '../core/exact-json.ts';
-import type { JsonObject, NodeId } from '../core/types.ts';
+
+import { parseExactly } from '../core/history/exact-json.ts';
+import type { JsonObject, NodeId } from '../core/model/types.ts';
+import { HarnessError } from '../core/util/errors.ts';
 
 /** Longest line that a node may print, in characters. Maelstrom has no limit; an endless line would take all memory. */
 export const longestLine = 4_000_000;

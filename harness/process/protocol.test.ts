@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from 'vitest';
-import { createRecorder } from '../core/history.ts';
-import type { Json, JsonObject, NodeId } from '../core/types.ts';
-import type { World } from '../core/world.ts';
+import { createRecorder } from '../core/history/history.ts';
+import type { Json, JsonObject, NodeId } from '../core/model/types.ts';
+import type { World } from '../core/model/world.ts';
 import { createProcessWorld, type ProcessOptions } from './world.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-protocol-test-'));

@@ -4,10 +4,11 @@
  *
  * A partition of the nodes does not reach it, as in Maelstrom. Only faults that are aimed at services do.
  */
-import type { Random } from '../core/random.ts';
-import type { Json, JsonObject, NodeId } from '../core/types.ts';
-import type { DelayOptions } from '../sim/delay.ts';
-import { createNetwork, type Packet, type SimNetwork } from '../sim/network.ts';
+
+import type { Json, JsonObject, NodeId } from '../core/model/types.ts';
+import type { Random } from '../core/util/random.ts';
+import type { DelayOptions } from '../sim/network/delay.ts';
+import { createNetwork, type Packet, type SimNetwork } from '../sim/network/network.ts';
 import { type NetworkOptions, networkDefaults } from '../sim/options.ts';
 import type { Scheduler } from '../sim/scheduler.ts';
 import type { Machine } from './machine.ts';

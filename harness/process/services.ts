@@ -7,8 +7,9 @@
  *
  * Source: doc/services.md and src/maelstrom/service.clj of jepsen-io/maelstrom.
  */
-import type { Random } from '../core/random.ts';
-import type { Json, JsonObject } from '../core/types.ts';
+
+import type { Json, JsonObject } from '../core/model/types.ts';
+import type { Random } from '../core/util/random.ts';
 
 export interface Service {
   /** The body of the answer, without its ids. */

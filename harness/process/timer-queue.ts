@@ -5,7 +5,7 @@
  * One timer for all. With a timer each, two messages of one link whose times differ by less than a
  * millisecond could overtake each other.
  */
-import type { Nanos } from '../core/types.ts';
+import type { Nanos } from '../core/model/types.ts';
 
 export interface TimerQueue {
   /** Since the timer queue was made, by the machine's monotonic clock. */

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Disturbance, Grudge } from '../core/cluster.ts';
-import { createRecorder } from '../core/history.ts';
-import type { Reply, Target } from '../core/target.ts';
-import type { JsonObject, NodeId } from '../core/types.ts';
-import type { World } from '../core/world.ts';
+import type { Disturbance, Grudge } from '../core/faults/cluster.ts';
+import { createRecorder } from '../core/history/history.ts';
+import type { Reply, Target } from '../core/model/target.ts';
+import type { JsonObject, NodeId } from '../core/model/types.ts';
+import type { World } from '../core/model/world.ts';
 import { createProcessWorld } from './world.ts';
 
 const nodes = ['n1', 'n2', 'n3'];

@@ -2,9 +2,10 @@
  * What a client of somebody's own does wrong by itself: it throws where it should have completed the operation, or completes it with
  * what is no completion. No verdict on the target can come of that, so it ends the run and is told with its stack.
  */
-import { HarnessError, wordsOf } from '../core/errors.ts';
-import type { Connection } from '../core/target.ts';
-import type { Invocation } from '../core/types.ts';
+
+import type { Connection } from '../core/model/target.ts';
+import type { Invocation } from '../core/model/types.ts';
+import { HarnessError, wordsOf } from '../core/util/errors.ts';
 
 /** Frames of the stack that are shown: those of the client come first. */
 const frames = 6;

@@ -5,8 +5,9 @@
  * the process may not be used again: the thread goes on as process + concurrency, or the next such number that a added
  * thread has not taken, with a client of its own (as in Jepsen).
  */
-import { assert } from '../core/errors.ts';
-import type { Client } from '../core/target.ts';
+
+import type { Client } from '../core/model/target.ts';
+import { assert } from '../core/util/errors.ts';
 
 export interface Thread {
   process: number;

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { milliseconds, promisedClient, seconds } from '../core/define.ts';
-import { messageOf } from '../core/errors.ts';
-import { openLoop, repeat } from '../core/generators.ts';
-import type { Client, Connection } from '../core/target.ts';
-import type { History, Nanos, Operation } from '../core/types.ts';
+import { openLoop, repeat } from '../core/generators/generators.ts';
+import { milliseconds, promisedClient, seconds } from '../core/model/define.ts';
+import type { Client, Connection } from '../core/model/target.ts';
+import type { History, Nanos, Operation } from '../core/model/types.ts';
+import { messageOf } from '../core/util/errors.ts';
 import { nemeses, notebook, scenario, workloads } from './notebook.fixture.ts';
 import { answering, quiet, run, withClient } from './run.fixture.ts';
 

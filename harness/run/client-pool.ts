@@ -3,15 +3,16 @@
  *
  * How time passes for the generator may be bent (`load-clock.ts`). That is all that a load fault does to it.
  */
-import { assert } from '../core/errors.ts';
-import type { Generator, Step } from '../core/generator.ts';
-import { told } from '../core/generators.ts';
-import type { Recorder } from '../core/history.ts';
-import type { Random } from '../core/random.ts';
-import type { Skew } from '../core/skew.ts';
-import type { Client, Connection } from '../core/target.ts';
-import type { Completion, Invocation, Nanos, NodeId } from '../core/types.ts';
-import type { World } from '../core/world.ts';
+
+import type { Generator, Step } from '../core/generators/generator.ts';
+import { told } from '../core/generators/generators.ts';
+import type { Skew } from '../core/generators/skew.ts';
+import type { Recorder } from '../core/history/history.ts';
+import type { Client, Connection } from '../core/model/target.ts';
+import type { Completion, Invocation, Nanos, NodeId } from '../core/model/types.ts';
+import type { World } from '../core/model/world.ts';
+import { assert } from '../core/util/errors.ts';
+import type { Random } from '../core/util/random.ts';
 import { assertCompletion, assertNotReturned, clientError, guardedConnection } from './client-error.ts';
 import { createClientList } from './client-list.ts';
 import { createLoadClock, type LoadClock } from './load-clock.ts';

@@ -5,15 +5,15 @@
  * hit threw, though the run is being interrupted; and what could not be proven is a doubt on the whole run.
  */
 
-import type { ActiveFault, Capability, Cluster, FaultContext, Heal, Nemesis } from '../core/cluster.ts';
-import { injectionOf } from '../core/cluster.ts';
-import { aftermath, deadlyAmong, isLifted } from '../core/deaths.ts';
-import { defined } from '../core/defined.ts';
-import { HarnessError } from '../core/errors.ts';
-import type { Recorder } from '../core/history.ts';
-import type { Load, LoadAbility } from '../core/load.ts';
-import type { Random } from '../core/random.ts';
-import type { Evidence, Nanos, NodeId, ScheduledFault } from '../core/types.ts';
+import type { ActiveFault, Capability, Cluster, FaultContext, Heal, Nemesis } from '../core/faults/cluster.ts';
+import { injectionOf } from '../core/faults/cluster.ts';
+import type { Load, LoadAbility } from '../core/faults/load.ts';
+import type { Recorder } from '../core/history/history.ts';
+import { aftermath, deadlyAmong, isLifted } from '../core/measure/deaths.ts';
+import type { Evidence, Nanos, NodeId, ScheduledFault } from '../core/model/types.ts';
+import { defined } from '../core/util/defined.ts';
+import { HarnessError } from '../core/util/errors.ts';
+import type { Random } from '../core/util/random.ts';
 
 export interface FaultInjector {
   /** Hits now. The fault lasts until it is ended. Returns what ends it: from then on it is healed. */

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import type { ActiveFault, Cluster, Nemesis } from '../core/cluster.ts';
-import { milliseconds, seconds } from '../core/define.ts';
-import { HarnessError } from '../core/errors.ts';
-import type { Disk, NodeFactory } from '../core/node.ts';
-import type { Scenario } from '../core/target.ts';
-import type { Json } from '../core/types.ts';
+import type { ActiveFault, Cluster, Nemesis } from '../core/faults/cluster.ts';
+import { milliseconds, seconds } from '../core/model/define.ts';
+import type { Disk, NodeFactory } from '../core/model/node.ts';
+import type { Scenario } from '../core/model/target.ts';
+import type { Json } from '../core/model/types.ts';
+import { HarnessError } from '../core/util/errors.ts';
 import { createSimWorld } from '../sim/world.ts';
 import { nemeses, notebook, scenario, workloads } from './notebook.fixture.ts';
 import { injectInto, quiet, run, withFault } from './run.fixture.ts';

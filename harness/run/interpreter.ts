@@ -5,15 +5,15 @@
  * scheduled actions, and whoever merely awaits would be left behind.
  */
 
-import type { Nemesis } from '../core/cluster.ts';
-import { defined } from '../core/defined.ts';
-import type { Generator } from '../core/generator.ts';
-import { nothing } from '../core/generators.ts';
-import type { Recorder } from '../core/history.ts';
-import type { Random } from '../core/random.ts';
-import type { Client, Connection } from '../core/target.ts';
-import type { History, Nanos, NodeId, ScheduledFault } from '../core/types.ts';
-import type { World } from '../core/world.ts';
+import type { Nemesis } from '../core/faults/cluster.ts';
+import type { Generator } from '../core/generators/generator.ts';
+import { nothing } from '../core/generators/generators.ts';
+import type { Recorder } from '../core/history/history.ts';
+import type { Client, Connection } from '../core/model/target.ts';
+import type { History, Nanos, NodeId, ScheduledFault } from '../core/model/types.ts';
+import type { World } from '../core/model/world.ts';
+import { defined } from '../core/util/defined.ts';
+import type { Random } from '../core/util/random.ts';
 import { createClientPool } from './client-pool.ts';
 import { createFaultInjector } from './fault-injector.ts';
 import { createLoad, type LoadShape } from './load.ts';

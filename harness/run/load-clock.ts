@@ -5,7 +5,7 @@
  * While time is bent it goes from one due moment to the next and never skips any. A timer that rings late
  * costs no operation then, which is what makes an overload an open loop.
  */
-import type { Nanos } from '../core/types.ts';
+import type { Nanos } from '../core/model/types.ts';
 
 export interface LoadClock {
   now(): Nanos;

@@ -7,11 +7,11 @@
  * so whatever it asks for is the workload's own (`load-clock.ts`, `core/skew.ts`).
  */
 
-import type { ActiveFault, Cluster } from '../core/cluster.ts';
-import { defined } from '../core/defined.ts';
-import type { Load, LoadAbility } from '../core/load.ts';
-import { hottestShare, type Skew, skewText } from '../core/skew.ts';
-import type { Evidence, Invocation, Nanos } from '../core/types.ts';
+import type { ActiveFault, Cluster } from '../core/faults/cluster.ts';
+import type { Load, LoadAbility } from '../core/faults/load.ts';
+import { hottestShare, type Skew, skewText } from '../core/generators/skew.ts';
+import type { Evidence, Invocation, Nanos } from '../core/model/types.ts';
+import { defined } from '../core/util/defined.ts';
 import type { Pressure } from './client-pool.ts';
 
 /** What has to be known of a workload. A run that is told operation by operation has none. */

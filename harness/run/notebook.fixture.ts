@@ -6,15 +6,22 @@
  * The others only pass requests on, which is enough for partitions and kills to matter.
  */
 
-import type { Nemesis } from '../core/cluster.ts';
-import { defineFlaw, definePattern, defineTarget, defineWorkload, milliseconds, seconds } from '../core/define.ts';
-import { HarnessError } from '../core/errors.ts';
-import { type once, repeat, stagger } from '../core/generators.ts';
-import { eachNode, untilOk } from '../core/generators-apart.ts';
-import type { NodeFactory } from '../core/node.ts';
-import type { ClientFactory, Flaw, Scenario, Target } from '../core/target.ts';
-import type { History, Json, VariantSettings } from '../core/types.ts';
-import { type Checker, invalid, unknown, valid } from '../core/verdict.ts';
+import type { Nemesis } from '../core/faults/cluster.ts';
+import { type once, repeat, stagger } from '../core/generators/generators.ts';
+import { eachNode, untilOk } from '../core/generators/generators-by-thread.ts';
+import {
+  defineFlaw,
+  definePattern,
+  defineTarget,
+  defineWorkload,
+  milliseconds,
+  seconds,
+} from '../core/model/define.ts';
+import type { NodeFactory } from '../core/model/node.ts';
+import type { ClientFactory, Flaw, Scenario, Target } from '../core/model/target.ts';
+import type { History, Json, VariantSettings } from '../core/model/types.ts';
+import { type Checker, invalid, unknown, valid } from '../core/model/verdict.ts';
+import { HarnessError } from '../core/util/errors.ts';
 
 const node: NodeFactory = ({ self, nodes, disk, network, metrics, mark }, variant) => {
   const keeper = nodes[0] as string;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { linearizable } from '../../checkers/linearizable.ts';
-import { createRecorder } from '../core/history.ts';
-import type { HistoryHeader } from '../core/types.ts';
-import type { Checker } from '../core/verdict.ts';
+import { linearizable } from '../../checkers/consistency/linearizable.ts';
+import { createRecorder } from '../core/history/history.ts';
+import type { HistoryHeader } from '../core/model/types.ts';
+import type { Checker } from '../core/model/verdict.ts';
 import { createOnlineChecker } from './online-checker.ts';
 
 const header: HistoryHeader = {

@@ -4,9 +4,9 @@
  * It stands between the run and the recorder, and sees operations in the order in which they are
  * recorded. What the file holds at that moment is the prefix that convicts.
  */
-import type { Recorder } from '../core/history.ts';
-import type { Operation } from '../core/types.ts';
-import type { Checker, Watch } from '../core/verdict.ts';
+import type { Recorder } from '../core/history/history.ts';
+import type { Operation } from '../core/model/types.ts';
+import type { Checker, Watch } from '../core/model/verdict.ts';
 
 export interface OnlineChecker {
   /** The recorder to use in place of the one that it was given. */

@@ -5,8 +5,8 @@
  * It is in no registry. It says nothing of a target when it hits in the midst of other faults, which
  * is why only the interpreter hits it, and heals all others.
  */
-import type { Nemesis } from '../core/cluster.ts';
-import { coreFault, type NodeId } from '../core/types.ts';
+import type { Nemesis } from '../core/faults/cluster.ts';
+import { coreFault, type NodeId } from '../core/model/types.ts';
 
 export const quorumCore: Nemesis = {
   name: coreFault,

@@ -2,9 +2,9 @@
  * What names stand for. A pattern has functions, and a function neither crosses a thread nor stands in a file: tasks and
  * the headers of histories tell names, and whoever gets them looks here for what they mean.
  */
-import type { Nemesis } from '../core/cluster.ts';
-import type { FailurePattern, Flaw, Target, Workload } from '../core/target.ts';
-import { flawsOf } from './circumstances.ts';
+import type { Nemesis } from '../core/faults/cluster.ts';
+import type { FailurePattern, Flaw, Target, Workload } from '../core/model/target.ts';
+import { flawsOf } from './run-config.ts';
 import { sabotagesOf } from './sabotage.ts';
 
 /** What names in scenarios stand for. */

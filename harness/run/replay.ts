@@ -7,10 +7,12 @@
  */
 
 import { createHash } from 'node:crypto';
-import { defined } from '../core/defined.ts';
-import { HarnessError } from '../core/errors.ts';
-import type { Scenario } from '../core/target.ts';
-import type { HistoryHeader, VariantSettings } from '../core/types.ts';
+import type { Scenario } from '../core/model/target.ts';
+import type { HistoryHeader, VariantSettings } from '../core/model/types.ts';
+import { defined } from '../core/util/defined.ts';
+import { HarnessError } from '../core/util/errors.ts';
+import { findFlaw, type NamedFlaw, type Registry } from './registry.ts';
+import { type FullRunResult, type RunOptions, runOnce } from './run.ts';
 import {
   changesOf,
   type Overrides,
@@ -18,9 +20,7 @@ import {
   type VariantName,
   variantOf,
   withTimeForStorms,
-} from './circumstances.ts';
-import { findFlaw, type NamedFlaw, type Registry } from './registry.ts';
-import { type FullRunResult, type RunOptions, runOnce } from './run.ts';
+} from './run-config.ts';
 
 type Told = 'seed' | 'world' | 'cameFrom' | 'schedule' | 'story' | 'stalls' | 'messages';
 

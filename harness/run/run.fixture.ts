@@ -1,8 +1,8 @@
 /** Runs of the notebook with what a test wants of them: its own client, its own fault, its own moment. */
-import type { ActiveFault, FaultContext, Inject, Nemesis } from '../core/cluster.ts';
-import { milliseconds, seconds } from '../core/define.ts';
-import type { Client, Connection, Scenario } from '../core/target.ts';
-import type { Completion, Invocation } from '../core/types.ts';
+import type { ActiveFault, FaultContext, Inject, Nemesis } from '../core/faults/cluster.ts';
+import { milliseconds, seconds } from '../core/model/define.ts';
+import type { Client, Connection, Scenario } from '../core/model/target.ts';
+import type { Completion, Invocation } from '../core/model/types.ts';
 import { nemeses, notebook, scenario, workloads } from './notebook.fixture.ts';
 import { type RunOptions, runOnce } from './run.ts';
 

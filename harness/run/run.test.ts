@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { HarnessError } from '../core/errors.ts';
+import { HarnessError } from '../core/util/errors.ts';
 import { scenario } from './notebook.fixture.ts';
 import { quiet, run } from './run.fixture.ts';
 

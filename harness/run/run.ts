@@ -3,14 +3,11 @@
  * detection line made of it come out. The same function for both worlds.
  */
 
-import { deathsOf } from '../core/deaths.ts';
-import { defined } from '../core/defined.ts';
-import { HarnessError, wordsOf } from '../core/errors.ts';
-import { nemesesOf } from '../core/fault-plan.ts';
-import { judge, type RunResult } from '../core/finding.ts';
-import { createRecorder } from '../core/history.ts';
-import { createForkingRandom, createRandom } from '../core/random.ts';
-import { servedShare } from '../core/serving.ts';
+import { nemesesOf } from '../core/faults/fault-plan.ts';
+import { createRecorder } from '../core/history/history.ts';
+import { deathsOf } from '../core/measure/deaths.ts';
+import { servedShare } from '../core/measure/serving.ts';
+import { judge, type RunResult } from '../core/model/finding.ts';
 import type {
   Client,
   Connection,
@@ -20,7 +17,7 @@ import type {
   Target,
   Workload,
   WorkloadPlan,
-} from '../core/target.ts';
+} from '../core/model/target.ts';
 import type {
   Changes,
   History,
@@ -29,9 +26,12 @@ import type {
   Script,
   VariantSettings,
   WorldKind,
-} from '../core/types.ts';
-import { type Checker, unknown, type Verdict } from '../core/verdict.ts';
-import type { Fork, World, WorldOptions } from '../core/world.ts';
+} from '../core/model/types.ts';
+import { type Checker, unknown, type Verdict } from '../core/model/verdict.ts';
+import type { Fork, World, WorldOptions } from '../core/model/world.ts';
+import { defined } from '../core/util/defined.ts';
+import { HarnessError, wordsOf } from '../core/util/errors.ts';
+import { createForkingRandom, createRandom } from '../core/util/random.ts';
 import { createSimWorld } from '../sim/world.ts';
 import { interpret } from './interpreter.ts';
 import type { LoadShape } from './load.ts';
@@ -200,7 +200,7 @@ async function worldOf(kind: WorldKind, { nemeses }: Registries): Promise<WorldF
   if (kind === 'sim') return createSimWorld;
   const [{ createDockerWorld }, { ownDiskNeeded }] = await Promise.all([
     import('../docker/world.ts'),
-    import('../docker/capabilities.ts'),
+    import('../docker/faults/capabilities.ts'),
   ]);
   return (options) => {
     const { schedule } = options.recorder.header;

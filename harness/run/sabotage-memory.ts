@@ -1,6 +1,7 @@
 /** What clients have heard before, so that they can lie plausibly (`sabotage.ts`). */
-import type { Random } from '../core/random.ts';
-import type { Invocation, Json, Nanos } from '../core/types.ts';
+
+import type { Invocation, Json, Nanos } from '../core/model/types.ts';
+import type { Random } from '../core/util/random.ts';
 
 export interface Asked {
   readonly invocation: Invocation;

@@ -1,8 +1,8 @@
 /** Clients that lie, around an honest one of a register that is kept in memory. */
 import { expect, test } from 'vitest';
-import { createRandom } from '../core/random.ts';
-import type { Client, Connection, Effect, Sabotage, Workload } from '../core/target.ts';
-import { type Completion, type Invocation, type Json, type NodeEvent, sabotageNote } from '../core/types.ts';
+import type { Client, Connection, Effect, Sabotage, Workload } from '../core/model/target.ts';
+import { type Completion, type Invocation, type Json, type NodeEvent, sabotageNote } from '../core/model/types.ts';
+import { createRandom } from '../core/util/random.ts';
 import { workloads } from './notebook.fixture.ts';
 import { createSaboteur } from './sabotage.ts';
 

@@ -5,10 +5,10 @@
  * Each kind is a flaw of its own, made from the patterns that are there: its flawed variant is the same run with such clients, and the
  * fixed one has honest ones. So it is run, stored, replayed and told as every other flaw is.
  */
-import type { Recorder } from '../core/history.ts';
-import type { Random } from '../core/random.ts';
-import type { Client, Connection, Effect, FailurePattern, Flaw, Sabotage, Workload } from '../core/target.ts';
-import { type Invocation, type Json, type Nanos, sabotageNote } from '../core/types.ts';
+import type { Recorder } from '../core/history/history.ts';
+import type { Client, Connection, Effect, FailurePattern, Flaw, Sabotage, Workload } from '../core/model/target.ts';
+import { type Invocation, type Json, type Nanos, sabotageNote } from '../core/model/types.ts';
+import type { Random } from '../core/util/random.ts';
 import { type Asked, createMemory, type Memory } from './sabotage-memory.ts';
 
 const lies: Readonly<Record<Sabotage, readonly [one: string, many: string, what: string]>> = {

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it, test } from 'vitest';
-import { at, during, every, fault, mix, nemesesOf, parallel, sequence, swarm } from '../core/fault-plan.ts';
-import { createRandom } from '../core/random.ts';
-import type { FaultPlan, FaultRule, Range, Span } from '../core/target.ts';
+import { at, during, every, fault, mix, nemesesOf, parallel, sequence, swarm } from '../core/faults/fault-plan.ts';
+import type { FaultPlan, FaultRule, Range, Span } from '../core/model/target.ts';
+import { createRandom } from '../core/util/random.ts';
 import { drawSchedule } from './schedule.ts';
 
 const range = fc.tuple(fc.nat(5000), fc.nat(5000)).map(([a, b]): [number, number] => [Math.min(a, b), Math.max(a, b)]);

@@ -5,8 +5,8 @@
  * Each part draws from a stream of its own, so a part that is added or removed does not move the faults
  * of the others.
  */
-import type { FaultPlan, FaultRule, Span } from '../core/target.ts';
-import type { Nanos, ScheduledFault } from '../core/types.ts';
+import type { FaultPlan, FaultRule, Span } from '../core/model/target.ts';
+import type { Nanos, ScheduledFault } from '../core/model/types.ts';
 
 /** What a schedule is drawn from: a stream of numbers in [0, 1) that splits. */
 export interface Draws {

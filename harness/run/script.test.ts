@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { GeneratorContext } from '../core/generator.ts';
-import { createRandom } from '../core/random.ts';
-import type { Script, ScriptOperation } from '../core/types.ts';
+import type { GeneratorContext } from '../core/generators/generator.ts';
+import type { Script, ScriptOperation } from '../core/model/types.ts';
+import { createRandom } from '../core/util/random.ts';
 import { tell } from './script.ts';
 
 const operation = (at: number, process: number): ScriptOperation => ({

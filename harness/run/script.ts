@@ -5,9 +5,10 @@
  * Every process of the history gets a thread of its own. A thread that is used again after an `info`
  * would be bound to another node as soon as that `info` is left out, and the script would change under our hands.
  */
-import { defined } from '../core/defined.ts';
-import type { Generator, Step } from '../core/generator.ts';
-import type { History, Invocation, Nanos, Script, ScriptOperation } from '../core/types.ts';
+
+import type { Generator, Step } from '../core/generators/generator.ts';
+import type { History, Invocation, Nanos, Script, ScriptOperation } from '../core/model/types.ts';
+import { defined } from '../core/util/defined.ts';
 
 /** All that the history's clients were asked to do, when, and by whom, in a load of `duration`. */
 export function scriptOf({ operations }: History, duration: Nanos): Script {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { HarnessError } from '../core/errors.ts';
-import type { Target } from '../core/target.ts';
+import type { Target } from '../core/model/target.ts';
+import { HarnessError } from '../core/util/errors.ts';
 
 const imageTools = [
   ['jars', 'mvn'],

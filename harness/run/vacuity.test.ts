@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { milliseconds, seconds } from '../core/define.ts';
-import { type FlawFinding, isUnjudged, type RunResult } from '../core/finding.ts';
-import type { NodeFactory } from '../core/node.ts';
-import type { Completion, History } from '../core/types.ts';
-import { conclude } from '../suite/conclude.ts';
+import { milliseconds, seconds } from '../core/model/define.ts';
+import { type FlawFinding, isUnjudged, type RunResult } from '../core/model/finding.ts';
+import type { NodeFactory } from '../core/model/node.ts';
+import type { Completion, History } from '../core/model/types.ts';
+import { conclude } from '../suite/results/conclude.ts';
 import { notebook, scenario } from './notebook.fixture.ts';
 import { answering, quiet, run, withClient } from './run.fixture.ts';
 import type { RunOptions } from './run.ts';

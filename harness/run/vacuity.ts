@@ -2,12 +2,13 @@
  * Runs that broke no rule because nothing was tested: no fault was injected though some were asked for, nothing got through to the
  * target, or no client reached it at all.
  */
-import { defined } from '../core/defined.ts';
-import { HarnessError } from '../core/errors.ts';
-import { serving } from '../core/serving.ts';
-import type { Scenario } from '../core/target.ts';
-import { coreFault, type History } from '../core/types.ts';
-import { together, type Verdict } from '../core/verdict.ts';
+
+import { serving } from '../core/measure/serving.ts';
+import type { Scenario } from '../core/model/target.ts';
+import { coreFault, type History } from '../core/model/types.ts';
+import { together, type Verdict } from '../core/model/verdict.ts';
+import { defined } from '../core/util/defined.ts';
+import { HarnessError } from '../core/util/errors.ts';
 
 /** What every run is asked: were its clients served? That they were is no verdict on the target, and is not told. */
 export function unserved(

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import type { Scenario, Varied } from '../core/target.ts';
-import { flawOf } from '../core/target.ts';
-import { scenarioOf } from './circumstances.ts';
+import type { Scenario, Varied } from '../core/model/target.ts';
+import { flawOf } from '../core/model/target.ts';
 import { scenario } from './notebook.fixture.ts';
 import { run } from './run.fixture.ts';
+import { scenarioOf } from './run-config.ts';
 import { drawVaried } from './varied.ts';
 
 const varied: Varied = { settings: { size: [1, 2, 3] }, rate: [50, 100], workloadOptions: { keys: [1, 7] } };

@@ -4,9 +4,10 @@
  *
  * The history's header has what was drawn, and whoever is told a run operation by operation is told the settings too.
  */
-import { createRandom, type Random } from '../core/random.ts';
-import type { Flaw, Scenario } from '../core/target.ts';
-import type { VariantSettings } from '../core/types.ts';
+
+import type { Flaw, Scenario } from '../core/model/target.ts';
+import type { VariantSettings } from '../core/model/types.ts';
+import { createRandom, type Random } from '../core/util/random.ts';
 
 interface Circumstances {
   readonly scenario: Scenario;

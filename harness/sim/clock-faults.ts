@@ -1,6 +1,6 @@
 /** Faults of wall clocks: set forwards or backwards, fast or slow. */
-import type { FaultTable } from '../core/faults.ts';
-import type { Evidence, Nanos } from '../core/types.ts';
+import type { FaultTable } from '../core/faults/faults.ts';
+import type { Evidence, Nanos } from '../core/model/types.ts';
 import { type Injector, ms } from './injector.ts';
 
 export function clockFaults({ hostOf, injure }: Injector): Required<Pick<FaultTable, 'clock' | 'drift'>> {

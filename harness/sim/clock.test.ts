@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { createRandom } from '../core/random.ts';
+import { createRandom } from '../core/util/random.ts';
 import { createClock } from './clock.ts';
 import { createScheduler } from './scheduler.ts';
 

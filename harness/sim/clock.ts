@@ -2,9 +2,9 @@
  * A node's clocks. The wall clock is off, drifts and can be bent; the monotonic one only drifts, and starts anywhere,
  * so that a node which compares it with another's is soon found out.
  */
-import type { Clock } from '../core/node.ts';
-import type { Random } from '../core/random.ts';
-import type { Nanos } from '../core/types.ts';
+import type { Clock } from '../core/model/node.ts';
+import type { Nanos } from '../core/model/types.ts';
+import type { Random } from '../core/util/random.ts';
 import type { ClockOptions } from './options.ts';
 import type { Scheduler } from './scheduler.ts';
 

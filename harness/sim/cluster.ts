@@ -4,22 +4,22 @@
  * Faults are counted, not switched. Two overlapping cuts of one link need two heals, a node that two
  * faults hold down starts when the second lets go, and each heal heals only what its own fault did, once.
  */
-import { caughtUp } from '../core/caught-up.ts';
-import type { Capability, Cluster } from '../core/cluster.ts';
-import { methodsOf } from '../core/cluster-methods.ts';
-import { type FaultTable, injectFrom } from '../core/faults.ts';
-import { createAdministration, membershipMeans } from '../core/membership.ts';
-import type { Reply } from '../core/target.ts';
-import type { Evidence, Json, Nanos, NodeId } from '../core/types.ts';
+import { caughtUp } from '../core/faults/caught-up.ts';
+import type { Capability, Cluster } from '../core/faults/cluster.ts';
+import { methodsOf } from '../core/faults/cluster-methods.ts';
+import { type FaultTable, injectFrom } from '../core/faults/faults.ts';
+import { createAdministration, membershipMeans } from '../core/faults/membership.ts';
+import type { Reply } from '../core/model/target.ts';
+import type { Evidence, Json, Nanos, NodeId } from '../core/model/types.ts';
 import { clockFaults } from './clock-faults.ts';
-import { diskFaults, diskMeans } from './disk-faults.ts';
+import { createTrap, tearWrite } from './disk/crash-points.ts';
+import { diskFaults, diskMeans } from './disk/disk-faults.ts';
 import { eventCode } from './fingerprint.ts';
-import { connectionFaults } from './idle-connections.ts';
 import { type ClusterParts, createInjector, type Injector } from './injector.ts';
-import { networkFaults } from './network-faults.ts';
+import { connectionFaults } from './network/idle-connections.ts';
+import { networkFaults } from './network/network-faults.ts';
 import { processFaults } from './process-faults.ts';
 import { copyJson } from './seal.ts';
-import { createTrap, tearWrite } from './trap.ts';
 
 export function createCluster(parts: ClusterParts): Cluster {
   const { target, variant, nodes, roles, scheduler, fingerprint, network, hosts, acted } = parts;

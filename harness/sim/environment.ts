@@ -2,11 +2,11 @@
  * What one incarnation of a node sees of the simulated world; the variant of what `docker/entry.ts` builds from sockets and
  * files. Whatever a dead process left behind (a timer, a sync that completes, a late reply) finds it dead and does nothing.
  */
-import type { Recorder } from '../core/history.ts';
-import type { Environment } from '../core/node.ts';
-import type { Json, Nanos, NodeId } from '../core/types.ts';
+import type { Recorder } from '../core/history/history.ts';
+import type { Environment } from '../core/model/node.ts';
+import type { Json, Nanos, NodeId } from '../core/model/types.ts';
 import type { SimClock } from './clock.ts';
-import { createDiskAccess, type DiskAccessParts } from './disk-access.ts';
+import { createDiskAccess, type DiskAccessParts } from './disk/disk-access.ts';
 import { checksumJson, checksumText, eventCode, type Fingerprint } from './fingerprint.ts';
 import { outside } from './guard.ts';
 import type { Host } from './host.ts';

@@ -2,7 +2,7 @@
  * The run's hash: every event is folded into 64 bits, so that two runs of one seed can be compared without keeping
  * either. Two 32-bit lanes of multiply and xor: it has to tell runs apart, not to resist an adversary.
  */
-import type { Json, Nanos } from '../core/types.ts';
+import type { Json, Nanos } from '../core/model/types.ts';
 
 export interface Fingerprint {
   /** The numbers are the event's participants and a checksum; their low 32 bits count. */

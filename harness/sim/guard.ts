@@ -5,7 +5,7 @@
  * The globals are replaced once, while any world is open, by functions that look at one variable; node code runs between
  * `enterNode` and `leaveNode`. What an async function of a node does later is not seen: node code is synchronous.
  */
-import type { NodeId } from '../core/types.ts';
+import type { NodeId } from '../core/model/types.ts';
 import { useMicrotask, watchMicrotasks } from './microtasks.ts';
 
 /** Whose code runs now. */

@@ -5,17 +5,17 @@
  * A paused process misses nothing. What would have reached it waits and is handled at the resume, in
  * the order in which it came; only a timer that an earlier handler has moved by then does not ring.
  */
-import type { Recorder } from '../core/history.ts';
-import type { Environment, Node } from '../core/node.ts';
-import type { NodeStep } from '../core/rules.ts';
-import { type Json, type Nanos, type NodeEvent, type NodeId, stallNote } from '../core/types.ts';
+import type { Recorder } from '../core/history/history.ts';
+import type { Environment, Node } from '../core/model/node.ts';
+import type { NodeStep } from '../core/model/rules.ts';
+import { type Json, type Nanos, type NodeEvent, type NodeId, stallNote } from '../core/model/types.ts';
 import type { SimClock } from './clock.ts';
-import type { PowerLoss, SimDisk } from './disk.ts';
-import type { Witness } from './disk-access.ts';
+import type { PowerLoss, SimDisk } from './disk/disk.ts';
+import type { Witness } from './disk/disk-access.ts';
 import { createEnvironment, type EnvironmentParts } from './environment.ts';
 import { checksumText, eventCode, type Fingerprint } from './fingerprint.ts';
 import { enterNode, leaveNode, outside } from './guard.ts';
-import { createRequests, type OpenRequests } from './open-requests.ts';
+import { createRequests, type OpenRequests } from './network/open-requests.ts';
 import type { Scheduler } from './scheduler.ts';
 import { createStepRecorder } from './steps.ts';
 

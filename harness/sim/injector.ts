@@ -2,15 +2,15 @@
  * What all faults of the simulated cluster share: each enters the run's hash, each is undone once, and whoever awaits it
  * runs before time passes.
  */
-import type { ActiveFault } from '../core/cluster.ts';
-import { assert } from '../core/errors.ts';
-import { allOf } from '../core/evidence.ts';
-import type { Connection, Target } from '../core/target.ts';
-import type { Evidence, Nanos, NodeId, VariantSettings } from '../core/types.ts';
+import type { ActiveFault } from '../core/faults/cluster.ts';
+import { allOf } from '../core/faults/evidence.ts';
+import type { Connection, Target } from '../core/model/target.ts';
+import type { Evidence, Nanos, NodeId, VariantSettings } from '../core/model/types.ts';
+import { assert } from '../core/util/errors.ts';
 import { checksumText, eventCode, type Fingerprint } from './fingerprint.ts';
 import type { Host } from './host.ts';
-import type { IdleConnections } from './idle-connections.ts';
-import type { SimNetwork } from './network.ts';
+import type { IdleConnections } from './network/idle-connections.ts';
+import type { SimNetwork } from './network/network.ts';
 import type { Scheduler } from './scheduler.ts';
 
 export interface ClusterParts {

@@ -2,10 +2,10 @@
  * Every knob of the simulator, each one documented field with a default. Patterns and tests turn them; left alone, the
  * world is a healthy rack with an honest tail.
  */
-import type { DiskOperation } from '../core/cluster.ts';
-import type { Nanos, NodeId } from '../core/types.ts';
-import type { DelayOptions } from './delay.ts';
+import type { DiskOperation } from '../core/faults/cluster.ts';
+import type { Nanos, NodeId } from '../core/model/types.ts';
 import type { Trace } from './fingerprint.ts';
+import type { DelayOptions } from './network/delay.ts';
 
 export interface NetworkOptions {
   /** Of each link, client links included; the median is drawn once per link and direction. */

@@ -1,8 +1,8 @@
 /** Faults that end or stop processes, and what their machines lose by it. */
-import type { Cluster } from '../core/cluster.ts';
-import type { FaultTable } from '../core/faults.ts';
-import type { Evidence } from '../core/types.ts';
-import type { PowerLoss } from './disk.ts';
+import type { Cluster } from '../core/faults/cluster.ts';
+import type { FaultTable } from '../core/faults/faults.ts';
+import type { Evidence } from '../core/model/types.ts';
+import type { PowerLoss } from './disk/disk.ts';
 import type { Host } from './host.ts';
 import type { Injector } from './injector.ts';
 

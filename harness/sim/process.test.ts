@@ -1,8 +1,8 @@
 /** Life and death of a node's process, as its clients and its peers see it. */
 import { describe, expect, it } from 'vitest';
-import type { NodeFactory } from '../core/node.ts';
-import type { Reply } from '../core/target.ts';
-import type { NodeEvent } from '../core/types.ts';
+import type { NodeFactory } from '../core/model/node.ts';
+import type { Reply } from '../core/model/target.ts';
+import type { NodeEvent } from '../core/model/types.ts';
 import { createToyWorld, type ToyOptions, toyNode } from './toy.fixture.ts';
 
 const ms = 1_000_000;

@@ -6,7 +6,7 @@
  * double's 53 bits for the sequence. Keys live in typed arrays and an event is a function with its subject, so that
  * scheduling a message allocates no closure.
  */
-import type { Nanos } from '../core/types.ts';
+import type { Nanos } from '../core/model/types.ts';
 
 export interface Scheduler {
   /** The present moment. Only `step` moves it. */

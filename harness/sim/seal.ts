@@ -5,7 +5,7 @@
  * To freeze every message is a fifth of a run's cost. So of each kind the first ones are frozen, and then one in so many. Code that
  * changes what it shares does so again and again, and crashes its node of the first one that is frozen.
  */
-import type { Json } from '../core/types.ts';
+import type { Json } from '../core/model/types.ts';
 
 /** So many of each kind, and then one in so many. */
 const sealedAtFirst = 100;

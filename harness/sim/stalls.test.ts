@@ -1,8 +1,8 @@
 /** Nodes that stand still in the middle of a handler: what they see of it, and what others do. */
 import { expect, test } from 'vitest';
-import type { HistoryLine } from '../core/history.ts';
-import type { NodeFactory } from '../core/node.ts';
-import { type NodeEvent, stallNote } from '../core/types.ts';
+import type { HistoryLine } from '../core/history/history.ts';
+import type { NodeFactory } from '../core/model/node.ts';
+import { type NodeEvent, stallNote } from '../core/model/types.ts';
 import { createToyWorld } from './toy.fixture.ts';
 
 const ms = 1_000_000;

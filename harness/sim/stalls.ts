@@ -5,8 +5,9 @@
  * The handler itself runs at one stroke. What leaves the node behind a stall is held back until its end, and so long the node stands
  * still, so nobody can tell the difference.
  */
-import type { Random } from '../core/random.ts';
-import type { Nanos } from '../core/types.ts';
+
+import type { Nanos } from '../core/model/types.ts';
+import type { Random } from '../core/util/random.ts';
 import type { Process } from './host.ts';
 import type { Scheduler } from './scheduler.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { createRecorder } from '../core/history.ts';
-import type { NodeFactory } from '../core/node.ts';
-import type { NodeStep, Rules } from '../core/rules.ts';
+import { createRecorder } from '../core/history/history.ts';
+import type { NodeFactory } from '../core/model/node.ts';
+import type { NodeStep, Rules } from '../core/model/rules.ts';
 import { createSimWorld } from './world.ts';
 
 /** Answers what it has synced, and tells itself later. */

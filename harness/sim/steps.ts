@@ -1,7 +1,7 @@
 /** Stands between a node and its environment, and writes down each step for a scenario's `rules`. It changes nothing of the run. */
-import type { Disk, Environment, Node } from '../core/node.ts';
-import type { Cause, DiskCall, NodeStep } from '../core/rules.ts';
-import type { Json, Nanos, NodeId } from '../core/types.ts';
+import type { Disk, Environment, Node } from '../core/model/node.ts';
+import type { Cause, DiskCall, NodeStep } from '../core/model/rules.ts';
+import type { Json, Nanos, NodeId } from '../core/model/types.ts';
 
 interface Draft extends NodeStep {
   to: Nanos;

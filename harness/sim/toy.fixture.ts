@@ -2,11 +2,12 @@
  * A toy cluster for the simulator's own tests: each node greets the others at an interval, and keeps a counter on disk
  * that it acknowledges once it is synced. With `careless` it acknowledges before.
  */
-import { defineTarget } from '../core/define.ts';
-import { createRecorder, type Recorder } from '../core/history.ts';
-import type { NodeFactory } from '../core/node.ts';
-import type { Target } from '../core/target.ts';
-import type { HistoryHeader, Json, JsonObject, NodeId } from '../core/types.ts';
+
+import { createRecorder, type Recorder } from '../core/history/history.ts';
+import { defineTarget } from '../core/model/define.ts';
+import type { NodeFactory } from '../core/model/node.ts';
+import type { Target } from '../core/model/target.ts';
+import type { HistoryHeader, Json, JsonObject, NodeId } from '../core/model/types.ts';
 import type { SimOptions } from './options.ts';
 import { createSimWorld, type SimWorld } from './world.ts';
 

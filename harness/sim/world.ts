@@ -4,21 +4,22 @@
  * Node code runs in a synchronous loop. Only when somebody has used a promise (the harness, a client, a library inside a
  * node) does the loop let all microtasks run to their end before time goes on. That is what makes promises safe here: however many of them an `await` takes, virtual time stands still for all.
  */
-import { assert } from '../core/errors.ts';
-import { createForkingRandom } from '../core/random.ts';
-import type { Violation } from '../core/target.ts';
-import { invariantNote, type Json, type Nanos, type NodeId } from '../core/types.ts';
-import type { World, WorldOptions } from '../core/world.ts';
+
+import type { Violation } from '../core/model/target.ts';
+import { invariantNote, type Json, type Nanos, type NodeId } from '../core/model/types.ts';
+import type { World, WorldOptions } from '../core/model/world.ts';
+import { assert } from '../core/util/errors.ts';
+import { createForkingRandom } from '../core/util/random.ts';
 import { createClock } from './clock.ts';
 import { createCluster } from './cluster.ts';
-import { createConnections } from './connections.ts';
-import { createDisk } from './disk.ts';
+import { createDisk } from './disk/disk.ts';
 import { createFingerprint, eventCode } from './fingerprint.ts';
 import { guardGlobals } from './guard.ts';
 import { type Crash, createHost, type Host } from './host.ts';
-import type { IdleConnections } from './idle-connections.ts';
 import { microtasksUsed } from './microtasks.ts';
-import { createNetwork, type Packet } from './network.ts';
+import { createConnections } from './network/connections.ts';
+import type { IdleConnections } from './network/idle-connections.ts';
+import { createNetwork, type Packet } from './network/network.ts';
 import { clockDefaults, diskDefaults, networkDefaults, type SimOptions, startJitterDefault } from './options.ts';
 import { createScheduler } from './scheduler.ts';
 import { createSeal } from './seal.ts';

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { HarnessError } from '../core/errors.ts';
-import type { FailurePattern } from '../core/target.ts';
-import type { World, WorldOptions } from '../core/world.ts';
+import type { FailurePattern } from '../core/model/target.ts';
+import type { World, WorldOptions } from '../core/model/world.ts';
+import { HarnessError } from '../core/util/errors.ts';
 import { readHistory } from '../histories/store.ts';
 import { notebook } from '../run/notebook.fixture.ts';
 import { createSimWorld } from '../sim/world.ts';

@@ -7,21 +7,21 @@
  */
 
 import { join } from 'node:path';
-import { defined } from '../core/defined.ts';
-import { HarnessError, messageOf } from '../core/errors.ts';
-import { type Acquitted, leastServed, type RunResult, type Searched } from '../core/finding.ts';
-import { seedText } from '../core/random.ts';
-import type { Flaw } from '../core/target.ts';
-import type { WorldKind } from '../core/types.ts';
+import { type Acquitted, leastServed, type RunResult, type Searched } from '../core/model/finding.ts';
+import type { Flaw } from '../core/model/target.ts';
+import type { WorldKind } from '../core/model/types.ts';
+import { defined } from '../core/util/defined.ts';
+import { HarnessError, messageOf } from '../core/util/errors.ts';
+import { seedText } from '../core/util/random.ts';
 import { historyName, keptLogs, logsName } from '../histories/store.ts';
-import { askedWrongly, circumstancesOf, isControl, seedOf, type VariantName } from '../run/circumstances.ts';
 import type { Registries } from '../run/registry.ts';
 import { type FullRunResult, runOnce, type WorldFactory } from '../run/run.ts';
-import { classify } from './conclude.ts';
-import { appliedAt, documented } from './document.ts';
+import { askedWrongly, circumstancesOf, isControl, seedOf, type VariantName } from '../run/run-config.ts';
 import type { ExamineOptions } from './examine.ts';
-import { bestOf, type FlawRuns, shownOf } from './flaw-finding.ts';
-import type { Planned } from './task.ts';
+import { classify } from './results/conclude.ts';
+import { bestOf, type FlawRuns, shownOf } from './results/flaw-finding.ts';
+import { appliedAt, documented } from './results/resolutions.ts';
+import type { Planned } from './workers/task.ts';
 
 export interface LiveOptions extends ExamineOptions {
   readonly registries: Registries;

@@ -7,20 +7,20 @@
  */
 
 import { join } from 'node:path';
-import { defined } from '../core/defined.ts';
-import { HarnessError, messageOf } from '../core/errors.ts';
-import { leastServed, type RunResult, type ShrunkRun } from '../core/finding.ts';
-import { seedText } from '../core/random.ts';
-import type { FailurePattern, Flaw, Target } from '../core/target.ts';
+import { leastServed, type RunResult, type ShrunkRun } from '../core/model/finding.ts';
+import type { FailurePattern, Flaw, Target } from '../core/model/target.ts';
+import { defined } from '../core/util/defined.ts';
+import { HarnessError, messageOf } from '../core/util/errors.ts';
+import { seedText } from '../core/util/random.ts';
 import { historyName, type RunStore } from '../histories/store.ts';
-import { isControl, isPlanned, type Overrides, scenarioOf, seedOf, type VariantName } from '../run/circumstances.ts';
-import { type Corpus, createMutator, type Mutator } from './corpus.ts';
-import { addMarks } from './coverage.ts';
-import { appliedAt, documented } from './document.ts';
-import { bestOf, type FlawRuns } from './flaw-finding.ts';
-import type { Pool } from './pool.ts';
-import { type FlawProgress, gapsOf, withStretch } from './progress.ts';
+import { isControl, isPlanned, type Overrides, scenarioOf, seedOf, type VariantName } from '../run/run-config.ts';
+import { bestOf, type FlawRuns } from './results/flaw-finding.ts';
+import { type FlawProgress, gapsOf, withStretch } from './results/progress.ts';
+import { appliedAt, documented } from './results/resolutions.ts';
+import { type Corpus, createMutator, type Mutator } from './search/corpus.ts';
+import { addMarks } from './search/coverage.ts';
 import type { Share } from './shard.ts';
+import type { Pool } from './workers/pool.ts';
 import {
   type AcquitResult,
   type Batch,
@@ -29,7 +29,7 @@ import {
   type SearchResult,
   type TaskBase,
   type TaskResult,
-} from './task.ts';
+} from './workers/task.ts';
 
 export interface ExamineOptions {
   readonly target: Target;

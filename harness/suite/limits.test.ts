@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { onlyAsPlanned } from '../core/as-planned.ts';
-import { milliseconds, seconds } from '../core/define.ts';
-import type { Flaw } from '../core/target.ts';
-import { type Checker, invalid, valid } from '../core/verdict.ts';
+import { onlyAsPlanned } from '../core/model/as-planned.ts';
+import { milliseconds, seconds } from '../core/model/define.ts';
+import type { Flaw } from '../core/model/target.ts';
+import { type Checker, invalid, valid } from '../core/model/verdict.ts';
 import { readHistory } from '../histories/store.ts';
-import { changesOf } from '../run/circumstances.ts';
 import * as notebooks from '../run/notebook.fixture.ts';
 import { notebook, patternOf } from '../run/notebook.fixture.ts';
 import { originOf, replay } from '../run/replay.ts';
+import { changesOf } from '../run/run-config.ts';
 import { folder, named, only, suite } from './suite.fixture.ts';
 
 /** No run that is hit at all keeps to it. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Flaw, Scenario } from '../core/target.ts';
-import type { Checker } from '../core/verdict.ts';
+import type { Flaw, Scenario } from '../core/model/target.ts';
+import type { Checker } from '../core/model/verdict.ts';
 import { notebook, patterns } from '../run/notebook.fixture.ts';
 import { createPlanner } from './repeats.ts';
 

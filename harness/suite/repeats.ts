@@ -2,10 +2,10 @@
  * Under faults that a person chose, flaws that differed only in theirs come to one and the same test of the fixed variant. It is
  * run once, with the first of them.
  */
-import type { FailurePattern, Flaw, Scenario, Target } from '../core/target.ts';
-import type { VariantSettings, WorldKind } from '../core/types.ts';
-import { flawsOf, isControl, type Overrides, scenarioOf, type VariantName, variantOf } from '../run/circumstances.ts';
+import type { FailurePattern, Flaw, Scenario, Target } from '../core/model/target.ts';
+import type { VariantSettings, WorldKind } from '../core/model/types.ts';
 import type { NamedFlaw } from '../run/registry.ts';
+import { flawsOf, isControl, type Overrides, scenarioOf, type VariantName, variantOf } from '../run/run-config.ts';
 
 export type Wanted = 'both' | VariantName;
 

@@ -1,9 +1,9 @@
 /** Suites whose clients lie: what is noticed, what is not, and what cannot be tried. */
 import { expect, test } from 'vitest';
-import { mix, repeat, stagger } from '../core/generators.ts';
-import type { ClientFactory, FailurePattern, Flaw, Target, Workload } from '../core/target.ts';
-import type { Json } from '../core/types.ts';
-import { type Checker, invalid, valid } from '../core/verdict.ts';
+import { mix, repeat, stagger } from '../core/generators/generators.ts';
+import type { ClientFactory, FailurePattern, Flaw, Target, Workload } from '../core/model/target.ts';
+import type { Json } from '../core/model/types.ts';
+import { type Checker, invalid, valid } from '../core/model/verdict.ts';
 import { nemeses, notebook, workloads } from '../run/notebook.fixture.ts';
 import { findFlaw } from '../run/registry.ts';
 import { sabotaged } from '../run/sabotage.ts';

@@ -2,7 +2,7 @@
  * How a suite is spread over machines. Each does some seeds of the fixed variant of every flaw; the search for the failure itself,
  * which ends with the first that is found, belongs to one of them alone.
  */
-import type { Shard } from '../core/finding.ts';
+import type { Shard } from '../core/model/finding.ts';
 
 /** Why a part of a suite has nothing of a pattern. */
 export const doneByOthers = 'other shards run it';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import type { FailurePattern, Flaw } from '../core/target.ts';
+import type { FailurePattern, Flaw } from '../core/model/target.ts';
 import { notebook, patterns } from '../run/notebook.fixture.ts';
-import type { Pool } from './pool.ts';
 import { sharingRuns } from './shared-runs.ts';
-import { type AcquitResult, acquittalOf, joined, type Task, type TaskResult } from './task.ts';
+import type { Pool } from './workers/pool.ts';
+import { type AcquitResult, acquittalOf, joined, type Task, type TaskResult } from './workers/task.ts';
 
 const pattern = patterns[0] as FailurePattern;
 const one = pattern.flaws[0] as Flaw;

@@ -2,11 +2,12 @@
  * Flaws of the same scenario differ in their flawed variants alone: what the fixed one does on a seed is the same for all of them.
  * So it is run once, by whichever flaw asks first, and judged by the signal of each.
  */
-import type { Overrides } from '../run/circumstances.ts';
+
 import type { FlawNames, NamedFlaw } from '../run/registry.ts';
-import type { Pool } from './pool.ts';
+import type { Overrides } from '../run/run-config.ts';
 import { isSame, type Test, testOf } from './repeats.ts';
-import { type AcquitResult, joined, type Task, type TaskResult } from './task.ts';
+import type { Pool } from './workers/pool.ts';
+import { type AcquitResult, joined, type Task, type TaskResult } from './workers/task.ts';
 
 type Acquittal = Extract<Task, { readonly kind: 'acquit' }>;
 

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
+import * as registry from '../../targets/catalogue.ts';
 import { retry } from '../../targets/mechanisms/retry/patterns.ts';
-import { milliseconds, seconds } from '../core/define.ts';
-import type { FaultRule } from '../core/target.ts';
-import * as registry from '../shipped.ts';
-import type { Pool } from './pool.ts';
+import { milliseconds, seconds } from '../core/model/define.ts';
+import type { FaultRule } from '../core/model/target.ts';
 import { mapStability, type Served, serve, triggerFor, triggerOf } from './stability.ts';
-import type { Task } from './task.ts';
+import type { Pool } from './workers/pool.ts';
+import type { Task } from './workers/task.ts';
 
 const names = { target: 'toy', pattern: 'toy/storm', flaw: 'no-budget', overrides: {} };
 

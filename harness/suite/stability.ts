@@ -2,17 +2,18 @@
  * Makes the stability map (`core/stability.ts`): one run for each field, and one for each load without a trigger, since what is too much
  * by itself says nothing about triggers. Only answers count, so no checker is asked.
  */
-import { HarnessError } from '../core/errors.ts';
-import { rulesOf } from '../core/fault-plan.ts';
-import { servedAgain } from '../core/series.ts';
-import type { StabilityField, StabilityMap } from '../core/stability.ts';
-import type { FaultRule, Scenario } from '../core/target.ts';
-import type { History, Nanos } from '../core/types.ts';
-import { circumstancesOf, type VariantName } from '../run/circumstances.ts';
+
+import { rulesOf } from '../core/faults/fault-plan.ts';
+import { servedAgain } from '../core/measure/series.ts';
+import type { StabilityField, StabilityMap } from '../core/model/stability.ts';
+import type { FaultRule, Scenario } from '../core/model/target.ts';
+import type { History, Nanos } from '../core/model/types.ts';
+import { HarnessError } from '../core/util/errors.ts';
 import type { NamedFlaw, Registry } from '../run/registry.ts';
 import { runOnce } from '../run/run.ts';
-import type { Pool } from './pool.ts';
-import type { TaskBase } from './task.ts';
+import { circumstancesOf, type VariantName } from '../run/run-config.ts';
+import type { Pool } from './workers/pool.ts';
+import type { TaskBase } from './workers/task.ts';
 
 /** Of eight loads and eight triggers each. */
 const steps = 8;

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { milliseconds } from '../core/define.ts';
-import { HarnessError } from '../core/errors.ts';
-import type { Flaw } from '../core/target.ts';
+import { milliseconds } from '../core/model/define.ts';
+import type { Flaw } from '../core/model/target.ts';
+import { HarnessError } from '../core/util/errors.ts';
 import { createStore, readHistory, readSuite } from '../histories/store.ts';
 import * as registry from '../run/notebook.fixture.ts';
 import { notebook, patternOf } from '../run/notebook.fixture.ts';

@@ -5,26 +5,27 @@
  * It does not print and does not decide an exit code. Whoever called is told of progress and of each
  * finding as it is made, and is given them all at the end, also after an interruption.
  */
-import { defined } from '../core/defined.ts';
-import type { Finding, FlawFinding, Shard, SuiteResult } from '../core/finding.ts';
-import { worstStatus } from '../core/finding.ts';
-import type { FailurePattern, Flaw, Target } from '../core/target.ts';
-import type { WorldKind } from '../core/types.ts';
+
+import type { Finding, FlawFinding, Shard, SuiteResult } from '../core/model/finding.ts';
+import { worstStatus } from '../core/model/finding.ts';
+import type { FailurePattern, Flaw, Target } from '../core/model/target.ts';
+import type { WorldKind } from '../core/model/types.ts';
+import { defined } from '../core/util/defined.ts';
 import type { RunStore } from '../histories/store.ts';
-import { flawsOf, isPlanned, judgedUnder, type Overrides, type VariantName } from '../run/circumstances.ts';
 import type { Registry } from '../run/registry.ts';
 import type { WorldFactory } from '../run/run.ts';
+import { flawsOf, isPlanned, judgedUnder, type Overrides, type VariantName } from '../run/run-config.ts';
 import { isSabotaged } from '../run/sabotage.ts';
-import { coverageOf } from './coverage.ts';
 import { type ExamineOptions, examine } from './examine.ts';
 import { examineLive } from './examine-live.ts';
-import { type FlawRuns, findingOfFlaw } from './flaw-finding.ts';
-import { inLanes, inLanesByWeight } from './lanes.ts';
-import { createPool, defaultWorkers } from './pool.ts';
-import { createProgressFile, type FlawProgress, lengthOf, type Progress, progressKey } from './progress.ts';
 import { createPlanner, type Plan } from './repeats.ts';
+import { type FlawRuns, findingOfFlaw } from './results/flaw-finding.ts';
+import { createProgressFile, type FlawProgress, lengthOf, type Progress, progressKey } from './results/progress.ts';
+import { coverageOf } from './search/coverage.ts';
 import { createShares, doneByOthers, type Share } from './shard.ts';
 import { sharingRuns } from './shared-runs.ts';
+import { inLanes, inLanesByWeight } from './workers/lanes.ts';
+import { createPool, defaultWorkers } from './workers/pool.ts';
 
 interface SuitePattern {
   readonly target: Target;

@@ -5,7 +5,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { HarnessError } from '../../harness/core/errors.ts';
+import { HarnessError } from '../../harness/core/util/errors.ts';
 
 export interface Assets {
   readonly script: string;

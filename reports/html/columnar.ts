@@ -3,9 +3,9 @@
  * base64, a third of what rows take). Read again by the browser, so nothing of Node is used here.
  */
 
-import { defined } from '../../harness/core/defined.ts';
-import type { Outcome } from '../../harness/core/series.ts';
-import type { Completion, History, Json, Nanos, Operation } from '../../harness/core/types.ts';
+import type { Outcome } from '../../harness/core/measure/series.ts';
+import type { Completion, History, Json, Nanos, Operation } from '../../harness/core/model/types.ts';
+import { defined } from '../../harness/core/util/defined.ts';
 import type { FindingPage, FlawPage } from '../model.ts';
 import type { RunPage } from '../run-page.ts';
 

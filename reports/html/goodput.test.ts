@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { fault, historyOf, info, ok } from '../../checkers/history.fixture.ts';
-import { milliseconds, seconds } from '../../harness/core/define.ts';
-import type { Finding, RunResult } from '../../harness/core/finding.ts';
-import type { StabilityMap } from '../../harness/core/stability.ts';
-import { valid } from '../../harness/core/verdict.ts';
+import { fault, historyOf, info, ok } from '../../checkers/lib/history.fixture.ts';
+import { milliseconds, seconds } from '../../harness/core/model/define.ts';
+import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
+import type { StabilityMap } from '../../harness/core/model/stability.ts';
+import { valid } from '../../harness/core/model/verdict.ts';
 import { fixtureFinding, fixtureSuite } from '../fixtures.ts';
 import { renderFinding } from './render.ts';
 

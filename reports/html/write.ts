@@ -1,8 +1,8 @@
 /** Puts a suite's pages beside its histories, so that the links between them hold. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SuiteResult } from '../../harness/core/finding.ts';
-import type { MutationResult } from '../../harness/core/mutants.ts';
+import type { SuiteResult } from '../../harness/core/model/finding.ts';
+import type { MutationResult } from '../../harness/core/model/mutants.ts';
 import { pageName } from '../model.ts';
 import { mutantsPageName } from '../mutants.ts';
 import { renderFinding, renderIndex, renderMutants } from './render.ts';

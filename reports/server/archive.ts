@@ -1,8 +1,8 @@
 /** The runs below a folder, each as few lines: read once, and again only when its result has changed. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { wordsOf } from '../../harness/core/errors.ts';
-import type { SuiteResult } from '../../harness/core/finding.ts';
+import type { SuiteResult } from '../../harness/core/model/finding.ts';
+import { wordsOf } from '../../harness/core/util/errors.ts';
 import { findingSentence, pageName, resultKey, toldStatus, totalsOf } from '../model.ts';
 import { readLive } from './live.ts';
 import type { Overview, StoredRun, Trend, TrendPoint } from './overview.ts';

@@ -1,5 +1,5 @@
 /** What is known of the runs below a folder: plain data, which the page in the browser asks for again and again. */
-import type { WorldKind } from '../../harness/core/types.ts';
+import type { WorldKind } from '../../harness/core/model/types.ts';
 import type { SuiteProgress } from '../reporter.ts';
 import type { ToldStatus } from '../text.ts';
 

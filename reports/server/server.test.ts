@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Finding } from '../../harness/core/finding.ts';
+import type { Finding } from '../../harness/core/model/finding.ts';
 import { createStore, readSuite } from '../../harness/histories/store.ts';
 import { lacksChromium, launchChromium, openPage, violationsIn } from '../../test/testing/chromium.ts';
 import { fixtureFinding, fixtureSuite, hostileStrings } from '../fixtures.ts';

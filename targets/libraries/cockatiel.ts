@@ -1,10 +1,10 @@
 /** cockatiel: circuit breaker, bulkhead and timeout as policies that can be combined (https://github.com/connor4312/cockatiel). */
-import { crashes } from '../../checkers/crashes.ts';
-import { deadline } from '../../checkers/deadline.ts';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../harness/core/define.ts';
-import type { Environment } from '../../harness/core/node.ts';
-import { readSettings } from '../../harness/core/settings.ts';
-import type { VariantSettings } from '../../harness/core/types.ts';
+import { crashes } from '../../checkers/availability/crashes.ts';
+import { deadline } from '../../checkers/traffic/deadline.ts';
+import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../harness/core/model/define.ts';
+import type { Environment } from '../../harness/core/model/node.ts';
+import { readSettings } from '../../harness/core/model/settings.ts';
+import type { VariantSettings } from '../../harness/core/model/types.ts';
 import { promises } from '../mechanisms/circuit-breaker/patterns/promises.ts';
 import type { Guard } from './shared/caller.ts';
 import { withinCapacity } from './shared/capacity.ts';

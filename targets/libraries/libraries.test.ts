@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Target } from '../../harness/core/target.ts';
+import type { Target } from '../../harness/core/model/target.ts';
 import { refuseUninstalled } from '../../harness/run/uninstalled.ts';
 import { provePatterns } from '../mechanisms/testing/prove-patterns.ts';
 import { libraries } from './index.ts';

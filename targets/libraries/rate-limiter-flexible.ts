@@ -1,10 +1,11 @@
 /** rate-limiter-flexible, with the limits of one process in its memory (https://github.com/animir/node-rate-limiter-flexible). */
-import { admission } from '../../checkers/admission.ts';
-import { crashes } from '../../checkers/crashes.ts';
-import { defineFlaw, definePattern, defineTarget } from '../../harness/core/define.ts';
-import type { NodeFactory } from '../../harness/core/node.ts';
-import { readSettings } from '../../harness/core/settings.ts';
-import type { Scenario } from '../../harness/core/target.ts';
+
+import { crashes } from '../../checkers/availability/crashes.ts';
+import { admission } from '../../checkers/traffic/admission.ts';
+import { defineFlaw, definePattern, defineTarget } from '../../harness/core/model/define.ts';
+import type { NodeFactory } from '../../harness/core/model/node.ts';
+import { readSettings } from '../../harness/core/model/settings.ts';
+import type { Scenario } from '../../harness/core/model/target.ts';
 import { callClient } from '../mechanisms/parts/clients.ts';
 import { field } from '../mechanisms/parts/fields.ts';
 import { staysBlocked } from './shared/blocked.ts';

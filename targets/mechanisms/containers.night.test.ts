@@ -1,11 +1,11 @@
 /** Every mechanism on containers: each flaw is convicted within three runs, and the reference is acquitted of all three. */
 
 import { describe, expect, test } from 'vitest';
-import type { Flaw, Target } from '../../harness/core/target.ts';
-import { isControl, scenarioOf, variantOf } from '../../harness/run/circumstances.ts';
+import type { Flaw, Target } from '../../harness/core/model/target.ts';
 import { runOnce } from '../../harness/run/run.ts';
-import { nemeses, targets, workloads } from '../../harness/shipped.ts';
+import { isControl, scenarioOf, variantOf } from '../../harness/run/run-config.ts';
 import { isSame, testOf } from '../../harness/suite/repeats.ts';
+import { nemeses, targets, workloads } from '../catalogue.ts';
 
 const seeds = [1, 2, 3];
 const tried: readonly Target[] = Object.values(targets).filter(

@@ -1,12 +1,12 @@
 /** The rules of the data mechanisms convict nodes that do otherwise than their settings say, and name the rule; and what storms have found stays corrected. */
 import { expect, test } from 'vitest';
-import type { NodeFactory } from '../../harness/core/node.ts';
-import type { Target } from '../../harness/core/target.ts';
-import type { VariantSettings } from '../../harness/core/types.ts';
-import { circumstancesOf, flawsOf } from '../../harness/run/circumstances.ts';
+import type { NodeFactory } from '../../harness/core/model/node.ts';
+import type { Target } from '../../harness/core/model/target.ts';
+import type { VariantSettings } from '../../harness/core/model/types.ts';
 import { runOnce } from '../../harness/run/run.ts';
-import { nemeses, targets, workloads } from '../../harness/shipped.ts';
+import { circumstancesOf, flawsOf } from '../../harness/run/run-config.ts';
 import { presets } from '../../nemeses/presets.ts';
+import { nemeses, targets, workloads } from '../catalogue.ts';
 
 const registries = { workloads, nemeses };
 

@@ -1,11 +1,11 @@
 /** What is said to nodes and what is made of their answers: with Maelstrom's types, and in the manner of many languages. */
 import { describe, expect, test } from 'vitest';
-import { crashes } from '../../checkers/crashes.ts';
-import { historyOf, ok } from '../../checkers/history.fixture.ts';
-import { kafka } from '../../checkers/kafka.ts';
-import { createRandom } from '../../harness/core/random.ts';
-import type { Client, Connection } from '../../harness/core/target.ts';
-import type { Completion, Invocation, Json, JsonObject } from '../../harness/core/types.ts';
+import { crashes } from '../../checkers/availability/crashes.ts';
+import { kafka } from '../../checkers/durability/kafka.ts';
+import { historyOf, ok } from '../../checkers/lib/history.fixture.ts';
+import type { Client, Connection } from '../../harness/core/model/target.ts';
+import type { Completion, Invocation, Json, JsonObject } from '../../harness/core/model/types.ts';
+import { createRandom } from '../../harness/core/util/random.ts';
 import { programClients } from './clients.ts';
 import { ownProgram } from './program.ts';
 

@@ -3,8 +3,8 @@
  *
  * Source: doc/workloads.md of jepsen-io/maelstrom.
  */
-import type { Client, ClientFactory } from '../../harness/core/target.ts';
-import type { Completion, Invocation, Json, JsonObject, Nanos } from '../../harness/core/types.ts';
+import type { Client, ClientFactory } from '../../harness/core/model/target.ts';
+import type { Completion, Invocation, Json, JsonObject, Nanos } from '../../harness/core/model/types.ts';
 import { kafkaClient } from './kafka-client.ts';
 import { keyFrom, numberKey } from './keys.ts';
 import { type Asking, ask, code } from './rpc.ts';

@@ -8,9 +8,9 @@
  *
  * Source: doc/workloads.md and src/maelstrom/workload/kafka.clj of jepsen-io/maelstrom.
  */
-import { compareWhole, exactly, isWhole, plus, type Whole } from '../../harness/core/exact-json.ts';
-import type { ClientFactory, Connection } from '../../harness/core/target.ts';
-import type { Completion, Json, JsonObject, NodeId } from '../../harness/core/types.ts';
+import { compareWhole, exactly, isWhole, plus, type Whole } from '../../harness/core/history/exact-json.ts';
+import type { ClientFactory, Connection } from '../../harness/core/model/target.ts';
+import type { Completion, Json, JsonObject, NodeId } from '../../harness/core/model/types.ts';
 import { keyFrom, textKey } from './keys.ts';
 import { ask } from './rpc.ts';
 

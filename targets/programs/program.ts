@@ -3,12 +3,12 @@
  *
  * There is no flawed variant of it, so its pattern is a control: one run that must be acquitted.
  */
-import { answered } from '../../checkers/answered.ts';
-import { crashes } from '../../checkers/crashes.ts';
-import { seconds } from '../../harness/core/define.ts';
-import type { Control, FailurePattern, Scenario, Target } from '../../harness/core/target.ts';
-import type { JsonObject, NodeId } from '../../harness/core/types.ts';
-import { abstained, type Checker } from '../../harness/core/verdict.ts';
+import { answered } from '../../checkers/availability/answered.ts';
+import { crashes } from '../../checkers/availability/crashes.ts';
+import { seconds } from '../../harness/core/model/define.ts';
+import type { Control, FailurePattern, Scenario, Target } from '../../harness/core/model/target.ts';
+import type { JsonObject, NodeId } from '../../harness/core/model/types.ts';
+import { abstained, type Checker } from '../../harness/core/model/verdict.ts';
 import { programClients } from './clients.ts';
 import { topologies } from './topologies.ts';
 

@@ -6,9 +6,10 @@
  *
  * Source: doc/protocol.md of jepsen-io/maelstrom; its table of errors says which are definite.
  */
-import { HarnessError } from '../../harness/core/errors.ts';
-import type { Connection, Reply } from '../../harness/core/target.ts';
-import type { Completion, Json, JsonObject, Nanos, NodeId } from '../../harness/core/types.ts';
+
+import type { Connection, Reply } from '../../harness/core/model/target.ts';
+import type { Completion, Json, JsonObject, Nanos, NodeId } from '../../harness/core/model/types.ts';
+import { HarnessError } from '../../harness/core/util/errors.ts';
 
 /** The definite errors of the protocol: it certainly did not happen, and never will. All other codes are indefinite. */
 const definite: Readonly<Record<number, readonly [name: string, reason: string]>> = {

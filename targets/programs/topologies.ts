@@ -1,5 +1,5 @@
 /** Who is whose neighbour: the topologies that Maelstrom offers to nodes (src/maelstrom/workload/broadcast.clj). */
-import type { NodeId } from '../../harness/core/types.ts';
+import type { NodeId } from '../../harness/core/model/types.ts';
 
 export type Topology = Readonly<Record<NodeId, readonly NodeId[]>>;
 

@@ -1,11 +1,11 @@
 /** What holds of all systems, and their own checkers: without a container. */
 import { describe, expect, it } from 'vitest';
-import { type Draft, fail, fault, follows, historyOf, info, names, ok } from '../../checkers/history.fixture.ts';
-import { nemesesOf } from '../../harness/core/fault-plan.ts';
-import type { Target, Workload } from '../../harness/core/target.ts';
-import type { Json } from '../../harness/core/types.ts';
-import { recipesOf } from '../../harness/docker/images.ts';
-import { flawsOf } from '../../harness/run/circumstances.ts';
+import { type Draft, fail, fault, follows, historyOf, info, names, ok } from '../../checkers/lib/history.fixture.ts';
+import { nemesesOf } from '../../harness/core/faults/fault-plan.ts';
+import type { Target, Workload } from '../../harness/core/model/target.ts';
+import type { Json } from '../../harness/core/model/types.ts';
+import { recipesOf } from '../../harness/docker/images/images.ts';
+import { flawsOf } from '../../harness/run/run-config.ts';
 import { deliveries } from '../../workloads/deliveries.ts';
 import { wholePairs } from './cassandra/workloads.ts';
 import { runningCounts } from './flink/counts.ts';

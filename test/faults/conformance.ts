@@ -5,7 +5,7 @@
  * Bounds are loose on purpose. A container on a busy machine is late by itself, so a check asks for the
  * difference that only the fault can make, not for a figure.
  */
-import type { Capability } from '../../harness/core/cluster.ts';
+import type { Capability } from '../../harness/core/faults/cluster.ts';
 import { ofDisks } from './disks.ts';
 import { ofMachines } from './machines.ts';
 import { ofNetwork } from './network.ts';

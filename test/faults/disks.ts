@@ -1,6 +1,6 @@
 /** What befalls disks, and the node that writes to them. */
 import { expect } from 'vitest';
-import type { ActiveFault, Capability, Cluster } from '../../harness/core/cluster.ts';
+import type { ActiveFault, Capability, Cluster } from '../../harness/core/faults/cluster.ts';
 import { type Check, feels, heal, isWell, look, ms, took } from './senses.ts';
 
 export const ofDisks: Readonly<Partial<Record<Capability, Check>>> = {

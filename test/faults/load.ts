@@ -3,10 +3,10 @@
  * checks for every world: one run of each, since the clients are the run's own.
  */
 import { expect } from 'vitest';
-import { milliseconds, seconds } from '../../harness/core/define.ts';
-import type { Scenario } from '../../harness/core/target.ts';
-import type { Fault, History, JsonObject, Nanos, Operation } from '../../harness/core/types.ts';
-import type { nemeses } from '../../harness/shipped.ts';
+import { milliseconds, seconds } from '../../harness/core/model/define.ts';
+import type { Scenario } from '../../harness/core/model/target.ts';
+import type { Fault, History, JsonObject, Nanos, Operation } from '../../harness/core/model/types.ts';
+import type { nemeses } from '../../targets/catalogue.ts';
 
 type LoadNemesis = 'overload' | 'hot-key' | 'celebrity' | 'thundering-herd';
 

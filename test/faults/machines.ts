@@ -1,7 +1,7 @@
 /** What a node has of its machine, and may have too little of: the right time, processor, memory, connections, open files. */
 import { expect } from 'vitest';
-import type { Capability } from '../../harness/core/cluster.ts';
-import { mostConnections } from '../../harness/core/node.ts';
+import type { Capability } from '../../harness/core/faults/cluster.ts';
+import { mostConnections } from '../../harness/core/model/node.ts';
 import { type Check, feels, heal, inContainers, isWell, look, ms, took } from './senses.ts';
 
 export const ofMachines: Readonly<Partial<Record<Capability, Check>>> = {

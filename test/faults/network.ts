@@ -1,7 +1,7 @@
 /** What befalls the packets between nodes, and those of clients. */
 import { expect } from 'vitest';
-import type { Capability } from '../../harness/core/cluster.ts';
-import type { NodeId } from '../../harness/core/types.ts';
+import type { Capability } from '../../harness/core/faults/cluster.ts';
+import type { NodeId } from '../../harness/core/model/types.ts';
 import { type Check, feels, heal, hears, inContainers, isWell, look, ms, took } from './senses.ts';
 
 export const ofNetwork: Readonly<Partial<Record<Capability, Check>>> = {

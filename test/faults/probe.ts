@@ -3,9 +3,9 @@
  * its clocks say. The conformance of faults is measured with it, in both worlds, so that a fault is proven by what a node
  * feels and not by what the harness says it did.
  */
-import type { NodeFactory } from '../../harness/core/node.ts';
-import type { Membership, Target } from '../../harness/core/target.ts';
-import type { Json, NodeId } from '../../harness/core/types.ts';
+import type { NodeFactory } from '../../harness/core/model/node.ts';
+import type { Membership, Target } from '../../harness/core/model/target.ts';
+import type { Json, NodeId } from '../../harness/core/model/types.ts';
 
 /** Of what one other node sends. */
 export interface Heard {

@@ -1,6 +1,6 @@
 /** What befalls processes: they die, stand still, are told something, or leave the cluster. */
 import { expect } from 'vitest';
-import type { ActiveFault, Capability, Cluster } from '../../harness/core/cluster.ts';
+import type { ActiveFault, Capability, Cluster } from '../../harness/core/faults/cluster.ts';
 import { type Check, heal, hears, isWell, look, ms, took, window } from './senses.ts';
 
 export const ofProcesses: Readonly<Partial<Record<Capability, Check>>> = {

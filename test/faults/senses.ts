@@ -1,8 +1,8 @@
 /** What a check of a fault can do: let time pass, ask, and compare what nodes feel before, meanwhile and after. */
 import { expect } from 'vitest';
-import type { ActiveFault, Cluster } from '../../harness/core/cluster.ts';
-import type { Reply } from '../../harness/core/target.ts';
-import type { Json, Nanos, NodeId } from '../../harness/core/types.ts';
+import type { ActiveFault, Cluster } from '../../harness/core/faults/cluster.ts';
+import type { Reply } from '../../harness/core/model/target.ts';
+import type { Json, Nanos, NodeId } from '../../harness/core/model/types.ts';
 import type { Felt, Heard } from './probe.ts';
 
 /** A running cluster of three probes, `n1` to `n3`. */

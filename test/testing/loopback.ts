@@ -1,16 +1,16 @@
 /** Runs of client programs against a small store with an HTTP API on loopback. */
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { Cluster } from '../../harness/core/cluster.ts';
-import { methodsOf } from '../../harness/core/cluster-methods.ts';
-import { seconds } from '../../harness/core/define.ts';
-import { createRandom } from '../../harness/core/random.ts';
-import type { ClientFactory, Connection, Target } from '../../harness/core/target.ts';
-import type { Completion, Invocation, NodeId } from '../../harness/core/types.ts';
-import type { World, WorldOptions } from '../../harness/core/world.ts';
+import type { Cluster } from '../../harness/core/faults/cluster.ts';
+import { methodsOf } from '../../harness/core/faults/cluster-methods.ts';
+import { seconds } from '../../harness/core/model/define.ts';
+import type { ClientFactory, Connection, Target } from '../../harness/core/model/target.ts';
+import type { Completion, Invocation, NodeId } from '../../harness/core/model/types.ts';
+import type { World, WorldOptions } from '../../harness/core/model/world.ts';
+import { createRandom } from '../../harness/core/util/random.ts';
 import { createTimerQueue } from '../../harness/process/timer-queue.ts';
 import { runOnce } from '../../harness/run/run.ts';
-import { nemeses, workloads } from '../../harness/shipped.ts';
+import { nemeses, workloads } from '../../targets/catalogue.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 

@@ -1,8 +1,8 @@
 /** One run of a real system on containers, for tests. */
-import type { Target } from '../../harness/core/target.ts';
-import { circumstancesOf, flawsOf, type VariantName } from '../../harness/run/circumstances.ts';
+import type { Target } from '../../harness/core/model/target.ts';
 import { type FullRunResult, runOnce } from '../../harness/run/run.ts';
-import { nemeses, targets, workloads } from '../../harness/shipped.ts';
+import { circumstancesOf, flawsOf, type VariantName } from '../../harness/run/run-config.ts';
+import { nemeses, targets, workloads } from '../../targets/catalogue.ts';
 
 export function run(patternId: string, flawName: string, twin: VariantName, seed: number): Promise<FullRunResult> {
   const named = Object.values<Target>(targets)

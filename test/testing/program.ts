@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 export const root = fileURLToPath(new URL('../..', import.meta.url));
-export const program = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
+export const program = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 
 /** Without it each run draws its own, and a test that fails cannot be repeated. `--seed` goes before it. */
 export const sameSeed = { PITCHPOLE_SEED: '1' } as const;

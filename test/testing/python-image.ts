@@ -1,6 +1,6 @@
 /** The image that pages of the docs build upon: pulled where there is a registry, else made of this Debian's packages. */
-import { connectEngine } from '../../harness/docker/engine.ts';
-import { foreignImage, targetImage } from '../../harness/docker/images.ts';
+import { connectEngine } from '../../harness/docker/engine/engine.ts';
+import { foreignImage, targetImage } from '../../harness/docker/images/images.ts';
 
 export async function pythonImage(): Promise<void> {
   const making = { engine: connectEngine(), progress: undefined };

@@ -1,11 +1,11 @@
 /** What the suites of this folder go through: every target, every variant of every flaw, every nemesis. */
 
-import type { Nemesis } from '../../harness/core/cluster.ts';
-import { seconds } from '../../harness/core/define.ts';
-import type { FailurePattern, FaultRule, Flaw, Scenario, Target, Workload } from '../../harness/core/target.ts';
-import type { VariantSettings } from '../../harness/core/types.ts';
+import type { Nemesis } from '../../harness/core/faults/cluster.ts';
+import { seconds } from '../../harness/core/model/define.ts';
+import type { FailurePattern, FaultRule, Flaw, Scenario, Target, Workload } from '../../harness/core/model/target.ts';
+import type { VariantSettings } from '../../harness/core/model/types.ts';
 import { type FullRunResult, runOnce } from '../../harness/run/run.ts';
-import * as shipped from '../../harness/shipped.ts';
+import * as shipped from '../../targets/catalogue.ts';
 
 /** Libraries of npm are among them where they are installed. */
 export const targets: Readonly<Record<string, Target>> = Object.fromEntries(

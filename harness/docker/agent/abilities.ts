@@ -4,15 +4,15 @@
  */
 import { existsSync, mkdirSync } from 'node:fs';
 import { execa } from 'execa';
-import type { DiskFault } from '../../core/faults.ts';
-import { diskFaults } from './disk-faults.ts';
-import { cutPower, isDark, makeDisk, removeDisk } from './power.ts';
+import type { DiskFault } from '../../core/faults/faults.ts';
+import { setClockOffset } from './clock/vdso.ts';
+import { diskFaults } from './disk/disk-faults.ts';
+import { cutPower, isDark, makeDisk, removeDisk } from './disk/power.ts';
+import { traceSyncs } from './disk/syncs.ts';
+import { queueNumber, startQueue } from './network/queue.ts';
+import { breakConnections } from './network/reset.ts';
 import { type Abilities, type Ability, impossible } from './protocol.ts';
-import { queueNumber, startQueue } from './queue.ts';
-import { breakConnections } from './reset.ts';
-import { traceSyncs } from './syncs.ts';
-import { setClockOffset } from './vdso.ts';
-import { reason } from './words.ts';
+import { reason } from './tool-errors.ts';
 
 export async function surveyAbilities(): Promise<Abilities> {
   const [cut, queue, loss, duplication, reset, clock, syncs, disk] = await Promise.all([

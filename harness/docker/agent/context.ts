@@ -2,7 +2,7 @@
  * Where the nodes are at this moment, and which faults stand. Process ids are looked up anew for every action, since a
  * restarted container has others.
  */
-import type { NodeId } from '../../core/types.ts';
+import type { NodeId } from '../../core/model/types.ts';
 import type { Journal } from './journal.ts';
 import type { Lease, NodePlace } from './protocol.ts';
 import type { EngineCall } from './removal.ts';

@@ -2,25 +2,25 @@
  * The faults themselves: what stands is kept as leases, and each change is carried to the nodes and then proven. Each kind
  * of fault has a file of its own; here they come together.
  */
-import type { Corruption } from '../../core/cluster.ts';
-import type { Evidence, NodeId } from '../../core/types.ts';
-import { createClocks } from './clocks.ts';
-import { countConnections, findListeners } from './connections.ts';
+import type { Corruption } from '../../core/faults/cluster.ts';
+import type { Evidence, NodeId } from '../../core/model/types.ts';
+import { createClocks } from './clock/clocks.ts';
 import { createAgentContext } from './context.ts';
-import { createDiskFaults } from './failing-disks.ts';
+import { createDiskFaults } from './disk/failing-disks.ts';
+import { canaryIsGone, cutPower, imageOf, isDark, makeDisk, removeDisk } from './disk/power.ts';
+import { damage, empty, onceMountable, withData } from './disk/storage.ts';
+import { holdSync } from './disk/syncs.ts';
+import { isWritten, putBackPart, rememberWritten, type Written } from './disk/torn-write.ts';
 import type { Journal } from './journal.ts';
 import { createLife } from './life.ts';
 import { createLimits } from './limits.ts';
-import { canaryIsGone, cutPower, imageOf, isDark, makeDisk, removeDisk } from './power.ts';
+import { countConnections, findListeners } from './network/connections.ts';
+import { breakConnections } from './network/reset.ts';
+import { createTraffic } from './network/traffic.ts';
 import { family, unlessGone } from './processes.ts';
 import type { AgentRequest, Fault, Lease, Listener, NodePlace } from './protocol.ts';
 import type { EngineCall } from './removal.ts';
-import { breakConnections } from './reset.ts';
-import { damage, empty, onceMountable, withData } from './storage.ts';
-import { holdSync } from './syncs.ts';
-import { isWritten, putBackPart, rememberWritten, type Written } from './torn-write.ts';
-import { createTraffic } from './traffic.ts';
-import { reason } from './words.ts';
+import { reason } from './tool-errors.ts';
 
 type LaneName = 'packets' | 'machines' | 'both';
 

@@ -1,5 +1,5 @@
 /** Life and death of a node's processes: hit by signals, and looked at again. */
-import type { Evidence, NodeId } from '../../core/types.ts';
+import type { Evidence, NodeId } from '../../core/model/types.ts';
 import type { AgentContext } from './context.ts';
 import { family, isAwake, isGone, isStopped, settled, signal } from './processes.ts';
 

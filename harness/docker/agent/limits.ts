@@ -5,10 +5,10 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
-import type { Evidence, NodeId } from '../../core/types.ts';
+import type { Evidence, NodeId } from '../../core/model/types.ts';
 import type { AgentContext } from './context.ts';
 import { family, unlessGone } from './processes.ts';
-import { reason } from './words.ts';
+import { reason } from './tool-errors.ts';
 
 export interface Limits {
   /** Brings the node's processes to what stands. */

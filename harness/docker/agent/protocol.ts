@@ -2,8 +2,8 @@
  * What the controller and the fault agent say to each other: one JSON object a line, over the agent's stdin and stdout.
  * Every request but the heartbeat is answered, in the order asked.
  */
-import type { Capability, Corruption, DiskFault, Disturbance } from '../../core/cluster.ts';
-import type { Evidence, Nanos, NodeId } from '../../core/types.ts';
+import type { Capability, Corruption, DiskFault, Disturbance } from '../../core/faults/cluster.ts';
+import type { Evidence, Nanos, NodeId } from '../../core/model/types.ts';
 
 /** Milliseconds for which the controller may be silent: then the agent takes it for dead, and removes all of the run. */
 export const mostSilentMs = 10_000;

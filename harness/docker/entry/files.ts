@@ -17,8 +17,8 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { nodesName, storedName } from '../../core/file-names.ts';
-import type { Disk } from '../../core/node.ts';
+import type { Disk } from '../../core/model/node.ts';
+import { nodesName, storedName } from '../../core/util/file-names.ts';
 
 /** @param take runs a handler of the node; a completion must not slip in between the lines of another one */
 export function createFiles(folder: string, take: (handler: () => void) => void): Disk {

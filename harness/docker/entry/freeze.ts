@@ -1,4 +1,4 @@
-import type { Json } from '../../core/types.ts';
+import type { Json } from '../../core/model/types.ts';
 
 /** A message is one value for both sides: as in the simulator, whoever tries to change it learns so at once. */
 export function freeze(value: Json): Json {

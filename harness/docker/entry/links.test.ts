@@ -1,6 +1,6 @@
 import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
-import type { Json } from '../../core/types.ts';
+import type { Json } from '../../core/model/types.ts';
 import { createLinks } from './links.ts';
 
 /** Loopback has 16 million addresses, so that nodes with one port can live in one process. */

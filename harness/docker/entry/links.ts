@@ -8,7 +8,7 @@
  * off, buffers and all; the next dial after the heal gets through at once.
  */
 import { connect, createServer, type Socket } from 'node:net';
-import type { Json, NodeId } from '../../core/types.ts';
+import type { Json, NodeId } from '../../core/model/types.ts';
 import { freeze } from './freeze.ts';
 
 export interface LinkOptions {

@@ -1,5 +1,5 @@
 /** What a node's container is told at its start: one JSON text in its environment. */
-import type { NodeId, VariantSettings } from '../../core/types.ts';
+import type { NodeId, VariantSettings } from '../../core/model/types.ts';
 
 export interface NodeSettings {
   readonly target: string;

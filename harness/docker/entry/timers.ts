@@ -1,5 +1,5 @@
 /** Named timers on the monotonic clock; never early, which `setTimeout` alone does not promise. */
-import type { Timers } from '../../core/node.ts';
+import type { Timers } from '../../core/model/node.ts';
 
 export function createTimers(take: (handler: () => void) => void): Timers {
   const armed = new Map<string, NodeJS.Timeout>();

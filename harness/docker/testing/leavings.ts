@@ -1,6 +1,6 @@
 /** What the engine and the kernel still have of a run, for tests that want nothing left. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { type Engine, runLabel } from '../engine.ts';
+import { type Engine, runLabel } from '../engine/engine.ts';
 
 export async function leavingsOf(engine: Engine, run: string): Promise<string[]> {
   const filters = { label: [`${runLabel}=${run}`] };

@@ -1,8 +1,8 @@
 /** A world of toys, with its history and a way to ask, for the container tests. */
 import { fileURLToPath } from 'node:url';
-import { createRecorder } from '../../core/history.ts';
-import type { Reply } from '../../core/target.ts';
-import type { HistoryHeader, Json, NodeEvent, NodeId } from '../../core/types.ts';
+import { createRecorder } from '../../core/history/history.ts';
+import type { Reply } from '../../core/model/target.ts';
+import type { HistoryHeader, Json, NodeEvent, NodeId } from '../../core/model/types.ts';
 import { createDockerWorld, type DockerOptions, type DockerWorld } from '../world.ts';
 import { toy } from './toy.ts';
 

@@ -2,10 +2,10 @@
  * A toy node for the container tests: it keeps a counter on disk, greets the others, and does on request whatever a test
  * wants to see done through an `Environment`.
  */
-import { defineTarget } from '../../core/define.ts';
-import type { Environment, NodeFactory } from '../../core/node.ts';
-import type { Target } from '../../core/target.ts';
-import type { Json, NodeId } from '../../core/types.ts';
+import { defineTarget } from '../../core/model/define.ts';
+import type { Environment, NodeFactory } from '../../core/model/node.ts';
+import type { Target } from '../../core/model/target.ts';
+import type { Json, NodeId } from '../../core/model/types.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();

@@ -6,7 +6,7 @@
  *
  * A binary file has no lines, so an error says at which byte.
  */
-import { HarnessError } from '../../core/errors.ts';
+import { HarnessError } from '../../core/util/errors.ts';
 import { type DbcopEvent, transactionsOf } from './dbcop.ts';
 import type { ParsedHistory } from './pairing.ts';
 import { exactNumber, fromSessions, type SessionTransaction } from './sessions.ts';

@@ -7,7 +7,7 @@
  * A single write of a committed transaction may be marked as failed. AWDIT takes it as an aborted write (a read
  * of it is a G1a), and so do we: it goes into a failed transaction of its own.
  */
-import type { Json } from '../../core/types.ts';
+import type { Json } from '../../core/model/types.ts';
 import { jsonElements, type Surveyed } from './json-survey.ts';
 import { malformed, type ParsedHistory } from './pairing.ts';
 import { exactNumber, fromSessions, type SessionStep, type SessionTransaction } from './sessions.ts';

@@ -8,7 +8,7 @@
  * the same, and what was different stays different.
  */
 import { isUtf8 } from 'node:buffer';
-import { HarnessError } from '../../core/errors.ts';
+import { HarnessError } from '../../core/util/errors.ts';
 
 /** Throws a HarnessError (`bad-input`) for an encoding that is not read. */
 export function decoded(bytes: Uint8Array, file: string): string {

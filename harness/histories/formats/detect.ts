@@ -1,7 +1,7 @@
 /**
  * Which format a history file has, from its content: names lie, and `check` takes files from anywhere.
  */
-import { HarnessError } from '../../core/errors.ts';
+import { HarnessError } from '../../core/util/errors.ts';
 import { readDbcopJson, readDbcopText } from './dbcop.ts';
 import { readDbcopBinary } from './dbcop-binary.ts';
 import { readEdn } from './edn.ts';

@@ -4,7 +4,7 @@
  *
  * A drain that did not return may have taken anything, and then nothing can be said of the queue.
  */
-import type { Operation } from '../../core/types.ts';
+import type { Operation } from '../../core/model/types.ts';
 import type { ParsedHistory } from './pairing.ts';
 
 export function withoutDrains(given: Operation[]): ParsedHistory {

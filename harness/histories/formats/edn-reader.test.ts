@@ -2,8 +2,8 @@
 import { parseEDNString } from 'edn-data';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { HarnessError } from '../../core/errors.ts';
-import type { Json } from '../../core/types.ts';
+import type { Json } from '../../core/model/types.ts';
+import { HarnessError } from '../../core/util/errors.ts';
 import { deepest, type Form, isTuple, readForms } from './edn-reader.ts';
 
 const runs = Number(process.env.PORCUPINE_RUNS ?? 1);

@@ -5,7 +5,7 @@
  * It is ours and no library's: one pass over the text with a stack of its own, since a file may be
  * 50 MB or 100 000 brackets deep, and since an error has to name its line. Its tests compare it with the library `edn-data`.
  */
-import type { Json } from '../../core/types.ts';
+import type { Json } from '../../core/model/types.ts';
 import { ambiguousEscape, followsStrayByte } from './decode.ts';
 import { character, unescaped, wordOf } from './edn-words.ts';
 import { malformed } from './pairing.ts';

@@ -4,7 +4,7 @@
  * A whole number that a JSON number cannot hold exactly becomes a string of its digits, so that two values of a
  * history never become one.
  */
-import type { Json } from '../../core/types.ts';
+import type { Json } from '../../core/model/types.ts';
 import { malformed } from './pairing.ts';
 
 export function wordOf(word: string, file: string, line: number): Json {

@@ -1,6 +1,6 @@
 /** The readers of foreign histories: what they make of a good file, and how they name what is wrong in a bad one. */
 import { describe, expect, it } from 'vitest';
-import { HarnessError } from '../../core/errors.ts';
+import { HarnessError } from '../../core/util/errors.ts';
 import { detectFormat, type ForeignFormat, readers } from './detect.ts';
 
 function errorOf(work: () => unknown): HarnessError {

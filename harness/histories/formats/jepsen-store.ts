@@ -7,7 +7,7 @@
  */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
-import { HarnessError } from '../../core/errors.ts';
+import { HarnessError } from '../../core/util/errors.ts';
 
 /** What Jepsen calls a history, the one that says most first. */
 const histories = ['history.edn', 'history.txt', 'jepsen.log'].flatMap((name) => [name, `${name}.gz`]);

@@ -5,7 +5,7 @@
  * The last matters: such a number is put in quotes before it is parsed, for two values of a history that are rounded
  * to one are a wrong verdict.
  */
-import type { Json } from '../../core/types.ts';
+import type { Json } from '../../core/model/types.ts';
 import { ambiguousEscape, followsStrayByte } from './decode.ts';
 import { deepest } from './edn-reader.ts';
 import { malformed } from './pairing.ts';

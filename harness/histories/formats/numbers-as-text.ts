@@ -4,7 +4,7 @@
  *
  * Keys are left out. They are names, and clients in many languages write them as text.
  */
-import type { Json } from '../../core/types.ts';
+import type { Json } from '../../core/model/types.ts';
 import type { OpMap } from './op-maps.ts';
 import { malformed } from './pairing.ts';
 import { wholeNumber } from './spelling.ts';

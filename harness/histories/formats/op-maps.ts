@@ -5,9 +5,10 @@
  * A nemesis is passed over (its operations are all `:info`), yet a client whose process is no number is an
  * error, since to leave out its writes could convict an innocent.
  */
-import { defined } from '../../core/defined.ts';
-import { HarnessError } from '../../core/errors.ts';
-import type { Json, Operation } from '../../core/types.ts';
+
+import type { Json, Operation } from '../../core/model/types.ts';
+import { defined } from '../../core/util/defined.ts';
+import { HarnessError } from '../../core/util/errors.ts';
 import { withoutDrains } from './drains.ts';
 import { isTuple } from './edn-reader.ts';
 import { hasText, settleNumbers } from './numbers-as-text.ts';

@@ -5,8 +5,9 @@
  * They are read as they are first, and only what is refused is tidied and read again. If that does not help, the
  * first refusal stands, which names the line as it is in the file.
  */
-import { HarnessError } from '../../core/errors.ts';
-import type { Json } from '../../core/types.ts';
+
+import type { Json } from '../../core/model/types.ts';
+import { HarnessError } from '../../core/util/errors.ts';
 import { parseHistory, type ReadHistory } from '../history-file.ts';
 import { jsonElements } from './json-survey.ts';
 import { plainWord, wholeNumber } from './spelling.ts';

@@ -2,8 +2,9 @@
  * From the lines of somebody else's log to operations. These logs are trusted for their order and not for their times
  * (some have none, others were written out of order): an operation's times here are the positions of its lines.
  */
-import { HarnessError } from '../../core/errors.ts';
-import { type Json, type Operation, unknownNode } from '../../core/types.ts';
+
+import { type Json, type Operation, unknownNode } from '../../core/model/types.ts';
+import { HarnessError } from '../../core/util/errors.ts';
 
 /** What a reader of a foreign log returns. */
 export interface ParsedHistory {

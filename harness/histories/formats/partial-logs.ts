@@ -5,7 +5,7 @@
  * Where it cannot be known when an operation was called, the earliest moment is taken. An operation that is
  * given more time than it had can be explained in more ways, so this may hide a fault, but it convicts nobody who is innocent.
  */
-import type { Json, Operation } from '../../core/types.ts';
+import type { Json, Operation } from '../../core/model/types.ts';
 import { type LogEvent, malformed, placeOf } from './pairing.ts';
 
 /** A return belongs to a call of the same action, whose argument it repeats or answers. Nobody shares a process. */

@@ -5,7 +5,7 @@
  * Not every line of words is a sentence. A file whose beginning was cut off also starts with something odd, and to pass
  * over that could lose an operation; so a line with any mark of a history in it (a bracket, a keyword, a tab) is never one.
  */
-import { HarnessError } from '../../core/errors.ts';
+import { HarnessError } from '../../core/util/errors.ts';
 
 const fence = /^[ \t]*(```|~~~)/;
 

@@ -4,8 +4,8 @@
  */
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { readAny } from '../../cli/judge.ts';
-import type { Operation } from '../../core/types.ts';
+import { readAny } from '../../../cli/history-check/check-history.ts';
+import type { Operation } from '../../core/model/types.ts';
 import { specimens } from './testing/specimens.ts';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);

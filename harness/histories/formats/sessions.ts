@@ -6,7 +6,7 @@
  * sessions. So all transactions have one and the same time, which means to checkers that they are concurrent, except for the
  * order of each session, which is the order of its operations.
  */
-import { type Json, type Operation, unknownNode } from '../../core/types.ts';
+import { type Json, type Operation, unknownNode } from '../../core/model/types.ts';
 import type { ParsedHistory } from './pairing.ts';
 
 export interface SessionTransaction {

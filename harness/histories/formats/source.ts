@@ -6,7 +6,7 @@
  * changed the verdict.
  */
 import { gunzipSync, type InflateRaw } from 'node:zlib';
-import { HarnessError } from '../../core/errors.ts';
+import { HarnessError } from '../../core/util/errors.ts';
 import { isDbcopBinary } from './dbcop-binary.ts';
 import { decoded } from './decode.ts';
 import { formatOf } from './detect.ts';

@@ -1,6 +1,6 @@
 /** Collections of transactions: elle-cli's JSON, Plume, AWDIT and dbcop. The examples are theirs, or of their documentation. */
 import { describe, expect, it } from 'vitest';
-import type { Json, Operation } from '../../core/types.ts';
+import type { Json, Operation } from '../../core/model/types.ts';
 import { isDbcopBinary, readDbcopBinary } from './dbcop-binary.ts';
 import { detectFormat, readForeign } from './detect.ts';
 import type { ParsedHistory } from './pairing.ts';

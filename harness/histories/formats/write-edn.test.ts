@@ -2,7 +2,7 @@
 import { parseEDNString } from 'edn-data';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Completion, History, Json, Operation } from '../../core/types.ts';
+import type { Completion, History, Json, Operation } from '../../core/model/types.ts';
 import { readEdn } from './edn.ts';
 import { ednLinesOf } from './write-edn.ts';
 

@@ -5,8 +5,9 @@
  * answered, since Knossos reads the value from there. And EDN has an order and no ties: where a call and a return of two
  * processes fall on the same nanosecond, and are therefore concurrent, the call is written first.
  */
-import { HarnessError } from '../../core/errors.ts';
-import { type History, type Json, type Operation, unknownNode } from '../../core/types.ts';
+
+import { type History, type Json, type Operation, unknownNode } from '../../core/model/types.ts';
+import { HarnessError } from '../../core/util/errors.ts';
 
 const noted = '; pitchpole check --model ';
 

@@ -5,8 +5,8 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { linesOf } from '../../../harness/core/history.ts';
-import type { Operation } from '../../../harness/core/types.ts';
+import { linesOf } from '../../../harness/core/history/history.ts';
+import type { Operation } from '../../../harness/core/model/types.ts';
 import type { FindingPage } from '../../model.ts';
 import type { RunPage } from '../../run-page.ts';
 import { answerText, durationText, momentText, requestText } from '../../text.ts';

@@ -6,8 +6,8 @@ import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
-import { binsOf, metricsOf, type Outcome } from '../../../harness/core/series.ts';
-import type { History, Nanos } from '../../../harness/core/types.ts';
+import { binsOf, metricsOf, type Outcome } from '../../../harness/core/measure/series.ts';
+import type { History, Nanos } from '../../../harness/core/model/types.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
 import { countText, durationText, faultText } from '../../text.ts';
 

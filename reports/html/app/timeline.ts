@@ -5,7 +5,7 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { Operation } from '../../../harness/core/types.ts';
+import type { Operation } from '../../../harness/core/model/types.ts';
 import type { RunPage } from '../../run-page.ts';
 import { nodeLanes, timeAxis } from '../../summary.ts';
 import { countText } from '../../text.ts';

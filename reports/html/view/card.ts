@@ -3,7 +3,7 @@
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import type { Recovery } from '../../../harness/core/series.ts';
+import type { Recovery } from '../../../harness/core/measure/series.ts';
 import type { FindingPage, FlawPage } from '../../model.ts';
 import { type RunPage, recoveriesIn } from '../../run-page.ts';
 import { durationText, faultText, momentText } from '../../text.ts';

@@ -1,8 +1,8 @@
 /** A failure that runs through states: when it came to each, and where each prevention stops it. Only the server renders it. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import type { Finding, RunResult } from '../../../harness/core/finding.ts';
-import type { Stage, Stages } from '../../../harness/core/verdict.ts';
+import type { Finding, RunResult } from '../../../harness/core/model/finding.ts';
+import type { Stage, Stages } from '../../../harness/core/model/verdict.ts';
 import { Table } from './table.ts';
 
 interface Row extends Stages {

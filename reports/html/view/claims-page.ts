@@ -1,7 +1,7 @@
 /** The document with its evidence: what was refuted first, and then every claim in the document's order. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { claimStatuses, type JudgedClaim } from '../../../harness/core/claims.ts';
+import { claimStatuses, type JudgedClaim } from '../../../harness/core/model/claims.ts';
 import { claimWords, countOf, tallyText } from '../../claims.ts';
 import { visible } from '../../text.ts';
 import { Table } from './table.ts';

@@ -6,7 +6,7 @@
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import type { CycleStep } from '../../../harness/core/verdict.ts';
+import type { CycleStep } from '../../../harness/core/model/verdict.ts';
 import { cycleText, sentence } from '../../text.ts';
 
 const mostDrawn = 12;

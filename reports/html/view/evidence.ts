@@ -5,8 +5,8 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { binsOf } from '../../../harness/core/series.ts';
-import { assembledNote } from '../../../harness/core/types.ts';
+import { binsOf } from '../../../harness/core/measure/series.ts';
+import { assembledNote } from '../../../harness/core/model/types.ts';
 import type { FlawPage } from '../../model.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
 import { countText, durationText, momentText, plural, validityGlyphs } from '../../text.ts';

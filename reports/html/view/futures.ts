@@ -4,7 +4,7 @@
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { type FutureMoment, pointOfNoReturn } from '../../../harness/core/finding.ts';
+import { type FutureMoment, pointOfNoReturn } from '../../../harness/core/model/finding.ts';
 import { timeAxis } from '../../summary.ts';
 import { momentText } from '../../text.ts';
 import { frame, laneLabelWidth, momentLine, timeScale } from './picture.ts';

@@ -5,8 +5,8 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
-import type { Outcome } from '../../../harness/core/series.ts';
-import type { Fault, History, Nanos } from '../../../harness/core/types.ts';
+import type { Outcome } from '../../../harness/core/measure/series.ts';
+import type { Fault, History, Nanos } from '../../../harness/core/model/types.ts';
 import type { FlawPage } from '../../model.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
 import { type Axis, timeAxis } from '../../summary.ts';

@@ -5,9 +5,15 @@
 
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import type { Coverage, Finding, FindingStatus, FlawFinding, SuiteResult } from '../../../harness/core/finding.ts';
-import type { MutationResult } from '../../../harness/core/mutants.ts';
-import { seedText } from '../../../harness/core/random.ts';
+import type {
+  Coverage,
+  Finding,
+  FindingStatus,
+  FlawFinding,
+  SuiteResult,
+} from '../../../harness/core/model/finding.ts';
+import type { MutationResult } from '../../../harness/core/model/mutants.ts';
+import { seedText } from '../../../harness/core/util/random.ts';
 import { findingReplay, findingSentence, pageName, resultKey, statusOf, toldStatus, totalsOf } from '../../model.ts';
 import { mutantsPageName, scoreWords } from '../../mutants.ts';
 import {

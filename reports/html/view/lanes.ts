@@ -8,7 +8,7 @@
 
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import type { Fault, Nanos, Operation } from '../../../harness/core/types.ts';
+import type { Fault, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import { membershipText, stepsText } from '../../gist.ts';
 import { type Axis, type NodeLane, orderAxis, type Span, timeAxis } from '../../summary.ts';
 import { answerText, faultText, momentText, requestText, rowsText } from '../../text.ts';

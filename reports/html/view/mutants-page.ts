@@ -7,8 +7,8 @@ import {
   type MutantStatus,
   type MutationResult,
   scoreOf,
-} from '../../../harness/core/mutants.ts';
-import { seedText } from '../../../harness/core/random.ts';
+} from '../../../harness/core/model/mutants.ts';
+import { seedText } from '../../../harness/core/util/random.ts';
 import { meaningOf, replayOf, scoreWords } from '../../mutants.ts';
 import { durationText, plural } from '../../text.ts';
 import { Table } from './table.ts';

@@ -3,7 +3,7 @@
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import type { Fault, Nanos } from '../../../harness/core/types.ts';
+import type { Fault, Nanos } from '../../../harness/core/model/types.ts';
 import type { Axis, NodeLane } from '../../summary.ts';
 import { faultText, momentText } from '../../text.ts';
 

@@ -1,7 +1,7 @@
 /** The stability map as tables: load across, length of the trigger upwards, and in each field whether goodput came back. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import type { StabilityField, StabilityMap } from '../../../harness/core/stability.ts';
+import type { StabilityField, StabilityMap } from '../../../harness/core/model/stability.ts';
 import { countText, durationText, jsonText } from '../../text.ts';
 
 const glyphs = { back: '✓', away: '✕', overloaded: '–' } as const;

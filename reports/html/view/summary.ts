@@ -4,8 +4,14 @@
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { type History, type JsonObject, type Nanos, type Operation, stallNote } from '../../../harness/core/types.ts';
-import type { Anomaly, Counterexample } from '../../../harness/core/verdict.ts';
+import {
+  type History,
+  type JsonObject,
+  type Nanos,
+  type Operation,
+  stallNote,
+} from '../../../harness/core/model/types.ts';
+import type { Anomaly, Counterexample } from '../../../harness/core/model/verdict.ts';
 import { occurrences } from '../../gist.ts';
 import type { FlawPage } from '../../model.ts';
 import { operationsByIndex, type RunPage } from '../../run-page.ts';

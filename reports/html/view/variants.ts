@@ -4,8 +4,8 @@
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { type Bin, binsOf } from '../../../harness/core/series.ts';
-import type { History } from '../../../harness/core/types.ts';
+import { type Bin, binsOf } from '../../../harness/core/measure/series.ts';
+import type { History } from '../../../harness/core/model/types.ts';
 import type { FlawPage } from '../../model.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
 import { type Axis, nodeLanes, timeAxis } from '../../summary.ts';

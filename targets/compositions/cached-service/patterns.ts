@@ -1,12 +1,12 @@
 /** Template 2 as a target, with the times and the limits that it names. */
 
-import { admission } from '../../../checkers/admission.ts';
-import { breaches } from '../../../checkers/breaches.ts';
-import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
-import { crashes } from '../../../checkers/crashes.ts';
-import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
-import type { Scenario } from '../../../harness/core/pattern.ts';
+import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { breaches } from '../../../checkers/lib/breaches.ts';
+import { admission } from '../../../checkers/traffic/admission.ts';
+import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
+import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { Scenario } from '../../../harness/core/model/pattern.ts';
 import { browser } from '../../mechanisms/cache/client.ts';
 import { callClient } from '../../mechanisms/parts/clients.ts';
 import { field, numberField } from '../../mechanisms/parts/fields.ts';

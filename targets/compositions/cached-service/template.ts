@@ -1,6 +1,6 @@
 /** The document's Template 2, and what each of its lines sets. */
 
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { field } from '../../mechanisms/parts/fields.ts';
 import { amountOf, oneOf, settingsOfTemplate } from '../parts/template.ts';
 

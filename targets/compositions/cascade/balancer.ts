@@ -1,7 +1,7 @@
 /** The gateway's way to the replicas: the health checks and the choice of `proxy`, and a circuit breaker for each replica. */
 
-import type { Environment } from '../../../harness/core/node.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { Environment } from '../../../harness/core/model/node.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { type Breaker, createBreaker } from '../../mechanisms/circuit-breaker/breaker.ts';
 import { settingsOf as breakerSettings } from '../../mechanisms/circuit-breaker/settings.ts';
 import type { Calls } from '../../mechanisms/parts/calls.ts';

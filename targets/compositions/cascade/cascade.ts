@@ -3,8 +3,8 @@
  * (P2) brings it to the nodes that answer reads, and a gateway has a cache (P11), a load balancer (P12) and circuit breakers (P9).
  */
 
-import type { NodeFactory } from '../../../harness/core/node.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { NodeFactory } from '../../../harness/core/model/node.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { consensusNode } from '../../mechanisms/consensus/consensus.ts';
 import { field } from '../../mechanisms/parts/fields.ts';
 import { createService } from '../../mechanisms/parts/service.ts';

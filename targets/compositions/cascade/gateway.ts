@@ -1,7 +1,7 @@
 /** The gateway: it watches how far the replicas are behind, and serves reads from its cache as long as it trusts them. */
 
-import type { NodeFactory } from '../../../harness/core/node.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { NodeFactory } from '../../../harness/core/model/node.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { createShelf } from '../../mechanisms/cache/shelf.ts';
 import { adjustable } from '../../mechanisms/parts/adjustable.ts';
 import { createCalls } from '../../mechanisms/parts/calls.ts';

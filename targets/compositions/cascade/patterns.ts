@@ -1,6 +1,6 @@
 /** The cascade as a target: one scenario, run without any prevention, with each alone, and with all. */
 
-import { crashes } from '../../../checkers/crashes.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
 import {
   defineFlaw,
   defineNemesis,
@@ -8,10 +8,10 @@ import {
   defineTarget,
   milliseconds,
   seconds,
-} from '../../../harness/core/define.ts';
-import type { Control, FaultRule, Scenario } from '../../../harness/core/pattern.ts';
-import type { JsonObject, VariantSettings } from '../../../harness/core/types.ts';
-import { apart } from '../../../nemeses/grudge.ts';
+} from '../../../harness/core/model/define.ts';
+import type { Control, FaultRule, Scenario } from '../../../harness/core/model/pattern.ts';
+import type { JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
+import { apart } from '../../../nemeses/network/grudge.ts';
 import { askOnce, callCompletion } from '../../mechanisms/parts/clients.ts';
 import { field } from '../../mechanisms/parts/fields.ts';
 import { freshInCalm } from '../checkers/promises.ts';

@@ -1,7 +1,7 @@
 /** The settings of the system that the cascade runs through. The last five are its preventions, in the order of the chain. */
 
-import { readSettings, type SettingsOf } from '../../../harness/core/settings.ts';
-import type { VariantSettings } from '../../../harness/core/types.ts';
+import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
+import type { VariantSettings } from '../../../harness/core/model/types.ts';
 
 export const reference = {
   /** A new version is decided so often, with or without writes: its age at the replicas is their lag. */

@@ -1,7 +1,7 @@
 /** The gateway's writes: each version of the table is decided by consensus, and then given to replication. */
 
-import type { Environment } from '../../../harness/core/node.ts';
-import type { Json, JsonObject, Nanos } from '../../../harness/core/types.ts';
+import type { Environment } from '../../../harness/core/model/node.ts';
+import type { Json, JsonObject, Nanos } from '../../../harness/core/model/types.ts';
 import type { Calls } from '../../mechanisms/parts/calls.ts';
 import { field, numberField } from '../../mechanisms/parts/fields.ts';
 import { withRole } from '../parts/host.ts';

@@ -1,9 +1,9 @@
 /** What the checkers and the claims of compositions count. */
 
-import type { Claim } from '../../../harness/core/pattern.ts';
-import { quantile } from '../../../harness/core/series.ts';
-import type { History, Nanos, Operation } from '../../../harness/core/types.ts';
-import type { Checker } from '../../../harness/core/verdict.ts';
+import { quantile } from '../../../harness/core/measure/series.ts';
+import type { Claim } from '../../../harness/core/model/pattern.ts';
+import type { History, Nanos, Operation } from '../../../harness/core/model/types.ts';
+import type { Checker } from '../../../harness/core/model/verdict.ts';
 
 export const isOk = ({ completion }: Operation): boolean => completion.type === 'ok';
 

@@ -1,13 +1,13 @@
 /** Promises about time that several compositions make, each for the faults and the load of its own pattern. */
 
-import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
-import { rates } from '../../../checkers/rates.ts';
-import { staleness } from '../../../checkers/staleness.ts';
-import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
-import { milliseconds } from '../../../harness/core/define.ts';
-import { isDisturbed } from '../../../harness/core/series.ts';
-import type { History, Operation } from '../../../harness/core/types.ts';
-import type { Checker } from '../../../harness/core/verdict.ts';
+import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
+import { staleness } from '../../../checkers/consistency/staleness.ts';
+import { rates } from '../../../checkers/traffic/rates.ts';
+import { isDisturbed } from '../../../harness/core/measure/series.ts';
+import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
+import type { History, Operation } from '../../../harness/core/model/types.ts';
+import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { answeredWithin } from '../../mechanisms/parts/recovery.ts';
 
 export interface InTimeOptions {

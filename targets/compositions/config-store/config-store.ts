@@ -3,9 +3,9 @@
  * says only which version is in force. So large contents are read from the nearest replica, and each key is still one register.
  */
 
-import type { NodeFactory } from '../../../harness/core/node.ts';
-import type { ClientFactory } from '../../../harness/core/target.ts';
-import type { Completion, Json } from '../../../harness/core/types.ts';
+import type { NodeFactory } from '../../../harness/core/model/node.ts';
+import type { ClientFactory } from '../../../harness/core/model/target.ts';
+import type { Completion, Json } from '../../../harness/core/model/types.ts';
 import { registerClient } from '../../mechanisms/consensus/client.ts';
 import { consensusNode } from '../../mechanisms/consensus/consensus.ts';
 import { reference as consensus } from '../../mechanisms/consensus/settings.ts';

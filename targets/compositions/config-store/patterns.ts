@@ -1,10 +1,10 @@
 /** The configuration store as a target, and its pattern: a version that is in force before its content is where it is read. */
 
-import { crashes } from '../../../checkers/crashes.ts';
-import { linearizable } from '../../../checkers/linearizable.ts';
-import { served } from '../../../checkers/served.ts';
-import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { Scenario } from '../../../harness/core/pattern.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { served } from '../../../checkers/availability/served.ts';
+import { linearizable } from '../../../checkers/consistency/linearizable.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { Scenario } from '../../../harness/core/model/pattern.ts';
 import { field, numberField } from '../../mechanisms/parts/fields.ts';
 import { often, usual, within } from '../../mechanisms/parts/scenario.ts';
 import { keptUnderFaults } from '../checkers/figures.ts';

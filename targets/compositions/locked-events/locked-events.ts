@@ -3,8 +3,8 @@
  * outboxes deliver it later, each at its own pace. Order is kept only by giving that up: by holding the lock until the broker has the event.
  */
 
-import type { NodeFactory } from '../../../harness/core/node.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { NodeFactory } from '../../../harness/core/model/node.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { eventsNode } from '../../mechanisms/events/events.ts';
 import { reference as events } from '../../mechanisms/events/settings.ts';
 import { field } from '../../mechanisms/parts/fields.ts';

@@ -1,12 +1,12 @@
 /** Events under a lock as a target, and its pattern: they are handled in another order than the lock was held in. */
 
-import { breaches, type Case } from '../../../checkers/breaches.ts';
-import { crashes } from '../../../checkers/crashes.ts';
-import { served } from '../../../checkers/served.ts';
-import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { Claim, Scenario } from '../../../harness/core/pattern.ts';
-import type { ClientFactory } from '../../../harness/core/target.ts';
-import type { History, Json, Operation } from '../../../harness/core/types.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { served } from '../../../checkers/availability/served.ts';
+import { breaches, type Case } from '../../../checkers/lib/breaches.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { Claim, Scenario } from '../../../harness/core/model/pattern.ts';
+import type { ClientFactory } from '../../../harness/core/model/target.ts';
+import type { History, Json, Operation } from '../../../harness/core/model/types.ts';
 import { askOnce } from '../../mechanisms/parts/clients.ts';
 import { field, numberField } from '../../mechanisms/parts/fields.ts';
 import { usual, within } from '../../mechanisms/parts/scenario.ts';

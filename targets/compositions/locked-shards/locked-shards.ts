@@ -1,7 +1,7 @@
 /** Partitioning under a lock (P13 + P1): a router holds a lease while a shard works. With one lock for all the document calls it invalid. */
 
-import type { NodeFactory } from '../../../harness/core/node.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { NodeFactory } from '../../../harness/core/model/node.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { partitioningNode } from '../../mechanisms/partitioning/partitioning.ts';
 import { reference as partitioning } from '../../mechanisms/partitioning/settings.ts';
 import { field } from '../../mechanisms/parts/fields.ts';

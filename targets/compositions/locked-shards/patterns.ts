@@ -1,13 +1,13 @@
 /** Shards under a lock as a target, and its pattern: many shards that do the work of one. */
 
-import { breaches } from '../../../checkers/breaches.ts';
-import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
-import { crashes } from '../../../checkers/crashes.ts';
-import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
-import { isServed } from '../../../harness/core/outages.ts';
-import type { Claim } from '../../../harness/core/pattern.ts';
-import type { History } from '../../../harness/core/types.ts';
+import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { breaches } from '../../../checkers/lib/breaches.ts';
+import { isServed } from '../../../harness/core/measure/outages.ts';
+import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
+import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { Claim } from '../../../harness/core/model/pattern.ts';
+import type { History } from '../../../harness/core/model/types.ts';
 import { registerClient } from '../../mechanisms/partitioning/client.ts';
 import { numberField } from '../../mechanisms/parts/fields.ts';
 import { usual } from '../../mechanisms/parts/scenario.ts';

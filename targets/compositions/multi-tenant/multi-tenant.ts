@@ -3,9 +3,9 @@
  * how often a tenant asks, and its pool how many of its calls are open: neither does the work of the other.
  */
 
-import type { Environment, Node, NodeFactory } from '../../../harness/core/node.ts';
-import { readSettings } from '../../../harness/core/settings.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
+import { readSettings } from '../../../harness/core/model/settings.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { reference as bulkhead, bulkheadNode } from '../../mechanisms/bulkhead/bulkhead.ts';
 import { createCalls } from '../../mechanisms/parts/calls.ts';
 import { createDependency } from '../../mechanisms/parts/dependency.ts';

@@ -1,11 +1,17 @@
 /** The multi-tenant service as a target, and its pattern: one tenant that takes what the others need. */
 
-import { crashes } from '../../../checkers/crashes.ts';
-import { defineFlaw, definePattern, defineTarget, defineWorkload, seconds } from '../../../harness/core/define.ts';
-import { openLoop, repeat } from '../../../harness/core/generators.ts';
-import type { Claim, Scenario } from '../../../harness/core/pattern.ts';
-import type { History, Operation } from '../../../harness/core/types.ts';
-import type { Checker } from '../../../harness/core/verdict.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { openLoop, repeat } from '../../../harness/core/generators/generators.ts';
+import {
+  defineFlaw,
+  definePattern,
+  defineTarget,
+  defineWorkload,
+  seconds,
+} from '../../../harness/core/model/define.ts';
+import type { Claim, Scenario } from '../../../harness/core/model/pattern.ts';
+import type { History, Operation } from '../../../harness/core/model/types.ts';
+import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { nodesOf } from '../../../workloads/calls.ts';
 import { callClient } from '../../mechanisms/parts/clients.ts';
 import { numberField } from '../../mechanisms/parts/fields.ts';

@@ -3,9 +3,9 @@
  * meets only the parts of the same name on other nodes.
  */
 
-import type { Disk, Environment, Node, Timers } from '../../../harness/core/node.ts';
-import type { Connection } from '../../../harness/core/target.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Disk, Environment, Node, Timers } from '../../../harness/core/model/node.ts';
+import type { Connection } from '../../../harness/core/model/target.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { field } from '../../mechanisms/parts/fields.ts';
 
 export interface Host extends Pick<Node, 'start' | 'onMessage' | 'onRequest'> {

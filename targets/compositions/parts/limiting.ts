@@ -1,7 +1,7 @@
 /** The rate limit (P15) as a part of a host: one node keeps the quota, and the others admit from their shares of it. */
 
-import type { Environment } from '../../../harness/core/node.ts';
-import type { Json, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { Environment } from '../../../harness/core/model/node.ts';
+import type { Json, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { field } from '../../mechanisms/parts/fields.ts';
 import { rateLimitNode } from '../../mechanisms/rate-limit/rate-limit.ts';
 import { allAs, type Host } from './host.ts';

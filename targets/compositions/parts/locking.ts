@@ -1,7 +1,7 @@
 /** The lock (P13) as a part of a host: one node is the lock service, and the others work under its leases. */
 
-import type { Environment } from '../../../harness/core/node.ts';
-import type { NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { Environment } from '../../../harness/core/model/node.ts';
+import type { NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { lockNode } from '../../mechanisms/lock/lock.ts';
 import type { Answer, Request } from '../../mechanisms/lock/messages.ts';
 import { settingsOf } from '../../mechanisms/lock/settings.ts';

@@ -1,7 +1,7 @@
 /** The document's "Implementation Templates": from their YAML to the settings of the mechanisms. No line of one is passed over. */
 
 import { parse } from 'yaml';
-import type { Json, JsonObject, VariantSettings } from '../../../harness/core/types.ts';
+import type { Json, JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
 
 /** By mechanism and key of its `config`: which settings a value comes to. */
 export type Meanings = Readonly<Record<string, Readonly<Record<string, (value: Json) => VariantSettings>>>>;

@@ -1,8 +1,8 @@
 /** The recoverable stream as a target, and its pattern: a checkpoint that is damaged while the processor is down. */
 
-import { crashes } from '../../../checkers/crashes.ts';
-import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { FaultRule } from '../../../harness/core/pattern.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { FaultRule } from '../../../harness/core/model/pattern.ts';
 import { usual, within } from '../../mechanisms/parts/scenario.ts';
 import { windows } from '../../mechanisms/stream/checkers/windows.ts';
 import { stream } from '../../mechanisms/stream/patterns.ts';

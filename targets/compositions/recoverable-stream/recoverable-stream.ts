@@ -3,9 +3,9 @@
  * goes on from the last one that it can read, if need be from nothing: the sources have all that came after it.
  */
 
-import type { NodeFactory } from '../../../harness/core/node.ts';
-import { readSettings } from '../../../harness/core/settings.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { NodeFactory } from '../../../harness/core/model/node.ts';
+import { readSettings } from '../../../harness/core/model/settings.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { createProcessor } from '../../mechanisms/stream/processor.ts';
 import { settingsOf, reference as stream } from '../../mechanisms/stream/settings.ts';
 import { streamNode } from '../../mechanisms/stream/stream.ts';

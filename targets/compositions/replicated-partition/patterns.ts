@@ -1,11 +1,11 @@
 /** Template 1 as a target. As it is written it is the flawed variant; the reference differs in one line, and waits for a replica. */
 
-import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
-import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
-import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { Claim, ShownRuns } from '../../../harness/core/pattern.ts';
-import { increasesOf } from '../../../harness/core/series.ts';
-import type { History } from '../../../harness/core/types.ts';
+import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
+import { increasesOf } from '../../../harness/core/measure/series.ts';
+import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { Claim, ShownRuns } from '../../../harness/core/model/pattern.ts';
+import type { History } from '../../../harness/core/model/types.ts';
 import { field, numberField } from '../../mechanisms/parts/fields.ts';
 import { notesOf } from '../../mechanisms/parts/notes.ts';
 import {

@@ -1,9 +1,9 @@
 /** The resilient cache as a target, and its pattern: a store that is too slow for a while. */
 
-import { crashes } from '../../../checkers/crashes.ts';
-import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { Claim, Scenario } from '../../../harness/core/pattern.ts';
-import type { History, Operation } from '../../../harness/core/types.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { Claim, Scenario } from '../../../harness/core/model/pattern.ts';
+import type { History, Operation } from '../../../harness/core/model/types.ts';
 import { browser } from '../../mechanisms/cache/client.ts';
 import { field } from '../../mechanisms/parts/fields.ts';
 import { answeredWithin } from '../../mechanisms/parts/recovery.ts';

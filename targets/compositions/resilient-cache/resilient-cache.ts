@@ -3,9 +3,9 @@
  * cannot load, a front answers with the last value that it has seen.
  */
 
-import type { Environment, Network, Node, NodeFactory } from '../../../harness/core/node.ts';
-import { readSettings } from '../../../harness/core/settings.ts';
-import type { Json, VariantSettings } from '../../../harness/core/types.ts';
+import type { Environment, Network, Node, NodeFactory } from '../../../harness/core/model/node.ts';
+import { readSettings } from '../../../harness/core/model/settings.ts';
+import type { Json, VariantSettings } from '../../../harness/core/model/types.ts';
 import { cacheNode } from '../../mechanisms/cache/cache.ts';
 import { reference as cache } from '../../mechanisms/cache/settings.ts';
 import { createShelf } from '../../mechanisms/cache/shelf.ts';

@@ -1,7 +1,7 @@
 /** Messages between services that move from machine to machine: each says now and then where it is, and since which term. */
 
-import type { Environment, Network } from '../../../harness/core/node.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Environment, Network } from '../../../harness/core/model/node.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 
 export interface Directory {
   networkOf(service: NodeId): Network;

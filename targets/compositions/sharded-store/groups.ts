@@ -1,7 +1,7 @@
 /** A replica of replication (P2) or of consensus (P5), as the place in which a service keeps its journal. */
 
-import type { Node } from '../../../harness/core/node.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { Node } from '../../../harness/core/model/node.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { field, numberField } from '../../mechanisms/parts/fields.ts';
 
 export interface Group {

@@ -1,13 +1,13 @@
 /** Sharded replicated storage as a target: every key is one register, whichever machine fails and wherever its slot moves. */
 
-import { breaches } from '../../../checkers/breaches.ts';
-import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
-import { crashes } from '../../../checkers/crashes.ts';
-import { linearizable } from '../../../checkers/linearizable.ts';
-import { served } from '../../../checkers/served.ts';
-import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
-import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { Control, FaultRule, Scenario } from '../../../harness/core/pattern.ts';
+import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { served } from '../../../checkers/availability/served.ts';
+import { linearizable } from '../../../checkers/consistency/linearizable.ts';
+import { breaches } from '../../../checkers/lib/breaches.ts';
+import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { Control, FaultRule, Scenario } from '../../../harness/core/model/pattern.ts';
 import { registerClient } from '../../mechanisms/partitioning/client.ts';
 import { field, numberField } from '../../mechanisms/parts/fields.ts';
 import { often, usual, within } from '../../mechanisms/parts/scenario.ts';

@@ -3,9 +3,9 @@
  * in a group of replicas and runs at their primary. The placement does the same, or stands on consensus (P5).
  */
 
-import type { Environment, Node, NodeFactory } from '../../../harness/core/node.ts';
-import { readSettings } from '../../../harness/core/settings.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
+import { readSettings } from '../../../harness/core/model/settings.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { consensusNode } from '../../mechanisms/consensus/consensus.ts';
 import { createPlacement } from '../../mechanisms/partitioning/placement.ts';
 import { createRouter } from '../../mechanisms/partitioning/router.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import { createRandom } from '../../../harness/core/random.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
+import { createRandom } from '../../../harness/core/util/random.ts';
 import { replicatedGroup } from './groups.ts';
 import { createStandby } from './standby.ts';
 

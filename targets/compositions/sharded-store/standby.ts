@@ -3,8 +3,8 @@
  * and a failover is to it what a restart was.
  */
 
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import type { Journal, openJournal } from '../../mechanisms/parts/journal.ts';
 import type { Group } from './groups.ts';
 

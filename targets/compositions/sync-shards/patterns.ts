@@ -3,12 +3,18 @@
  * each shard that it touches: the more shards, the surer one of them is slow.
  */
 
-import { crashes } from '../../../checkers/crashes.ts';
-import { defineFlaw, definePattern, defineTarget, defineWorkload, seconds } from '../../../harness/core/define.ts';
-import { repeat, stagger } from '../../../harness/core/generators.ts';
-import type { Claim } from '../../../harness/core/pattern.ts';
-import type { ClientFactory } from '../../../harness/core/target.ts';
-import type { Completion, History, Operation } from '../../../harness/core/types.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { repeat, stagger } from '../../../harness/core/generators/generators.ts';
+import {
+  defineFlaw,
+  definePattern,
+  defineTarget,
+  defineWorkload,
+  seconds,
+} from '../../../harness/core/model/define.ts';
+import type { Claim } from '../../../harness/core/model/pattern.ts';
+import type { ClientFactory } from '../../../harness/core/model/target.ts';
+import type { Completion, History, Operation } from '../../../harness/core/model/types.ts';
 import { registerClient } from '../../mechanisms/partitioning/client.ts';
 import { ownersOf, slotOf } from '../../mechanisms/partitioning/ring.ts';
 import { numberField } from '../../mechanisms/parts/fields.ts';

@@ -1,7 +1,7 @@
 /** A key that is blocked stays so: once it was refused, no request of it is let in for the rest of the run. */
-import { limitedError } from '../../../checkers/admission.ts';
-import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
-import { type Checker, invalid, unknown, valid } from '../../../harness/core/verdict.ts';
+import { limitedError } from '../../../checkers/traffic/admission.ts';
+import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
+import { type Checker, invalid, unknown, valid } from '../../../harness/core/model/verdict.ts';
 
 const name = 'blocked';
 

@@ -3,8 +3,8 @@
  * what came of it. A request waits for its answer as long as it takes, as a request over HTTP does, unless it is aborted.
  */
 import { setMaxListeners } from 'node:events';
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { createCalls } from '../../mechanisms/parts/calls.ts';
 import { field, numberField } from '../../mechanisms/parts/fields.ts';
 

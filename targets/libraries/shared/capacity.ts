@@ -1,5 +1,5 @@
 /** A limit on calls at a time: no caller has more requests under way to a dependency than its library was told to allow. */
-import { type Checker, invalid, unknown, valid } from '../../../harness/core/verdict.ts';
+import { type Checker, invalid, unknown, valid } from '../../../harness/core/model/verdict.ts';
 import { field, numberField } from '../../mechanisms/parts/fields.ts';
 
 const name = 'capacity';

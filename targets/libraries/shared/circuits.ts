@@ -1,7 +1,7 @@
 /** A circuit for each dependency, whichever library makes it: its states are told as our own breaker's are, and checked as those. */
-import type { Environment } from '../../../harness/core/node.ts';
-import type { Control } from '../../../harness/core/target.ts';
-import type { JsonObject, NodeId } from '../../../harness/core/types.ts';
+import type { Environment } from '../../../harness/core/model/node.ts';
+import type { Control } from '../../../harness/core/model/target.ts';
+import type { JsonObject, NodeId } from '../../../harness/core/model/types.ts';
 import type { BreakerState } from '../../mechanisms/circuit-breaker/breaker.ts';
 import type { Guard, Request } from './caller.ts';
 import { dependencySettings } from './nodes.ts';

@@ -1,5 +1,5 @@
 /** What libraries that limit calls at a time have in common: the settings, and what our own bulkhead goes through. */
-import type { Control, Scenario } from '../../../harness/core/target.ts';
+import type { Control, Scenario } from '../../../harness/core/model/target.ts';
 import { withinCapacity } from './capacity.ts';
 import { dependencySettings } from './nodes.ts';
 import { hangingDependency } from './scenarios.ts';

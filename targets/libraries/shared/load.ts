@@ -4,8 +4,8 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { cwd } from 'node:process';
 import { pathToFileURL } from 'node:url';
-import type { Environment } from '../../../harness/core/node.ts';
-import { loadLibrary } from '../../../harness/sim/library.ts';
+import type { Environment } from '../../../harness/core/model/node.ts';
+import { loadLibrary } from '../../../harness/sim/library/library.ts';
 
 /** A package, and the major version whose interface its adapter speaks. Others are often there for somebody else's sake. */
 export interface Package {

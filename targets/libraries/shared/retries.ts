@@ -1,13 +1,14 @@
 /** What libraries that try again have in common: the same load, the same budget around them, and the same two findings. */
-import { amplification } from '../../../checkers/amplification.ts';
-import { crashes } from '../../../checkers/crashes.ts';
-import { deadline } from '../../../checkers/deadline.ts';
-import { goodput } from '../../../checkers/goodput.ts';
-import { defineFlaw, definePattern } from '../../../harness/core/define.ts';
-import type { Environment } from '../../../harness/core/node.ts';
-import { readSettings, type SettingsOf } from '../../../harness/core/settings.ts';
-import type { Documentation, Scenario } from '../../../harness/core/target.ts';
-import type { VariantSettings } from '../../../harness/core/types.ts';
+
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { goodput } from '../../../checkers/availability/goodput.ts';
+import { amplification } from '../../../checkers/traffic/amplification.ts';
+import { deadline } from '../../../checkers/traffic/deadline.ts';
+import { defineFlaw, definePattern } from '../../../harness/core/model/define.ts';
+import type { Environment } from '../../../harness/core/model/node.ts';
+import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
+import type { Documentation, Scenario } from '../../../harness/core/model/target.ts';
+import type { VariantSettings } from '../../../harness/core/model/types.ts';
 import { type Guard, sendWithin } from './caller.ts';
 import { hangingDependency, slowDependency } from './scenarios.ts';
 

@@ -1,9 +1,9 @@
 /** What our own mechanisms go through, for libraries that do the same work: taken from their patterns, so that it stays the same. */
-import { crashes } from '../../../checkers/crashes.ts';
-import { deadline } from '../../../checkers/deadline.ts';
-import { goodput } from '../../../checkers/goodput.ts';
-import { isolation } from '../../../checkers/isolation.ts';
-import type { Scenario, Target } from '../../../harness/core/target.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { goodput } from '../../../checkers/availability/goodput.ts';
+import { isolation } from '../../../checkers/traffic/bulkhead.ts';
+import { deadline } from '../../../checkers/traffic/deadline.ts';
+import type { Scenario, Target } from '../../../harness/core/model/target.ts';
 import { bulkhead } from '../../mechanisms/bulkhead/patterns.ts';
 import { cache } from '../../mechanisms/cache/patterns.ts';
 import { circuitBreaker } from '../../mechanisms/circuit-breaker/patterns.ts';

@@ -3,9 +3,9 @@
  * Where it refuses one, the front halves it until the item is alone that is to blame. A batch keeps its name when it is sent again, so that
  * it is stored once.
  */
-import type { Environment, Node, NodeFactory } from '../../../harness/core/node.ts';
-import { readSettings, type SettingsOf } from '../../../harness/core/settings.ts';
-import type { Json, VariantSettings } from '../../../harness/core/types.ts';
+import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
+import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
+import type { Json, VariantSettings } from '../../../harness/core/model/types.ts';
 import { createCalls } from '../parts/calls.ts';
 import { field } from '../parts/fields.ts';
 import { createStore } from './store.ts';

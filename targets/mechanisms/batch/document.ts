@@ -1,6 +1,6 @@
 /** What the document says of batches, held against what runs measured. */
-import { increasesOf } from '../../../harness/core/series.ts';
-import type { Claim } from '../../../harness/core/target.ts';
+import { increasesOf } from '../../../harness/core/measure/series.ts';
+import type { Claim } from '../../../harness/core/model/target.ts';
 
 /** A batch costs the store what a single item would. */
 export const improvement: Claim = {

@@ -1,7 +1,7 @@
 /** Batching as a target, and its pattern: what befalls one item befalls all that are with it. */
-import { crashes } from '../../../checkers/crashes.ts';
-import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/define.ts';
-import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/model/define.ts';
+import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, usual, within } from '../parts/scenario.ts';

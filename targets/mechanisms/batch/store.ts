@@ -1,6 +1,6 @@
 /** The store behind the batches: it keeps a batch as one record, and refuses one whole where an item of it cannot be stored. */
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { createDependency } from '../parts/dependency.ts';
 import { field } from '../parts/fields.ts';
 import { type Journal, openJournal } from '../parts/journal.ts';

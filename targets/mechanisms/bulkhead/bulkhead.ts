@@ -3,9 +3,9 @@
  * service that hangs takes its own pool and nothing else. Whoever finds the pool empty waits a little in a short queue, and is then
  * turned away.
  */
-import type { Environment, Node, NodeFactory } from '../../../harness/core/node.ts';
-import { readSettings, type SettingsOf } from '../../../harness/core/settings.ts';
-import type { Json, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
+import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
+import type { Json, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { adjustable } from '../parts/adjustable.ts';
 import { createCalls } from '../parts/calls.ts';
 import { createDependency } from '../parts/dependency.ts';

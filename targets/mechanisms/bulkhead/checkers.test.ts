@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { fail, follows } from '../../../checkers/history.fixture.ts';
-import { refusals } from '../../../checkers/refusals.ts';
+import { fail, follows } from '../../../checkers/lib/history.fixture.ts';
+import { refusals } from '../../../checkers/traffic/refusals.ts';
 import { callCompletion } from '../parts/clients.ts';
 import { outcomeOf } from '../testing/outcome.ts';
 import { queueLength } from './checkers/queue-length.ts';

@@ -1,16 +1,16 @@
 /** The bulkhead as a target, and its pattern: a service that hangs and takes the calls to all others with it. */
 
-import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
-import { crashes } from '../../../checkers/crashes.ts';
-import { deadline } from '../../../checkers/deadline.ts';
-import { goodput } from '../../../checkers/goodput.ts';
-import { isolation } from '../../../checkers/isolation.ts';
-import { okShare } from '../../../checkers/ok-share.ts';
-import { permits } from '../../../checkers/permits.ts';
-import { refusals } from '../../../checkers/refusals.ts';
-import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
-import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
+import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { goodput } from '../../../checkers/availability/goodput.ts';
+import { okShare } from '../../../checkers/availability/ok-share.ts';
+import { isolation } from '../../../checkers/traffic/bulkhead.ts';
+import { deadline } from '../../../checkers/traffic/deadline.ts';
+import { permits } from '../../../checkers/traffic/permits.ts';
+import { refusals } from '../../../checkers/traffic/refusals.ts';
+import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
+import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import { callClient } from '../parts/clients.ts';
 import { within } from '../parts/scenario.ts';
 import { bulkheadNode, reference } from './bulkhead.ts';

@@ -1,5 +1,5 @@
 /** So many calls at a time, and a few that wait for their turn. */
-import type { Timers } from '../../../harness/core/node.ts';
+import type { Timers } from '../../../harness/core/model/node.ts';
 
 export interface PoolOptions {
   readonly size: number;

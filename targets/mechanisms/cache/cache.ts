@@ -2,7 +2,7 @@
  * A cache beside a store (M11, P11): fronts ask the cache, load from the store what it lacks, and remove from the cache what they write.
  * Keys are spread over the cache nodes by their hash.
  */
-import type { Environment, Node, NodeFactory } from '../../../harness/core/node.ts';
+import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
 import { adjustable } from '../parts/adjustable.ts';
 import { field } from '../parts/fields.ts';
 import { createFront } from './front.ts';

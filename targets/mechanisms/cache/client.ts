@@ -1,6 +1,6 @@
 /** A browser: what it was answered it keeps for a while, which is the first tier of the hierarchy. */
-import type { Client, ClientFactory } from '../../../harness/core/target.ts';
-import type { Completion, Json, Nanos } from '../../../harness/core/types.ts';
+import type { Client, ClientFactory } from '../../../harness/core/model/target.ts';
+import type { Completion, Json, Nanos } from '../../../harness/core/model/types.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { settingsOf } from './settings.ts';

@@ -1,6 +1,6 @@
 /** Who serves clients: it looks up in the cache, loads what is missing there, and puts it there for others. */
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { createCalls } from '../parts/calls.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { ownerOf } from '../parts/hash.ts';

@@ -1,12 +1,12 @@
 /** The cache as a target, and its patterns: stampedes, stale data, evictions, hot keys. */
 
-import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
-import { crashes } from '../../../checkers/crashes.ts';
-import { deadline } from '../../../checkers/deadline.ts';
-import { okShare } from '../../../checkers/ok-share.ts';
-import { staleness } from '../../../checkers/staleness.ts';
-import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
-import { defineFlaw, definePattern, defineSignal, defineTarget, seconds } from '../../../harness/core/define.ts';
+import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { okShare } from '../../../checkers/availability/ok-share.ts';
+import { staleness } from '../../../checkers/consistency/staleness.ts';
+import { deadline } from '../../../checkers/traffic/deadline.ts';
+import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
+import { defineFlaw, definePattern, defineSignal, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import { field } from '../parts/fields.ts';
 import { often, within } from '../parts/scenario.ts';
 import { above, portion } from '../parts/signals.ts';

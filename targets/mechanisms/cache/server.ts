@@ -2,8 +2,8 @@
  * A cache node. On a miss one client gets a lease to load the value, and others wait or take the expired one; a write ends the lease,
  * so that what was loaded before it cannot come back (leases of memcache; Nishtala et al., NSDI 2013).
  */
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { createService } from '../parts/service.ts';
 import type { Settings } from './settings.ts';

@@ -1,5 +1,5 @@
-import { readSettings, type SettingsOf } from '../../../harness/core/settings.ts';
-import type { JsonObject, VariantSettings } from '../../../harness/core/types.ts';
+import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
+import type { JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
 
 /** How it is prevented that all load at once what has expired. `document` is the lock of the document's `get_with_lock`. */
 const choices = { refresh: ['lease', 'document', 'none'] } as const;

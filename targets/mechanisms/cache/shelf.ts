@@ -2,7 +2,7 @@
  * The values that a cache has room for. The one that was not asked for longest makes room (LRU), but only for one that is asked for more
  * often (TinyLFU; Einziger, Friedman and Manes, ACM TOS 2017): a scan of keys that nobody wants twice pushes nothing out.
  */
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { hashNumber, hashText } from '../parts/hash.ts';
 
 /** Times in milliseconds. */

@@ -1,7 +1,7 @@
 /** The database behind the cache: slow, and with room for a few queries at a time. It says when many ask it for the same. */
 
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { Json, JsonObject } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { Json, JsonObject } from '../../../harness/core/model/types.ts';
 import { countedDisk } from '../parts/counted-disk.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { type Journal, openJournal } from '../parts/journal.ts';

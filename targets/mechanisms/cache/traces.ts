@@ -1,6 +1,6 @@
 /** What histories tell of a cache: the queries that reached the store, and where readers were answered. */
 
-import type { History, Operation } from '../../../harness/core/types.ts';
+import type { History, Operation } from '../../../harness/core/model/types.ts';
 import { field } from '../parts/fields.ts';
 import { notesOf } from '../parts/notes.ts';
 

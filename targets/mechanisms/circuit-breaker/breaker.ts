@@ -5,8 +5,9 @@
  * An answer counts only for the period in which its call was let through. A failure of a call from
  * before the opening, come home during the trial, says nothing about the trial.
  */
-import type { Random } from '../../../harness/core/random.ts';
-import type { Nanos } from '../../../harness/core/types.ts';
+
+import type { Nanos } from '../../../harness/core/model/types.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
 import type { Settings } from './settings.ts';
 
 export type BreakerState = 'Closed' | 'Open' | 'HalfOpen';

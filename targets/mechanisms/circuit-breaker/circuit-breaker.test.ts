@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { nemeses } from '../../../harness/shipped.ts';
 import { workloads } from '../../../workloads/index.ts';
+import { nemeses } from '../../catalogue.ts';
 import { circuitBreaker } from './patterns.ts';
 
 const [pattern] = circuitBreaker.patterns;

@@ -5,8 +5,8 @@
  *
  * Time is the monotonic clock alone. A breaker that reads the wall clock opens for an hour when the clock is set back.
  */
-import type { Environment, Node, NodeFactory } from '../../../harness/core/node.ts';
-import type { Json, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
+import type { Json, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { type Admission, type Breaker, createBreaker, type Outcome } from './breaker.ts';
 import { createDependency } from './dependency.ts';

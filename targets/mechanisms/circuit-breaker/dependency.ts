@@ -5,8 +5,8 @@
  * `control({ failureRate, latencyMs })` makes it ill; its illness comes on top of what it is like anyway, so zeros make it
  * healthy again, not perfect.
  */
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { settingsOf } from './settings.ts';
 

@@ -4,11 +4,11 @@
  * Every scenario hits a dependency once, though some flaws need no fault to show: the same runs must also see the
  * reference open when it should and close when it may.
  */
-import { crashes } from '../../../checkers/crashes.ts';
-import { stateMachine } from '../../../checkers/state-machine.ts';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
-import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { stateMachine } from '../../../checkers/coordination/state-machine.ts';
+import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { callClient } from '../parts/clients.ts';
 import { circuitBreakerNode } from './circuit-breaker.ts';
 import { falsePositive, fastFail, protection, recovery, trials } from './patterns/checks.ts';

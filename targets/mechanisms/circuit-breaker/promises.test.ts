@@ -1,7 +1,7 @@
 /** Each promise of the settings: a breaker that breaks it is convicted by one case, and its nearest innocent neighbour is not. */
 import { describe, expect, test } from 'vitest';
-import { type Draft, fault, historyOf, names, note } from '../../../checkers/history.fixture.ts';
-import { milliseconds } from '../../../harness/core/define.ts';
+import { type Draft, fault, historyOf, names, note } from '../../../checkers/lib/history.fixture.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
 import { promises, ramp } from './patterns/promises.ts';
 
 type Outcome = 'ok' | 'error' | 'rejected' | 'lost';

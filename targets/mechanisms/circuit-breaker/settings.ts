@@ -2,8 +2,8 @@
  * Every setting of the breaker and of the dependency behind it, with the values that make the reference. The last five of
  * the breaker are its preventions: a flaw turns one of them off, so that all else is equal.
  */
-import { readSettings, type SettingsOf } from '../../../harness/core/settings.ts';
-import type { JsonObject, VariantSettings } from '../../../harness/core/types.ts';
+import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
+import type { JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
 
 export const reference = {
   /** Rolling window over which calls are counted, in so many parts that fall out one by one. */

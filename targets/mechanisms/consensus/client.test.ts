@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { createRandom } from '../../../harness/core/random.ts';
-import type { Connection, Reply } from '../../../harness/core/target.ts';
-import type { Completion, Invocation, Json } from '../../../harness/core/types.ts';
+import type { Connection, Reply } from '../../../harness/core/model/target.ts';
+import type { Completion, Invocation, Json } from '../../../harness/core/model/types.ts';
+import { createRandom } from '../../../harness/core/util/random.ts';
 import { appendClient, registerClient } from './client.ts';
 import type { Answer, Request } from './messages.ts';
 import { reference } from './settings.ts';

@@ -6,8 +6,8 @@
  * change may be sent to the next node after a time-out, and a read has no effect to repeat. What is never done is to
  * call a change failed after an attempt whose fate is unknown: that is `info`.
  */
-import type { Client, ClientFactory, Connection } from '../../../harness/core/target.ts';
-import type { Invocation, Json } from '../../../harness/core/types.ts';
+import type { Client, ClientFactory, Connection } from '../../../harness/core/model/target.ts';
+import type { Invocation, Json } from '../../../harness/core/model/types.ts';
 import { followLeader, type Heard, sessionOf } from '../parts/clients.ts';
 import type { Answer, Request } from './messages.ts';
 import { type Settings, settingsOf } from './settings.ts';

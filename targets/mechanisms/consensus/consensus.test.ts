@@ -3,16 +3,16 @@
  * suites of `pitchpole run` try hundreds of seeds; here are enough to break a change that breaks something.
  */
 import { describe, expect, test } from 'vitest';
-import { availability } from '../../../checkers/availability.ts';
-import { crashes } from '../../../checkers/crashes.ts';
-import { splitBrain } from '../../../checkers/split-brain.ts';
-import { milliseconds, seconds } from '../../../harness/core/define.ts';
-import type { FaultRule, Flaw, Scenario } from '../../../harness/core/target.ts';
-import type { History, JsonObject, VariantSettings } from '../../../harness/core/types.ts';
+import { availability } from '../../../checkers/availability/availability.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { splitBrain } from '../../../checkers/coordination/split-brain.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { FaultRule, Flaw, Scenario } from '../../../harness/core/model/target.ts';
+import type { History, JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { nemeses } from '../../../harness/shipped.ts';
 import { createSimWorld, type SimOptions } from '../../../harness/sim/world.ts';
 import { workloads } from '../../../workloads/index.ts';
+import { nemeses } from '../../catalogue.ts';
 import { within } from './patterns/scenario.ts';
 import { consensus } from './patterns.ts';
 

@@ -5,7 +5,7 @@
  * started says nothing at all until what it found on its disk has been synced, because a killed process may have left
  * writes behind that no disk holds yet.
  */
-import type { Environment, Node, NodeFactory } from '../../../harness/core/node.ts';
+import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
 import { adjustable } from '../parts/adjustable.ts';
 import { field } from '../parts/fields.ts';
 import { onElectionDue, onVote, onVoteReply } from './election.ts';

@@ -4,7 +4,7 @@
  * An election has two rounds. In the first one a node only asks whether it could win, and changes
  * nothing, so that a node which was cut off comes back without a term that would depose a healthy leader.
  */
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { marks } from './marks.ts';
 import type { Vote, VoteReply } from './messages.ts';
 import { note, type Replica, send, setTerm } from './replica.ts';

@@ -2,7 +2,7 @@
  * The follower's side of AppendEntries: check that the logs agree before the new entries, take them over, and
  * acknowledge them when they cannot be lost any more.
  */
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { applyCommitted, rewind } from './apply.ts';
 import { marks } from './marks.ts';
 import { type Append, type AppendReply, type Entry, noRound } from './messages.ts';

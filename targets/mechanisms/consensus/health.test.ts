@@ -1,8 +1,8 @@
 /** What a cluster owes where nothing is wrong: one case convicts, its nearest neighbour does not. */
 import { expect, it } from 'vitest';
-import { fault, historyOf, leads, names, note, ok } from '../../../checkers/history.fixture.ts';
-import { milliseconds } from '../../../harness/core/define.ts';
-import type { Observation } from '../../../harness/core/types.ts';
+import { fault, historyOf, leads, names, note, ok } from '../../../checkers/lib/history.fixture.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
+import type { Observation } from '../../../harness/core/model/types.ts';
 import { health } from './patterns/health.ts';
 
 /** Looked at ten times a second. */

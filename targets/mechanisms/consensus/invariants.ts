@@ -5,8 +5,8 @@
  * No entry is ever looked at. Index and term name an entry, and a log is few terms, so where each term
  * begins is all that has to be shown; what was applied is told by a digest over the whole sequence.
  */
-import type { Invariants, Violation } from '../../../harness/core/target.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Invariants, Violation } from '../../../harness/core/model/target.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 
 /** The part of a replica's `inspect` that is looked at. */
 interface Shown {

@@ -4,7 +4,7 @@
  *
  * It is a promise about time, and each side keeps it by its own clock, which may run a little faster than that of others but never jump.
  */
-import type { Nanos } from '../../../harness/core/types.ts';
+import type { Nanos } from '../../../harness/core/model/types.ts';
 import { confirmedRound, type Leadership, type Replica } from './replica.ts';
 
 export interface Lease {

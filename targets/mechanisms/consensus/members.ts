@@ -5,7 +5,7 @@
  * An uncommitted one can be overwritten like any other entry, and then the one before is in force again;
  * so all are kept back to the one that a snapshot covers. Quorums are reckoned once for each, not for each message.
  */
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { Entry } from './messages.ts';
 
 export interface Configuration {

@@ -3,7 +3,7 @@
  * what is left of it after a restart, a snapshot, or a leader that knows nothing of it.
  */
 import { describe, expect, test } from 'vitest';
-import type { NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import type { Append, Entry } from './messages.ts';
 import { acknowledge, append, entry, replica, write } from './replica.fixture.ts';
 

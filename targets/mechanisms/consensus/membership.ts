@@ -6,7 +6,7 @@
  * leader has committed an entry of its own term, for before that it may not know of a change that is under way elsewhere
  * (Ongaro, "bug in single-server membership changes", raft-dev, 2015).
  */
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { marks } from './marks.ts';
 import type { Answer, Change, Entry } from './messages.ts';
 import { type Leadership, type Learner, note, type Progress, progressOf, type Replica } from './replica.ts';

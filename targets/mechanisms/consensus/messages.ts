@@ -4,7 +4,7 @@
  * Entries and commands are shared, frozen objects. A replica in the simulator holds the very object
  * that its leader sent, so nothing in this folder ever changes one.
  */
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 
 /**
  * A change of the state machine. `session` and `seq` make a retry recognisable (Raft thesis, section 6.3). `begun`, 0 where it is

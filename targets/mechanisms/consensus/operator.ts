@@ -1,6 +1,6 @@
 /** How an operator has nodes of the target `consensus` join and leave: requests that any client could make. */
-import type { Membership } from '../../../harness/core/target.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { Membership } from '../../../harness/core/model/target.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { Answer, Change } from './messages.ts';
 import { firstMembers, settingsOf } from './settings.ts';
 

@@ -1,8 +1,8 @@
 /**
  * The target `consensus`: five replicas, their clients, and the failure patterns of M5 (mechanism P5) of the document.
  */
-import { defineTarget } from '../../../harness/core/define.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import { defineTarget } from '../../../harness/core/model/define.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { appendClient, registerClient } from './client.ts';
 import { consensusNode } from './consensus.ts';
 import { consensusInvariants } from './invariants.ts';

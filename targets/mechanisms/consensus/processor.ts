@@ -2,7 +2,7 @@
  * A replica with one processor: requests take time there, and whatever else it has to do, such as the next heartbeat, waits in the same
  * line. So the line has to be short: who comes when it is full is refused, and may come again (admission control).
  */
-import type { Environment, Node } from '../../../harness/core/node.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import { createService } from '../parts/service.ts';
 import type { Answer } from './messages.ts';
 

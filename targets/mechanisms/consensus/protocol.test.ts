@@ -3,8 +3,8 @@
  * power failure in the wrong millisecond to show, so that no number of random runs is enough to watch over them.
  */
 import { describe, expect, test } from 'vitest';
-import { createRandom } from '../../../harness/core/random.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
+import { createRandom } from '../../../harness/core/util/random.ts';
 import { slowDisk } from '../parts/solitary.fixture.ts';
 import { consensusNode } from './consensus.ts';
 import type { Append } from './messages.ts';

@@ -1,5 +1,5 @@
 /** One replica, its peers played by a test: what reaches it and when, and what it says. */
-import type { Json, JsonObject, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { Json, JsonObject, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { solitary } from '../parts/solitary.fixture.ts';
 import { consensusNode } from './consensus.ts';
 import type { Append, Command, Entry, Message } from './messages.ts';

@@ -2,8 +2,8 @@
  * One replica's state, all of it in one place: what the paper's figure 2 lists, and a leader's own book-keeping.
  * The other files are functions over it.
  */
-import type { Environment } from '../../../harness/core/node.ts';
-import type { Json, Nanos, NodeId } from '../../../harness/core/types.ts';
+import type { Environment } from '../../../harness/core/model/node.ts';
+import type { Json, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import type { Lease } from './lease.ts';
 import type { Log } from './log.ts';
 import type { Members } from './members.ts';

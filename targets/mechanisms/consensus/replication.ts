@@ -4,7 +4,7 @@
  * Each follower has one batch under way at a time. While it waits for the answer, proposals come
  * together into the next one, which is why the load sets the size of a batch.
  */
-import type { Nanos, NodeId } from '../../../harness/core/types.ts';
+import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import { applyCommitted } from './apply.ts';
 import { beginRound, noLease, renewLease } from './lease.ts';
 import { marks } from './marks.ts';

@@ -1,7 +1,7 @@
 /**
  * Following, and the way back to it: a replica that sees a higher term, or hears the leader of its own, follows.
  */
-import type { Nanos, NodeId } from '../../../harness/core/types.ts';
+import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import { marks } from './marks.ts';
 import { failProposal, note, type Replica, setTerm } from './replica.ts';
 

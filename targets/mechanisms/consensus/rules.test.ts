@@ -1,8 +1,8 @@
 /** The rules of Raft convict what is wrong at the step, in runs that are not aimed at it. */
 import { expect, test } from 'vitest';
-import type { VariantSettings } from '../../../harness/core/types.ts';
+import type { VariantSettings } from '../../../harness/core/model/types.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { nemeses, workloads } from '../../../harness/shipped.ts';
+import { nemeses, workloads } from '../../catalogue.ts';
 import { raftRules } from './checkers/raft.ts';
 import { changingMembersControl, lateMessagesControl, restartsControl } from './patterns/step-by-step.ts';
 import { consensus } from './patterns.ts';

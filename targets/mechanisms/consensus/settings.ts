@@ -1,7 +1,7 @@
 /**
  * The reference's settings and switches. A flaw is one of the switches turned: nothing else differs between the variants.
  */
-import type { Nanos, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { Nanos, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 
 export const reference = {
   /** Between two heartbeats of a leader. */

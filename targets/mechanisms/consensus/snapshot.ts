@@ -4,8 +4,8 @@
  * The order matters. Write the new file, sync it, rename it over the old one, sync the directory, and only
  * then cut the log: a crash between any two steps finds either the old snapshot with its log or the new one.
  */
-import type { Disk } from '../../../harness/core/node.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { Disk } from '../../../harness/core/model/node.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { encodeJson, frame, unframe } from '../parts/records.ts';
 import { marks } from './marks.ts';
 import type { Configuration } from './members.ts';

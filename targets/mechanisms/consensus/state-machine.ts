@@ -6,7 +6,7 @@
  * until the next retry. Nor may it forget in silence: a session that is not known is taken for a new one only where it began
  * after the last use of all that were forgotten.
  */
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import type { Answer, Command, Entry, MachineImage } from './messages.ts';
 
 export interface StateMachine {

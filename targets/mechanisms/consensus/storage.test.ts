@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { Disk } from '../../../harness/core/node.ts';
-import { createRandom, type Random } from '../../../harness/core/random.ts';
-import { createDisk } from '../../../harness/sim/disk.ts';
+import type { Disk } from '../../../harness/core/model/node.ts';
+import { createRandom, type Random } from '../../../harness/core/util/random.ts';
+import { createDisk } from '../../../harness/sim/disk/disk.ts';
 import { diskDefaults } from '../../../harness/sim/options.ts';
 import { createScheduler, type Scheduler } from '../../../harness/sim/scheduler.ts';
 import { encodeJson, frame } from '../parts/records.ts';

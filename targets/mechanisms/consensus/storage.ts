@@ -5,8 +5,8 @@
  * it, so a torn write can only hurt what nobody was promised. A segment begins with a record that carries the hard
  * state, which is why whole segments can be deleted once a snapshot covers them.
  */
-import type { Disk } from '../../../harness/core/node.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Disk } from '../../../harness/core/model/node.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { type Body, encodeJson, headerBytes, link, put, unframe } from '../parts/records.ts';
 import type { Command, Entry } from './messages.ts';
 

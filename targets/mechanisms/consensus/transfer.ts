@@ -2,7 +2,7 @@
  * A leader hands over before it is stopped, so that nobody has to miss it first (Raft thesis, 3.10): it takes no more proposals, brings the
  * follower that has most of its log up to date, and tells it to stand for election at once. Where that comes to nothing it leads on.
  */
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { stand } from './election.ts';
 import { marks } from './marks.ts';
 import type { TakeOver } from './messages.ts';

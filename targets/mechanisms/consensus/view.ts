@@ -1,5 +1,5 @@
 /** What a replica shows of itself, to the harness and to the invariants. */
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { hasLease } from './lease.ts';
 import type { Replica } from './replica.ts';
 

@@ -2,8 +2,8 @@
  * The broker: it keeps events in a durable log (`../log`), and delivers each until its consumer has handled it (at least once). Events of
  * one key go to one consumer, one after the other. A consumer that has lost its state gets all of them again (replay).
  */
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { reference as logSettings } from '../log/log.ts';
 import { openLog } from '../log/segments.ts';
 import { field } from '../parts/fields.ts';

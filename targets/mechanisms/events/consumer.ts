@@ -2,8 +2,8 @@
  * A consumer: what it does for an event stands in its journal together with the event's offset, so that it knows what it has done. An event
  * that cannot be handled is put aside there as a dead letter, so that those behind it have their turn.
  */
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { openJournal } from '../parts/journal.ts';
 import { createService } from '../parts/service.ts';
 import type { Deliver, Event, Handled, Subscribe } from './messages.ts';

@@ -1,6 +1,6 @@
 /** Event-driven services (M7, P7): producers tell a broker what has happened, and consumers do something about it, once and in order. */
-import type { NodeFactory } from '../../../harness/core/node.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { NodeFactory } from '../../../harness/core/model/node.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { createBroker } from './broker.ts';
 import { createConsumer } from './consumer.ts';
 import { createProducer } from './producer.ts';

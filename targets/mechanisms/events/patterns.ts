@@ -1,10 +1,10 @@
 /** Event-driven services as a target, and their patterns: events that are lost, handled twice, or out of order. */
 
-import { backlog } from '../../../checkers/backlog.ts';
-import { crashes } from '../../../checkers/crashes.ts';
-import { served } from '../../../checkers/served.ts';
-import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
+import { backlog } from '../../../checkers/availability/backlog.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { served } from '../../../checkers/availability/served.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, usual, within } from '../parts/scenario.ts';

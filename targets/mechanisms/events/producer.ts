@@ -2,8 +2,8 @@
  * A producer with a transactional outbox (Richardson, "Microservices Patterns", 2018): the event is written together with the change that it
  * tells of, and a relay hands it to the broker, in order, for as long as it takes.
  */
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { field } from '../parts/fields.ts';
 import { type Journal, openJournal } from '../parts/journal.ts';
 import type { Event, Publish, Published } from './messages.ts';

@@ -1,6 +1,6 @@
 /** The settings of the reference; those from `outbox` on are the preventions. */
-import { readSettings, type SettingsOf } from '../../../harness/core/settings.ts';
-import type { JsonObject, VariantSettings } from '../../../harness/core/types.ts';
+import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
+import type { JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
 
 export const reference = {
   /** What is not acknowledged is sent again after so long. */

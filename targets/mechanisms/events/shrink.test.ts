@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import type { Flaw } from '../../../harness/core/target.ts';
-import { circumstancesOf } from '../../../harness/run/circumstances.ts';
+import type { Flaw } from '../../../harness/core/model/target.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { nemeses, workloads } from '../../../harness/shipped.ts';
-import { shrink } from '../../../harness/suite/shrink.ts';
+import { circumstancesOf } from '../../../harness/run/run-config.ts';
+import { shrink } from '../../../harness/suite/shrink/shrink.ts';
+import { nemeses, workloads } from '../../catalogue.ts';
 import { events } from './patterns.ts';
 
 test('the smallest run keeps its fault, though any event looks lost once the read of its consumer is left out', async () => {

@@ -2,9 +2,9 @@
  * Fan-out and fan-in (M4, P4): a coordinator cuts a query into tasks, spreads them over workers, has another worker do what one does not
  * finish, and puts the results together. At the deadline it answers with what there is, and says what is missing.
  */
-import type { Environment, Node, NodeFactory } from '../../../harness/core/node.ts';
-import { readSettings, type SettingsOf } from '../../../harness/core/settings.ts';
-import type { Json, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
+import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
+import type { Json, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { createDependency } from '../parts/dependency.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { resultOf } from './tasks.ts';

@@ -1,12 +1,12 @@
 /** Fan-out as a target, and its pattern: results in part that are taken for the whole. */
 
-import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
-import { crashes } from '../../../checkers/crashes.ts';
-import { deadline } from '../../../checkers/deadline.ts';
-import { served } from '../../../checkers/served.ts';
-import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { Control, Scenario } from '../../../harness/core/target.ts';
-import type { NodeId, Operation } from '../../../harness/core/types.ts';
+import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { served } from '../../../checkers/availability/served.ts';
+import { deadline } from '../../../checkers/traffic/deadline.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { Control, Scenario } from '../../../harness/core/model/target.ts';
+import type { NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, usual, within } from '../parts/scenario.ts';

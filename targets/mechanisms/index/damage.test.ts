@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { createRandom } from '../../../harness/core/random.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
+import { createRandom } from '../../../harness/core/util/random.ts';
 import { field } from '../parts/fields.ts';
 import { solitary } from '../parts/solitary.fixture.ts';
 import { indexedTableNode } from './indexed-table.ts';

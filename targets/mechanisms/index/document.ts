@@ -1,8 +1,9 @@
 /** What the document says of indexes, held against what runs measured. */
-import { defineSignal } from '../../../harness/core/define.ts';
-import { metricsOf } from '../../../harness/core/series.ts';
-import type { Claim, Resolution } from '../../../harness/core/target.ts';
-import type { History, Nanos } from '../../../harness/core/types.ts';
+
+import { metricsOf } from '../../../harness/core/measure/series.ts';
+import { defineSignal } from '../../../harness/core/model/define.ts';
+import type { Claim, Resolution } from '../../../harness/core/model/target.ts';
+import type { History, Nanos } from '../../../harness/core/model/types.ts';
 import { numberField } from '../parts/fields.ts';
 import { reference } from './indexed-table.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { createRandom } from '../../../harness/core/random.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
+import { createRandom } from '../../../harness/core/util/random.ts';
 import { solitary } from '../parts/solitary.fixture.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
 import { pageBytes, sealPage } from './page-format.ts';

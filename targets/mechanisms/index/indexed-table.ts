@@ -2,9 +2,9 @@
  * A table whose rows are also found by the number that they hold (M18, P18): one B+tree of rows, and one of numbers. Both change in
  * the same transaction, so that no crash parts them. Where a page of one is damaged, it is built again from the other.
  */
-import type { NodeFactory } from '../../../harness/core/node.ts';
-import { readSettings } from '../../../harness/core/settings.ts';
-import type { Json, VariantSettings } from '../../../harness/core/types.ts';
+import type { NodeFactory } from '../../../harness/core/model/node.ts';
+import { readSettings } from '../../../harness/core/model/settings.ts';
+import type { Json, VariantSettings } from '../../../harness/core/model/types.ts';
 import { field } from '../parts/fields.ts';
 import { DamagedPage } from './page-format.ts';
 import { openPages } from './pages.ts';

@@ -1,5 +1,5 @@
 /** How pages lie on the disk: each with a checksum, so that damage is found and said. */
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { crc32 } from '../parts/records.ts';
 
 /** Two sectors of a disk, so a page can be torn. */

@@ -2,8 +2,8 @@
  * Pages on a disk that change together or not at all. What a transaction changes is logged as whole pages, as SQLite does it; the pages
  * themselves follow at the next checkpoint. Whatever a crash leaves half done there stands whole in the log.
  */
-import type { Disk } from '../../../harness/core/node.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { Disk } from '../../../harness/core/model/node.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { durably } from '../parts/journal.ts';
 import { logFile, logsOn, openLog, readLog } from '../parts/write-ahead-log.ts';
 import { DamagedPage, pageBytes, readPages, sealPage } from './page-format.ts';

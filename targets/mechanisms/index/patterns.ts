@@ -1,11 +1,11 @@
 /** The indexed table as a target, and its pattern: an index that no longer says what the table holds. */
 
-import { backlog } from '../../../checkers/backlog.ts';
-import { crashes } from '../../../checkers/crashes.ts';
-import { invariants } from '../../../checkers/invariants.ts';
-import { served } from '../../../checkers/served.ts';
-import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/define.ts';
-import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
+import { backlog } from '../../../checkers/availability/backlog.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { served } from '../../../checkers/availability/served.ts';
+import { invariants } from '../../../checkers/coordination/invariants.ts';
+import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/model/define.ts';
+import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, powerOnSlowDisk, usual, within } from '../parts/scenario.ts';

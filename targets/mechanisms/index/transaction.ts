@@ -1,5 +1,5 @@
 /** A transaction over pages: it sees its own changes, and the pages hold them when it commits. Page 0 says where the trees are. */
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import type { PageNumber, Pages } from './pages.ts';
 import { createTree, type Store } from './tree.ts';
 

@@ -2,7 +2,7 @@
  * A B+tree (Bayer & McCreight 1972; Comer 1979): entries in the leaves, in the order of their keys, and above them pages that say
  * which leaf begins where. A page that grows too large splits in two; one that is empty goes.
  */
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import type { PageNumber } from './pages.ts';
 
 export type Entry = readonly [key: string, value: Json];

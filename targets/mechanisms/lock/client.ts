@@ -7,7 +7,7 @@
  * | `not-done` | fail | the lease was over, or the resource refused the token: nothing was written |
  * | `unknown` | info | the holder asked the lock or the resource, and heard nothing |
  */
-import type { Completion, Invocation, Nanos } from '../../../harness/core/types.ts';
+import type { Completion, Invocation, Nanos } from '../../../harness/core/model/types.ts';
 import { askOnce } from '../parts/clients.ts';
 import type { Answer, Request } from './messages.ts';
 

@@ -6,8 +6,8 @@
  * A lease counts from when it was asked for, plus the time that the request stood in line, which is never
  * later than the lock's own count. So a holder on a sound clock knows that its lease is over before anybody else is granted one.
  */
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { Json, Nanos, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { Json, Nanos, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { createCalls } from '../parts/calls.ts';
 import type { Answer, Message, Request } from './messages.ts';
 import { settingsOf } from './settings.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { note, ok } from '../../../checkers/history.fixture.ts';
+import { note, ok } from '../../../checkers/lib/history.fixture.ts';
 import { outcomeOf } from '../testing/outcome.ts';
 import { abandoned, underLease } from './checkers/holders.ts';
 

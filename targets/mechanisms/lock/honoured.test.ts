@@ -1,6 +1,6 @@
 /** What a lease is good for: one case convicts, its nearest neighbour does not. */
 import { expect, it } from 'vitest';
-import { event, fail, fault, historyOf, names, note, ok } from '../../../checkers/history.fixture.ts';
+import { event, fail, fault, historyOf, names, note, ok } from '../../../checkers/lib/history.fixture.ts';
 import { honoured } from './checkers/honoured.ts';
 
 const lease = { token: 1, ttlMs: 600, waitedMs: 0 };

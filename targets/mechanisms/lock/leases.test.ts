@@ -1,6 +1,6 @@
 /** What the lock promises of leases: one case convicts, its nearest neighbour does not. */
 import { expect, test } from 'vitest';
-import { event, fault, historyOf, names, note, ok } from '../../../checkers/history.fixture.ts';
+import { event, fault, historyOf, names, note, ok } from '../../../checkers/lib/history.fixture.ts';
 import { leases } from './checkers/leases.ts';
 
 const granted = (token: number, at: number) =>

@@ -1,9 +1,9 @@
 /** The lock on containers: what is missing in a flawed variant is missed there too, and only there. */
 import { describe, expect, test } from 'vitest';
-import { scenarioOf, variantOf } from '../../../harness/run/circumstances.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { nemeses } from '../../../harness/shipped.ts';
+import { scenarioOf, variantOf } from '../../../harness/run/run-config.ts';
 import { workloads } from '../../../workloads/index.ts';
+import { nemeses } from '../../catalogue.ts';
 import { lock } from './patterns.ts';
 
 const [pattern] = lock.patterns;

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import type { FailurePattern } from '../../../harness/core/target.ts';
-import type { Fault, Json } from '../../../harness/core/types.ts';
-import { flawsOf, scenarioOf, variantOf } from '../../../harness/run/circumstances.ts';
+import type { FailurePattern } from '../../../harness/core/model/target.ts';
+import type { Fault, Json } from '../../../harness/core/model/types.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { nemeses } from '../../../harness/shipped.ts';
+import { flawsOf, scenarioOf, variantOf } from '../../../harness/run/run-config.ts';
 import { workloads } from '../../../workloads/index.ts';
+import { nemeses } from '../../catalogue.ts';
 import { solitary } from '../parts/solitary.fixture.ts';
 import { lockNode } from './lock.ts';
 import type { Message } from './messages.ts';

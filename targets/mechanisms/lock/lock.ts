@@ -6,8 +6,8 @@
  * far its tokens have come; leases need not be kept, because a service that has just started grants nothing until the
  * longest lease of its former life has run out (Gray & Cheriton 1989).
  */
-import type { Environment, Node, NodeFactory } from '../../../harness/core/node.ts';
-import type { Json, Nanos, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
+import type { Json, Nanos, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { type Journal, type Opened, openJournal } from '../parts/journal.ts';
 import { createHolder } from './holder.ts';
 import type { Message } from './messages.ts';

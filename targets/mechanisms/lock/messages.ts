@@ -1,5 +1,5 @@
 /** What holders, the lock and the resource say to each other, and what clients hear. */
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 
 /** `id` names a request of one holder; the answer repeats it. */
 export type Message =

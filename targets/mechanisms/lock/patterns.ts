@@ -4,12 +4,12 @@
  * The document has no failure pattern for locks and names deadlock and starvation in passing. The first one is Kleppmann's
  * (2016): a lease is a promise about time, and both its ends can be wrong about that.
  */
-import { crashes } from '../../../checkers/crashes.ts';
-import { overtaking } from '../../../checkers/overtaking.ts';
-import { served } from '../../../checkers/served.ts';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
-import type { FaultPlan, FaultRule, Range, Scenario } from '../../../harness/core/target.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { served } from '../../../checkers/availability/served.ts';
+import { overtaking } from '../../../checkers/coordination/overtaking.ts';
+import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { FaultPlan, FaultRule, Range, Scenario } from '../../../harness/core/model/target.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { abandoned, underLease } from './checkers/holders.ts';
 import { honoured } from './checkers/honoured.ts';
 import { leases } from './checkers/leases.ts';

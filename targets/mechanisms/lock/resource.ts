@@ -2,8 +2,8 @@
  * What the lock guards: lists of writes, each with the token under which it was made. It is the resource that has the last
  * word, since only it sees the writes in the order in which they take effect (Kleppmann 2016).
  */
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { Json, VariantSettings } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { Json, VariantSettings } from '../../../harness/core/model/types.ts';
 import { type Journal, openJournal } from '../parts/journal.ts';
 import type { Message } from './messages.ts';
 import { settingsOf } from './settings.ts';

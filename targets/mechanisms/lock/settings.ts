@@ -1,6 +1,6 @@
 /** Every setting of the lock and of those around it, with the values that make the reference. The last four are its preventions. */
-import { readSettings, type SettingsOf } from '../../../harness/core/settings.ts';
-import type { JsonObject, VariantSettings } from '../../../harness/core/types.ts';
+import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
+import type { JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
 
 export const reference = {
   /** A lease is never longer, whatever is asked for; and so long does a restarted lock grant nothing. */

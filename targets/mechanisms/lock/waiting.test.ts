@@ -1,7 +1,7 @@
 /** A free lock goes to whoever waits, and to nobody else: one case convicts, its nearest neighbour does not. */
 import { expect, test } from 'vitest';
-import { event, fault, historyOf, info, names, note, ok } from '../../../checkers/history.fixture.ts';
-import type { Fault } from '../../../harness/core/types.ts';
+import { event, fault, historyOf, info, names, note, ok } from '../../../checkers/lib/history.fixture.ts';
+import type { Fault } from '../../../harness/core/model/types.ts';
 import { waiting } from './checkers/waiting.ts';
 
 const granted = (token: number, at: number) =>

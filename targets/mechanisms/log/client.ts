@@ -1,8 +1,8 @@
 /**
  * A producer that numbers what it sends: so it may ask again until it is answered, and nothing is there twice.
  */
-import { milliseconds, seconds } from '../../../harness/core/define.ts';
-import type { ClientFactory } from '../../../harness/core/target.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { ClientFactory } from '../../../harness/core/model/target.ts';
 import { followLeader, type Heard, sessionOf } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 

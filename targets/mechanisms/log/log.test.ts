@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { historyOf, ok } from '../../../checkers/history.fixture.ts';
+import { historyOf, ok } from '../../../checkers/lib/history.fixture.ts';
 import { slowDisk } from '../parts/solitary.fixture.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
 import { commits } from './checkers/commits.ts';

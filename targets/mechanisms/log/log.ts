@@ -2,9 +2,9 @@
  * The durable log (M3, P3) as one node with a disk: a log for each key, and how far consumers have come. It speaks as Kafka-like
  * programs do (workload `kafka`). A record that is damaged is reported as such, and never served as if it were whole.
  */
-import type { NodeFactory } from '../../../harness/core/node.ts';
-import { readSettings, type SettingsOf } from '../../../harness/core/settings.ts';
-import type { Json, JsonObject, VariantSettings } from '../../../harness/core/types.ts';
+import type { NodeFactory } from '../../../harness/core/model/node.ts';
+import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
+import type { Json, JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { type KeptValue, openKeptValue } from '../parts/kept-value.ts';
 import { type Log, openLog } from './segments.ts';

@@ -1,10 +1,10 @@
 /** The durable log as a target, and its patterns: records that are lost or altered, that are there twice, or that go unread. */
 
-import { backlog } from '../../../checkers/backlog.ts';
-import { crashes } from '../../../checkers/crashes.ts';
-import { served } from '../../../checkers/served.ts';
-import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { Claim, FaultRule, Scenario } from '../../../harness/core/target.ts';
+import { backlog } from '../../../checkers/availability/backlog.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { served } from '../../../checkers/availability/served.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { Claim, FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import { kafkaClient } from '../../programs/kafka-client.ts';
 import { textKey } from '../../programs/keys.ts';
 import { often, powerOnSlowDisk, usual, within } from '../parts/scenario.ts';

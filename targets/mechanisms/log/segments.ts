@@ -2,8 +2,8 @@
  * One log on a disk: a file for every so many offsets, of which the oldest go when there are enough. A record that cannot be read keeps its
  * offset, and so do those behind it.
  */
-import type { Disk } from '../../../harness/core/node.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { Disk } from '../../../harness/core/model/node.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { durably } from '../parts/journal.ts';
 import { openKeptValue } from '../parts/kept-value.ts';
 import { seal, unseal } from '../parts/sealed-records.ts';

@@ -1,5 +1,5 @@
 /** Clients of the routers: of registers, each in one shard, and of a bank whose accounts are spread over all of them. */
-import type { Completion, Invocation, Json } from '../../../harness/core/types.ts';
+import type { Completion, Invocation, Json } from '../../../harness/core/model/types.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 

@@ -1,6 +1,6 @@
 /** What the document says of partitions, held against what runs have measured, and its mappings tried as they are written there. */
-import { defineSignal } from '../../../harness/core/define.ts';
-import type { Claim, Resolution, Signal } from '../../../harness/core/target.ts';
+import { defineSignal } from '../../../harness/core/model/define.ts';
+import type { Claim, Resolution, Signal } from '../../../harness/core/model/target.ts';
 import { answeredWithin, changeSettings, wellAgain } from '../parts/recovery.ts';
 import { above } from '../parts/signals.ts';
 import { hottestOf } from './checkers/bystanders.ts';

@@ -4,8 +4,8 @@
  *
  * News travels on the probes and their answers, a few at a time. So the traffic is the same however much happens.
  */
-import type { Environment } from '../../../harness/core/node.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { Environment } from '../../../harness/core/model/node.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { Settings } from './settings.ts';
 
 /** Of two that name one incarnation the later in this list counts. */

@@ -1,5 +1,5 @@
 /** What routers, shards and the placement say to each other. */
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 
 /** Who owns each slot, and since when: of two that say they do, the one with the higher epoch is right. */
 export interface Owner {

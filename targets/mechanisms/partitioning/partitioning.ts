@@ -2,8 +2,8 @@
  * Partitioning (M1, P1): shards that each keep a part of all keys, routers that know which, and a placement that moves parts when shards join
  * or leave. A slot has one owner at any moment, and each move a higher epoch.
  */
-import type { Environment, Node, NodeFactory } from '../../../harness/core/node.ts';
-import type { VariantSettings } from '../../../harness/core/types.ts';
+import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
+import type { VariantSettings } from '../../../harness/core/model/types.ts';
 import { adjustable } from '../parts/adjustable.ts';
 import { field } from '../parts/fields.ts';
 import type { Gossip, GossipMessage } from './gossip.ts';

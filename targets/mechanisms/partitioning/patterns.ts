@@ -1,15 +1,15 @@
 /** Partitioning as a target, and its patterns: a key with two owners, storms of moves, a shard that takes others with it. */
 
-import { balance } from '../../../checkers/balance.ts';
-import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
-import { crashes } from '../../../checkers/crashes.ts';
-import { deadline } from '../../../checkers/deadline.ts';
-import { movement } from '../../../checkers/movement.ts';
-import { served } from '../../../checkers/served.ts';
-import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
-import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { Scenario } from '../../../harness/core/target.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { served } from '../../../checkers/availability/served.ts';
+import { balance } from '../../../checkers/coordination/balance.ts';
+import { movement } from '../../../checkers/coordination/movement.ts';
+import { deadline } from '../../../checkers/traffic/deadline.ts';
+import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { Scenario } from '../../../harness/core/model/target.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { accountName, initialBalance } from '../../../workloads/bank.ts';
 import { often, usual, within } from '../parts/scenario.ts';
 import { bystanders } from './checkers/bystanders.ts';

@@ -2,8 +2,8 @@
  * The placement: which shard owns which slot, and who moves next. A move is in its journal before anybody hears of it, so that a slot which
  * was promised to one shard is never given to another one after a crash.
  */
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { numberField } from '../parts/fields.ts';
 import { type Journal, openJournal } from '../parts/journal.ts';
 import type { Message, Owner } from './messages.ts';

@@ -1,5 +1,5 @@
 /** Which slot a key is in, and which shard a slot belongs to. */
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { Settings } from './settings.ts';
 
 /** FNV-1a, with its bits mixed once more: names that differ in their last digit must not lie side by side. */

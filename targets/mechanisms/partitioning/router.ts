@@ -1,6 +1,6 @@
 /** A router: it knows who has which slot, or finds out, and waits for no shard longer than its pool allows. */
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { createCalls } from '../parts/calls.ts';
 import { field } from '../parts/fields.ts';
 import type { Gossip } from './gossip.ts';

@@ -1,6 +1,6 @@
 /** The settings of the reference. Those from `releasesFirst` on are the preventions. */
-import { readSettings, type SettingsOf } from '../../../harness/core/settings.ts';
-import type { JsonObject, VariantSettings } from '../../../harness/core/types.ts';
+import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
+import type { JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
 
 export const reference = {
   /** Keys fall into so many slots, and slots are what moves. */

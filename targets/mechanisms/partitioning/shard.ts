@@ -2,8 +2,8 @@
  * A shard: the registers of its slots. A change is in its journal before it is done, so nobody ever reads what a power failure could take
  * back; and every change of ownership stands in the same journal, in its place among the writes.
  */
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { field } from '../parts/fields.ts';
 import { type Journal, openJournal } from '../parts/journal.ts';
 import { createService } from '../parts/service.ts';

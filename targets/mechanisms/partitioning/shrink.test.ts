@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import type { Flaw } from '../../../harness/core/target.ts';
-import { circumstancesOf } from '../../../harness/run/circumstances.ts';
+import type { Flaw } from '../../../harness/core/model/target.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { nemeses, workloads } from '../../../harness/shipped.ts';
-import { shrink } from '../../../harness/suite/shrink.ts';
+import { circumstancesOf } from '../../../harness/run/run-config.ts';
+import { shrink } from '../../../harness/suite/shrink/shrink.ts';
+import { nemeses, workloads } from '../../catalogue.ts';
 import { partitioning } from './patterns.ts';
 
 test('shrinking comes to an end where a run fails however short it is', async () => {

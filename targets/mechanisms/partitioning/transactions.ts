@@ -2,7 +2,7 @@
  * What a router does with requests that are about keys of several shards: it reads them as they were at one moment, and changes all of them or
  * none. The first key of a transaction decides: when its lock has become a version, so will the others, whoever comes upon them.
  */
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { field } from '../parts/fields.ts';
 import type { RowAction, RowAnswer } from './versions.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { act, type RowAction } from './versions.ts';
 
 test('a row knows that a transaction was settled, when its version is long gone', () => {

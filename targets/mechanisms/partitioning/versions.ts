@@ -2,7 +2,7 @@
  * Rows that take part in transactions over several shards, as in Percolator (Peng and Dabek, OSDI 2010): of each some versions are kept, and
  * a lock names the row that decides what becomes of its transaction. Each action here is done by one shard, whole or not at all.
  */
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 
 /** `at` is the moment from which on others see it. */
 type Version = { readonly at: number; readonly value: Json };

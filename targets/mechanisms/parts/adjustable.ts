@@ -4,8 +4,8 @@
  *
  * The command is `{ change: { sheds: true } }`; `{}` takes all changes back.
  */
-import type { Node } from '../../../harness/core/node.ts';
-import type { Json, JsonObject, VariantSettings } from '../../../harness/core/types.ts';
+import type { Node } from '../../../harness/core/model/node.ts';
+import type { Json, JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
 import { field } from './fields.ts';
 
 export interface Adjustable<Settings> {

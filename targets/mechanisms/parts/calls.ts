@@ -3,8 +3,8 @@
  * or without one in time. The harness's network may lose, delay and double messages, so a mechanism needs this wherever it
  * waits for a peer.
  */
-import type { Environment } from '../../../harness/core/node.ts';
-import type { Json, Nanos, NodeId } from '../../../harness/core/types.ts';
+import type { Environment } from '../../../harness/core/model/node.ts';
+import type { Json, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 
 export interface Calls<Answer> {
   /** Asks once. `done` gets the answer, or undefined where none came within `patience`. */

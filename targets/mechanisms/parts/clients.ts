@@ -7,8 +7,8 @@
  * | lost connection, no answer in time | info | the node may have heard it |
  * | an answer | what `completionOf` makes of it | |
  */
-import type { Client, ClientFactory, Connection, Reply } from '../../../harness/core/target.ts';
-import type { Completion, Invocation, Json, Nanos, NodeId } from '../../../harness/core/types.ts';
+import type { Client, ClientFactory, Connection, Reply } from '../../../harness/core/model/target.ts';
+import type { Completion, Invocation, Json, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import { field } from './fields.ts';
 
 export interface AskOnceOptions {

@@ -1,5 +1,5 @@
 /** A disk whose syncs are counted, so that `unlessTooBusy` can tell a slow disk of the machine from a slow mechanism. */
-import type { Disk, Environment } from '../../../harness/core/node.ts';
+import type { Disk, Environment } from '../../../harness/core/model/node.ts';
 
 export const countedDisk = ({ disk, metrics }: Pick<Environment, 'disk' | 'metrics'>): Disk => ({
   ...disk,

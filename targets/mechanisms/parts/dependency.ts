@@ -2,8 +2,8 @@
  * The service that others guard themselves against: it answers after a while, and fails or takes longer as the nemesis
  * `dependency` tells it. So many workers serve; more requests than that wait. It drops those whose callers have given up.
  */
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { Json, JsonObject } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { Json, JsonObject } from '../../../harness/core/model/types.ts';
 import { field, numberField } from './fields.ts';
 import { createService } from './service.ts';
 

@@ -1,5 +1,5 @@
 /** Fields of messages, which are JSON from elsewhere: absent and wrong ones are answered with a default, never a crash. */
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 
 export const field = (body: Json, name: string): Json =>
   typeof body === 'object' && body !== null && !Array.isArray(body)

@@ -2,8 +2,8 @@
  * A file of records that is only ever added to. What a killed process left in it counts for nothing until it is synced,
  * so an opened journal says nothing before `ready`.
  */
-import type { Disk } from '../../../harness/core/node.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { Disk } from '../../../harness/core/model/node.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { encodeJson, frame, unframe } from './records.ts';
 
 export interface Journal {

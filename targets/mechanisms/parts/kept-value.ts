@@ -2,8 +2,8 @@
  * A small value that is written whole each time, by turns into two files: whatever a power failure leaves of one, the other has the value
  * before. It stands there twice, so that one flipped bit costs nothing.
  */
-import type { Disk } from '../../../harness/core/node.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { Disk } from '../../../harness/core/model/node.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { durably } from './journal.ts';
 import { sealTwice, unseal } from './sealed-records.ts';
 

@@ -1,7 +1,7 @@
 /** The alert of a split brain, over what nodes say when they are asked who leads. */
-import { defineSignal, milliseconds } from '../../../harness/core/define.ts';
-import type { Signal } from '../../../harness/core/target.ts';
-import type { History, Nanos, Observation } from '../../../harness/core/types.ts';
+import { defineSignal, milliseconds } from '../../../harness/core/model/define.ts';
+import type { Signal } from '../../../harness/core/model/target.ts';
+import type { History, Nanos, Observation } from '../../../harness/core/model/types.ts';
 import { numberField } from './fields.ts';
 
 /** Two nodes that say at once that they lead, round after round, for longer than a deposed leader may take to notice. */

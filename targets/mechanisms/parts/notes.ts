@@ -1,5 +1,5 @@
 /** What nodes have noted, for the checkers of their mechanism. */
-import type { History, Nanos, NodeId } from '../../../harness/core/types.ts';
+import type { History, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import { field } from './fields.ts';
 
 export type Noted<Data> = Data & { readonly at: Nanos; readonly node: NodeId; readonly name: string };

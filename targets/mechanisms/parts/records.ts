@@ -3,7 +3,7 @@
  * valid behind the record that it was written behind: bytes left over from an earlier life of the file cannot come back
  * as records.
  */
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();

@@ -1,8 +1,9 @@
 /** Parts of resolutions: what an operator does, and when all was well again where that is more than whether calls are answered. */
-import { defined } from '../../../harness/core/defined.ts';
-import { servedAgain } from '../../../harness/core/series.ts';
-import type { Resolution } from '../../../harness/core/target.ts';
-import type { Completion, Operation, VariantSettings } from '../../../harness/core/types.ts';
+
+import { servedAgain } from '../../../harness/core/measure/series.ts';
+import type { Resolution } from '../../../harness/core/model/target.ts';
+import type { Completion, Operation, VariantSettings } from '../../../harness/core/model/types.ts';
+import { defined } from '../../../harness/core/util/defined.ts';
 
 /** For nodes whose settings are `adjustable`: all of them, or those of one role. */
 export const changeSettings = (change: VariantSettings, role?: string): Resolution['act'] => ({

@@ -1,7 +1,7 @@
 /** What the rules of all protocols share: a step with the types of its protocol, demands, moments, and faults that make rare steps common. */
-import type { Cause, NodeStep, Rules } from '../../../harness/core/rules.ts';
-import type { FaultRule } from '../../../harness/core/target.ts';
-import type { Nanos, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { Cause, NodeStep, Rules } from '../../../harness/core/model/rules.ts';
+import type { FaultRule } from '../../../harness/core/model/target.ts';
+import type { Nanos, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { field } from './fields.ts';
 import { within } from './scenario.ts';
 

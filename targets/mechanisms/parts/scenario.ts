@@ -1,8 +1,8 @@
 /** Shorter ways to write the scenarios of patterns. */
 
-import { milliseconds, seconds } from '../../../harness/core/define.ts';
-import { defined } from '../../../harness/core/defined.ts';
-import type { FaultRule, Range } from '../../../harness/core/target.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { FaultRule, Range } from '../../../harness/core/model/target.ts';
+import { defined } from '../../../harness/core/util/defined.ts';
 
 /** A short run under a light load, for patterns whose faults are aimed. */
 export const usual = {

@@ -3,7 +3,7 @@
  * the next one that is whole, and its number tells how many are missing between. `records.ts` has the other kind, a chain in which
  * nothing counts behind the first damage.
  */
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { crc32 } from './records.ts';
 
 const header = 12;

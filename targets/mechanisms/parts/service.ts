@@ -2,8 +2,8 @@
  * Work that takes time: so many workers, and a queue before them. Handlers take no time in the simulator, and a container's
  * node is far faster than the service that it stands for; overload, hot keys and retry storms come from a capacity like this.
  */
-import type { Environment } from '../../../harness/core/node.ts';
-import type { Nanos } from '../../../harness/core/types.ts';
+import type { Environment } from '../../../harness/core/model/node.ts';
+import type { Nanos } from '../../../harness/core/model/types.ts';
 
 export interface ServiceOptions {
   readonly workers: number;

@@ -1,6 +1,6 @@
 /** Alerts over what nodes export, as an operator's monitoring would have them. */
-import type { Signal } from '../../../harness/core/target.ts';
-import type { History, Nanos, NodeId } from '../../../harness/core/types.ts';
+import type { Signal } from '../../../harness/core/model/target.ts';
+import type { History, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 
 export interface Threshold {
   readonly metric: string;

@@ -2,9 +2,9 @@
  * The environment of a single node whose peers, time and disk are played by a test: timers run when the test lets time pass,
  * messages are kept, and the disk syncs when it is told to.
  */
-import type { Disk, Environment } from '../../../harness/core/node.ts';
-import { createRandom } from '../../../harness/core/random.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Disk, Environment } from '../../../harness/core/model/node.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
+import { createRandom } from '../../../harness/core/util/random.ts';
 
 /** A disk that syncs when it is told to. `overwrites` allows what no log may do: to change what was written. */
 export function slowDisk(files = new Map<string, Uint8Array>(), { overwrites = false } = {}) {

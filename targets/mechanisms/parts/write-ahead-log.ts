@@ -3,8 +3,8 @@
  * checkpoint begins a new file, in which nothing of an earlier life can lie. Each record stands there twice, so that one flipped bit costs
  * nothing; where both are damaged after they were acknowledged, later records say how far the log was on the disk.
  */
-import type { Disk } from '../../../harness/core/node.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { Disk } from '../../../harness/core/model/node.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { durably } from './journal.ts';
 import { sealTwice, unseal } from './sealed-records.ts';
 

@@ -2,9 +2,9 @@
  * What a proxy knows of its backends: who is up, by checks of which so many in a row must agree, and how many requests each has. Where
  * more than half seem down it is rather the checks that fail, and all are used (the panic threshold of Envoy).
  */
-import type { Environment } from '../../../harness/core/node.ts';
-import type { Random } from '../../../harness/core/random.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { Environment } from '../../../harness/core/model/node.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
 import { ownerOf } from '../parts/hash.ts';
 import type { Settings } from './settings.ts';
 

@@ -1,12 +1,12 @@
 /** The proxy as a target, and its patterns: flapping health checks, cascades under overload, costly handshakes, one proxy for all. */
 
-import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
-import { crashes } from '../../../checkers/crashes.ts';
-import { masking } from '../../../checkers/masking.ts';
-import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
-import { defineFlaw, definePattern, defineSignal, defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { FaultRule } from '../../../harness/core/target.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { masking } from '../../../checkers/availability/masking.ts';
+import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
+import { defineFlaw, definePattern, defineSignal, defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { FaultRule } from '../../../harness/core/model/target.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { askOnce, callCompletion } from '../parts/clients.ts';
 import { within } from '../parts/scenario.ts';
 import { above, faster, portion } from '../parts/signals.ts';

@@ -3,8 +3,8 @@
  * what is too much, and tries a request that failed once more elsewhere, as long as few of them fail. Where one proxy is not enough, the
  * first passes sessions on to spare ones, which costs it next to nothing.
  */
-import type { Environment, Node, NodeFactory } from '../../../harness/core/node.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { adjustable } from '../parts/adjustable.ts';
 import { createCalls } from '../parts/calls.ts';
 import { createDependency } from '../parts/dependency.ts';

@@ -2,8 +2,8 @@
  * How a node comes by what it has missed: hints are delivered, trees are compared with those of others, and a node whose disk is empty
  * asks them all before it answers anybody.
  */
-import type { Environment } from '../../../harness/core/node.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { Environment } from '../../../harness/core/model/node.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { Coordinator } from './coordinator.ts';
 import { isLeaf, leafOf, root, type Tree } from './merkle.ts';
 import type { Cells, Message } from './messages.ts';

@@ -2,8 +2,8 @@
  * Clients of the quorum store. One of registers asks once and waits. One of sets merges, as Dynamo's shopping cart does: it reads all
  * siblings, adds its member to their union, and writes that with the context of what it has read.
  */
-import type { ClientFactory } from '../../../harness/core/target.ts';
-import type { Completion, Json } from '../../../harness/core/types.ts';
+import type { ClientFactory } from '../../../harness/core/model/target.ts';
+import type { Completion, Json } from '../../../harness/core/model/types.ts';
 import { askOnce, unanswered } from '../parts/clients.ts';
 import type { Answer, Request } from './messages.ts';
 

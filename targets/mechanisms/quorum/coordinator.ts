@@ -2,8 +2,8 @@
  * Whoever is asked by a client coordinates: it asks a read quorum for the newest, and has a write quorum store it. With the write-back
  * of what was read a key is a linearizable register (Attiya, Bar-Noy and Dolev, 1995).
  */
-import type { Environment } from '../../../harness/core/node.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Environment } from '../../../harness/core/model/node.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { createCalls } from '../parts/calls.ts';
 import type { Answer, Message, Request } from './messages.ts';
 import type { Ring } from './ring.ts';

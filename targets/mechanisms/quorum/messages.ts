@@ -1,5 +1,5 @@
 /** What the nodes of a quorum store say to each other, and what clients ask. Whoever asks coordinates, and `id` is the question. */
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import type { Cell, Context } from './versions.ts';
 
 export type Message =

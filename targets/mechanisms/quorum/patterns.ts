@@ -1,5 +1,5 @@
 /** The target `quorum`: five nodes that keep every key, their clients, and the failure patterns of M6 (mechanism P6) of the document. */
-import { defineTarget } from '../../../harness/core/define.ts';
+import { defineTarget } from '../../../harness/core/model/define.ts';
 import { field } from '../parts/fields.ts';
 import { registerClient, setClient } from './client.ts';
 import { divergence, lostUpdate } from './patterns/convergence.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { circumstancesOf } from '../../../harness/run/circumstances.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { nemeses, workloads } from '../../../harness/shipped.ts';
+import { circumstancesOf } from '../../../harness/run/run-config.ts';
 import { presets } from '../../../nemeses/presets.ts';
+import { nemeses, workloads } from '../../catalogue.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
 import { quorum } from './patterns.ts';
 

@@ -2,8 +2,8 @@
  * A quorum store (M6, P6): every node coordinates, R nodes are asked and W have to store. After Amazon's Dynamo (DeCandia et al., 2007):
  * version vectors, read repair, hinted handoff, and anti-entropy over hash trees.
  */
-import type { NodeFactory } from '../../../harness/core/node.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { NodeFactory } from '../../../harness/core/model/node.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { adjustable } from '../parts/adjustable.ts';
 import { compareNow, onCompare, onLeaf, onRecover, onRecovery, type Parts, recover } from './anti-entropy.ts';
 import { createCoordinator } from './coordinator.ts';

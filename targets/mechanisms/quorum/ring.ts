@@ -1,5 +1,5 @@
 /** Which nodes keep a key: the first so many on a ring that begins somewhere else for each key. */
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { encodeJson } from '../parts/records.ts';
 
 export interface Ring {

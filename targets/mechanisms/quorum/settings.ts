@@ -1,6 +1,6 @@
 /** Every setting of the quorum store, with the values that make the reference. What stands below the line is a prevention each. */
-import { readSettings, type SettingsOf } from '../../../harness/core/settings.ts';
-import type { VariantSettings } from '../../../harness/core/types.ts';
+import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
+import type { VariantSettings } from '../../../harness/core/model/types.ts';
 
 export const reference = {
   /** The document's N, R and W: how many nodes keep a key, how many are asked for it, and how many have to store it. */

@@ -1,6 +1,6 @@
 /** What a node keeps, on its disk: cells of keys, writes that it keeps for others (hints), and that it has recovered. */
-import type { Disk } from '../../../harness/core/node.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Disk } from '../../../harness/core/model/node.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { openJournal } from '../parts/journal.ts';
 import type { Settings } from './settings.ts';
 import { type Cell, latest, merge, nothing } from './versions.ts';

@@ -2,7 +2,7 @@
  * Dotted version vectors (Preguiça et al., 2012): which writes a value replaces, and which it was concurrent with. Each write is a dot,
  * the how many-th of its coordinator; what somebody has seen is a set of dots.
  */
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 
 export type Dot = readonly [coordinator: string, count: number];
 

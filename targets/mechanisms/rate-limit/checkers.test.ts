@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { follows, ok } from '../../../checkers/history.fixture.ts';
+import { follows, ok } from '../../../checkers/lib/history.fixture.ts';
 import { outcomeOf } from '../testing/outcome.ts';
 import { books } from './checkers/books.ts';
 import { shares } from './checkers/shares.ts';

@@ -1,11 +1,11 @@
 /** Rate limiting as a target, and its patterns: users who are refused below their limit, and more let in than the limit allows. */
 
-import { admission } from '../../../checkers/admission.ts';
-import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
-import { crashes } from '../../../checkers/crashes.ts';
-import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
-import type { DocumentCard, Scenario } from '../../../harness/core/target.ts';
+import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { admission } from '../../../checkers/traffic/admission.ts';
+import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
+import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { DocumentCard, Scenario } from '../../../harness/core/model/target.ts';
 import { callClient } from '../parts/clients.ts';
 import { within } from '../parts/scenario.ts';
 import { books } from './checkers/books.ts';

@@ -2,9 +2,9 @@
  * Rate limiting (M15, P15): one limit for each user over many limiters. The quota node holds the limits and lends shares of them; a
  * limiter admits from its share, and gives back in time what it did not need, so that others can use it.
  */
-import type { Environment, Node, NodeFactory } from '../../../harness/core/node.ts';
-import { readSettings, type SettingsOf } from '../../../harness/core/settings.ts';
-import type { Json, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
+import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
+import type { Json, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { createCalls } from '../parts/calls.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { algorithms, createLimit, type Limit } from './limits.ts';

@@ -1,10 +1,10 @@
 /** The lock on the consensus mechanism (P13 on P5): three lock services, and holders that are served as long as two of them are there. */
-import { crashes } from '../../../checkers/crashes.ts';
-import { served } from '../../../checkers/served.ts';
-import { splitBrain } from '../../../checkers/split-brain.ts';
-import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { FaultPlan, FaultRule, Scenario } from '../../../harness/core/target.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { served } from '../../../checkers/availability/served.ts';
+import { splitBrain } from '../../../checkers/coordination/split-brain.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { FaultPlan, FaultRule, Scenario } from '../../../harness/core/model/target.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { numberField } from '../parts/fields.ts';
 import { often, usual, within } from '../parts/scenario.ts';
 import { lockClient, reference, replicatedLockNode } from './replicated-lock.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { milliseconds, seconds } from '../../../harness/core/define.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { nemeses, workloads } from '../../../harness/shipped.ts';
+import { nemeses, workloads } from '../../catalogue.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
 import { replicatedLock } from './patterns.ts';
 

@@ -1,5 +1,5 @@
 /** The lock on the consensus mechanism (P13 on P5): its nodes are those of `lock`, but for the lock itself, of which there are several. */
-import type { NodeFactory } from '../../../harness/core/node.ts';
+import type { NodeFactory } from '../../../harness/core/model/node.ts';
 import { reference as consensus } from '../consensus/settings.ts';
 import { lockNode } from '../lock/lock.ts';
 import { reference as lock } from '../lock/settings.ts';

@@ -3,8 +3,8 @@
  * is replicated, and every grant waits for a majority to know of its token. So a service that has been replaced grants nothing more, and the
  * new one waits for the leases of the old, as a single lock does when it was restarted.
  */
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { Json, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { Json, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { consensusNode } from '../consensus/consensus.ts';
 import type { Answer } from '../consensus/messages.ts';
 import { createLock, type TokenStore } from '../lock/lock.ts';

@@ -2,8 +2,8 @@
  * A client of the replicas: writes go to whoever is primary, reads to the node that it is bound to. It remembers the newest position
  * that it has seen, and no replica that is behind that answers it.
  */
-import type { ClientFactory } from '../../../harness/core/target.ts';
-import type { Invocation, Json, NodeId } from '../../../harness/core/types.ts';
+import type { ClientFactory } from '../../../harness/core/model/target.ts';
+import type { Invocation, Json, NodeId } from '../../../harness/core/model/types.ts';
 import { followLeader, type Heard, sessionOf } from '../parts/clients.ts';
 import type { Answer, Request } from './messages.ts';
 import { settingsOf } from './settings.ts';

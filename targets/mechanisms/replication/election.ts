@@ -2,7 +2,7 @@
  * Who is primary: whoever a majority chooses for the next epoch. Nobody chooses while the last primary may still believe that it leads
  * (its lease), nor one whose log lacks something that is in the voter's.
  */
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { Campaign } from './member.ts';
 import { leaseOf, type Member, majorityOf, send } from './member.ts';
 import type { Stand, Vote } from './messages.ts';

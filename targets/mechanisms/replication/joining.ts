@@ -3,7 +3,7 @@
  * on. So it takes over the log like any replica, and votes only when it has heard from all others and has all that they may have
  * acknowledged.
  */
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { type Member, send } from './member.ts';
 import type { Join, Welcome } from './messages.ts';
 

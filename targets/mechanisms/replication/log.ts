@@ -2,8 +2,8 @@
  * The replicated log and what a node has promised of it, in one journal: entries are added, a part that no other node has is cut off,
  * and the epoch is never forgotten. Positions count from 1.
  */
-import type { Disk } from '../../../harness/core/node.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { Disk } from '../../../harness/core/model/node.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { type Journal, openJournal } from '../parts/journal.ts';
 import type { Entry } from './messages.ts';
 

@@ -1,6 +1,6 @@
 /** One node's state, all of it in one place, and what primaries and replicas both do with it. */
-import type { Environment } from '../../../harness/core/node.ts';
-import type { Nanos, NodeId } from '../../../harness/core/types.ts';
+import type { Environment } from '../../../harness/core/model/node.ts';
+import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import type { Log } from './log.ts';
 import type { Answer, Message, Moment } from './messages.ts';
 import type { Settings } from './settings.ts';

@@ -1,5 +1,5 @@
 /** What the nodes say to each other, what clients ask, and what the log holds. */
-import type { Json, Nanos, NodeId } from '../../../harness/core/types.ts';
+import type { Json, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 
 /** A client's write. `session` and `number` make a repeated one recognisable. */
 export type Command = {

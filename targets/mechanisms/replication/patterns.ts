@@ -1,5 +1,5 @@
 /** The target `replication`: a primary and its replicas, their clients, and the failure patterns of M2 (mechanism P2) of the document. */
-import { defineTarget } from '../../../harness/core/define.ts';
+import { defineTarget } from '../../../harness/core/model/define.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { appendClient, registerClient } from './client.ts';
 import { asyncLoss } from './patterns/async-loss.ts';

@@ -2,7 +2,7 @@
  * The primary: takes writes, ships its log, and acknowledges a write when as many have it as the mode asks for. It leads for as long as
  * a majority has heard it within the lease.
  */
-import type { Nanos, NodeId } from '../../../harness/core/types.ts';
+import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import { enter } from './election.ts';
 import type { Written } from './log.ts';
 import { leaseOf, type Member, majorityOf, type Progress, perform, type Reign, rebuild, send } from './member.ts';

@@ -4,8 +4,8 @@
  *
  * After MySQL's and PostgreSQL's replication, with the epochs and the comparison of logs of Raft (Ongaro and Ousterhout, 2014).
  */
-import type { NodeFactory } from '../../../harness/core/node.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { NodeFactory } from '../../../harness/core/model/node.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { field } from '../parts/fields.ts';
 import { awaitElection, onStand, onVote } from './election.ts';
 import { join, onJoin, onWelcome } from './joining.ts';

@@ -1,6 +1,6 @@
 /** Every setting of replication, with the values that make the reference. What stands below the line is a prevention each. */
-import { readSettings, type SettingsOf } from '../../../harness/core/settings.ts';
-import type { VariantSettings } from '../../../harness/core/types.ts';
+import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
+import type { VariantSettings } from '../../../harness/core/model/types.ts';
 
 export const reference = {
   /**

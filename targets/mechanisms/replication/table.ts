@@ -1,5 +1,5 @@
 /** What the log comes to: a row for each key, and a checksum over all of them, whatever their order. */
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { hashNumber } from '../parts/hash.ts';
 import { encodeJson } from '../parts/records.ts';
 import type { Entry } from './messages.ts';

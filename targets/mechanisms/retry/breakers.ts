@@ -1,6 +1,6 @@
 /** A circuit breaker (P9) for each dependency, with the settings of its own reference. */
-import type { Environment } from '../../../harness/core/node.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { Environment } from '../../../harness/core/model/node.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { type Breaker, createBreaker } from '../circuit-breaker/breaker.ts';
 import { settingsOf } from '../circuit-breaker/settings.ts';
 

@@ -1,13 +1,13 @@
 /** Timeout and retry as a target, and its pattern: retries that keep a dependency down after it is well again. */
 
-import { amplification, amplificationOf } from '../../../checkers/amplification.ts';
-import { unlessTooBusy } from '../../../checkers/busy-machine.ts';
-import { crashes } from '../../../checkers/crashes.ts';
-import { goodput } from '../../../checkers/goodput.ts';
-import { masking } from '../../../checkers/masking.ts';
-import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
-import type { FaultRule, Scenario, Signal } from '../../../harness/core/target.ts';
+import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { goodput } from '../../../checkers/availability/goodput.ts';
+import { masking } from '../../../checkers/availability/masking.ts';
+import { amplification, amplificationOf } from '../../../checkers/traffic/amplification.ts';
+import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
+import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { FaultRule, Scenario, Signal } from '../../../harness/core/model/target.ts';
 import { callClient } from '../parts/clients.ts';
 import { often, within } from '../parts/scenario.ts';
 import { above } from '../parts/signals.ts';

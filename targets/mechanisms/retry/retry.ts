@@ -4,9 +4,9 @@
  * deadline goes along, so that the dependency does not work for a caller who has given up; and so does a key, by which the dependency
  * knows what it has done already.
  */
-import type { Environment, Node, NodeFactory } from '../../../harness/core/node.ts';
-import { readSettings, type SettingsOf } from '../../../harness/core/settings.ts';
-import type { Json, Nanos, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
+import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
+import type { Json, Nanos, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { adjustable } from '../parts/adjustable.ts';
 import { createCalls } from '../parts/calls.ts';
 import { field, numberField } from '../parts/fields.ts';

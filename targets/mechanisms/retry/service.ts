@@ -3,8 +3,8 @@
  * so even after a crash it knows what it has done. Its answers say how often they have been performed.
  */
 
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { JsonObject } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { JsonObject } from '../../../harness/core/model/types.ts';
 import { countedDisk } from '../parts/counted-disk.ts';
 import { createDependency } from '../parts/dependency.ts';
 import { field } from '../parts/fields.ts';

@@ -1,8 +1,8 @@
 /** Sampling as a target, and its pattern: samples that do not speak for all. */
 
-import { crashes } from '../../../checkers/crashes.ts';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
-import type { Scenario } from '../../../harness/core/target.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { Scenario } from '../../../harness/core/model/target.ts';
 import { callClient } from '../parts/clients.ts';
 import { within } from '../parts/scenario.ts';
 import { estimate } from './checkers/estimate.ts';

@@ -1,5 +1,5 @@
 /** Ways to keep a few of many events, so that the few speak for all. */
-import type { Random } from '../../../harness/core/random.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
 import { hashNumber } from '../parts/hash.ts';
 
 export interface Event {

@@ -2,9 +2,9 @@
  * Sampling (M17, P17): each node keeps a few of the events that it sees, and any of them estimates from all samples which share of all
  * events were errors. Samples count by how many events they stand for.
  */
-import type { NodeFactory } from '../../../harness/core/node.ts';
-import { readSettings } from '../../../harness/core/settings.ts';
-import type { Json, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { NodeFactory } from '../../../harness/core/model/node.ts';
+import { readSettings } from '../../../harness/core/model/settings.ts';
+import type { Json, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { adjustable } from '../parts/adjustable.ts';
 import { createCalls } from '../parts/calls.ts';
 import { field, numberField } from '../parts/fields.ts';

@@ -2,7 +2,7 @@
  * What the old and the new version make of a write: a receipt. The new one has a bug for some inputs, and throws for others; a
  * comparison has to find both, and nothing else.
  */
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 
 const numberOf = (input: Json): number => Number(Array.isArray(input) ? input[1] : input);
 

@@ -2,9 +2,9 @@
  * A bank of several branches (M14, P14). Each keeps its accounts in snapshots of its own state and a log, and is quickly back after a crash; a
  * snapshot of all branches is taken while money moves between them.
  */
-import type { Node, NodeFactory } from '../../../harness/core/node.ts';
-import { readSettings } from '../../../harness/core/settings.ts';
-import type { Json, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { Node, NodeFactory } from '../../../harness/core/model/node.ts';
+import { readSettings } from '../../../harness/core/model/settings.ts';
+import type { Json, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { field } from '../parts/fields.ts';
 import { type Balances, type Command, createBranch, type Entry } from './branch.ts';
 import { openSavedState } from './saved-state.ts';

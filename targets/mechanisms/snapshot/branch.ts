@@ -5,7 +5,7 @@
  * can be taken while money is under way, as Chandy and Lamport (1985) describe it: whoever hears of one for the first time records its own
  * accounts and sends a marker down every queue; what comes from a branch before its marker was under way, and belongs to the snapshot.
  */
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import type { State } from './saved-state.ts';
 
 export type Balances = Readonly<Record<string, number>>;

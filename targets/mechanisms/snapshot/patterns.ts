@@ -1,12 +1,12 @@
 /** The bank as a target, and its pattern: snapshots from which no state comes back that there ever was. */
 
-import { backlog } from '../../../checkers/backlog.ts';
-import { crashes } from '../../../checkers/crashes.ts';
-import { invariants } from '../../../checkers/invariants.ts';
-import { served } from '../../../checkers/served.ts';
-import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
-import type { Invocation, Operation } from '../../../harness/core/types.ts';
+import { backlog } from '../../../checkers/availability/backlog.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { served } from '../../../checkers/availability/served.ts';
+import { invariants } from '../../../checkers/coordination/invariants.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
+import type { Invocation, Operation } from '../../../harness/core/model/types.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, usual, within } from '../parts/scenario.ts';

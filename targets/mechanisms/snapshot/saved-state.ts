@@ -3,8 +3,8 @@
  * those between hold what has changed (the document's T1, T2, T3). Where one cannot be read, the one before it and the logs since then say
  * the same; so two whole ones are kept.
  */
-import type { Disk } from '../../../harness/core/node.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { Disk } from '../../../harness/core/model/node.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { durably } from '../parts/journal.ts';
 import { seal, unseal } from '../parts/sealed-records.ts';
 import { logFile, logsOn, openLog, readLog, secure, type WriteAheadLog } from '../parts/write-ahead-log.ts';

@@ -1,10 +1,10 @@
 /** Stream processing as a target, and its pattern: state that a crash takes, or makes count twice. */
 
-import { backlog } from '../../../checkers/backlog.ts';
-import { crashes } from '../../../checkers/crashes.ts';
-import { onlyAsPlanned } from '../../../harness/core/as-planned.ts';
-import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
+import { backlog } from '../../../checkers/availability/backlog.ts';
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, usual } from '../parts/scenario.ts';

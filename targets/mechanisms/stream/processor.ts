@@ -4,8 +4,8 @@
  * "Lightweight Asynchronous Snapshots for Distributed Dataflows", 2015): nothing behind one is counted until it has come from every source.
  * So a checkpoint has just the events before its barrier, and after a crash the others are counted again, in the same order.
  */
-import type { Environment, Node } from '../../../harness/core/node.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { reference as snapshots } from '../snapshot/bank.ts';
 import { openSavedState, type SavingOptions } from '../snapshot/saved-state.ts';
 import type { Event, Events, Fetch, Result, Stored } from './messages.ts';

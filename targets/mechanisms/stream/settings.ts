@@ -1,6 +1,6 @@
 /** The settings of the reference; those from `savesOffsetWithState` on are the preventions. */
-import { readSettings, type SettingsOf } from '../../../harness/core/settings.ts';
-import type { JsonObject, VariantSettings } from '../../../harness/core/types.ts';
+import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
+import type { JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
 
 export const reference = {
   /** The length of a window in event time, and how often one begins: tumbling windows where both are equal, else sliding. */

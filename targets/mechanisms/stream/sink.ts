@@ -1,5 +1,5 @@
 /** The sink: results by window, each in place of the one before. */
-import type { Environment, Node } from '../../../harness/core/node.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import type { Journal } from '../parts/journal.ts';
 import { openJournal } from '../parts/journal.ts';
 import type { Result, Stored } from './messages.ts';

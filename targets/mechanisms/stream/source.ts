@@ -2,7 +2,7 @@
  * A source: a log of events with numbered barriers between them, which can be read again from any barrier. One is put in when the
  * processor asks for it, or when a fetch is full.
  */
-import type { Environment, Node } from '../../../harness/core/node.ts';
+import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import { field } from '../parts/fields.ts';
 import { type Journal, openJournal } from '../parts/journal.ts';
 import type { Event, Events, Fetch } from './messages.ts';

@@ -1,6 +1,6 @@
 /** Stream processing (M19, P19): sources that can be read again, a processor with windows, and a sink. */
-import type { NodeFactory } from '../../../harness/core/node.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { NodeFactory } from '../../../harness/core/model/node.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { createProcessor } from './processor.ts';
 import { settingsOf } from './settings.ts';
 import { createSink } from './sink.ts';

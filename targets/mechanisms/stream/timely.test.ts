@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { follows, note, ok } from '../../../checkers/history.fixture.ts';
+import { follows, note, ok } from '../../../checkers/lib/history.fixture.ts';
 import { outcomeOf } from '../testing/outcome.ts';
 import { checkpoints, watermarks } from './checkers/timely.ts';
 

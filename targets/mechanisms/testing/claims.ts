@@ -1,8 +1,8 @@
 /** What a pattern's claims come to in one run of a flaw or a control. */
-import type { Flaw, Target } from '../../../harness/core/target.ts';
-import { circumstancesOf, flawsOf, type VariantName } from '../../../harness/run/circumstances.ts';
+import type { Flaw, Target } from '../../../harness/core/model/target.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { nemeses, workloads } from '../../../harness/shipped.ts';
+import { circumstancesOf, flawsOf, type VariantName } from '../../../harness/run/run-config.ts';
+import { nemeses, workloads } from '../../catalogue.ts';
 
 type Measured = Readonly<Record<string, { readonly measured: string; readonly holds: boolean } | undefined>>;
 

@@ -1,6 +1,6 @@
 /** What a checker makes of a history that a test has written, in one word. */
-import { historyOf } from '../../../checkers/history.fixture.ts';
-import type { Checker } from '../../../harness/core/verdict.ts';
+import { historyOf } from '../../../checkers/lib/history.fixture.ts';
+import type { Checker } from '../../../harness/core/model/verdict.ts';
 
 export function outcomeOf(checker: Checker, parts: Parameters<typeof historyOf>[0]): string {
   const { valid, abstained, anomalies } = checker.check(historyOf(parts));

@@ -1,9 +1,9 @@
 /** The test that every mechanism has: each flaw is convicted of what it is expected to show, and the reference is acquitted. */
 import { describe, expect, test } from 'vitest';
-import type { Flaw, Target } from '../../../harness/core/target.ts';
-import { flawsOf, scenarioOf, variantOf } from '../../../harness/run/circumstances.ts';
+import type { Flaw, Target } from '../../../harness/core/model/target.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { nemeses, workloads } from '../../../harness/shipped.ts';
+import { flawsOf, scenarioOf, variantOf } from '../../../harness/run/run-config.ts';
+import { nemeses, workloads } from '../../catalogue.ts';
 
 export function provePatterns(target: Target, seeds: readonly number[]): void {
   const all = target.patterns.flatMap((pattern) => flawsOf(pattern).map((flaw) => ({ pattern, flaw })));

@@ -1,5 +1,5 @@
 /** Clients of one Cassandra node as their coordinator. No error is taken for a refusal: a write that failed may be on some replicas. */
-import type { VariantSettings } from '../../../harness/core/types.ts';
+import type { VariantSettings } from '../../../harness/core/model/types.ts';
 import { clientsOf, comparing } from '../parts/actions.ts';
 import { briefly } from '../parts/session-client.ts';
 import { clientPort } from './cluster.ts';

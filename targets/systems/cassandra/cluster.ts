@@ -1,6 +1,6 @@
 /** A ring of Cassandra nodes with three replicas of everything. The tables are made with the image: that takes seconds. */
-import type { System } from '../../../harness/core/target.ts';
-import type { NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { System } from '../../../harness/core/model/target.ts';
+import type { NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { request, saysReady, servicePort } from '../parts/http.ts';
 import { archivingJava, java, jvmImage, jvmMemory } from '../parts/jvm.ts';
 import { fromTemplate, script, untilResolved, writeFile } from '../parts/shell.ts';

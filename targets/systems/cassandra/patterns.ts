@@ -1,5 +1,5 @@
 /** The target `cassandra`: quorums, last write wins, and what each of them does not promise. */
-import { defineTarget, seconds } from '../../../harness/core/define.ts';
+import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import { realSystem, staleValue, weakness } from '../parts/define.ts';
 import { allOfRole, between, isolating, lightLoad, underMixedFaults } from '../parts/scenarios.ts';
 import { counterClient, pairClient, registerClient, setClient } from './client.ts';

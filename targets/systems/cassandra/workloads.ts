@@ -1,10 +1,19 @@
 /** What only Cassandra's patterns ask for. */
-import { breaches } from '../../../checkers/breaches.ts';
-import { linearizable } from '../../../checkers/linearizable.ts';
-import { defineWorkload, seconds } from '../../../harness/core/define.ts';
-import { concat, delay, fromList, phases, repeat, sleep, stagger } from '../../../harness/core/generators.ts';
-import { eachNode, untilOk } from '../../../harness/core/generators-apart.ts';
-import { finalReads, keyName } from '../../../workloads/keys.ts';
+
+import { linearizable } from '../../../checkers/consistency/linearizable.ts';
+import { breaches } from '../../../checkers/lib/breaches.ts';
+import {
+  concat,
+  delay,
+  fromList,
+  phases,
+  repeat,
+  sleep,
+  stagger,
+} from '../../../harness/core/generators/generators.ts';
+import { eachNode, untilOk } from '../../../harness/core/generators/generators-by-thread.ts';
+import { defineWorkload, seconds } from '../../../harness/core/model/define.ts';
+import { finalReads, keyName } from '../../../workloads/lib/keys.ts';
 
 export const wholePairs = breaches({
   name: 'whole-pairs',

@@ -1,7 +1,7 @@
 /** The target `consul`: registers in the key-value store of its servers. */
-import { defineTarget } from '../../../harness/core/define.ts';
-import type { System } from '../../../harness/core/target.ts';
-import type { Json, VariantSettings } from '../../../harness/core/types.ts';
+import { defineTarget } from '../../../harness/core/model/define.ts';
+import type { System } from '../../../harness/core/model/target.ts';
+import type { Json, VariantSettings } from '../../../harness/core/model/types.ts';
 import { clientsOf } from '../parts/actions.ts';
 import { realSystem, statedLeader } from '../parts/define.ts';
 import { endpointAt, HttpError, request } from '../parts/http.ts';

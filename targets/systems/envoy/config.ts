@@ -1,5 +1,5 @@
 /** Envoy's bootstrap file. What is not named keeps its default. */
-import type { NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { servicePort } from '../parts/http.ts';
 
 const innerPort = 8081;

@@ -1,5 +1,5 @@
 /** The target `envoy`: retries, their limits, health checks and the panic threshold. */
-import { defineTarget, seconds } from '../../../harness/core/define.ts';
+import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import { duringFaults, fewAttempts, fewErrors } from '../parts/answers.ts';
 import { illness } from '../parts/backend.ts';
 import { weakness } from '../parts/define.ts';

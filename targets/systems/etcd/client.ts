@@ -2,9 +2,9 @@
  * Clients of one etcd member: a register, a set, and transactions over lists. Each speaks to the member that it is told to,
  * and to no other.
  */
-import { promisedClient } from '../../../harness/core/define.ts';
-import type { ClientFactory, Connection } from '../../../harness/core/target.ts';
-import type { Completion, Invocation, Json, VariantSettings } from '../../../harness/core/types.ts';
+import { promisedClient } from '../../../harness/core/model/define.ts';
+import type { ClientFactory, Connection } from '../../../harness/core/model/target.ts';
+import type { Completion, Invocation, Json, VariantSettings } from '../../../harness/core/model/types.ts';
 import { certainFailures, GatewayError, post } from './gateway.ts';
 
 /** Short enough that a client tries again within a fault; an election takes 1 to 2 s, and its victims are `info`. */

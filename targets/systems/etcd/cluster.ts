@@ -5,8 +5,8 @@
  * names itself leader beside the term of its predecessor until its own first entry is through, which on a busy disk
  * takes seconds. So a leader is believed only once it has answered a read of a quorum, and is asked for its term after.
  */
-import type { System } from '../../../harness/core/target.ts';
-import type { Json, NodeId } from '../../../harness/core/types.ts';
+import type { System } from '../../../harness/core/model/target.ts';
+import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { post } from './gateway.ts';
 
 /** Ports of every member: for clients (gRPC and its JSON gateway), and for the other members. */

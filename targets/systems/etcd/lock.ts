@@ -1,6 +1,6 @@
 /** A lock as a key that lives as long as a lease. Its token is the revision at which it was made. */
-import type { ClientFactory } from '../../../harness/core/target.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { ClientFactory } from '../../../harness/core/model/target.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { clientsOf } from '../parts/actions.ts';
 import { endpointAt } from '../parts/http.ts';
 import { type Locks, lockActions } from '../parts/versioned.ts';

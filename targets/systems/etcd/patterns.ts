@@ -4,10 +4,10 @@
  * It has one flaw that is an honest option of etcd itself (serializable reads), and one long drive of the reference
  * through partitions, kills and pauses that must find nothing.
  */
-import { availability } from '../../../checkers/availability.ts';
-import { splitBrain } from '../../../checkers/split-brain.ts';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
-import type { Control, FaultRule, Scenario } from '../../../harness/core/target.ts';
+import { availability } from '../../../checkers/availability/availability.ts';
+import { splitBrain } from '../../../checkers/coordination/split-brain.ts';
+import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { Control, FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import { allOfRole } from '../parts/scenarios.ts';
 import { expiredLock, lockReference } from '../parts/versioned.ts';
 import { registerClient, setClient, transactionClient } from './client.ts';

@@ -1,6 +1,6 @@
 /** The target `evcache`: EVCache's client, which writes to a memcached in each zone and reads from one of them. */
-import { defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { System } from '../../../harness/core/target.ts';
+import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { System } from '../../../harness/core/model/target.ts';
 import { image as memcached, server } from '../memcached/patterns.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { registerService, request, servicePort } from '../parts/http.ts';

@@ -1,7 +1,7 @@
 /** The workload `deliveries`, where each number arrives with how many of its key the job had counted by then. */
-import { breaches } from '../../../checkers/breaches.ts';
-import { defineWorkload } from '../../../harness/core/define.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import { breaches } from '../../../checkers/lib/breaches.ts';
+import { defineWorkload } from '../../../harness/core/model/define.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { deliveries, lossOf } from '../../../workloads/deliveries.ts';
 import { keys } from './job.ts';
 

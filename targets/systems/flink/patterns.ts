@@ -1,7 +1,7 @@
 /** The target `flink`: a Kafka broker, a JobManager, and TaskManagers, which the faults hit. */
-import { defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { ImageRecipe, System } from '../../../harness/core/target.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { ImageRecipe, System } from '../../../harness/core/model/target.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { system as kafka } from '../kafka/cluster.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { httpClient, request, saysReady, servicePort } from '../parts/http.ts';

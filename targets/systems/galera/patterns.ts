@@ -1,6 +1,6 @@
 /** The target `galera`: MariaDB servers that all take writes, and certify each other's. */
-import { defineTarget } from '../../../harness/core/define.ts';
-import type { System } from '../../../harness/core/target.ts';
+import { defineTarget } from '../../../harness/core/model/define.ts';
+import type { System } from '../../../harness/core/model/target.ts';
 import { image, mariadb, mariadbd, withoutSnapshotIsolation } from '../mariadb/patterns.ts';
 import { family, folder, lostUpdate, port, replicasConverge, servers } from '../mysql/family.ts';
 import { staleValue, weakness } from '../parts/define.ts';

@@ -1,5 +1,5 @@
 /** The target `haproxy`: back-ends with health checks, and after which failures a request is retried. */
-import { defineTarget } from '../../../harness/core/define.ts';
+import { defineTarget } from '../../../harness/core/model/define.ts';
 import { servicePort } from '../parts/http.ts';
 import { proxy, proxyPatterns, proxySystem } from '../parts/proxy.ts';
 import { script, writeFile } from '../parts/shell.ts';

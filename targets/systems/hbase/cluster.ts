@@ -2,8 +2,8 @@
  * Region servers, and one JVM with all that they need: ZooKeeper, HDFS and the master. HBase's own client is there too, behind HTTP:
  * there is none for Node.
  */
-import type { System } from '../../../harness/core/target.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { System } from '../../../harness/core/model/target.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { request, saysReady, servicePort } from '../parts/http.ts';
 import { java, jvmImage, jvmMemory } from '../parts/jvm.ts';
 import { script, writeFile } from '../parts/shell.ts';

@@ -1,5 +1,5 @@
 /** The target `hbase`: registers in a table of two regions. Faults hit the region servers. */
-import { defineTarget, seconds } from '../../../harness/core/define.ts';
+import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import { realSystem, staleValue, weakness } from '../parts/define.ts';
 import { httpClient, request } from '../parts/http.ts';
 import { between, lightLoad, rolesInOrder, underMixedFaults } from '../parts/scenarios.ts';

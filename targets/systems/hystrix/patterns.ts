@@ -1,5 +1,5 @@
 /** The target `hystrix`: a command for each back-end, with its circuit breaker and its pool of threads. */
-import { defineTarget, seconds } from '../../../harness/core/define.ts';
+import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import { illness } from '../parts/backend.ts';
 import { weakness } from '../parts/define.ts';
 import { guard, guardedCalls, guardPatterns, guardSystem, otherBackendServed } from '../parts/guard.ts';

@@ -1,8 +1,8 @@
 /** Clients of Kafka: lists that grow, logs that are polled by a group, and events for the consumer in the container (`worker.ts`). */
-import { milliseconds, promisedClient } from '../../../harness/core/define.ts';
-import { wordsOf } from '../../../harness/core/errors.ts';
-import type { ClientFactory, Connection } from '../../../harness/core/target.ts';
-import type { Completion, Invocation, Json, NodeId } from '../../../harness/core/types.ts';
+import { milliseconds, promisedClient } from '../../../harness/core/model/define.ts';
+import type { ClientFactory, Connection } from '../../../harness/core/model/target.ts';
+import type { Completion, Invocation, Json, NodeId } from '../../../harness/core/model/types.ts';
+import { wordsOf } from '../../../harness/core/util/errors.ts';
 import { createSessions } from '../parts/session-client.ts';
 import { type Broker, type Brokers, connect, protocol } from './connection.ts';
 import { createProducer, type Send } from './producer.ts';

@@ -1,6 +1,6 @@
 /** Kafka brokers that are their own controllers (KRaft): how they are started, what they say of themselves, and when they work together. */
-import type { System } from '../../../harness/core/target.ts';
-import type { Json, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { System } from '../../../harness/core/model/target.ts';
+import type { Json, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { briefly, createSessions } from '../parts/session-client.ts';
 import { type Broker, type Brokers, connect, isAnswer, protocol } from './connection.ts';
 import { createProducer } from './producer.ts';

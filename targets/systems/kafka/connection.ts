@@ -6,7 +6,7 @@
  * acknowledges that one and drops it, and would be convicted for the library's mistake.
  */
 import type * as Library from '@platformatic/kafka';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { inTime, load } from '../parts/library.ts';
 import type { Session } from '../parts/session-client.ts';
 

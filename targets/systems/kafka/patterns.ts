@@ -2,10 +2,10 @@
  * The target `kafka`: three real brokers from Maven Central. What they keep of what they acknowledged is said by options of the topic, of
  * producers and of consumers, so these are the flaws.
  */
-import { availability } from '../../../checkers/availability.ts';
-import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
-import type { JsonObject, VariantSettings } from '../../../harness/core/types.ts';
+import { availability } from '../../../checkers/availability/availability.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
+import type { JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
 import { installOf } from '../parts/library.ts';
 import { allOfRole, clockJumps, faultsInTurn } from '../parts/scenarios.ts';
 import { appendClient, logClient, publishClient } from './client.ts';

@@ -4,8 +4,8 @@
  */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
-import { wordsOf } from '../../../harness/core/errors.ts';
-import type { Completion, Json, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { Completion, Json, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
+import { wordsOf } from '../../../harness/core/util/errors.ts';
 import { type Broker, type Brokers, isAnswer, protocol } from './connection.ts';
 import { produce, type Sending } from './records.ts';
 import { coordinatorOf, leadership, partitionOf, topic } from './topic.ts';

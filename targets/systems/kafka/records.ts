@@ -1,7 +1,7 @@
 /** Records on their way into a partition and out of it: one request each, and a read that is certain to lack nothing. */
 import { randomUUID } from 'node:crypto';
 import type { CreateRecordsBatchOptions, fetchV12 } from '@platformatic/kafka';
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { type Broker, protocol } from './connection.ts';
 import { topic } from './topic.ts';
 

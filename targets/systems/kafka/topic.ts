@@ -1,5 +1,5 @@
 /** The one topic of a run: in which partition a key is, and what a broker knows of who leads. */
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { type Broker, protocol } from './connection.ts';
 
 export const topic = 'log';

@@ -1,7 +1,7 @@
 /** The target `mariadb`: a primary, and replicas that follow it by GTID. */
-import { defineTarget } from '../../../harness/core/define.ts';
-import type { ImageRecipe, System } from '../../../harness/core/target.ts';
-import type { VariantSettings } from '../../../harness/core/types.ts';
+import { defineTarget } from '../../../harness/core/model/define.ts';
+import type { ImageRecipe, System } from '../../../harness/core/model/target.ts';
+import type { VariantSettings } from '../../../harness/core/model/types.ts';
 import {
   family,
   folder,

@@ -1,5 +1,5 @@
 /** An application that keeps registers in a database and caches them: it fills the cache on a miss, and deletes there after a write. */
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { type Asked, clientsOf, Refusal, standStill } from '../parts/actions.ts';
 import { request } from '../parts/http.ts';
 import { openSocket, type Socket } from '../parts/socket.ts';

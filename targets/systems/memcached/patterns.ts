@@ -1,6 +1,6 @@
 /** The target `memcached`: servers behind twemproxy, which spreads keys over them by consistent hashing, and a database beside them. */
-import { defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { System } from '../../../harness/core/target.ts';
+import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { System } from '../../../harness/core/model/target.ts';
 import { backend, backendImage } from '../parts/backend.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { between, isolating, lightLoad, rolesInOrder, underMixedFaults } from '../parts/scenarios.ts';

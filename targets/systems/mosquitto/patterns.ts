@@ -2,8 +2,8 @@
  * The target `mosquitto`: clients publish at a broker with QoS 1, and a subscriber at another node, which the faults hit, writes down
  * what it gets.
  */
-import { defineTarget } from '../../../harness/core/define.ts';
-import type { System } from '../../../harness/core/target.ts';
+import { defineTarget } from '../../../harness/core/model/define.ts';
+import type { System } from '../../../harness/core/model/target.ts';
 import { clientsOf } from '../parts/actions.ts';
 import { backend } from '../parts/backend.ts';
 import { realSystem, weakness } from '../parts/define.ts';

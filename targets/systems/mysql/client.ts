@@ -1,6 +1,7 @@
 /** Clients of one server that speaks MySQL's protocol: MySQL, MariaDB, Galera, Vitess. */
-import { wordsOf } from '../../../harness/core/errors.ts';
-import type { Json } from '../../../harness/core/types.ts';
+
+import type { Json } from '../../../harness/core/model/types.ts';
+import { wordsOf } from '../../../harness/core/util/errors.ts';
 import { clientsOf, comparing, Refusal } from '../parts/actions.ts';
 import { inTime, load } from '../parts/library.ts';
 import { briefly } from '../parts/session-client.ts';

@@ -1,7 +1,7 @@
 /** What MySQL, MariaDB and Galera have in common. */
-import { seconds } from '../../../harness/core/define.ts';
-import type { FailurePattern, System } from '../../../harness/core/target.ts';
-import type { NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { FailurePattern, System } from '../../../harness/core/model/target.ts';
+import type { NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { installOf } from '../parts/library.ts';
 import { allOfRole, lightLoad, underMixedFaults } from '../parts/scenarios.ts';

@@ -1,6 +1,6 @@
 /** The target `mysql`: a primary, and replicas that follow it by GTID. Debian has no MySQL, so it is conda-forge's. */
-import { defineTarget } from '../../../harness/core/define.ts';
-import type { System } from '../../../harness/core/target.ts';
+import { defineTarget } from '../../../harness/core/model/define.ts';
+import type { System } from '../../../harness/core/model/target.ts';
 import { fromTemplate, script, writeFile } from '../parts/shell.ts';
 import {
   family,

@@ -1,5 +1,5 @@
 /** Clients of one NATS server. JetStream is asked by plain requests: its own library would send some of them again. */
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { clientsOf } from '../parts/actions.ts';
 import { load } from '../parts/library.ts';
 

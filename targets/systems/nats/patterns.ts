@@ -1,6 +1,6 @@
 /** The target `nats`: a JetStream stream with three replicas. Debian's server is older than `sync_interval`, so it is compiled. */
-import { defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { System } from '../../../harness/core/target.ts';
+import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { System } from '../../../harness/core/model/target.ts';
 import { realSystem, statedLeader, weakness } from '../parts/define.ts';
 import { installOf } from '../parts/library.ts';
 import { allOfRole, between, lightLoad, underMixedFaults } from '../parts/scenarios.ts';

@@ -1,5 +1,5 @@
 /** The target `nginx`: an upstream of back-ends, and when a request goes on to the next of them. */
-import { defineTarget } from '../../../harness/core/define.ts';
+import { defineTarget } from '../../../harness/core/model/define.ts';
 import { servicePort } from '../parts/http.ts';
 import { proxy, proxyPatterns, proxySystem } from '../parts/proxy.ts';
 import { script, writeFile } from '../parts/shell.ts';

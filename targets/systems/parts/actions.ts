@@ -1,6 +1,6 @@
 /** Clients that are a table: what each action of a workload asks through a session. */
-import type { ClientFactory, Connection } from '../../../harness/core/target.ts';
-import type { Json, VariantSettings } from '../../../harness/core/types.ts';
+import type { ClientFactory, Connection } from '../../../harness/core/model/target.ts';
+import type { Json, VariantSettings } from '../../../harness/core/model/types.ts';
 import { type Session, sessionClient } from './session-client.ts';
 
 /** The operation certainly did not happen. After any other error nobody knows. */

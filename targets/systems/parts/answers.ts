@@ -1,6 +1,6 @@
 /** Checkers of what a proxy or a guard answers, by the clients' own operations. */
-import type { History, Nanos, Operation } from '../../../harness/core/types.ts';
-import { type Checker, invalid, unknown, valid } from '../../../harness/core/verdict.ts';
+import type { History, Nanos, Operation } from '../../../harness/core/model/types.ts';
+import { type Checker, invalid, unknown, valid } from '../../../harness/core/model/verdict.ts';
 
 /** Fewer say nothing about a share. */
 const leastCalls = 20;

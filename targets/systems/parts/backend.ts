@@ -2,8 +2,14 @@
  * The service behind a proxy, a cache or a circuit breaker. It writes down each request that reaches it, and is as ill as it is told to
  * be: by the nemesis `dependency`, or by `illness`.
  */
-import type { Connection, FaultRule, ImageRecipe, System, SystemContainer } from '../../../harness/core/target.ts';
-import type { Json, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type {
+  Connection,
+  FaultRule,
+  ImageRecipe,
+  System,
+  SystemContainer,
+} from '../../../harness/core/model/target.ts';
+import type { Json, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { request, saysReady, servicePort } from './http.ts';
 import { between, rolesInOrder } from './scenarios.ts';
 

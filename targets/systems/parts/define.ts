@@ -1,6 +1,6 @@
 /** What the definitions of all systems would otherwise repeat. */
-import type { Control, DocumentCard, FailurePattern, Flaw, Scenario } from '../../../harness/core/target.ts';
-import type { Json, VariantSettings } from '../../../harness/core/types.ts';
+import type { Control, DocumentCard, FailurePattern, Flaw, Scenario } from '../../../harness/core/model/target.ts';
+import type { Json, VariantSettings } from '../../../harness/core/model/types.ts';
 
 export const realSystem = { kind: 'system', worlds: ['docker'] } as const;
 

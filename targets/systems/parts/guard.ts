@@ -1,7 +1,7 @@
 /** What libraries of circuit breakers for the JVM have in common: a small service that calls two back-ends through them. */
-import { seconds } from '../../../harness/core/define.ts';
-import type { FailurePattern, System } from '../../../harness/core/target.ts';
-import type { History, JsonObject, Operation } from '../../../harness/core/types.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { FailurePattern, System } from '../../../harness/core/model/target.ts';
+import type { History, JsonObject, Operation } from '../../../harness/core/model/types.ts';
 import { Refusal } from './actions.ts';
 import { fewErrors } from './answers.ts';
 import { beforeBackends, callerAndBackends } from './backend.ts';

@@ -1,5 +1,5 @@
 /** Systems that speak HTTP. One request, one answer: nothing is sent twice. */
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { clientsOf } from './actions.ts';
 import type { Session } from './session-client.ts';
 

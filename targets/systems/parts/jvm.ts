@@ -1,5 +1,5 @@
 /** Systems for the JVM: one JDK below all their images, and a few lines of HTTP for the programs of ours that start them. */
-import type { ImageRecipe } from '../../../harness/core/target.ts';
+import type { ImageRecipe } from '../../../harness/core/model/target.ts';
 import { servicePort } from './http.ts';
 import { writeFile } from './shell.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { createRandom } from '../../../harness/core/random.ts';
-import type { Connection } from '../../../harness/core/target.ts';
-import type { Completion, NodeId } from '../../../harness/core/types.ts';
+import type { Connection } from '../../../harness/core/model/target.ts';
+import type { Completion, NodeId } from '../../../harness/core/model/types.ts';
+import { createRandom } from '../../../harness/core/util/random.ts';
 import { installOf, inTime, load } from './library.ts';
 import { sessionClient } from './session-client.ts';
 

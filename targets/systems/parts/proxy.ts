@@ -1,5 +1,5 @@
 /** What all proxies have in common: three back-ends, at which the effects of requests are counted. */
-import type { FailurePattern, System } from '../../../harness/core/target.ts';
+import type { FailurePattern, System } from '../../../harness/core/model/target.ts';
 import { beforeBackends, callerAndBackends, effectsAt, illness } from './backend.ts';
 import { realSystem, weakness } from './define.ts';
 import { httpClient, request } from './http.ts';

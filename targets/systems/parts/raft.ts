@@ -1,6 +1,6 @@
 /** The patterns of a store on Raft whose members can be told to answer reads alone. */
-import { seconds } from '../../../harness/core/define.ts';
-import type { FailurePattern } from '../../../harness/core/target.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { FailurePattern } from '../../../harness/core/model/target.ts';
 import { staleValue, weakness } from './define.ts';
 import { between, lightLoad, underMixedFaults } from './scenarios.ts';
 

@@ -1,8 +1,8 @@
 /** What the patterns of several systems have in common. */
-import { availability } from '../../../checkers/availability.ts';
-import { seconds } from '../../../harness/core/define.ts';
-import type { FailurePattern, FaultRule, Scenario, Target } from '../../../harness/core/target.ts';
-import type { JsonObject, Nanos } from '../../../harness/core/types.ts';
+import { availability } from '../../../checkers/availability/availability.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { FailurePattern, FaultRule, Scenario, Target } from '../../../harness/core/model/target.ts';
+import type { JsonObject, Nanos } from '../../../harness/core/model/types.ts';
 
 /** `Target.roles` where all nodes are alike. */
 export const allOfRole =

@@ -2,10 +2,10 @@
  * A client that keeps one connection to each node that it is asked to speak to. It connects when it is first asked, and again when it
  * is asked after its connection broke; it never sends anything twice.
  */
-import { promisedClient } from '../../../harness/core/define.ts';
-import { wordsOf } from '../../../harness/core/errors.ts';
-import type { Client, Connection } from '../../../harness/core/target.ts';
-import type { Completion, Invocation, NodeId } from '../../../harness/core/types.ts';
+import { promisedClient } from '../../../harness/core/model/define.ts';
+import type { Client, Connection } from '../../../harness/core/model/target.ts';
+import type { Completion, Invocation, NodeId } from '../../../harness/core/model/types.ts';
+import { wordsOf } from '../../../harness/core/util/errors.ts';
 
 export interface Session {
   /** False once it is broken: nothing more can be sent through it. */

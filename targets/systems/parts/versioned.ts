@@ -1,7 +1,7 @@
 /** Registers, and lists that a lock guards, on any store that writes a key only where it still has the version that was read. */
-import { seconds } from '../../../harness/core/define.ts';
-import type { FailurePattern } from '../../../harness/core/target.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { FailurePattern } from '../../../harness/core/model/target.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { type Actions, comparing, Refusal, standStill } from './actions.ts';
 import { weakness } from './define.ts';
 import { lightLoad } from './scenarios.ts';

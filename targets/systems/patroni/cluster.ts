@@ -2,8 +2,8 @@
  * PostgreSQL whose failovers are made by Patroni. Each container also has a member of the etcd in which Patroni keeps who leads, so a node
  * that is cut off loses both.
  */
-import type { System } from '../../../harness/core/target.ts';
-import type { NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { System } from '../../../harness/core/model/target.ts';
+import type { NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { clientPort, system as etcd, peerPort } from '../etcd/cluster.ts';
 import { port, replicated, servers, usualOptions } from '../postgres/cluster.ts';
 import { ask } from '../postgres/connection.ts';

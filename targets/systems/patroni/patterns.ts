@@ -1,7 +1,7 @@
 /** The target `patroni`: PostgreSQL with automatic failover, on etcd. Its clients are those of the target `postgres`. */
-import { availability } from '../../../checkers/availability.ts';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
-import type { Scenario } from '../../../harness/core/target.ts';
+import { availability } from '../../../checkers/availability/availability.ts';
+import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { Scenario } from '../../../harness/core/model/target.ts';
 import { installOf } from '../parts/library.ts';
 import { allOfRole, faultsInTurn } from '../parts/scenarios.ts';
 import { registerClient, setClient, transactionClient } from '../postgres/client.ts';

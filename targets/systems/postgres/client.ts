@@ -2,9 +2,10 @@
  * Clients of one PostgreSQL server: a register, a set, a list, and transactions over several lists. Each speaks to the node that it is
  * told to, and to no other.
  */
-import { wordsOf } from '../../../harness/core/errors.ts';
-import type { ClientFactory } from '../../../harness/core/target.ts';
-import type { Completion, Invocation, Json, VariantSettings } from '../../../harness/core/types.ts';
+
+import type { ClientFactory } from '../../../harness/core/model/target.ts';
+import type { Completion, Invocation, Json, VariantSettings } from '../../../harness/core/model/types.ts';
+import { wordsOf } from '../../../harness/core/util/errors.ts';
 import { sessionClient } from '../parts/session-client.ts';
 import { connect, type Database, isRefusal } from './connection.ts';
 

@@ -2,8 +2,8 @@
  * A primary and its standbys with streaming replication: how they are started, what they say of themselves, and when they work together.
  * Nobody promotes a standby by himself: that is an operator's command (`failover.ts`).
  */
-import type { System } from '../../../harness/core/target.ts';
-import type { Json, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+import type { System } from '../../../harness/core/model/target.ts';
+import type { Json, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { ask, watch } from './connection.ts';
 import { prepareScript, startScript } from './start.ts';
 

@@ -5,11 +5,11 @@
  * Options: `by`: `cut` (the default) or `kill`; `lagMs` (1000): by so much the standbys are behind when it is killed; `afterMs` (1500): how
  * long it then takes until one is promoted.
  */
-import type { ActiveFault, FaultContext } from '../../../harness/core/cluster.ts';
-import { defineNemesis, milliseconds, seconds } from '../../../harness/core/define.ts';
-import type { NodeId } from '../../../harness/core/types.ts';
+import type { ActiveFault, FaultContext } from '../../../harness/core/faults/cluster.ts';
+import { defineNemesis, milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { findPrimary } from '../../../nemeses/aim.ts';
-import { apart } from '../../../nemeses/grudge.ts';
+import { apart } from '../../../nemeses/network/grudge.ts';
 import { choiceOption, numberOption } from '../../../nemeses/options.ts';
 
 export const failover = defineNemesis({

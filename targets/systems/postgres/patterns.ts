@@ -2,7 +2,8 @@
  * The target `postgres`: real servers from Debian's package, with streaming replication where there are several. What it keeps of what it
  * acknowledged, what its standbys show and how isolated its transactions are is said by options of its own, so these are the flaws.
  */
-import { availability } from '../../../checkers/availability.ts';
+import { availability } from '../../../checkers/availability/availability.ts';
+import { transform } from '../../../harness/core/generators/generators.ts';
 import {
   defineFlaw,
   definePattern,
@@ -10,9 +11,8 @@ import {
   defineWorkload,
   milliseconds,
   seconds,
-} from '../../../harness/core/define.ts';
-import { transform } from '../../../harness/core/generators.ts';
-import type { Scenario } from '../../../harness/core/target.ts';
+} from '../../../harness/core/model/define.ts';
+import type { Scenario } from '../../../harness/core/model/target.ts';
 import { register } from '../../../workloads/register.ts';
 import { installOf } from '../parts/library.ts';
 import { allOfRole, clockJumps, faultsInTurn } from '../parts/scenarios.ts';

@@ -1,5 +1,5 @@
 /** Clients of one RabbitMQ node: persistent messages with publisher confirms, and a reader that takes none of them away. */
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { clientsOf } from '../parts/actions.ts';
 import { inTime, load } from '../parts/library.ts';
 

@@ -1,6 +1,6 @@
 /** The target `rabbitmq`: one queue on all nodes of a cluster, mirrored or by Raft. It is declared at `n1`, which leads it at first. */
-import { defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { System } from '../../../harness/core/target.ts';
+import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { System } from '../../../harness/core/model/target.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { installOf, inTime } from '../parts/library.ts';
 import { allOfRole, between, isolating, lightLoad, underMixedFaults } from '../parts/scenarios.ts';

@@ -1,7 +1,8 @@
 /** Clients of Redis: lists that grow and sets. Each speaks to the server that it is told to, and in a cluster to whom that names. */
-import { wordsOf } from '../../../harness/core/errors.ts';
-import type { ClientFactory } from '../../../harness/core/target.ts';
-import type { Completion, Invocation, NodeId } from '../../../harness/core/types.ts';
+
+import type { ClientFactory } from '../../../harness/core/model/target.ts';
+import type { Completion, Invocation, NodeId } from '../../../harness/core/model/types.ts';
+import { wordsOf } from '../../../harness/core/util/errors.ts';
 import { sessionClient } from '../parts/session-client.ts';
 import { type Connection, connect } from './connection.ts';
 import { replicasAmong } from './server.ts';

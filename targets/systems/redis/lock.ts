@@ -4,8 +4,8 @@
  *
  * Each grant has a higher number than those before. Where `fencing` is on, the list takes no write with a number below the last one.
  */
-import type { ClientFactory } from '../../../harness/core/target.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import type { ClientFactory } from '../../../harness/core/model/target.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { sessionClient } from '../parts/session-client.ts';
 import { isRefusal } from './client.ts';
 import { connect } from './connection.ts';

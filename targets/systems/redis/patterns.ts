@@ -2,9 +2,9 @@
  * The target `redis`: real servers from Debian's package, with an append-only file. What they keep of what they acknowledged is said by an
  * option of the server, and by whether clients wait for the replicas: so these are the flaws.
  */
-import { availability } from '../../../checkers/availability.ts';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/define.ts';
-import type { FaultRule, Scenario } from '../../../harness/core/target.ts';
+import { availability } from '../../../checkers/availability/availability.ts';
+import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import { installOf } from '../parts/library.ts';
 import { allOfRole, clockJumps, faultsInTurn } from '../parts/scenarios.ts';
 import { appendClient, setClient } from './client.ts';

@@ -1,9 +1,9 @@
 /** Redis as a user gets it: the whole target, through a power failure. */
 import { expect, test } from 'vitest';
-import { scenarioOf, variantOf } from '../../../harness/run/circumstances.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { nemeses } from '../../../harness/shipped.ts';
+import { scenarioOf, variantOf } from '../../../harness/run/run-config.ts';
 import { workloads } from '../../../workloads/index.ts';
+import { nemeses } from '../../catalogue.ts';
 import { redis } from './patterns.ts';
 
 const [pattern] = redis.patterns;

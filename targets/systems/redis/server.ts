@@ -5,9 +5,10 @@
  * `appendonly yes` alone promises little. When the file is synced is said by `appendfsync`, whose default
  * (`everysec`) may lose the last second, and `no` leaves it to the operating system.
  */
-import { HarnessError } from '../../../harness/core/errors.ts';
-import type { System } from '../../../harness/core/target.ts';
-import type { Json, NodeId, VariantSettings } from '../../../harness/core/types.ts';
+
+import type { System } from '../../../harness/core/model/target.ts';
+import type { Json, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
+import { HarnessError } from '../../../harness/core/util/errors.ts';
 import { briefly } from '../parts/session-client.ts';
 import { type Connection, connect } from './connection.ts';
 import { clusterScript, sentinelScript } from './start.ts';

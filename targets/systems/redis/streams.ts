@@ -1,5 +1,5 @@
 /** Redis Streams: each number is an entry of one stream. */
-import { seconds } from '../../../harness/core/define.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
 import { clientsOf } from '../parts/actions.ts';
 import { weakness } from '../parts/define.ts';
 import { between, lightLoad } from '../parts/scenarios.ts';

@@ -1,7 +1,7 @@
 /** What a circuit breaker owes once it has opened. */
-import { breaches } from '../../../checkers/breaches.ts';
-import { milliseconds } from '../../../harness/core/define.ts';
-import type { JsonObject } from '../../../harness/core/types.ts';
+import { breaches } from '../../../checkers/lib/breaches.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
+import type { JsonObject } from '../../../harness/core/model/types.ts';
 import { errorOf } from '../parts/answers.ts';
 
 /** How long a breaker stays open. */

@@ -1,7 +1,7 @@
 /** The target `resilience4j`: a circuit breaker for each back-end, or a rate limiter. */
-import { admission, limitedError } from '../../../checkers/admission.ts';
-import { defineTarget, defineWorkload, milliseconds, seconds } from '../../../harness/core/define.ts';
-import { concat, repeat, sleep, stagger, timeLimit } from '../../../harness/core/generators.ts';
+import { admission, limitedError } from '../../../checkers/traffic/admission.ts';
+import { concat, repeat, sleep, stagger, timeLimit } from '../../../harness/core/generators/generators.ts';
+import { defineTarget, defineWorkload, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import { illness } from '../parts/backend.ts';
 import { weakness } from '../parts/define.ts';
 import { callClient, guard, guardedCalls, guardPatterns, guardSystem } from '../parts/guard.ts';

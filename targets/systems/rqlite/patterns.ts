@@ -1,6 +1,6 @@
 /** The target `rqlite`: registers in a table of SQLite that Raft replicates. */
-import { defineTarget } from '../../../harness/core/define.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import { defineTarget } from '../../../harness/core/model/define.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { comparing } from '../parts/actions.ts';
 import { realSystem, statedLeader } from '../parts/define.ts';
 import { httpClient, request } from '../parts/http.ts';

@@ -2,8 +2,8 @@
  * The target `serf`: membership by gossip. A number is added as a tag of one member, and a node reads the tags of those that it takes
  * for alive. So the sets converge only where all are known to be back, with what they said while they were away.
  */
-import { defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { System } from '../../../harness/core/target.ts';
+import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { System } from '../../../harness/core/model/target.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { httpClient, request, servicePort } from '../parts/http.ts';
 import { allOfRole, between, isolating, lightLoad, underMixedFaults } from '../parts/scenarios.ts';

@@ -1,6 +1,6 @@
 /** The target `sharded-mysql`: MySQL servers that know nothing of each other, behind a router of ours. */
-import { defineTarget } from '../../../harness/core/define.ts';
-import type { ImageRecipe, System } from '../../../harness/core/target.ts';
+import { defineTarget } from '../../../harness/core/model/define.ts';
+import type { ImageRecipe, System } from '../../../harness/core/model/target.ts';
 import { mysql } from '../mysql/patterns.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { httpClient, registerService, request, saysReady, servicePort } from '../parts/http.ts';

@@ -1,7 +1,7 @@
 /** Definitions on the public images of systems that no package registry has. They are written from their manuals, and were never run. */
-import { defineTarget } from '../../../harness/core/define.ts';
-import type { System } from '../../../harness/core/target.ts';
-import type { Json } from '../../../harness/core/types.ts';
+import { defineTarget } from '../../../harness/core/model/define.ts';
+import type { System } from '../../../harness/core/model/target.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { ask, tables } from '../mysql/client.ts';
 import { family } from '../mysql/family.ts';
 import { comparing } from '../parts/actions.ts';

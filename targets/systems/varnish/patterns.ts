@@ -1,5 +1,5 @@
 /** The target `varnish`: registers that are written at the origin, and read through the cache. */
-import { defineTarget, seconds } from '../../../harness/core/define.ts';
+import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import { beforeBackends, callerAndBackends } from '../parts/backend.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { httpClient, request, servicePort } from '../parts/http.ts';

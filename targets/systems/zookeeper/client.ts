@@ -1,6 +1,6 @@
 /** Clients of one ZooKeeper server: a register is a node, and a lock is an ephemeral node of a session of its own. */
-import type { ClientFactory } from '../../../harness/core/target.ts';
-import type { Json, VariantSettings } from '../../../harness/core/types.ts';
+import type { ClientFactory } from '../../../harness/core/model/target.ts';
+import type { Json, VariantSettings } from '../../../harness/core/model/types.ts';
 import { clientsOf } from '../parts/actions.ts';
 import { type Grant, lockActions, registerActions, type Versioned } from '../parts/versioned.ts';
 import { openSession } from './session.ts';

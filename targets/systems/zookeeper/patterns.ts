@@ -1,6 +1,6 @@
 /** The target `zookeeper`: an ensemble whose writes are linearizable, and whose reads are not. */
-import { defineTarget, seconds } from '../../../harness/core/define.ts';
-import type { System } from '../../../harness/core/target.ts';
+import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { System } from '../../../harness/core/model/target.ts';
 import { realSystem, staleValue, statedLeader, weakness } from '../parts/define.ts';
 import { java, jdk } from '../parts/jvm.ts';
 import { allOfRole, between, lightLoad, underMixedFaults } from '../parts/scenarios.ts';

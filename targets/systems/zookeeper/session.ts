@@ -2,7 +2,7 @@
  * A session with one ZooKeeper server, in its own protocol: the library in JavaScript has no `sync`, and connects anew in silence.
  * It sends no pings, so it ends when its client stands still for its time-out.
  */
-import type { Json } from '../../../harness/core/types.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
 import { openSocket } from '../parts/socket.ts';
 import type { Versioned } from '../parts/versioned.ts';
 

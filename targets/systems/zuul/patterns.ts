@@ -1,5 +1,5 @@
 /** The target `zuul`: Zuul 2 with one route to a fixed list of back-ends. */
-import { defineTarget } from '../../../harness/core/define.ts';
+import { defineTarget } from '../../../harness/core/model/define.ts';
 import { servicePort } from '../parts/http.ts';
 import { java, jvmImage } from '../parts/jvm.ts';
 import { proxy, proxyPatterns, proxySystem } from '../parts/proxy.ts';

@@ -15,7 +15,7 @@ import {
   multiRegister,
   mutex,
 } from 'pitchpole/porcupine-ts';
-import type { Json, Operation } from '../../../core/types.ts';
+import type { Json, Operation } from '../../../core/model/types.ts';
 import { detectFormat, readers } from '../detect.ts';
 
 /** Beside the repository, not in it: absent on most machines. */

@@ -2,7 +2,7 @@
  * What goes wrong with files, as a function of bytes: by disks and networks (a byte flipped, the end missing, a line twice),
  * and by people (two files in one, a number too large, brackets that nobody closes).
  */
-import type { Random } from '../../../core/random.ts';
+import type { Random } from '../../../core/util/random.ts';
 
 export interface Mutation {
   readonly name: string;

@@ -1,8 +1,8 @@
 /** What the lines of Template 2 come to when it runs. */
 
 import { parseDocument } from 'yaml';
-import type { Claim } from '../../../../harness/core/pattern.ts';
-import type { History } from '../../../../harness/core/types.ts';
+import type { Claim } from '../../../../harness/core/model/pattern.ts';
+import type { History } from '../../../../harness/core/model/types.ts';
 import { notesOf } from '../../../mechanisms/parts/notes.ts';
 import { template } from '../template.ts';
 

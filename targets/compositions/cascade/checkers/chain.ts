@@ -1,9 +1,8 @@
 /** How far a cascade went: up to the state at which its preventions have to stop it, no further, and back to health. */
 
-import { unlessTooBusy } from '../../../../checkers/busy-machine.ts';
-import { onlyAsPlanned } from '../../../../harness/core/as-planned.ts';
-import { defined } from '../../../../harness/core/defined.ts';
-import type { History } from '../../../../harness/core/types.ts';
+import { unlessTooBusy } from '../../../../checkers/availability/busy-machine.ts';
+import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
+import type { History } from '../../../../harness/core/model/types.ts';
 import {
   abstained,
   type Checker,
@@ -12,7 +11,8 @@ import {
   unknown,
   type Verdict,
   valid,
-} from '../../../../harness/core/verdict.ts';
+} from '../../../../harness/core/model/verdict.ts';
+import { defined } from '../../../../harness/core/util/defined.ts';
 import {
   type FailureState,
   failureStates,

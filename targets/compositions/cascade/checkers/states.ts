@@ -1,7 +1,7 @@
 /** When a run came to the states of the document's diagram. Each has a sign of its own, and none is concluded from another. */
 
-import { milliseconds } from '../../../../harness/core/define.ts';
-import type { Fault, History, Nanos, Operation } from '../../../../harness/core/types.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { Fault, History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { field } from '../../../mechanisms/parts/fields.ts';
 import { notesOf } from '../../../mechanisms/parts/notes.ts';
 import type { GatewayState } from '../gateway.ts';

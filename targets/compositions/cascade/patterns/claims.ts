@@ -1,7 +1,7 @@
 /** The arrows and the notes of the document's diagram, held against the run without preventions. */
 
-import type { Claim } from '../../../../harness/core/pattern.ts';
-import type { History } from '../../../../harness/core/types.ts';
+import type { Claim } from '../../../../harness/core/model/pattern.ts';
+import type { History } from '../../../../harness/core/model/types.ts';
 import { callsBetween, isOk, percent, shareOf } from '../../checkers/figures.ts';
 import { orderOfRecovery } from '../checkers/chain.ts';
 import { inSeconds, isTurnedAway, type StateName, type Times, timesOf } from '../checkers/states.ts';

@@ -1,9 +1,9 @@
 /** A front keeps no more items than its buffer holds: who comes when it is full is turned away. */
 
-import { breaches } from '../../../../checkers/breaches.ts';
-import { longestStall } from '../../../../checkers/stalls.ts';
-import type { Nanos } from '../../../../harness/core/types.ts';
-import type { Checker } from '../../../../harness/core/verdict.ts';
+import { breaches } from '../../../../checkers/lib/breaches.ts';
+import { longestStall } from '../../../../checkers/lib/stalls.ts';
+import type { Nanos } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 
 /** Longer than the way between a client and a front: an item that is unanswered for so long before and after a moment was there then. */
 const way: Nanos = 100_000_000;

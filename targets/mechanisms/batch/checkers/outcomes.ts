@@ -1,6 +1,6 @@
 /** Every item has exactly one outcome: stored once where that was said, not stored where it was refused, and refused for its own fault alone. */
-import type { History, Operation } from '../../../../harness/core/types.ts';
-import { type Anomaly, type Checker, invalid, unknown, valid } from '../../../../harness/core/verdict.ts';
+import type { History, Operation } from '../../../../harness/core/model/types.ts';
+import { type Anomaly, type Checker, invalid, unknown, valid } from '../../../../harness/core/model/verdict.ts';
 
 const name = 'outcomes';
 

@@ -1,15 +1,15 @@
 /** What batching promises beside one outcome for each item: when a batch goes, that it is sent again, and how much may wait. */
 
-import { backlog } from '../../../../checkers/backlog.ts';
-import { unlessTooBusy } from '../../../../checkers/busy-machine.ts';
-import { inCalm } from '../../../../checkers/calm.ts';
-import { crashes } from '../../../../checkers/crashes.ts';
-import { deadline } from '../../../../checkers/deadline.ts';
-import { type ServedOptions, served } from '../../../../checkers/served.ts';
-import { onlyAsPlanned } from '../../../../harness/core/as-planned.ts';
-import { seconds } from '../../../../harness/core/define.ts';
-import type { Control } from '../../../../harness/core/target.ts';
-import type { Operation } from '../../../../harness/core/types.ts';
+import { backlog } from '../../../../checkers/availability/backlog.ts';
+import { unlessTooBusy } from '../../../../checkers/availability/busy-machine.ts';
+import { crashes } from '../../../../checkers/availability/crashes.ts';
+import { type ServedOptions, served } from '../../../../checkers/availability/served.ts';
+import { inCalm } from '../../../../checkers/lib/calm.ts';
+import { deadline } from '../../../../checkers/traffic/deadline.ts';
+import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
+import { seconds } from '../../../../harness/core/model/define.ts';
+import type { Control } from '../../../../harness/core/model/target.ts';
+import type { Operation } from '../../../../harness/core/model/types.ts';
 import { field } from '../../parts/fields.ts';
 import { powerOnSlowDisk, usual, within } from '../../parts/scenario.ts';
 import { backPressure } from '../checkers/back-pressure.ts';

@@ -2,13 +2,14 @@
  * Items that are to be stored, a few of which cannot be. Actions: `submit` (input: `{ id, isPoison }`), and at the end `stored` (output: the
  * ids of all that is stored). Option: `poisonShare` (0.03).
  */
-import { defineWorkload } from '../../../../harness/core/define.ts';
-import { defined } from '../../../../harness/core/defined.ts';
-import type { Generator } from '../../../../harness/core/generator.ts';
-import { openLoop, transform } from '../../../../harness/core/generators.ts';
+
+import type { Generator } from '../../../../harness/core/generators/generator.ts';
+import { openLoop, transform } from '../../../../harness/core/generators/generators.ts';
+import { defineWorkload } from '../../../../harness/core/model/define.ts';
+import { defined } from '../../../../harness/core/util/defined.ts';
 import { nodesOf } from '../../../../workloads/calls.ts';
-import { finalReads } from '../../../../workloads/keys.ts';
-import { numberOption } from '../../../../workloads/options.ts';
+import { finalReads } from '../../../../workloads/lib/keys.ts';
+import { numberOption } from '../../../../workloads/lib/options.ts';
 import { outcomes } from '../checkers/outcomes.ts';
 
 export const items = defineWorkload({

@@ -1,5 +1,5 @@
 /** No service has more calls at a time than its pool has permits. */
-import { type Checker, invalid, unknown, valid } from '../../../../harness/core/verdict.ts';
+import { type Checker, invalid, unknown, valid } from '../../../../harness/core/model/verdict.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { reference } from '../bulkhead.ts';
 

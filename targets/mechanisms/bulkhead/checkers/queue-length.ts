@@ -1,6 +1,6 @@
 /** No more calls wait before a pool than its queue has room for. */
-import { breaches } from '../../../../checkers/breaches.ts';
-import type { Checker } from '../../../../harness/core/verdict.ts';
+import { breaches } from '../../../../checkers/lib/breaches.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { reference } from '../bulkhead.ts';
 

@@ -1,9 +1,9 @@
 /** What the document recommends and claims of bulkheads, for runs to show. */
 
-import { quantile } from '../../../../harness/core/series.ts';
-import { readSettings } from '../../../../harness/core/settings.ts';
-import type { Claim, Resolution, Signal } from '../../../../harness/core/target.ts';
-import type { History, Operation } from '../../../../harness/core/types.ts';
+import { quantile } from '../../../../harness/core/measure/series.ts';
+import { readSettings } from '../../../../harness/core/model/settings.ts';
+import type { Claim, Resolution, Signal } from '../../../../harness/core/model/target.ts';
+import type { History, Operation } from '../../../../harness/core/model/types.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { changeSettings, wellAgain } from '../../parts/recovery.ts';
 import { reference } from '../bulkhead.ts';

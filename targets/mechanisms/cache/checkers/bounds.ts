@@ -1,8 +1,8 @@
 /** A cache node holds no more values than fit, none counts as fresh beyond its time, and an expired one is served just as long as is set. */
 
-import { breaches } from '../../../../checkers/breaches.ts';
-import type { Observation } from '../../../../harness/core/types.ts';
-import type { Checker } from '../../../../harness/core/verdict.ts';
+import { breaches } from '../../../../checkers/lib/breaches.ts';
+import type { Observation } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { notesOf, settingsHoldUntil } from '../../parts/notes.ts';
 import { type Settings, settingsOf } from '../settings.ts';

@@ -1,7 +1,7 @@
 /** What many ask for is answered from the cache, whatever else is read besides: for histories of the workload `pages`. */
-import { rates } from '../../../../checkers/rates.ts';
-import { milliseconds } from '../../../../harness/core/define.ts';
-import type { Checker } from '../../../../harness/core/verdict.ts';
+import { rates } from '../../../../checkers/traffic/rates.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { readersOf, tierOf } from '../traces.ts';
 
 export interface HitRateOptions {

@@ -3,10 +3,10 @@
  * began and ended, and each takes as long as is set, an illness included. For runs in which it is not restarted and no clock drifts.
  */
 
-import { breaches } from '../../../../checkers/breaches.ts';
-import { milliseconds } from '../../../../harness/core/define.ts';
-import type { History, Nanos } from '../../../../harness/core/types.ts';
-import type { Checker } from '../../../../harness/core/verdict.ts';
+import { breaches } from '../../../../checkers/lib/breaches.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { History, Nanos } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { numberField } from '../../parts/fields.ts';
 import { notesOf } from '../../parts/notes.ts';
 import { settingsOf } from '../settings.ts';

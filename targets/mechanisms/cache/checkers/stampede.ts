@@ -1,8 +1,8 @@
 /** No stampede: however many clients want what has expired, few queries for it are at the store at a time. */
-import { longestStall } from '../../../../checkers/stalls.ts';
-import { milliseconds } from '../../../../harness/core/define.ts';
-import type { History, Nanos } from '../../../../harness/core/types.ts';
-import { abstained, type Checker, invalid, unknown, valid } from '../../../../harness/core/verdict.ts';
+import { longestStall } from '../../../../checkers/lib/stalls.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { History, Nanos } from '../../../../harness/core/model/types.ts';
+import { abstained, type Checker, invalid, unknown, valid } from '../../../../harness/core/model/verdict.ts';
 import { loadsOf } from '../traces.ts';
 
 export interface StampedeOptions {

@@ -1,8 +1,8 @@
 /** Once all pages are written, a reader gets a page's own text from whichever tier: for histories of the workload `pages`. */
 
-import { breaches } from '../../../../checkers/breaches.ts';
-import { milliseconds } from '../../../../harness/core/define.ts';
-import type { Checker } from '../../../../harness/core/verdict.ts';
+import { breaches } from '../../../../checkers/lib/breaches.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { field } from '../../parts/fields.ts';
 import { readersOf } from '../traces.ts';
 

@@ -1,8 +1,8 @@
 /** To warm a cache takes one query, and what it held is then not loaded again for a whole lifetime: for runs in which nothing is written by then. */
 
-import { breaches } from '../../../../checkers/breaches.ts';
-import { milliseconds } from '../../../../harness/core/define.ts';
-import type { Checker } from '../../../../harness/core/verdict.ts';
+import { breaches } from '../../../../checkers/lib/breaches.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { field } from '../../parts/fields.ts';
 import { notesOf } from '../../parts/notes.ts';
 import { settingsOf } from '../settings.ts';

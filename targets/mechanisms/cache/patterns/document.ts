@@ -1,7 +1,7 @@
 /** What the document recommends and claims of caches, for runs to show. */
-import { quantile } from '../../../../harness/core/series.ts';
-import type { Claim, Resolution } from '../../../../harness/core/target.ts';
-import type { History, JsonObject, Nanos } from '../../../../harness/core/types.ts';
+import { quantile } from '../../../../harness/core/measure/series.ts';
+import type { Claim, Resolution } from '../../../../harness/core/model/target.ts';
+import type { History, JsonObject, Nanos } from '../../../../harness/core/model/types.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { answeredWithin, changeSettings, wellAgain } from '../../parts/recovery.ts';
 import { reference } from '../settings.ts';

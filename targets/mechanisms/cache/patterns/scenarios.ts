@@ -1,11 +1,11 @@
 /** The loads, faults and checks of the cache's patterns, and what differs on containers. */
 
-import { unlessTooBusy } from '../../../../checkers/busy-machine.ts';
-import { crashes } from '../../../../checkers/crashes.ts';
-import { staleness } from '../../../../checkers/staleness.ts';
-import { onlyAsPlanned } from '../../../../harness/core/as-planned.ts';
-import { seconds } from '../../../../harness/core/define.ts';
-import type { Scenario } from '../../../../harness/core/target.ts';
+import { unlessTooBusy } from '../../../../checkers/availability/busy-machine.ts';
+import { crashes } from '../../../../checkers/availability/crashes.ts';
+import { staleness } from '../../../../checkers/consistency/staleness.ts';
+import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
+import { seconds } from '../../../../harness/core/model/define.ts';
+import type { Scenario } from '../../../../harness/core/model/target.ts';
 import { often, usual, within } from '../../parts/scenario.ts';
 import { bounds } from '../checkers/bounds.ts';
 import { hitRate } from '../checkers/hit-rate.ts';

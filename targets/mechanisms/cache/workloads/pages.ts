@@ -5,14 +5,15 @@
  * `edge`, `cache` or `store`.
  *
  * Options: `pages` (60), `crawlerShare` of all requests (0), `rewriteShare` of those that write a page again (0),
- * and `distribution` of the readers' (`workloads/keys.ts`).
+ * and `distribution` of the readers' (`workloads/lib/keys.ts`).
  */
-import { defineWorkload, milliseconds } from '../../../../harness/core/define.ts';
-import type { Generator } from '../../../../harness/core/generator.ts';
-import { concat, once, openLoop, sleep } from '../../../../harness/core/generators.ts';
-import type { WorkloadPlan } from '../../../../harness/core/target.ts';
-import { drawKey, skewOf } from '../../../../workloads/keys.ts';
-import { numberOption } from '../../../../workloads/options.ts';
+
+import type { Generator } from '../../../../harness/core/generators/generator.ts';
+import { concat, once, openLoop, sleep } from '../../../../harness/core/generators/generators.ts';
+import { defineWorkload, milliseconds } from '../../../../harness/core/model/define.ts';
+import type { WorkloadPlan } from '../../../../harness/core/model/target.ts';
+import { drawKey, skewOf } from '../../../../workloads/lib/keys.ts';
+import { numberOption } from '../../../../workloads/lib/options.ts';
 
 export const pages = defineWorkload({
   name: 'pages',

@@ -4,7 +4,7 @@
  *
  * Outcomes are the clients' own, not the breaker's counters, so that a breaker that miscounts is found out.
  */
-import type { History, Json, Nanos, NodeId, Operation } from '../../../../harness/core/types.ts';
+import type { History, Json, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { timeoutError } from '../../parts/clients.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { type Settings, settingsOf } from '../settings.ts';

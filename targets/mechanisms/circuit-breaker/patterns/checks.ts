@@ -3,11 +3,11 @@
  * (`falsePositive`), protects from one that is (`protection`), lets few through on trial (`trials`), closes again once the
  * dependency is well (`recovery`), and refuses at once while it is open (`fastFail`).
  */
-import { rates, type Sample } from '../../../../checkers/rates.ts';
-import { milliseconds } from '../../../../harness/core/define.ts';
-import type { History, Nanos, NodeId } from '../../../../harness/core/types.ts';
-import type { Anomaly, Checker } from '../../../../harness/core/verdict.ts';
-import { abstained, invalid, valid } from '../../../../harness/core/verdict.ts';
+import { rates, type Sample } from '../../../../checkers/traffic/rates.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { History, Nanos, NodeId } from '../../../../harness/core/model/types.ts';
+import type { Anomaly, Checker } from '../../../../harness/core/model/verdict.ts';
+import { abstained, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import { reference, type Settings } from '../settings.ts';
 import {
   type Call,

@@ -1,6 +1,6 @@
 /** What the document claims of the circuit breaker, for runs to show. */
-import { quantile } from '../../../../harness/core/series.ts';
-import type { Claim } from '../../../../harness/core/target.ts';
+import { quantile } from '../../../../harness/core/measure/series.ts';
+import type { Claim } from '../../../../harness/core/model/target.ts';
 import { numberField } from '../../parts/fields.ts';
 
 export const answersAtOnce: Claim = {

@@ -5,11 +5,12 @@
  *
  * Calls whose outcome the client never heard may have been counted by the breaker: they speak for it.
  */
-import { rates, type Sample } from '../../../../checkers/rates.ts';
-import { longestStall } from '../../../../checkers/stalls.ts';
-import { milliseconds } from '../../../../harness/core/define.ts';
-import type { History, Nanos } from '../../../../harness/core/types.ts';
-import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/verdict.ts';
+
+import { longestStall } from '../../../../checkers/lib/stalls.ts';
+import { rates, type Sample } from '../../../../checkers/traffic/rates.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { History, Nanos } from '../../../../harness/core/model/types.ts';
+import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import type { Settings } from '../settings.ts';
 import { type Call, callsOf, counts, isTrouble, lostCalls, type Move, movesOf, promisesOf } from './calls-index.ts';
 

@@ -5,8 +5,8 @@
  * `open-on-healthy` believes the dependencies, not the breakers. A breaker that takes a 4xx for a failure
  * reports a high failure rate with a clear conscience.
  */
-import { defineSignal, milliseconds } from '../../../../harness/core/define.ts';
-import type { History, Json, Nanos, NodeId, Observation } from '../../../../harness/core/types.ts';
+import { defineSignal, milliseconds } from '../../../../harness/core/model/define.ts';
+import type { History, Json, Nanos, NodeId, Observation } from '../../../../harness/core/model/types.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import type { Settings } from '../settings.ts';
 import { promisesOf } from './calls-index.ts';

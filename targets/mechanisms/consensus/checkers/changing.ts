@@ -1,6 +1,6 @@
 /** How a leader changes who belongs to the cluster (Raft thesis 4.1 and 4.2.1). */
 
-import type { Cause } from '../../../../harness/core/rules.ts';
+import type { Cause } from '../../../../harness/core/model/rules.ts';
 import { hasPassed, type Moment, mayHavePassed } from '../../parts/rules.ts';
 import type { Answer, Change, Request } from '../messages.ts';
 import type { Reign } from './followers.ts';

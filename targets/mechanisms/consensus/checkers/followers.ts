@@ -1,6 +1,6 @@
 /** What a leader can know of its followers, worked out from the messages of its term alone. */
 
-import type { NodeId } from '../../../../harness/core/types.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { type Moment, never } from '../../parts/rules.ts';
 import type { AppendReply, InstallReply, Request } from '../messages.ts';
 import type { Shown } from '../view.ts';

@@ -1,5 +1,5 @@
 /** One step of a replica as the rules see it, and what all of them ask about it. */
-import type { NodeId } from '../../../../harness/core/types.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 import type { RuleContext, Step } from '../../parts/rules.ts';
 import type { Message } from '../messages.ts';
 import type { Settings } from '../settings.ts';

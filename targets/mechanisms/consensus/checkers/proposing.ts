@@ -1,7 +1,7 @@
 /** Which commands a leader takes, and how it hands over (Raft thesis 6.3 and 3.10). */
 
-import type { Cause } from '../../../../harness/core/rules.ts';
-import type { NodeId } from '../../../../harness/core/types.ts';
+import type { Cause } from '../../../../harness/core/model/rules.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { field } from '../../parts/fields.ts';
 import { hasPassed, type Moment, mayHavePassed } from '../../parts/rules.ts';
 import type { Answer, Command } from '../messages.ts';

@@ -3,7 +3,7 @@
  * shows, and share no code with it. Each says "just when" where it can: a step that is left out is as wrong as one too many.
  */
 
-import type { NodeStep } from '../../../../harness/core/rules.ts';
+import type { NodeStep } from '../../../../harness/core/model/rules.ts';
 import type { Moment } from '../../parts/rules.ts';
 import { protocolRules, stepOf } from '../../parts/rules.ts';
 import { settingsOf } from '../settings.ts';

@@ -1,6 +1,6 @@
 /** When a leader may answer a read, and when it has to (Raft thesis 6.4). */
 
-import type { Cause } from '../../../../harness/core/rules.ts';
+import type { Cause } from '../../../../harness/core/model/rules.ts';
 import { hasPassed, type Moment, mayHavePassed, never } from '../../parts/rules.ts';
 import type { Request } from '../messages.ts';
 import type { Reign } from './followers.ts';

@@ -1,6 +1,6 @@
 /** When a replica stands for election, and when it has won (Raft paper 5.2; thesis 3.10 for a transfer, 4.2.2 for who has left). */
 
-import type { NodeId } from '../../../../harness/core/types.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { hasPassed, type Moment, mayHavePassed } from '../../parts/rules.ts';
 import { firstMembers } from '../settings.ts';
 import type { Shown } from '../view.ts';

@@ -1,6 +1,6 @@
 /** Nothing is promised before it is on the disk, and the disk does no more than that takes (Raft paper, figure 2; thesis 10.2.2). */
 
-import type { DiskCall, NodeStep } from '../../../../harness/core/rules.ts';
+import type { DiskCall, NodeStep } from '../../../../harness/core/model/rules.ts';
 import { type Move, type Rule, type Surroundings, termAt } from './move.ts';
 
 export const isSegment = (file: string): boolean => file.startsWith('log-');

@@ -8,11 +8,11 @@
  * Options: `dwellMs` (100): how long the new primary leads before the restart; `downMs` (100): how long all stay down;
  * `patienceMs` (3000): how long to wait for a primary.
  */
-import type { FaultContext } from '../../../../harness/core/cluster.ts';
-import { defineNemesis } from '../../../../harness/core/define.ts';
-import type { JsonObject, NodeId } from '../../../../harness/core/types.ts';
+import type { FaultContext } from '../../../../harness/core/faults/cluster.ts';
+import { defineNemesis } from '../../../../harness/core/model/define.ts';
+import type { JsonObject, NodeId } from '../../../../harness/core/model/types.ts';
 import { endOf, findPrimary } from '../../../../nemeses/aim.ts';
-import { deaf } from '../../../../nemeses/grudge.ts';
+import { deaf } from '../../../../nemeses/network/grudge.ts';
 import { durationOption } from '../../../../nemeses/options.ts';
 
 export const deposeAndRestart = defineNemesis({

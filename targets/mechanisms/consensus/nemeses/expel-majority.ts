@@ -4,10 +4,10 @@
  *
  * Options: `patienceMs` (2000): how long to wait for a primary.
  */
-import { defineNemesis } from '../../../../harness/core/define.ts';
+import { defineNemesis } from '../../../../harness/core/model/define.ts';
 import { findPrimary, membersOf } from '../../../../nemeses/aim.ts';
-import { apart } from '../../../../nemeses/grudge.ts';
 import { ask } from '../../../../nemeses/membership.ts';
+import { apart } from '../../../../nemeses/network/grudge.ts';
 
 export const expelMajority = defineNemesis({
   name: 'expel-majority',

@@ -13,9 +13,9 @@
  * Options: `pollMs` (10): how often they are asked; `patienceMs` (2500): how long an act may take; `dwellMs` (100): how
  * long the first leader is left with its majority in act (c).
  */
-import type { ActiveFault, Cluster, FaultContext, Grudge } from '../../../../harness/core/cluster.ts';
-import { defineNemesis } from '../../../../harness/core/define.ts';
-import type { JsonObject, NodeId } from '../../../../harness/core/types.ts';
+import type { ActiveFault, Cluster, FaultContext, Grudge } from '../../../../harness/core/faults/cluster.ts';
+import { defineNemesis } from '../../../../harness/core/model/define.ts';
+import type { JsonObject, NodeId } from '../../../../harness/core/model/types.ts';
 import { endOf, findPrimary } from '../../../../nemeses/aim.ts';
 import { durationOption } from '../../../../nemeses/options.ts';
 

@@ -4,9 +4,9 @@
  *
  * Options: `downMs` (500): how long the others stay down; `patienceMs` (2000): how long to wait for a primary.
  */
-import { defineNemesis } from '../../../../harness/core/define.ts';
+import { defineNemesis } from '../../../../harness/core/model/define.ts';
 import { findPrimary } from '../../../../nemeses/aim.ts';
-import { apart } from '../../../../nemeses/grudge.ts';
+import { apart } from '../../../../nemeses/network/grudge.ts';
 import { durationOption } from '../../../../nemeses/options.ts';
 
 export const isolateAndRestart = defineNemesis({

@@ -1,8 +1,8 @@
 /** Controls of "N/2+1 nodes required": with a majority up, however small the cluster and its limits, clients are served. */
 
-import { served } from '../../../../checkers/served.ts';
-import { seconds } from '../../../../harness/core/define.ts';
-import type { Control, Scenario } from '../../../../harness/core/target.ts';
+import { served } from '../../../../checkers/availability/served.ts';
+import { seconds } from '../../../../harness/core/model/define.ts';
+import type { Control, Scenario } from '../../../../harness/core/model/target.ts';
 import { raftRules } from '../checkers/raft.ts';
 import { common, commonInDocker, slowTimes, within } from './scenario.ts';
 

@@ -1,8 +1,8 @@
 /** What the document recommends and claims of consensus, for runs to show. */
-import { electionTimes } from '../../../../checkers/election-storm.ts';
-import { quantile } from '../../../../harness/core/series.ts';
-import type { Claim, Resolution } from '../../../../harness/core/target.ts';
-import type { NodeId } from '../../../../harness/core/types.ts';
+import { electionTimes } from '../../../../checkers/coordination/election-storm.ts';
+import { quantile } from '../../../../harness/core/measure/series.ts';
+import type { Claim, Resolution } from '../../../../harness/core/model/target.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { changeSettings } from '../../parts/recovery.ts';
 import { logLimit } from './log-growth.ts';
 

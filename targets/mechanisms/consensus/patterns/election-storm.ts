@@ -1,9 +1,9 @@
 /**
  * `consensus/election-storm`: elections that nobody wins, and elections that nobody needed.
  */
-import { electionStorm } from '../../../../checkers/election-storm.ts';
-import { onlyAsPlanned } from '../../../../harness/core/as-planned.ts';
-import { defineFlaw, definePattern, seconds } from '../../../../harness/core/define.ts';
+import { electionStorm } from '../../../../checkers/coordination/election-storm.ts';
+import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
+import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import { longerTimeouts, templateTimeouts } from './document.ts';
 import { common, commonInDocker, recoveryTimes, slowTimes, within } from './scenario.ts';
 import { electionFrequency } from './signals.ts';

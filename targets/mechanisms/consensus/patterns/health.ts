@@ -2,9 +2,17 @@
  * What a cluster owes its users where no fault excuses it: whoever leads goes on leading, a decision is quick, and in the end every member
  * has what was decided. A bug that loses nothing shows here: a follower that never catches up, or entries that wait for a heartbeat.
  */
-import type { Fault, History, Json, Nanos, NodeEvent, NodeId, Operation } from '../../../../harness/core/types.ts';
-import { stallNote } from '../../../../harness/core/types.ts';
-import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/verdict.ts';
+import type {
+  Fault,
+  History,
+  Json,
+  Nanos,
+  NodeEvent,
+  NodeId,
+  Operation,
+} from '../../../../harness/core/model/types.ts';
+import { stallNote } from '../../../../harness/core/model/types.ts';
+import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import { numberField } from '../../parts/fields.ts';
 import { reference } from '../settings.ts';
 

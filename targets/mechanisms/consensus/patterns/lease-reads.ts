@@ -1,8 +1,8 @@
 /** Ways in which a leader that reads under a lease reads for longer than it leads: flaws of `consensus/split-brain`. */
-import { crashes } from '../../../../checkers/crashes.ts';
-import { invariants } from '../../../../checkers/invariants.ts';
-import { defineFlaw, milliseconds, seconds } from '../../../../harness/core/define.ts';
-import type { Control, FaultPlan } from '../../../../harness/core/target.ts';
+import { crashes } from '../../../../checkers/availability/crashes.ts';
+import { invariants } from '../../../../checkers/coordination/invariants.ts';
+import { defineFlaw, milliseconds, seconds } from '../../../../harness/core/model/define.ts';
+import type { Control, FaultPlan } from '../../../../harness/core/model/target.ts';
 import { often } from '../../parts/scenario.ts';
 import { common, commonInDocker, slowTimes, within } from './scenario.ts';
 import { leasedAfterAll } from './signals.ts';

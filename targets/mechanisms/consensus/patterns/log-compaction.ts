@@ -1,7 +1,7 @@
 /** `consensus/log-compaction`: logs that are never cut, and snapshots that lack something. */
-import { onlyAsPlanned } from '../../../../harness/core/as-planned.ts';
-import { defineFlaw, definePattern, milliseconds, seconds } from '../../../../harness/core/define.ts';
-import type { FaultPlan } from '../../../../harness/core/target.ts';
+import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
+import { defineFlaw, definePattern, milliseconds, seconds } from '../../../../harness/core/model/define.ts';
+import type { FaultPlan } from '../../../../harness/core/model/target.ts';
 import { often } from '../../parts/scenario.ts';
 import { moreSnapshots } from './document.ts';
 import { logGrowth } from './log-growth.ts';

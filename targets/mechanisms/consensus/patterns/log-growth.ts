@@ -5,8 +5,8 @@
  * The bound grows with the snapshot threshold of the run. Who compacts behind each entry may keep next
  * to nothing, and so a log that never shrinks is convicted of a few operations.
  */
-import type { HistoryHeader, NodeId } from '../../../../harness/core/types.ts';
-import { type Checker, invalid, unknown, valid } from '../../../../harness/core/verdict.ts';
+import type { HistoryHeader, NodeId } from '../../../../harness/core/model/types.ts';
+import { type Checker, invalid, unknown, valid } from '../../../../harness/core/model/verdict.ts';
 import { reference } from '../settings.ts';
 
 const name = 'log-growth';

@@ -1,7 +1,7 @@
 /** `consensus/overload`: a leader that has so much to do that it comes late with its heartbeats. */
-import { electionStorm } from '../../../../checkers/election-storm.ts';
-import { onlyAsPlanned } from '../../../../harness/core/as-planned.ts';
-import { defineFlaw, definePattern, seconds } from '../../../../harness/core/define.ts';
+import { electionStorm } from '../../../../checkers/coordination/election-storm.ts';
+import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
+import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import { above } from '../../parts/signals.ts';
 import { common, commonInDocker, recoveryTimes, slowTimes, within } from './scenario.ts';
 

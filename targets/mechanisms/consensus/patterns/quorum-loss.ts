@@ -1,4 +1,4 @@
-import { defineFlaw, definePattern, seconds } from '../../../../harness/core/define.ts';
+import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import { availabilityControls } from './availability.ts';
 import { common, commonInDocker, lost, recoveryTimes, slowTimes, within } from './scenario.ts';
 import { commitsWithoutQuorum } from './signals.ts';

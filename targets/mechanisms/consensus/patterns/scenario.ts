@@ -2,13 +2,13 @@
  * What the scenarios of all consensus patterns have in common: five nodes, a light load, a short run. Light and short
  * because each scenario is aimed: its faults bring about the one moment at which the missing prevention is missed.
  */
-import { crashes } from '../../../../checkers/crashes.ts';
-import { invariants } from '../../../../checkers/invariants.ts';
-import { splitBrain } from '../../../../checkers/split-brain.ts';
-import { onlyAsPlanned } from '../../../../harness/core/as-planned.ts';
-import { milliseconds, seconds } from '../../../../harness/core/define.ts';
-import type { Range, Scenario } from '../../../../harness/core/target.ts';
-import type { VariantSettings } from '../../../../harness/core/types.ts';
+import { crashes } from '../../../../checkers/availability/crashes.ts';
+import { invariants } from '../../../../checkers/coordination/invariants.ts';
+import { splitBrain } from '../../../../checkers/coordination/split-brain.ts';
+import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
+import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
+import type { Range, Scenario } from '../../../../harness/core/model/target.ts';
+import type { VariantSettings } from '../../../../harness/core/model/types.ts';
 import { health } from './health.ts';
 
 /** The document's table "Failure Recovery Times", row Consensus. */

@@ -2,9 +2,9 @@
  * The document's "Detection" lines as alerts, over what an operator would see: inspections, metrics, and the events
  * that the nodes report. None of them looks at what clients did: that is the checkers' work.
  */
-import { defineSignal, milliseconds } from '../../../../harness/core/define.ts';
-import type { Signal } from '../../../../harness/core/target.ts';
-import type { History, Json, Nanos, NodeId, Observation } from '../../../../harness/core/types.ts';
+import { defineSignal, milliseconds } from '../../../../harness/core/model/define.ts';
+import type { Signal } from '../../../../harness/core/model/target.ts';
+import type { History, Json, Nanos, NodeId, Observation } from '../../../../harness/core/model/types.ts';
 import { roundsOf, leadersAtOnce as twoLeaders } from '../../parts/leaders.ts';
 import { logLimit } from './log-growth.ts';
 

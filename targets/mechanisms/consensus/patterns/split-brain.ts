@@ -1,8 +1,8 @@
 /**
  * `consensus/split-brain`: ways in which a cluster comes to obey two leaders.
  */
-import { defineFlaw, definePattern, seconds } from '../../../../harness/core/define.ts';
-import type { FaultRule } from '../../../../harness/core/target.ts';
+import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
+import type { FaultRule } from '../../../../harness/core/model/target.ts';
 import { decisionLatency, healing } from './document.ts';
 import { leaseControl, leaseFlaws } from './lease-reads.ts';
 import { common, commonInDocker, recoveryTimes, slowTimes, within } from './scenario.ts';

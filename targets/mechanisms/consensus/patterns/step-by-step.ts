@@ -2,10 +2,10 @@
  * Controls in which each step of each replica is held against the rules of Raft. Timeouts and limits are small and messages late, so that a
  * short run has what is rare otherwise: answers from earlier terms, logs in conflict, snapshots that cross entries.
  */
-import { crashes } from '../../../../checkers/crashes.ts';
-import { invariants } from '../../../../checkers/invariants.ts';
-import { milliseconds, seconds } from '../../../../harness/core/define.ts';
-import type { Control, FaultRule, Scenario } from '../../../../harness/core/target.ts';
+import { crashes } from '../../../../checkers/availability/crashes.ts';
+import { invariants } from '../../../../checkers/coordination/invariants.ts';
+import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
+import type { Control, FaultRule, Scenario } from '../../../../harness/core/model/target.ts';
 import { again, lateMessages } from '../../parts/rules.ts';
 import { raftRules } from '../checkers/raft.ts';
 import { common, commonInDocker, slowTimes, within } from './scenario.ts';

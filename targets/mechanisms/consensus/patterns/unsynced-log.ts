@@ -1,5 +1,5 @@
-import { defineFlaw, definePattern, seconds } from '../../../../harness/core/define.ts';
-import type { FaultPlan } from '../../../../harness/core/target.ts';
+import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
+import type { FaultPlan } from '../../../../harness/core/model/target.ts';
 import { often } from '../../parts/scenario.ts';
 import { common, commonInDocker, lost, recoveryTimes, slowTimes, within } from './scenario.ts';
 import { leaderLacksCommitted } from './signals.ts';

@@ -1,5 +1,5 @@
 /** Those events are put aside that cannot be handled, and no others. */
-import { breaches } from '../../../../checkers/breaches.ts';
+import { breaches } from '../../../../checkers/lib/breaches.ts';
 import { numberField } from '../../parts/fields.ts';
 import { reference } from '../settings.ts';
 

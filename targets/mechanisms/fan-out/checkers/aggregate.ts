@@ -1,6 +1,6 @@
 /** The sum of all results that an answer claims to hold, no more and no less. */
-import type { History } from '../../../../harness/core/types.ts';
-import { type Anomaly, type Checker, invalid, unknown, valid } from '../../../../harness/core/verdict.ts';
+import type { History } from '../../../../harness/core/model/types.ts';
+import { type Anomaly, type Checker, invalid, unknown, valid } from '../../../../harness/core/model/verdict.ts';
 import { resultOf } from '../tasks.ts';
 
 const name = 'aggregate';

@@ -1,7 +1,8 @@
 /** Queries that are worked on by many. Action: `query` (input: `{ query }`, a number; output: `{ total, complete, missing }`). */
-import { defineWorkload } from '../../../../harness/core/define.ts';
-import type { Generator } from '../../../../harness/core/generator.ts';
-import { openLoop } from '../../../../harness/core/generators.ts';
+
+import type { Generator } from '../../../../harness/core/generators/generator.ts';
+import { openLoop } from '../../../../harness/core/generators/generators.ts';
+import { defineWorkload } from '../../../../harness/core/model/define.ts';
 import { nodesOf } from '../../../../workloads/calls.ts';
 import { aggregate } from '../checkers/aggregate.ts';
 

@@ -1,7 +1,7 @@
 /** What each step of the indexed table has to keep to, beyond right answers: when it serves, what it writes, how tall its tree is. */
 
-import { readSettings } from '../../../../harness/core/settings.ts';
-import type { Json } from '../../../../harness/core/types.ts';
+import { readSettings } from '../../../../harness/core/model/settings.ts';
+import type { Json } from '../../../../harness/core/model/types.ts';
 import { field } from '../../parts/fields.ts';
 import { appendsOf, eachStep, protocolRules, timerOf } from '../../parts/rules.ts';
 import { reference } from '../indexed-table.ts';

@@ -1,9 +1,9 @@
 /** What holders promise where nothing is wrong but messages that come twice. Only the simulator's times are exact enough to tell. */
 
-import { breaches } from '../../../../checkers/breaches.ts';
-import { longestStall } from '../../../../checkers/stalls.ts';
-import { milliseconds } from '../../../../harness/core/define.ts';
-import type { History, Nanos, Operation } from '../../../../harness/core/types.ts';
+import { breaches } from '../../../../checkers/lib/breaches.ts';
+import { longestStall } from '../../../../checkers/lib/stalls.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { field, numberField } from '../../parts/fields.ts';
 
 const isFaultless = ({ header, faults }: History): boolean =>

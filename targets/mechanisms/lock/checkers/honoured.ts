@@ -6,11 +6,11 @@
  *
  * Only the simulator's times are exact enough to say that a lease was certainly in force, and a lock certainly free.
  */
-import { longestStall } from '../../../../checkers/stalls.ts';
-import { milliseconds } from '../../../../harness/core/define.ts';
-import { isDisturbed } from '../../../../harness/core/series.ts';
-import type { History, Nanos, NodeEvent, Operation } from '../../../../harness/core/types.ts';
-import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/verdict.ts';
+import { longestStall } from '../../../../checkers/lib/stalls.ts';
+import { isDisturbed } from '../../../../harness/core/measure/series.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { History, Nanos, NodeEvent, Operation } from '../../../../harness/core/model/types.ts';
+import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import { field, numberField } from '../../parts/fields.ts';
 
 const name = 'honoured';

@@ -3,9 +3,9 @@
  * asked for (`lease-too-long`), a grant by a restarted lock before the leases of its former life have run out
  * (`granted-too-soon`), whether or not anybody held one, and a token that comes again (`token-regression`), whatever the key.
  */
-import { longestStall } from '../../../../checkers/stalls.ts';
-import type { History, Nanos, NodeEvent, NodeId } from '../../../../harness/core/types.ts';
-import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/verdict.ts';
+import { longestStall } from '../../../../checkers/lib/stalls.ts';
+import type { History, Nanos, NodeEvent, NodeId } from '../../../../harness/core/model/types.ts';
+import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import { numberField } from '../../parts/fields.ts';
 
 const name = 'leases';

@@ -4,9 +4,9 @@
  *
  * When a lock is free its own notes tell, and at the latest the end of the lease. Whoever was hit by a fault meanwhile is excused.
  */
-import { longestStall } from '../../../../checkers/stalls.ts';
-import type { History, Nanos, NodeEvent, NodeId, Operation } from '../../../../harness/core/types.ts';
-import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/verdict.ts';
+import { longestStall } from '../../../../checkers/lib/stalls.ts';
+import type { History, Nanos, NodeEvent, NodeId, Operation } from '../../../../harness/core/model/types.ts';
+import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import { field, numberField } from '../../parts/fields.ts';
 
 const name = 'waiting';

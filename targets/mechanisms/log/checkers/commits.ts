@@ -1,7 +1,7 @@
 /** A consumer begins where the last commit says, also after a restart; and without a fault every commit is answered. */
 
-import { breaches } from '../../../../checkers/breaches.ts';
-import type { Operation } from '../../../../harness/core/types.ts';
+import { breaches } from '../../../../checkers/lib/breaches.ts';
+import type { Operation } from '../../../../harness/core/model/types.ts';
 
 /** These may take the last commits with them. */
 const damages = ['bit-flip', 'cut-short', 'wipe', 'disk-ignores-sync'];

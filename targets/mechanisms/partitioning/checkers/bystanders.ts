@@ -2,10 +2,10 @@
  * A celebrity does not slow others down: requests for all keys but the most wanted one are answered in time, from a moment on at which the
  * hot partition has been split. Faults slow everybody down, and are left out.
  */
-import { rates } from '../../../../checkers/rates.ts';
-import { isDisturbed } from '../../../../harness/core/series.ts';
-import type { History, Operation } from '../../../../harness/core/types.ts';
-import type { Checker } from '../../../../harness/core/verdict.ts';
+import { rates } from '../../../../checkers/traffic/rates.ts';
+import { isDisturbed } from '../../../../harness/core/measure/series.ts';
+import type { History, Operation } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 
 export interface BystandersOptions {
   readonly withinMs: number;

@@ -1,6 +1,6 @@
 /** The rules of SWIM: whom a node probes, what it passes on, and what it tells of the members. */
 
-import type { NodeId } from '../../../../harness/core/types.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { allSent, areAlike, timerOf } from '../../parts/rules.ts';
 import type { GossipMessage } from '../gossip.ts';
 import { helpers } from '../gossip.ts';

@@ -3,10 +3,10 @@
  * elsewhere. How many that are nobody outside can tell, so the share has to leave room for an uneven spread.
  */
 
-import { rates, type Sample } from '../../../../checkers/rates.ts';
-import { isDisturbed } from '../../../../harness/core/series.ts';
-import type { History } from '../../../../harness/core/types.ts';
-import type { Checker } from '../../../../harness/core/verdict.ts';
+import { rates, type Sample } from '../../../../checkers/traffic/rates.ts';
+import { isDisturbed } from '../../../../harness/core/measure/series.ts';
+import type { History } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 
 export const isolatedFailure = ({ atLeast }: { readonly atLeast: number }): Checker =>
   rates({

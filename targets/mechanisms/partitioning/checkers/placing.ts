@@ -1,6 +1,6 @@
 /** Which slots the placement moves and when, whom it tells, and the moments that it gives. */
 
-import type { NodeId } from '../../../../harness/core/types.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { numberField } from '../../parts/fields.ts';
 import { allSent, appendsOf, goTo, timerOf } from '../../parts/rules.ts';
 import type { GossipMessage } from '../gossip.ts';

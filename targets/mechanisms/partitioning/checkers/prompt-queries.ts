@@ -2,8 +2,8 @@
  * A query is as slow as the slowest shard that it touches (Dean and Barroso, "The Tail at Scale", 2013). Once its keys lie together, a shard
  * that is slow elsewhere does not hold it up.
  */
-import { rates } from '../../../../checkers/rates.ts';
-import type { Checker } from '../../../../harness/core/verdict.ts';
+import { rates } from '../../../../checkers/traffic/rates.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { answeredWithin } from '../../parts/recovery.ts';
 
 export interface PromptQueriesOptions {

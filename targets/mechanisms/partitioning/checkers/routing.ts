@@ -1,6 +1,6 @@
 /** Where a router sends a request, when it gives up, and that it forgets none. */
 
-import type { NodeId } from '../../../../harness/core/types.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { field } from '../../parts/fields.ts';
 import { allSent, goTo } from '../../parts/rules.ts';
 import type { Request } from '../messages.ts';

@@ -1,5 +1,5 @@
 /** Percolator's rules for one row, wherever it lies: each answer follows from those before it. */
-import type { Json, NodeId } from '../../../../harness/core/types.ts';
+import type { Json, NodeId } from '../../../../harness/core/model/types.ts';
 import { areAlike } from '../../parts/rules.ts';
 import type { Lock, RowAction, RowAnswer } from '../versions.ts';
 import type { Context } from './step.ts';

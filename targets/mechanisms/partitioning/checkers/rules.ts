@@ -1,6 +1,6 @@
 /** The rules of partitioning, held against each step of each router, each shard and the placement. */
 
-import type { NodeId } from '../../../../harness/core/types.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { eachStep, protocolRules } from '../../parts/rules.ts';
 import { settingsOf } from '../settings.ts';
 import { gossiping } from './gossiping.ts';

@@ -1,6 +1,6 @@
 /** When a shard serves a slot, how it hands one over, and what it reports. */
 
-import type { Json } from '../../../../harness/core/types.ts';
+import type { Json } from '../../../../harness/core/model/types.ts';
 import { field } from '../../parts/fields.ts';
 import { allSent, appendsOf, areAlike, goTo, timerOf } from '../../parts/rules.ts';
 import type { Request } from '../messages.ts';

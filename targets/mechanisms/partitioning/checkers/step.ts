@@ -1,6 +1,6 @@
 /** One step of a node of partitioning, as its rules see it. */
 
-import type { NodeId } from '../../../../harness/core/types.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 import type { RuleContext, Step } from '../../parts/rules.ts';
 import type { GossipMessage } from '../gossip.ts';
 import type { Message } from '../messages.ts';

@@ -1,5 +1,5 @@
 /** What a router does next for one client's request: Percolator's two phases, and how a reader gets past a lock. */
-import type { Json, JsonObject } from '../../../../harness/core/types.ts';
+import type { Json, JsonObject } from '../../../../harness/core/model/types.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { areAlike } from '../../parts/rules.ts';
 import type { Request } from '../messages.ts';

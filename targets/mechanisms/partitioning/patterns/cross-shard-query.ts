@@ -1,9 +1,9 @@
 /** `partitioning/cross-shard-query`: queries that see half of a transfer, and queries that wait for the slowest shard. */
-import { unlessTooBusy } from '../../../../checkers/busy-machine.ts';
-import { crashes } from '../../../../checkers/crashes.ts';
-import { onlyAsPlanned } from '../../../../harness/core/as-planned.ts';
-import { defineFlaw, definePattern, seconds } from '../../../../harness/core/define.ts';
-import type { Scenario } from '../../../../harness/core/target.ts';
+import { unlessTooBusy } from '../../../../checkers/availability/busy-machine.ts';
+import { crashes } from '../../../../checkers/availability/crashes.ts';
+import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
+import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
+import type { Scenario } from '../../../../harness/core/model/target.ts';
 import { often, usual } from '../../parts/scenario.ts';
 import { promptQueries } from '../checkers/prompt-queries.ts';
 import { gatheredByMs, gathering, promptQueryMs, scatterGather } from '../document.ts';

@@ -1,12 +1,12 @@
 /** `partitioning/gossip-storm`: news of members that costs more messages the more there are, just when some of them fail. */
 
-import { breaches } from '../../../../checkers/breaches.ts';
-import { inCalm } from '../../../../checkers/calm.ts';
-import { crashes } from '../../../../checkers/crashes.ts';
-import { onlyAsPlanned } from '../../../../harness/core/as-planned.ts';
-import { defineFlaw, definePattern, milliseconds, seconds } from '../../../../harness/core/define.ts';
-import { increasesOf } from '../../../../harness/core/series.ts';
-import type { Scenario } from '../../../../harness/core/target.ts';
+import { crashes } from '../../../../checkers/availability/crashes.ts';
+import { breaches } from '../../../../checkers/lib/breaches.ts';
+import { inCalm } from '../../../../checkers/lib/calm.ts';
+import { increasesOf } from '../../../../harness/core/measure/series.ts';
+import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
+import { defineFlaw, definePattern, milliseconds, seconds } from '../../../../harness/core/model/define.ts';
+import type { Scenario } from '../../../../harness/core/model/target.ts';
 import { usual, within } from '../../parts/scenario.ts';
 import { helpers } from '../gossip.ts';
 

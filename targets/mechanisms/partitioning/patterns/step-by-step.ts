@@ -1,9 +1,9 @@
 /** Controls in which each step of each node is held against the rules. Slots are few and messages late, so that rare steps are common. */
 
-import { crashes } from '../../../../checkers/crashes.ts';
-import { invariants } from '../../../../checkers/invariants.ts';
-import { seconds } from '../../../../harness/core/define.ts';
-import type { Control, Scenario } from '../../../../harness/core/target.ts';
+import { crashes } from '../../../../checkers/availability/crashes.ts';
+import { invariants } from '../../../../checkers/coordination/invariants.ts';
+import { seconds } from '../../../../harness/core/model/define.ts';
+import type { Control, Scenario } from '../../../../harness/core/model/target.ts';
 import { again, lateMessages } from '../../parts/rules.ts';
 import { often, usual, within } from '../../parts/scenario.ts';
 import { partitioningRules } from '../checkers/rules.ts';

@@ -1,6 +1,6 @@
 /** Under more load than it can carry a system still does at least half of what it could: it must not spend itself on what comes too late. */
-import { seconds } from '../../../../harness/core/define.ts';
-import { abstained, type Checker, invalid, valid } from '../../../../harness/core/verdict.ts';
+import { seconds } from '../../../../harness/core/model/define.ts';
+import { abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import { settingsOf } from '../settings.ts';
 
 export interface CapacityOptions {

@@ -3,8 +3,8 @@
  * least for that, for the proxy's work, and the first time for a handshake. For runs in which no clock is made to drift.
  */
 
-import { breaches } from '../../../../checkers/breaches.ts';
-import type { Checker } from '../../../../harness/core/verdict.ts';
+import { breaches } from '../../../../checkers/lib/breaches.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { numberField } from '../../parts/fields.ts';
 import { settingsOf } from '../settings.ts';
 

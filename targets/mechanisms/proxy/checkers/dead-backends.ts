@@ -2,9 +2,9 @@
  * A backend that is dead gets no more requests once the checks must have told. Judged where nothing else went wrong meanwhile, and most
  * backends were up: else a proxy may well try all.
  */
-import { milliseconds } from '../../../../harness/core/define.ts';
-import type { Fault, History, Json, Nanos, NodeId } from '../../../../harness/core/types.ts';
-import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/verdict.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { Fault, History, Json, Nanos, NodeId } from '../../../../harness/core/model/types.ts';
+import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { settingsOf } from '../settings.ts';
 

@@ -1,10 +1,10 @@
 /** As in nginx: so many failed requests within a time take a backend out for as long, and nothing less does. */
 
-import { breaches, type Case } from '../../../../checkers/breaches.ts';
-import { longestStall } from '../../../../checkers/stalls.ts';
-import { milliseconds } from '../../../../harness/core/define.ts';
-import type { History, Nanos, NodeId } from '../../../../harness/core/types.ts';
-import type { Checker } from '../../../../harness/core/verdict.ts';
+import { breaches, type Case } from '../../../../checkers/lib/breaches.ts';
+import { longestStall } from '../../../../checkers/lib/stalls.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { History, Nanos, NodeId } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { type Noted, notesOf } from '../../parts/notes.ts';
 import { settingsOf } from '../settings.ts';
 

@@ -1,7 +1,7 @@
 /** A backend is taken in and out seldom, however often single checks fail. */
-import { milliseconds } from '../../../../harness/core/define.ts';
-import type { History, Nanos } from '../../../../harness/core/types.ts';
-import { type Checker, invalid, valid } from '../../../../harness/core/verdict.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { History, Nanos } from '../../../../harness/core/model/types.ts';
+import { type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 
 export interface FlappingOptions {
   readonly atMost?: number;

@@ -1,11 +1,11 @@
 /** Health checks tell the truth, and a backend goes out and in after just as many of them as is set. */
 
-import { breaches } from '../../../../checkers/breaches.ts';
-import { rates } from '../../../../checkers/rates.ts';
-import { seconds } from '../../../../harness/core/define.ts';
-import { isDisturbed } from '../../../../harness/core/series.ts';
-import type { NodeId } from '../../../../harness/core/types.ts';
-import type { Checker } from '../../../../harness/core/verdict.ts';
+import { breaches } from '../../../../checkers/lib/breaches.ts';
+import { rates } from '../../../../checkers/traffic/rates.ts';
+import { isDisturbed } from '../../../../harness/core/measure/series.ts';
+import { seconds } from '../../../../harness/core/model/define.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { notesOf, settingsHoldUntil } from '../../parts/notes.ts';
 import { settingsOf } from '../settings.ts';
 

@@ -3,9 +3,9 @@
  * backend and no queue has more than it may.
  */
 
-import { breaches, type Case } from '../../../../checkers/breaches.ts';
-import type { History, NodeId, Observation } from '../../../../harness/core/types.ts';
-import type { Checker } from '../../../../harness/core/verdict.ts';
+import { breaches, type Case } from '../../../../checkers/lib/breaches.ts';
+import type { History, NodeId, Observation } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { type Noted, notesOf, settingsHoldUntil } from '../../parts/notes.ts';
 import { mostRetries, mostWaiting, retryShare } from '../proxy.ts';

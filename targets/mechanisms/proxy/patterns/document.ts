@@ -1,8 +1,8 @@
 /** What the document recommends and claims of proxies, for runs to show. */
 
-import { quantile, servedAgain } from '../../../../harness/core/series.ts';
-import type { Claim, Resolution } from '../../../../harness/core/target.ts';
-import type { History, JsonObject, Nanos, NodeId } from '../../../../harness/core/types.ts';
+import { quantile, servedAgain } from '../../../../harness/core/measure/series.ts';
+import type { Claim, Resolution } from '../../../../harness/core/model/target.ts';
+import type { History, JsonObject, Nanos, NodeId } from '../../../../harness/core/model/types.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { changeSettings } from '../../parts/recovery.ts';
 

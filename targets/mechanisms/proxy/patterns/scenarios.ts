@@ -1,15 +1,15 @@
 /** The loads, faults and checks that the proxy's patterns have in common. */
 
-import { unlessTooBusy } from '../../../../checkers/busy-machine.ts';
-import { crashes } from '../../../../checkers/crashes.ts';
-import { goodput } from '../../../../checkers/goodput.ts';
-import { okShare } from '../../../../checkers/ok-share.ts';
-import { permits } from '../../../../checkers/permits.ts';
-import { refusals } from '../../../../checkers/refusals.ts';
-import { onlyAsPlanned } from '../../../../harness/core/as-planned.ts';
-import { seconds } from '../../../../harness/core/define.ts';
-import type { FaultRule, Scenario } from '../../../../harness/core/target.ts';
-import type { VariantSettings } from '../../../../harness/core/types.ts';
+import { unlessTooBusy } from '../../../../checkers/availability/busy-machine.ts';
+import { crashes } from '../../../../checkers/availability/crashes.ts';
+import { goodput } from '../../../../checkers/availability/goodput.ts';
+import { okShare } from '../../../../checkers/availability/ok-share.ts';
+import { permits } from '../../../../checkers/traffic/permits.ts';
+import { refusals } from '../../../../checkers/traffic/refusals.ts';
+import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
+import { seconds } from '../../../../harness/core/model/define.ts';
+import type { FaultRule, Scenario } from '../../../../harness/core/model/target.ts';
+import type { VariantSettings } from '../../../../harness/core/model/types.ts';
 import { usual, within } from '../../parts/scenario.ts';
 import { capacity } from '../checkers/capacity.ts';
 import { costs } from '../checkers/costs.ts';

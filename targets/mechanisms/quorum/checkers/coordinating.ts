@@ -1,7 +1,7 @@
 /** Whom a coordinator asks, and what it makes of the answers. */
 
-import type { Cause } from '../../../../harness/core/rules.ts';
-import type { NodeId } from '../../../../harness/core/types.ts';
+import type { Cause } from '../../../../harness/core/model/rules.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { allSent, areAlike, goTo, timerOf } from '../../parts/rules.ts';
 import type { Answer, Message, Request } from '../messages.ts';
 import type { Cell } from '../versions.ts';

@@ -1,6 +1,6 @@
 /** How nodes compare their hash trees, and when one whose disk was empty has recovered. */
 
-import type { NodeId } from '../../../../harness/core/types.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { allSent, areAlike, goTo, timerOf } from '../../parts/rules.ts';
 import type { Cells } from '../messages.ts';
 import type { Context, Move, Rule } from './step.ts';

@@ -1,6 +1,6 @@
 /** The rules of the quorum store, held against each step of each node. */
 
-import type { NodeId } from '../../../../harness/core/types.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { field } from '../../parts/fields.ts';
 import { eachStep, protocolRules } from '../../parts/rules.ts';
 import { settingsOf } from '../settings.ts';

@@ -1,6 +1,6 @@
 /** One step of a node of the quorum store, as its rules see it. */
 
-import type { NodeId } from '../../../../harness/core/types.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 import type { RuleContext, Step } from '../../parts/rules.ts';
 import type { Message } from '../messages.ts';
 import type { Settings } from '../settings.ts';

@@ -1,11 +1,11 @@
 /** `quorum/lost-update` and `quorum/divergence`: what concurrent writes, and nodes that were away, come to in the end. */
 
-import { backlog } from '../../../../checkers/backlog.ts';
-import { inCalm } from '../../../../checkers/calm.ts';
-import { crashes } from '../../../../checkers/crashes.ts';
-import { defineFlaw, definePattern, defineSignal, seconds } from '../../../../harness/core/define.ts';
-import type { Resolution, Scenario } from '../../../../harness/core/target.ts';
-import type { History, Nanos, VariantSettings } from '../../../../harness/core/types.ts';
+import { backlog } from '../../../../checkers/availability/backlog.ts';
+import { crashes } from '../../../../checkers/availability/crashes.ts';
+import { inCalm } from '../../../../checkers/lib/calm.ts';
+import { defineFlaw, definePattern, defineSignal, seconds } from '../../../../harness/core/model/define.ts';
+import type { Resolution, Scenario } from '../../../../harness/core/model/target.ts';
+import type { History, Nanos, VariantSettings } from '../../../../harness/core/model/types.ts';
 import { field } from '../../parts/fields.ts';
 import { roundsOf } from '../../parts/leaders.ts';
 import { changeSettings } from '../../parts/recovery.ts';

@@ -1,5 +1,5 @@
 /** `quorum/insufficient-replicas`: too few have a write for the next read to find it. */
-import { defineFlaw, definePattern } from '../../../../harness/core/define.ts';
+import { defineFlaw, definePattern } from '../../../../harness/core/model/define.ts';
 import { often } from '../../parts/scenario.ts';
 import { mishaps, registers } from './scenario.ts';
 import { stepByStep } from './step-by-step.ts';

@@ -1,9 +1,10 @@
 /** What the scenarios of the quorum store have in common. */
-import { agreement } from '../../../../checkers/agreement.ts';
-import { crashes } from '../../../../checkers/crashes.ts';
-import { served } from '../../../../checkers/served.ts';
-import { milliseconds } from '../../../../harness/core/define.ts';
-import type { FaultRule, Scenario } from '../../../../harness/core/target.ts';
+
+import { crashes } from '../../../../checkers/availability/crashes.ts';
+import { served } from '../../../../checkers/availability/served.ts';
+import { agreement } from '../../../../checkers/consistency/agreement.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { FaultRule, Scenario } from '../../../../harness/core/model/target.ts';
 import { often, usual, within } from '../../parts/scenario.ts';
 
 /** Longer than requests wait for their quorum. */

@@ -1,7 +1,7 @@
 /** `quorum/sloppy-quorum`: nodes that keep a write for others are counted as if the others had it. */
-import { defineFlaw, definePattern } from '../../../../harness/core/define.ts';
-import type { Claim } from '../../../../harness/core/target.ts';
-import type { History } from '../../../../harness/core/types.ts';
+import { defineFlaw, definePattern } from '../../../../harness/core/model/define.ts';
+import type { Claim } from '../../../../harness/core/model/target.ts';
+import type { History } from '../../../../harness/core/model/types.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { registers } from './scenario.ts';
 

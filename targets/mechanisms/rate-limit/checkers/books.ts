@@ -4,11 +4,11 @@
  *
  * Judged of runs in which no message was lost and no node restarted.
  */
-import { breaches, type Case } from '../../../../checkers/breaches.ts';
-import { longestStall } from '../../../../checkers/stalls.ts';
-import { milliseconds } from '../../../../harness/core/define.ts';
-import type { History, JsonObject, Observation } from '../../../../harness/core/types.ts';
-import type { Checker } from '../../../../harness/core/verdict.ts';
+import { breaches, type Case } from '../../../../checkers/lib/breaches.ts';
+import { longestStall } from '../../../../checkers/lib/stalls.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { History, JsonObject, Observation } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { reference } from '../rate-limit.ts';
 

@@ -1,6 +1,6 @@
 /** Shares are lent so that the quota is not asked for each request: some must be admitted without it. */
-import { rates } from '../../../../checkers/rates.ts';
-import type { Checker } from '../../../../harness/core/verdict.ts';
+import { rates } from '../../../../checkers/traffic/rates.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 
 export const shares = (): Checker =>
   rates({

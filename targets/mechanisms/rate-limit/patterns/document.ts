@@ -1,5 +1,5 @@
 /** What the document recommends and claims of rate limits, for runs to show. */
-import type { Claim, Resolution } from '../../../../harness/core/target.ts';
+import type { Claim, Resolution } from '../../../../harness/core/model/target.ts';
 import { wellAgain } from '../../parts/recovery.ts';
 
 const isEager = (user: string | undefined): boolean => user === 'eager';

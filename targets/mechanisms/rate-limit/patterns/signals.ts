@@ -2,8 +2,8 @@
  * Alerts over what limiters count for each user. The document gives M15 no detection line; each signal quotes the line of its table that
  * it watches.
  */
-import type { Signal } from '../../../../harness/core/target.ts';
-import type { History, Json, Nanos, NodeId } from '../../../../harness/core/types.ts';
+import type { Signal } from '../../../../harness/core/model/target.ts';
+import type { History, Json, Nanos, NodeId } from '../../../../harness/core/model/types.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { limiters, reference } from '../rate-limit.ts';
 

@@ -3,12 +3,13 @@
  *
  * Action: `request`, with the user as key. Options: `users` (15, who are modest), `burstMs` (200).
  */
-import { defineWorkload } from '../../../../harness/core/define.ts';
-import type { Generator } from '../../../../harness/core/generator.ts';
-import { openLoop } from '../../../../harness/core/generators.ts';
-import type { WorkloadPlan } from '../../../../harness/core/target.ts';
-import type { Nanos } from '../../../../harness/core/types.ts';
-import { numberOption } from '../../../../workloads/options.ts';
+
+import type { Generator } from '../../../../harness/core/generators/generator.ts';
+import { openLoop } from '../../../../harness/core/generators/generators.ts';
+import { defineWorkload } from '../../../../harness/core/model/define.ts';
+import type { WorkloadPlan } from '../../../../harness/core/model/target.ts';
+import type { Nanos } from '../../../../harness/core/model/types.ts';
+import { numberOption } from '../../../../workloads/lib/options.ts';
 
 export const requests = defineWorkload({
   name: 'requests',

@@ -1,5 +1,5 @@
 /** What a primary tells its clients. */
-import type { Cause } from '../../../../harness/core/rules.ts';
+import type { Cause } from '../../../../harness/core/model/rules.ts';
 import { field } from '../../parts/fields.ts';
 import type { Answer, Request } from '../messages.ts';
 import type { Context, Move } from './step.ts';

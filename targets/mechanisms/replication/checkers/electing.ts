@@ -1,6 +1,6 @@
 /** When a node stands, whom it votes for, and when it has won. */
 
-import type { NodeId } from '../../../../harness/core/types.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { allSent, goTo, hasPassed, mayHavePassed, never, timerOf } from '../../parts/rules.ts';
 import type { Message, Stand } from '../messages.ts';
 import type { Context, Move, Rule } from './step.ts';

@@ -1,6 +1,6 @@
 /** A node with an empty disk belongs just when all others have answered it, and it has what they may have acknowledged. */
 
-import type { Nanos, NodeId } from '../../../../harness/core/types.ts';
+import type { Nanos, NodeId } from '../../../../harness/core/model/types.ts';
 import { allSent, goTo, timerOf } from '../../parts/rules.ts';
 import type { Welcome } from '../messages.ts';
 import type { Context, Rule } from './step.ts';

@@ -1,6 +1,6 @@
 /** What a primary ships, shows and answers, and for how long it leads. */
 
-import type { NodeId } from '../../../../harness/core/types.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { field } from '../../parts/fields.ts';
 import { allSent, hasPassed, type Moment, mayHavePassed, never, timerOf } from '../../parts/rules.ts';
 import type { Ship, Shipped } from '../messages.ts';

@@ -1,6 +1,6 @@
 /** The rules of replication, held against each step of each node. They say "just when" where they can: a step left out is wrong too. */
 
-import type { NodeId } from '../../../../harness/core/types.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { field } from '../../parts/fields.ts';
 import { allSent, appendsOf, eachStep, protocolRules } from '../../parts/rules.ts';
 import type { Shown } from '../replication.ts';

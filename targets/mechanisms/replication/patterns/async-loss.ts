@@ -1,11 +1,11 @@
 /** `replication/async-loss`: what a primary has acknowledged and not yet passed on dies with it. */
 
-import { crashes } from '../../../../checkers/crashes.ts';
-import { served } from '../../../../checkers/served.ts';
-import { defineFlaw, definePattern, seconds } from '../../../../harness/core/define.ts';
-import { quantile } from '../../../../harness/core/series.ts';
-import type { Claim, Scenario } from '../../../../harness/core/target.ts';
-import type { History } from '../../../../harness/core/types.ts';
+import { crashes } from '../../../../checkers/availability/crashes.ts';
+import { served } from '../../../../checkers/availability/served.ts';
+import { quantile } from '../../../../harness/core/measure/series.ts';
+import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
+import type { Claim, Scenario } from '../../../../harness/core/model/target.ts';
+import type { History } from '../../../../harness/core/model/types.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { reference } from '../settings.ts';
 import { appends, commonInDocker, recoveryTimes } from './scenario.ts';

@@ -1,6 +1,6 @@
 /** `replication/lag-spike`: replicas that answer reads although they are behind. */
-import { defineFlaw, definePattern, defineSignal } from '../../../../harness/core/define.ts';
-import type { Resolution } from '../../../../harness/core/target.ts';
+import { defineFlaw, definePattern, defineSignal } from '../../../../harness/core/model/define.ts';
+import type { Resolution } from '../../../../harness/core/model/target.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { nearReads, nearReadsInDocker, recoveryTimes } from './scenario.ts';
 

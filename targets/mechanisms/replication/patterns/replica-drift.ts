@@ -1,7 +1,7 @@
 /** `replication/replica-drift`: replicas that have performed all of the log, and whose tables differ. */
-import { defineFlaw, definePattern, defineSignal } from '../../../../harness/core/define.ts';
-import type { Resolution, Scenario } from '../../../../harness/core/target.ts';
-import type { History, Nanos, NodeId } from '../../../../harness/core/types.ts';
+import { defineFlaw, definePattern, defineSignal } from '../../../../harness/core/model/define.ts';
+import type { Resolution, Scenario } from '../../../../harness/core/model/target.ts';
+import type { History, Nanos, NodeId } from '../../../../harness/core/model/types.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { roundsOf } from '../../parts/leaders.ts';
 import { often, within } from '../../parts/scenario.ts';

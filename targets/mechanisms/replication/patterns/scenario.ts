@@ -1,9 +1,9 @@
 /** What the scenarios of replication have in common. */
-import { crashes } from '../../../../checkers/crashes.ts';
-import { served } from '../../../../checkers/served.ts';
-import { splitBrain } from '../../../../checkers/split-brain.ts';
-import { milliseconds, seconds } from '../../../../harness/core/define.ts';
-import type { Scenario } from '../../../../harness/core/target.ts';
+import { crashes } from '../../../../checkers/availability/crashes.ts';
+import { served } from '../../../../checkers/availability/served.ts';
+import { splitBrain } from '../../../../checkers/coordination/split-brain.ts';
+import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
+import type { Scenario } from '../../../../harness/core/model/target.ts';
 import { usual } from '../../parts/scenario.ts';
 import { reference } from '../settings.ts';
 

@@ -1,6 +1,6 @@
 /** `replication/split-brain`: two nodes take writes, and those of one of them are lost when they meet again. */
-import { defineFlaw, definePattern } from '../../../../harness/core/define.ts';
-import type { Claim, Resolution, Scenario } from '../../../../harness/core/target.ts';
+import { defineFlaw, definePattern } from '../../../../harness/core/model/define.ts';
+import type { Claim, Resolution, Scenario } from '../../../../harness/core/model/target.ts';
 import { numberField } from '../../parts/fields.ts';
 import { leadersAtOnce } from '../../parts/leaders.ts';
 import { often, within } from '../../parts/scenario.ts';

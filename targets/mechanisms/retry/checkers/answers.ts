@@ -1,7 +1,7 @@
 /** What a caller answers is true: `ok` was performed and stays so, and what is said to have failed was never sent. */
-import { breaches, type Case } from '../../../../checkers/breaches.ts';
-import type { History, Operation } from '../../../../harness/core/types.ts';
-import type { Checker } from '../../../../harness/core/verdict.ts';
+import { breaches, type Case } from '../../../../checkers/lib/breaches.ts';
+import type { History, Operation } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { field, numberField } from '../../parts/fields.ts';
 
 export const answers = (): Checker =>

@@ -2,8 +2,8 @@
  * No call is performed twice, however often it was tried. The dependency's answers say how often it was; and where it was taken for
  * two calls, the dependency has performed more than there were.
  */
-import type { History, Json, NodeId } from '../../../../harness/core/types.ts';
-import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/verdict.ts';
+import type { History, Json, NodeId } from '../../../../harness/core/model/types.ts';
+import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import { numberField } from '../../parts/fields.ts';
 
 const name = 'effects';

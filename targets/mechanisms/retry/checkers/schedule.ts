@@ -1,11 +1,11 @@
 /** When a call is tried again: so often and no more, within its deadline, and after a pause that grows and is drawn at random. */
 
-import { breaches } from '../../../../checkers/breaches.ts';
-import { rates } from '../../../../checkers/rates.ts';
-import { milliseconds } from '../../../../harness/core/define.ts';
-import { readSettings } from '../../../../harness/core/settings.ts';
-import type { Nanos } from '../../../../harness/core/types.ts';
-import type { Checker } from '../../../../harness/core/verdict.ts';
+import { breaches } from '../../../../checkers/lib/breaches.ts';
+import { rates } from '../../../../checkers/traffic/rates.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import { readSettings } from '../../../../harness/core/model/settings.ts';
+import type { Nanos } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { type Noted, notesOf } from '../../parts/notes.ts';
 import { reference } from '../retry.ts';
 

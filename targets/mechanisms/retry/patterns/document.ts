@@ -1,8 +1,8 @@
 /** What the document recommends and claims of retries, for runs to show. */
 
-import { quantile } from '../../../../harness/core/series.ts';
-import type { Claim, Resolution } from '../../../../harness/core/target.ts';
-import type { History, Operation } from '../../../../harness/core/types.ts';
+import { quantile } from '../../../../harness/core/measure/series.ts';
+import type { Claim, Resolution } from '../../../../harness/core/model/target.ts';
+import type { History, Operation } from '../../../../harness/core/model/types.ts';
 import { numberField } from '../../parts/fields.ts';
 import { changeSettings } from '../../parts/recovery.ts';
 import { reference } from '../retry.ts';

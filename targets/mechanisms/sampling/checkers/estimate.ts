@@ -2,9 +2,16 @@
  * An estimate lies as near to the truth as its sample promises. How near that is says Hoeffding's inequality, which holds for any
  * population: a sound sample is convicted less than once in a million runs. The truth is counted from the history.
  */
-import { isAsPlanned } from '../../../../harness/core/as-planned.ts';
-import type { History, Nanos, Operation } from '../../../../harness/core/types.ts';
-import { type Anomaly, abstained, type Checker, invalid, unknown, valid } from '../../../../harness/core/verdict.ts';
+import { isAsPlanned } from '../../../../harness/core/model/as-planned.ts';
+import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
+import {
+  type Anomaly,
+  abstained,
+  type Checker,
+  invalid,
+  unknown,
+  valid,
+} from '../../../../harness/core/model/verdict.ts';
 import type { Part } from '../sampling.ts';
 
 const name = 'estimate';

@@ -1,10 +1,10 @@
 /** An estimate is made of one sample of each node, and each is as large as it is set to be: who keeps all is accurate, and saves nothing. */
 
-import { atLeastProbability, atMostProbability } from '../../../../checkers/binomial.ts';
-import { breaches } from '../../../../checkers/breaches.ts';
-import { readSettings } from '../../../../harness/core/settings.ts';
-import type { HistoryHeader } from '../../../../harness/core/types.ts';
-import type { Checker } from '../../../../harness/core/verdict.ts';
+import { atLeastProbability, atMostProbability } from '../../../../checkers/lib/binomial.ts';
+import { breaches } from '../../../../checkers/lib/breaches.ts';
+import { readSettings } from '../../../../harness/core/model/settings.ts';
+import type { HistoryHeader } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { field } from '../../parts/fields.ts';
 import { settingsHoldUntil } from '../../parts/notes.ts';
 import { methods } from '../samples.ts';

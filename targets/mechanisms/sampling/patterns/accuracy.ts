@@ -2,8 +2,9 @@
  * How large a stream must be for "±1% at 1% sampling". Half of the events are errors, which is the hardest share to estimate. Which events
  * are kept does not depend on what they are, so only those that are kept are drawn: 32 at a time, one bit each.
  */
-import { createRandom } from '../../../../harness/core/random.ts';
-import type { Claim } from '../../../../harness/core/target.ts';
+
+import type { Claim } from '../../../../harness/core/model/target.ts';
+import { createRandom } from '../../../../harness/core/util/random.ts';
 
 const streams = 4000;
 /** Events for each that is kept. */

@@ -1,7 +1,7 @@
 /** What the document says of biased samples: when they show, and what helps. */
 
-import type { Resolution, Signal } from '../../../../harness/core/target.ts';
-import type { History, Nanos, Operation } from '../../../../harness/core/types.ts';
+import type { Resolution, Signal } from '../../../../harness/core/model/target.ts';
+import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { numberField } from '../../parts/fields.ts';
 import { changeSettings } from '../../parts/recovery.ts';
 import type { Part } from '../sampling.ts';

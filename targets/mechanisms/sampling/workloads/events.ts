@@ -4,11 +4,12 @@
  *
  * Actions: `observe` (input: `{ id, isError }`), `estimate` (output: `{ share, parts }`).
  */
-import { defineWorkload, seconds } from '../../../../harness/core/define.ts';
-import type { Generator } from '../../../../harness/core/generator.ts';
-import { openLoop } from '../../../../harness/core/generators.ts';
-import type { WorkloadPlan } from '../../../../harness/core/target.ts';
-import type { NodeId } from '../../../../harness/core/types.ts';
+
+import type { Generator } from '../../../../harness/core/generators/generator.ts';
+import { openLoop } from '../../../../harness/core/generators/generators.ts';
+import { defineWorkload, seconds } from '../../../../harness/core/model/define.ts';
+import type { WorkloadPlan } from '../../../../harness/core/model/target.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 
 export const events = defineWorkload({
   name: 'events',

@@ -1,7 +1,14 @@
 /** Every difference between the versions is reported, and nothing else is: whether there is one is known from the input. */
-import { isAsPlanned } from '../../../../harness/core/as-planned.ts';
-import type { History, Json } from '../../../../harness/core/types.ts';
-import { type Anomaly, abstained, type Checker, invalid, unknown, valid } from '../../../../harness/core/verdict.ts';
+import { isAsPlanned } from '../../../../harness/core/model/as-planned.ts';
+import type { History, Json } from '../../../../harness/core/model/types.ts';
+import {
+  type Anomaly,
+  abstained,
+  type Checker,
+  invalid,
+  unknown,
+  valid,
+} from '../../../../harness/core/model/verdict.ts';
 
 const name = 'comparison';
 

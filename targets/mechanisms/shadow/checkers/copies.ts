@@ -1,6 +1,6 @@
 /** A shadow that hangs gets no more copies than it may have: the mirror that waits for all of them would fail with it. */
-import { isAsPlanned } from '../../../../harness/core/as-planned.ts';
-import { type Anomaly, type Checker, invalid, unknown, valid } from '../../../../harness/core/verdict.ts';
+import { isAsPlanned } from '../../../../harness/core/model/as-planned.ts';
+import { type Anomaly, type Checker, invalid, unknown, valid } from '../../../../harness/core/model/verdict.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { reference } from '../shadow.ts';
 

@@ -1,7 +1,7 @@
 /** What the document recommends and claims of shadow traffic, for runs to show. */
-import { increasesOf, quantile, type Stretch } from '../../../../harness/core/series.ts';
-import type { Claim, Resolution } from '../../../../harness/core/target.ts';
-import type { History } from '../../../../harness/core/types.ts';
+import { increasesOf, quantile, type Stretch } from '../../../../harness/core/measure/series.ts';
+import type { Claim, Resolution } from '../../../../harness/core/model/target.ts';
+import type { History } from '../../../../harness/core/model/types.ts';
 import { answeredWithin, changeSettings, wellAgain } from '../../parts/recovery.ts';
 import { above, portion } from '../../parts/signals.ts';
 

@@ -1,5 +1,5 @@
 /** What each step of a branch has to keep to where no file is damaged: the order of its work on the disk, and what it tells others. */
-import type { NodeId } from '../../../../harness/core/types.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { field } from '../../parts/fields.ts';
 import { allSent, eachStep, protocolRules, type RuleContext, type Step, timerOf } from '../../parts/rules.ts';
 import type { Message } from '../bank.ts';

@@ -1,5 +1,5 @@
 /** When a stream does its work. The right sums in the end would also come of a job that begins anew after each crash, and never waits. */
-import { breaches } from '../../../../checkers/breaches.ts';
+import { breaches } from '../../../../checkers/lib/breaches.ts';
 import { field, numberField } from '../../parts/fields.ts';
 
 /** For a fetch, the next event, the way to the sink and its disk. */

@@ -2,8 +2,8 @@
  * What a stream has made of its events is what a batch over all of them gives: no event is missing, none counts twice, and there are no
  * other windows. An event that nobody acknowledged may be in it or not.
  */
-import type { Anomaly, Checker } from '../../../../harness/core/verdict.ts';
-import { invalid, unknown, valid } from '../../../../harness/core/verdict.ts';
+import type { Anomaly, Checker } from '../../../../harness/core/model/verdict.ts';
+import { invalid, unknown, valid } from '../../../../harness/core/model/verdict.ts';
 import { numberField } from '../../parts/fields.ts';
 
 const name = 'windows';

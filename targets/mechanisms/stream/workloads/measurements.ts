@@ -2,13 +2,14 @@
  * Measurements that come a little out of order, and a few of them late. Actions: `event` (input: `{ at, amount }`, the event time in milliseconds), and
  * at the end `windows` (output: `[start, sum]` of all that the sink has).
  */
-import { defineWorkload } from '../../../../harness/core/define.ts';
-import { defined } from '../../../../harness/core/defined.ts';
-import type { Generator } from '../../../../harness/core/generator.ts';
-import { stagger, transform } from '../../../../harness/core/generators.ts';
-import type { NodeId } from '../../../../harness/core/types.ts';
+
+import type { Generator } from '../../../../harness/core/generators/generator.ts';
+import { stagger, transform } from '../../../../harness/core/generators/generators.ts';
+import { defineWorkload } from '../../../../harness/core/model/define.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
+import { defined } from '../../../../harness/core/util/defined.ts';
 import { nodesOf } from '../../../../workloads/calls.ts';
-import { finalReads } from '../../../../workloads/keys.ts';
+import { finalReads } from '../../../../workloads/lib/keys.ts';
 import { windows } from '../checkers/windows.ts';
 
 export const measurements = defineWorkload({

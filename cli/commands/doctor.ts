@@ -1,0 +1,92 @@
+/** `pitchpole doctor`: what this machine can and cannot do, found out by doing it; and what dead runs left behind. */
+import { Chalk } from 'chalk';
+import type { ImageRecipe, Target } from '../../harness/core/model/target.ts';
+import type { WorldKind } from '../../harness/core/model/types.ts';
+import { exitCodes } from '../../harness/core/util/errors.ts';
+import { type Diagnosis, examineEngine } from '../../harness/docker/doctor.ts';
+import { recipesOf } from '../../harness/docker/images/images.ts';
+import type { Context } from '../context.ts';
+import { faultsKnown, faultsOfLoad } from '../faults.ts';
+import { openProject } from '../lookup.ts';
+import { noSuch } from '../options/values.ts';
+import type { Registry } from '../registry.ts';
+
+interface Flags {
+  readonly clean?: boolean;
+  readonly json?: boolean;
+  readonly config?: string;
+}
+
+export async function doctor(context: Context, name: string | undefined, flags: Flags): Promise<number> {
+  const { registry } = await openProject(context.folder, flags.config);
+  const engine = await examineEngine({
+    images: name === undefined ? [] : imagesOf(targetNamed(name, registry)),
+    clean: flags.clean ?? false,
+    progress: (text) => context.stderr.write(`${text}\n`),
+  });
+  const simulator: Diagnosis = {
+    name: 'simulator',
+    ok: true,
+    means: `Node ${process.versions.node}, nothing else needed`,
+  };
+  const containers = engine.some(({ world }) => world === 'docker') ? faultsOfLoad('docker') : [];
+  const findings = [simulator, ...engine, ...untestedAmong(registry, name), ...containers, ...faultsKnown()];
+  context.stdout.write(flags.json ? `${JSON.stringify({ findings }, null, 2)}\n` : inWords(context, findings));
+  return findings.every(({ ok, never }) => ok || never) ? 0 : exitCodes.missing;
+}
+
+/** Nothing is amiss with the machine for that. Exported for its test. */
+export const untestedAmong = ({ targets }: Pick<Registry, 'targets'>, only: string | undefined): Diagnosis[] =>
+  Object.values(targets).flatMap(({ name, untested }) =>
+    untested === undefined || name !== (only ?? name)
+      ? []
+      : [{ name, ok: false, never: true, means: `untested here: ${untested}` }],
+  );
+
+/** Those that a cluster of this target needs, in its reference variant. */
+function imagesOf({ system, roles, defaultNodes, reference }: Target): (ImageRecipe | string)[] {
+  if (system === undefined) return [];
+  const nodes = Object.keys(roles(defaultNodes));
+  const containers = [
+    ...nodes.map((node) => system.container(node, nodes, reference)),
+    ...Object.values(system.helpers?.(nodes, reference) ?? {}),
+  ];
+  const names = new Set(containers.map(({ image }) => image));
+  return [...names].map((name) => recipesOf(system).find((recipe) => recipe.name === name) ?? name);
+}
+
+/** First what runs need, then the faults of each world. */
+const chapters: readonly (readonly [title: string, world: WorldKind | undefined])[] = [
+  ['', undefined],
+  ['Faults in the simulator', 'sim'],
+  ['Faults on containers', 'docker'],
+  ['Faults of processes', 'process'],
+];
+
+/** Exported for its test. */
+export function inWords({ stdout }: Pick<Context, 'stdout'>, findings: readonly Diagnosis[]): string {
+  const chalk = new Chalk({ level: stdout.colors });
+  const width = Math.max(...findings.map(({ name }) => name.length));
+  const line = ({ name, ok, never, means, remedy }: Diagnosis): string[] => {
+    const mark = ok ? chalk.green('✓') : never ? chalk.dim('–') : chalk.red('✕');
+    return [
+      ` ${mark} ${name.padEnd(width)}  ${means}`,
+      ...(remedy === undefined ? [] : [`   ${' '.repeat(width)}  ${chalk.dim(remedy)}`]),
+    ];
+  };
+  const told = chapters.flatMap(([title, world]) => {
+    const rows = findings.filter((finding) => finding.world === world);
+    if (rows.length === 0) return [];
+    return [[...(title === '' ? [] : [title]), ...rows.flatMap(line)].join('\n')];
+  });
+  const missing = findings.filter(({ ok, never }) => !ok && !never);
+  // Said again at the end, which is what is on the screen.
+  const again = missing.length === 0 ? [] : [[chalk.bold('Missing here'), ...missing.flatMap(line)].join('\n')];
+  return `${[...told, ...again].join('\n\n')}\n`;
+}
+
+function targetNamed(name: string, { targets }: Registry) {
+  const target = Object.hasOwn(targets, name) ? targets[name] : undefined;
+  if (target !== undefined) return target;
+  throw noSuch('target', name, Object.keys(targets), 'no-match');
+}

@@ -1,0 +1,218 @@
+/** What `convert` writes: the same verdict when it is read again, and what Knossos and elle-cli take. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseEDNString } from 'edn-data';
+import { afterAll, describe, expect, it } from 'vitest';
+import { specimens } from '../harness/histories/formats/testing/specimens.ts';
+import { convert } from './commands/convert.ts';
+import { type Judged, judge } from './history-check/check-history.ts';
+import { type Registry, registryOf } from './registry.ts';
+
+const shipped = registryOf({});
+
+const folder = mkdtempSync(join(tmpdir(), 'convert-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const registry = (): Promise<Registry> =>
+  Promise.resolve({ targets: {}, workloads: {}, nemeses: {}, checkers: {} } as unknown as Registry);
+const judged = (bytes: Uint8Array): Promise<Judged> => judge(bytes, 'x', {}, registry);
+const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
+
+async function converted(bytes: Uint8Array, to: string, key?: string): Promise<{ text: string; said: string }> {
+  writeFileSync(join(folder, 'from'), bytes);
+  let said = '';
+  const screen = { live: false, columns: 100, colors: 0 as const, now: () => 0 };
+  const context = {
+    version: '0',
+    stdout: { ...screen, write: () => undefined },
+    stderr: { ...screen, write: (text: string) => (said += text) },
+    variables: {},
+    folder,
+    signal: new AbortController().signal,
+  };
+  await convert(context, 'from', { to, output: 'to', ...(key === undefined ? {} : { key }) });
+  return { text: readFileSync(join(folder, 'to'), 'utf8'), said };
+}
+
+const op = (process: number, type: string, f: string, value: string): string =>
+  `{:process ${process}, :type :${type}, :f :${f}, :value ${value}}\n`;
+
+/** What its format means differently from Jepsen's: a read of nil after a write, and a failed cas that would have fitted. */
+const telling: readonly (readonly [string, string])[] = [
+  [
+    'a read of nothing in an old log',
+    ['0\t:invoke\t:write\t1', '0\t:ok\t:write\t1', '0\t:invoke\t:read\tnil', '0\t:ok\t:read\tnil']
+      .map((line) => `INFO  jepsen.util - ${line}\n`)
+      .join(''),
+  ],
+  [
+    'a failed cas in an old log',
+    ['0\t:invoke\t:write\t1', '0\t:ok\t:write\t1', '0\t:invoke\t:cas\t[1 2]', '0\t:fail\t:cas\t[1 2]']
+      .map((line) => `INFO  jepsen.util - ${line}\n`)
+      .join(''),
+  ],
+  [
+    'a read of nil in EDN',
+    op(0, 'invoke', 'write', '1') +
+      op(0, 'ok', 'write', '1') +
+      op(0, 'invoke', 'read', 'nil') +
+      op(0, 'ok', 'read', 'nil'),
+  ],
+  [
+    'a drained queue',
+    op(0, 'invoke', 'enqueue', '1') +
+      op(0, 'ok', 'enqueue', '1') +
+      op(0, 'invoke', 'drain', 'nil') +
+      op(0, 'ok', 'drain', '[1 2]'),
+  ],
+  [
+    'two keys',
+    op(0, 'invoke', 'write', '#jepsen.independent/tuple ["a" 1]') +
+      op(0, 'ok', 'write', '#jepsen.independent/tuple ["a" 1]') +
+      op(0, 'invoke', 'read', '#jepsen.independent/tuple ["b" nil]') +
+      op(0, 'ok', 'read', '#jepsen.independent/tuple ["b" 2]'),
+  ],
+];
+
+describe('keeps the verdict', () => {
+  const all = [...specimens(), ...telling.map(([name, text]) => ({ name, bytes: bytesOf(text) }))];
+
+  it.each(['edn', 'jsonl'])('as %s, and back again', async (to) => {
+    for (const { name, bytes } of all) {
+      const { verdict, because } = await judged(bytes);
+      if (to === 'edn' && /plume|awdit|dbcop/.test(name)) {
+        await expect(converted(bytes, to)).rejects.toThrow('no times');
+        continue;
+      }
+      const { text } = await converted(bytes, to);
+      expect([name, await judged(bytesOf(text))]).toMatchObject([name, { verdict, because }]);
+      const again = await converted(bytesOf(text), to === 'edn' ? 'jsonl' : 'edn').catch(() => undefined);
+      if (again !== undefined)
+        expect([name, await judged(bytesOf(again.text))]).toMatchObject([name, { verdict, because }]);
+    }
+  });
+});
+
+/** `n0 add 4`: a node, an action, what it was given, and what it answered; `=` before a last read. */
+function ours(workload: string, lines: readonly string[]): Uint8Array {
+  const nodes = ['n0', 'n1'];
+  const header = { t: 'header', pitchpole: 1, target: 'x', world: 'process', seed: 1, variant: {}, nodes, workload };
+  const all: unknown[] = [{ ...header, concurrency: 2, model: shipped.workloads[workload]?.model, schedule: [] }];
+  for (const [index, line] of lines.entries()) {
+    const [node = '', action = '', input = 'null', output = 'null', key] = line.split(' ');
+    const phase = action.startsWith('=') ? { phase: 'final' } : {};
+    const call = {
+      t: 'invoke',
+      index,
+      process: nodes.indexOf(node),
+      node,
+      action: action.replace('=', ''),
+      key,
+      ...phase,
+    };
+    all.push({ ...call, input: JSON.parse(input) as unknown, at: 10 * index });
+    const completion = { type: 'ok', output: JSON.parse(output) as unknown };
+    all.push({ t: 'return', index, at: 10 * index + 5, completion });
+  }
+  return bytesOf(`${[...all, { t: 'end', at: 1000 }].map((line) => JSON.stringify(line)).join('\n')}\n`);
+}
+
+describe('a history of ours keeps its verdict', () => {
+  const cases: Readonly<Record<string, readonly [innocent: readonly string[], guilty: readonly string[]]>> = {
+    register: [
+      ['n0 write 1 null a', 'n0 write 5 null b', 'n1 read null 1 a'],
+      ['n0 write 1 null a', 'n0 write 5 null b', 'n1 read null null a'],
+    ],
+    'lin-kv': [
+      ['n0 write 1 null a', 'n1 read null 1 a'],
+      ['n0 write 1 null a', 'n1 read null 2 a'],
+    ],
+    append: [
+      ['n0 append 1 null a', 'n1 =read null [1] a'],
+      ['n0 append 1 null a', 'n1 =read null [] a'],
+    ],
+    // Late is not lost here.
+    set: [
+      ['n0 add 1 null a', 'n0 add 2 null b', 'n1 read null [] a', 'n1 =read null [1] a', 'n1 =read null [2] b'],
+      ['n0 add 1 null a', 'n0 add 2 null b', 'n1 =read null [] a', 'n1 =read null [2] b'],
+    ],
+    'txn-list-append': [
+      ['n0 txn [["append","x",1]] [["append","x",1]]', 'n1 txn [["r","x",null]] [["r","x",[1]]]'],
+      ['n0 txn [["append","x",1]] [["append","x",1]]', 'n1 txn [["r","x",null]] [["r","x",[]]]'],
+    ],
+    'txn-rw-register': [
+      ['n0 txn [["w","x",1]] [["w","x",1]]', 'n1 txn [["r","x",null]] [["r","x",1]]'],
+      ['n0 txn [["w","x",1]] [["w","x",1]]', 'n1 txn [["r","x",null]] [["r","x",2]]'],
+    ],
+    echo: [['n0 echo "a" "a"'], ['n0 echo "a" "b"']],
+    'unique-ids': [
+      ['n0 generate null 1', 'n1 generate null 2'],
+      ['n0 generate null 1', 'n1 generate null 1'],
+    ],
+    broadcast: [
+      ['n0 broadcast 1', 'n1 read null []', 'n0 =read null [1]', 'n1 =read null [1]'],
+      ['n0 broadcast 1', 'n1 read null []', 'n0 =read null [1]', 'n1 =read null []'],
+    ],
+    'g-set': [
+      ['n0 add 1', 'n1 read null []', 'n0 =read null [1]', 'n1 =read null [1]'],
+      ['n0 add 1', 'n1 read null []', 'n0 =read null [1]', 'n1 =read null []'],
+    ],
+    'g-counter': [
+      ['n0 add 4', 'n1 read null 0', 'n0 =read null 4', 'n1 =read null 4'],
+      ['n0 add 4', 'n1 read null 0', 'n0 =read null 4', 'n1 =read null 0'],
+    ],
+    'pn-counter': [
+      ['n0 add -4', 'n1 read null 0', 'n0 =read null -4', 'n1 =read null -4'],
+      ['n0 add -4', 'n1 read null 0', 'n0 =read null -4', 'n1 =read null 0'],
+    ],
+    kafka: [
+      ['n0 send 7 0 a', 'n0 send 8 1 a', 'n1 =poll {"a":0} {"a":[[0,7],[1,8]]}'],
+      ['n0 send 7 0 a', 'n0 send 8 1 a', 'n1 =poll {"a":0} {"a":[[1,8]]}'],
+    ],
+  };
+
+  it.each(Object.entries(cases))('%s', async (workload, [innocent, guilty]) => {
+    for (const [lines, verdict] of [
+      [innocent, 'valid'],
+      [guilty, 'invalid'],
+    ] as const) {
+      const bytes = ours(workload, lines);
+      const all = () => Promise.resolve(shipped);
+      expect(await judge(bytes, 'x', {}, all)).toMatchObject({ verdict });
+      for (const to of ['edn', 'jsonl']) {
+        const { text, said } = await converted(bytes, to);
+        expect([to, await judge(bytesOf(text), 'x', {}, all)]).toMatchObject([to, { verdict }]);
+        expect(said).not.toContain('rests on more than operations');
+      }
+    }
+  });
+
+  it('or it is said that it cannot', async () => {
+    const held = { token: 1, ttlMs: 600, waitedMs: 0 };
+    const twice = ['n0', 'n1'].map((node) => `${node} acquire 600 ${JSON.stringify(held)} a`);
+    const { said } = await converted(ours('lock', [...twice, 'n1 write 1 null a', 'n1 =read null [] a']), 'edn');
+    expect(said).toContain('is invalid, and what was written is unreadable: the verdict rests on more than operations');
+  });
+});
+
+describe('independent keys', () => {
+  const bytes = bytesOf(telling.at(-1)?.[1] ?? '');
+
+  it('are tagged where there are several, so that no reader of one object takes the pairs for values', async () => {
+    const { text, said } = await converted(bytes, 'edn');
+    expect(text).toContain(':f :write, :value #jepsen.independent/tuple ["a" 1]');
+    expect(said).toContain('There are 2 independent keys');
+    expect(said).toContain('--key a');
+  });
+
+  it('one of them is written as the object that it is', async () => {
+    const { text, said } = await converted(bytes, 'edn', 'b');
+    expect(said).toBe('');
+    expect(text).toBe(
+      '{:index 0, :time 2, :type :invoke, :process 0, :f :read, :value nil}\n{:index 1, :time 3, :type :ok, :process 0, :f :read, :value 2}\n',
+    );
+    for (const line of text.trim().split('\n')) expect(() => parseEDNString(line)).not.toThrow();
+    await expect(converted(bytes, 'edn', 'c')).rejects.toThrow('There is no key `c`.');
+  });
+});

@@ -1,0 +1,33 @@
+import { describe, expect, it } from 'vitest';
+import { nemeses } from '../targets/catalogue.ts';
+import { faultsKnown } from './faults.ts';
+
+describe('the faults that doctor lists without an engine', () => {
+  const namesIn = (world: string): string[] =>
+    faultsKnown().flatMap((fault) => (fault.world === world ? [fault.name] : []));
+
+  it('are the same in each world, each once: whatever one cannot do is listed with the reason', () => {
+    const needed = new Set(Object.values(nemeses).flatMap(({ needs }) => needs));
+    expect(namesIn('sim').toSorted()).toEqual([...new Set(namesIn('sim'))].toSorted());
+    expect(namesIn('process').toSorted()).toEqual(namesIn('sim').toSorted());
+    expect(namesIn('sim')).toEqual(expect.arrayContaining([...needed]));
+  });
+
+  it('have words: by which means, or why not, which no machine could change', () => {
+    for (const { ok, never, means } of faultsKnown()) {
+      expect(means).toMatch(/\w+ \w+/);
+      expect(never ?? false).toBe(!ok);
+    }
+  });
+
+  it('are signals and the network for processes, and nothing of their machine', () => {
+    const process = new Map(
+      faultsKnown()
+        .filter(({ world }) => world === 'process')
+        .map((fault) => [fault.name, fault]),
+    );
+    expect(process.get('pause')).toMatchObject({ ok: true, means: expect.stringContaining('SIGSTOP') });
+    expect(process.get('cut')).toMatchObject({ ok: true, means: expect.stringContaining('simulated network') });
+    expect(process.get('clock')).toMatchObject({ ok: false, means: expect.stringContaining('share one machine') });
+  });
+});

@@ -1,0 +1,151 @@
+/** What a suite needs that runs by itself: in parts, merged again, repeated where it failed, with failures that are known. */
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { readSuite } from '../harness/histories/store.ts';
+import { pipelineOf, shardOf } from './options/ci-options.ts';
+import { typeIn } from './testing/type.ts';
+
+let folder = '';
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'pitchpole-night-'));
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+/** A pattern that is well, and one whose flawed variant cannot be convicted. */
+const config = (more = '') => `
+const node = () => ({ start() {}, onMessage() {}, onRequest: (_, reply) => reply({}), inspect: () => ({}) });
+const register = (connection) => ({
+  invoke: ({ action }, done) =>
+    connection.request(connection.node, {}, 3e8, () => done(action === 'cas' ? { type: 'fail', error: 'no' } : { type: 'ok', output: null })),
+  close() {},
+});
+const writesNothing = { workloadOptions: { readShare: 1 }, workload: 'register' };
+const scenario = { ...writesNothing, concurrency: 2, rate: 50, duration: 2e8, settle: 0, observeEvery: 0, faults: [], checkers: [] };
+const card = { section: 'Mine', symptoms: 'None.' };
+const flaw = { name: 'harmless', about: 'nothing is missing', switches: {}, expect: ['lost-write'], scenario };
+const patterns = [
+  { id: 'mine/good', title: 'Good', card, worlds: ['sim'], flaws: [], controls: [{ name: 'load', about: 'the load', scenario }] },
+  { id: 'mine/bad', title: 'Bad', card, worlds: ['sim'], flaws: [flaw] },
+];
+const mine = {
+  ...{ name: 'mine', kind: 'mechanism', worlds: ['sim'], roles: () => ({ n1: 'only' }), defaultNodes: 1 },
+  ...{ reference: {}, node, clients: { register }, patterns },
+};
+export default { targets: [mine], builtIn: false, workers: 0, seeds: 4, seed: 1, ${more} };
+`;
+const writeConfig = (more?: string): void => writeFileSync(join(folder, 'pitchpole.config.ts'), config(more));
+const statuses = (run: string) =>
+  readSuite(join(folder, run), 'findings').findings.map(({ pattern, status }) => `${pattern.id} ${status}`);
+
+test('three shards merge into the whole suite, and one that is lost is named', async () => {
+  writeConfig();
+  expect((await typeIn(folder, ['run', '--results', 'whole'])).code).toBe(1);
+  for (const part of ['1/3', '2/3', '3/3']) {
+    await typeIn(folder, ['run', '--shard', part, '--results', `parts/shard-${part[0]}`]);
+  }
+  const merged = await typeIn(folder, ['merge', 'parts', '--results', 'merged']);
+  expect(merged).toMatchObject({ code: 1, err: '' });
+  expect(statuses('merged')).toEqual(statuses('whole'));
+  expect(readdirSync(join(folder, 'merged')).sort()).toEqual(readdirSync(join(folder, 'whole')).sort());
+
+  mkdirSync(join(folder, 'left'));
+  for (const part of ['shard-1', 'shard-2'])
+    cpSync(join(folder, 'parts', part), join(folder, 'left', part), { recursive: true });
+  const lacking = await typeIn(folder, ['merge', 'left']);
+  expect(lacking.out).toContain('shard 3/3 is missing');
+  expect(lacking.code).not.toBe(0);
+  expect((await typeIn(folder, ['merge', 'whole'])).err).toContain('not made with --shard');
+}, 120_000);
+
+test('only what failed is run again, on its seeds', async () => {
+  writeConfig();
+  await typeIn(folder, ['run', '--seed', '9', '--seeds', '2']);
+  const { out } = await typeIn(folder, ['run', '--last-failed', '--json']);
+  const again = JSON.parse(out) as { baseSeed: number; seeds: number; findings: { pattern: { id: string } }[] };
+  expect(again.findings.map(({ pattern }) => pattern.id)).toEqual(['mine/bad']);
+  expect(again.baseSeed).toBe(1);
+  await typeIn(folder, ['run', 'mine/good', '--results', 'fine']);
+  expect((await typeIn(folder, ['run', '--last-failed', '--results', 'fine'])).out).toContain('All was as expected');
+});
+
+describe('a failure that is known', () => {
+  const known = (until: string, pattern = 'mine/bad') =>
+    writeConfig(`knownFailures: [{ pattern: '${pattern}', until: '${until}', because: 'ticket 7' }]`);
+
+  test('is accepted until its day, and told', async () => {
+    known('2999-12-31');
+    const { code, out } = await typeIn(folder, ['run', '--reporter', 'list', '--reporter', 'junit', '--results', 'r']);
+    expect([code, out]).toEqual([0, expect.stringContaining('accepted until 2999-12-31: ticket 7')]);
+    expect(readFileSync(join(folder, 'r/junit.xml'), 'utf8')).toContain('failures="0"');
+  });
+
+  test.each([
+    ['counts again when that day is over', '2020-01-31', 'mine/bad', 1, 'that day is over'],
+    ['is not forgotten once it is gone', '2999-12-31', 'mine/good', 1, 'take it out of `knownFailures`'],
+    ['needs a day', 'soon', 'mine/bad', 64, 'Give a day'],
+    ['needs a pattern', '2999-12-31', 'mine/bda', 64, 'is no pattern'],
+  ])('%s', async (_, until, pattern, code, said) => {
+    known(until, pattern);
+    expect(await typeIn(folder, ['run'])).toMatchObject({ code, err: expect.stringContaining(said) });
+  });
+});
+
+test('what runs from no image runs from no other one', async () => {
+  writeConfig();
+  for (const flag of ['--image', '--against']) expect((await typeIn(folder, ['run', flag, 'x'])).code).toBe(64);
+});
+
+test('programs of one’s own have no parts, and are told', async () => {
+  const words = ['run', '-w', 'process', '--workload', 'echo', '--bin', 'true'];
+  for (const more of [['--shard', '1/2'], ['--last-failed'], ['--repeat', '2']]) {
+    expect(await typeIn(folder, [...words, ...more])).toMatchObject({
+      code: 64,
+      err: expect.stringContaining('is for patterns'),
+    });
+  }
+});
+
+test('a folder that holds other things is not emptied', async () => {
+  writeConfig();
+  mkdirSync(join(folder, 'src'));
+  writeFileSync(join(folder, 'src/main.c'), '');
+  expect((await typeIn(folder, ['run', '--results', 'src'])).code).toBe(64);
+  expect(existsSync(join(folder, 'src/main.c'))).toBe(true);
+});
+
+test('in GitHub’s Actions failures are annotated, and the summary of the job tells them', async () => {
+  writeConfig();
+  const summary = join(folder, 'step.md');
+  const github = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: summary, GITHUB_WORKSPACE: folder };
+  const { err } = await typeIn(folder, ['run'], github);
+  // Whoever pastes the command has the repository somewhere else.
+  const replay = 'npx pitchpole replay mine/bad --config pitchpole.config.ts ';
+  expect(err).toMatch(/^::error title=mine\/bad not reproduced::/m);
+  expect(err).toContain(`%0A${replay}`);
+  expect(readFileSync(summary, 'utf8')).toMatch(/### ○ mine\/bad[\s\S]*```sh\nnpx/);
+  expect(readFileSync(summary, 'utf8')).toContain(replay);
+});
+
+describe('which part this is', () => {
+  const auto = { index: 'auto', of: 'auto' } as const;
+  test.each([
+    ['GitLab', { CI_NODE_INDEX: '3', CI_NODE_TOTAL: '8', CI_PIPELINE_ID: '77' }, auto, '77'],
+    [
+      'an indexed job',
+      { JOB_COMPLETION_INDEX: '2', HOSTNAME: 'nightly-29-2' },
+      { index: 'auto', of: 8 } as const,
+      'nightly-29',
+    ],
+  ])('is said by %s, and so is what all parts share', (_, variables, asked, pipeline) => {
+    expect(shardOf(asked, variables)).toEqual({ index: 3, of: 8 });
+    expect(pipelineOf(variables)).toBe(pipeline);
+  });
+
+  test('has to be said where nothing says it, and so has the seed', async () => {
+    writeConfig();
+    expect(() => shardOf(auto, {})).toThrow('Nothing here says which part');
+    expect((await typeIn(folder, ['run', '--shard', '9/8'])).code).toBe(64);
+  });
+});

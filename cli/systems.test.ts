@@ -1,0 +1,55 @@
+import { expect, it } from 'vitest';
+import { referenceOf } from '../harness/docker/images/images.ts';
+import { hasImageTools } from '../harness/run/uninstalled.ts';
+import { targets } from '../targets/catalogue.ts';
+import { untestedAmong } from './commands/doctor.ts';
+import { choosePatterns } from './lookup.ts';
+import { registryOf } from './registry.ts';
+import { onImage } from './running/against.ts';
+
+const registry = registryOf({});
+const chosen = (...filters: string[]) => [
+  ...new Set(choosePatterns(registry, filters, undefined).map(({ target }) => target)),
+];
+
+it('`systems` are all real systems that were tested; the others run by name alone', () => {
+  expect(chosen('systems').length).toBeGreaterThanOrEqual(16);
+  expect(chosen('systems').filter(({ kind, untested }) => kind !== 'system' || untested !== undefined)).toEqual([]);
+  expect(chosen()).not.toContain(targets.vitess);
+  expect(chosen('vitess')).toEqual([targets.vitess]);
+});
+
+it('doctor tells what is untested, and takes it for no lack of the machine', () => {
+  expect(untestedAmong(registry, 'vitess')).toMatchObject([
+    { never: true, means: expect.stringMatching(/^untested here/) },
+  ]);
+  expect(untestedAmong(registry, 'etcd')).toEqual([]);
+});
+
+it('another image replaces a proxy, and not its back-ends', () => {
+  const [first] = onImage(choosePatterns(registry, ['nginx'], undefined), 'candidate');
+  const nodes = ['n1', 'n2'];
+  expect(nodes.map((node) => first?.target.system?.container(node, nodes, {}).image)).toEqual(['candidate', 'backend']);
+});
+
+it('an image of Debian packages needs no other package manager', () => {
+  expect([targets.etcd, targets.consul, targets.nats].map((target) => hasImageTools(target, '/nowhere'))).toEqual([
+    true,
+    false,
+    false,
+  ]);
+});
+
+it('an image is made anew when its programs change, or the image below it', () => {
+  const plain = { name: 'a', packages: [] };
+  const changes = [
+    {},
+    { go: ['a@v1'] },
+    { conda: ['a=1'] },
+    { wheels: ['a==1'] },
+    { npm: ['a@1'] },
+    { upon: plain },
+    { upon: { ...plain, prepare: 'true' } },
+  ];
+  expect(new Set(changes.map((change) => referenceOf({ ...plain, ...change }))).size).toBe(changes.length);
+});

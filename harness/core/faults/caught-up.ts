@@ -1,0 +1,26 @@
+/** Whether a node that lost its data has it again: asked of all nodes, and read by the target. */
+
+import type { Target } from '../model/target.ts';
+import type { NodeId } from '../model/types.ts';
+import type { Cluster } from './cluster.ts';
+
+export function caughtUp(
+  { hasCaughtUp }: Pick<Target, 'hasCaughtUp'>,
+  nodes: readonly NodeId[],
+  inspect: Cluster['inspect'],
+): Pick<Cluster, 'hasCaughtUp'> {
+  if (hasCaughtUp === undefined) return {};
+  return {
+    async hasCaughtUp(node) {
+      const own = await inspect(node);
+      const others = await Promise.all(nodes.filter((other) => other !== node).map(inspect));
+      return (
+        own !== undefined &&
+        hasCaughtUp(
+          own.state,
+          others.flatMap((other) => (other ? [other.state] : [])),
+        )
+      );
+    },
+  };
+}

@@ -1,0 +1,52 @@
+import { expect, test } from 'vitest';
+import { fault, swarm } from '../core/faults/fault-plan.ts';
+import { seconds } from '../core/model/define.ts';
+import type { Flaw } from '../core/model/target.ts';
+import { named } from '../suite/suite.fixture.ts';
+import * as notebooks from './notebook.fixture.ts';
+import { replay } from './replay.ts';
+import { circumstancesOf, scenarioOf, seedOf, variantOf } from './run-config.ts';
+
+const { notebook } = notebooks;
+
+test('a variant is the reference, the settings of both variants, and the switches of the flawed one', () => {
+  const flaw: Flaw = {
+    ...(named('reproduced').flaws[0] as Flaw),
+    inDocker: { rate: 9 },
+    switches: { a: 2 },
+  };
+  const target = { ...notebook, reference: { a: 0, b: 0 } };
+  const scenario = { ...scenarioOf(flaw, 'docker', { concurrency: 3 }), settings: { b: 1 } };
+  expect(scenario).toMatchObject({ rate: 9, concurrency: 3, workload: 'adds' });
+  expect(scenarioOf(flaw, 'sim').rate).toBe(200);
+  expect(scenarioOf(flaw, 'sim', { nemesis: 'pause' }).faults).toMatchObject([{ nemesis: 'pause' }]);
+  const keyed = { ...flaw, scenario: { ...flaw.scenario, workloadOptions: { keys: 1 } } };
+  expect(scenarioOf(keyed, 'sim', { rate: 1 }).workloadOptions).toEqual({ keys: 1 });
+  expect(scenarioOf(keyed, 'sim', { workload: 'idle' }).workloadOptions).toEqual({});
+  expect(variantOf(target, flaw, scenario, 'fixed')).toEqual({ a: 0, b: 1 });
+  expect(variantOf(target, flaw, scenario, 'flawed')).toEqual({ a: 2, b: 1 });
+  expect(seedOf(0xffffffff, 2)).toBe(1);
+});
+
+test('a storm has time for its faults, and the history tells how much', () => {
+  const pattern = named('reproduced');
+  const of = (world: 'sim' | 'docker', duration?: number) => {
+    const plan = [swarm(fault('kill', seconds(1)))];
+    const overrides = duration === undefined ? { weather: plan } : { weather: plan, duration };
+    const found = { target: notebook, pattern, flaw: pattern.flaws[0] as Flaw };
+    const { scenario, changed } = circumstancesOf(found, 'fixed', world, overrides);
+    return [scenario.duration, changed?.duration];
+  };
+  expect(of('docker')).toEqual([seconds(20), seconds(20)]);
+  expect(of('docker', seconds(3))).toEqual([seconds(3), seconds(3)]);
+  expect(of('sim')).toEqual([seconds(10), seconds(10)]);
+});
+
+test('a storm that is replayed by its seed lasts as long as it did', async () => {
+  const pattern = named('reproduced');
+  const { run } = await replay({
+    ...{ target: notebook, pattern, flaw: pattern.flaws[0] as Flaw, twin: 'fixed', seed: 1, world: 'sim' },
+    ...{ registries: notebooks, overrides: { weather: [swarm(fault('dark', seconds(1)))] } },
+  });
+  expect(run.history.header.load?.duration).toBe(seconds(10));
+});

@@ -1,0 +1,80 @@
+import { expect, test } from 'vitest';
+import { historyOf, info, ok } from '../../../checkers/lib/history.fixture.ts';
+import { servedAgain } from '../../core/measure/series.ts';
+import { milliseconds } from '../../core/model/define.ts';
+import type { FailurePattern, Flaw } from '../../core/model/target.ts';
+import * as registered from '../../run/notebook.fixture.ts';
+import { notebook, patternOf, patterns } from '../../run/notebook.fixture.ts';
+import { suite } from '../suite.fixture.ts';
+
+/** Of the flawed variant the signal fires as soon as the lights went out for the first time. */
+const flaw: Flaw = {
+  ...(patterns[0].flaws[0] as Flaw),
+  signal: {
+    name: 'dark',
+    quote: 'the lights are out',
+    fires: ({ header, faults: [first] }) =>
+      header.twin === 'fixed' || first === undefined
+        ? undefined
+        : { at: first.from + milliseconds(100), because: 'it is dark' },
+  },
+};
+
+const pattern: FailurePattern = {
+  ...patternOf('documented', flaw),
+  resolution: { quote: 'Turn on the light', about: 'all faults are healed', act: 'heal' },
+  claims: [
+    { id: 'a', quote: 'acknowledged is kept', measure: () => ({ measured: 'it is not', holds: false }) },
+    { id: 'b', quote: 'nobody can tell', measure: () => undefined },
+    {
+      id: 'c',
+      quote: 'both are there',
+      measure: ({ flawed, fixed }) => ({ measured: `${flawed?.header.twin} ${fixed?.header.twin}`, holds: true }),
+    },
+  ],
+};
+
+const registry = { ...registered, targets: { notebook: { ...notebook, patterns: [pattern] } } };
+
+test('the resolution is applied when the signal fires, and its effect and the claims are measured', async () => {
+  const { findings } = await suite([pattern], { registry });
+  const { resolved, flawed, claims, status } = findings[0]?.flaws[0] ?? {};
+  expect(status).toBe('reproduced');
+  const at = flawed?.signal?.at ?? 0;
+  expect(resolved?.at).toBe(at);
+  expect(resolved?.run.history?.header.schedule.length).toBeGreaterThan(0);
+  for (const fault of resolved?.run.history?.header.schedule ?? []) {
+    expect(fault.at + fault.lasts).toBeLessThanOrEqual(at);
+  }
+  expect(flawed?.history?.header.schedule.length).toBeGreaterThan(1);
+  expect(resolved?.took).toBeLessThan(resolved?.without ?? Number.POSITIVE_INFINITY);
+  expect(claims).toEqual([
+    { id: 'a', quote: 'acknowledged is kept', status: 'refuted', measured: 'it is not' },
+    { id: 'b', quote: 'nobody can tell', status: 'unknown' },
+    { id: 'c', quote: 'both are there', status: 'confirmed', measured: 'flawed fixed' },
+  ]);
+});
+
+test('a resolution that is meant for other flaws is not applied', async () => {
+  const other: FailurePattern = {
+    ...pattern,
+    resolution: { quote: 'Knock', about: 'no', act: 'heal', flaws: ['another'] },
+  };
+  const targets = { notebook: { ...notebook, patterns: [other] } };
+  const { findings } = await suite([other], { registry: { ...registered, targets } });
+  const { status, flawed, resolved } = findings[0]?.flaws[0] ?? {};
+  expect(status).toBe('reproduced');
+  expect(flawed?.signal).toBeDefined();
+  expect(resolved).toBeUndefined();
+});
+
+test('clients are served again from when most calls of each second succeed', () => {
+  const calls = (from: number, to: number, make: typeof ok | typeof info) =>
+    Array.from({ length: (to - from) / 10 }, (_, place) => from + 10 * place).map((at) =>
+      make === ok ? ok('read', null, 1, at, at + 5) : info('read', null, at, at + 5),
+    );
+  const operations = [...calls(0, 1000, info), ...calls(1000, 3000, ok)];
+  expect(servedAgain(historyOf({ operations }), milliseconds(500))).toBeGreaterThan(milliseconds(800));
+  expect(servedAgain(historyOf({ operations }), milliseconds(500))).toBeLessThanOrEqual(milliseconds(1000));
+  expect(servedAgain(historyOf({ operations: [...operations, ...calls(3000, 3200, info)] }), 0)).toBeUndefined();
+});

@@ -1,0 +1,76 @@
+/**
+ * What the document says of a pattern, beside what its runs show: does the recommended resolution help, and how fast; and are
+ * its claims right? Neither changes the status: a refuted claim is a finding of its own.
+ */
+
+import { servedAgain } from '../../core/measure/series.ts';
+import type { ClaimFinding, FlawFinding, ResolvedRun, RunResult } from '../../core/model/finding.ts';
+import type { FailurePattern, Resolution } from '../../core/model/target.ts';
+import type { Nanos, ScheduledFault } from '../../core/model/types.ts';
+import { defined } from '../../core/util/defined.ts';
+import type { Planned } from '../workers/task.ts';
+
+/** The flawed run once more, in which the resolution is applied when the signal fires, and stays to the end of the load. */
+export function appliedAt(
+  { resolution }: FailurePattern,
+  flawed: RunResult | undefined,
+): Required<Planned> | undefined {
+  const { signal, history } = flawed ?? {};
+  const duration = history?.header.load?.duration;
+  if (resolution === undefined || signal === undefined || history === undefined || duration === undefined) {
+    return undefined;
+  }
+  if (signal.at >= duration || flawed === undefined) return undefined;
+  if (resolution.flaws?.includes(history.header.flaw ?? '') === false) return undefined;
+  return { seed: flawed.seed, bred: scheduleWith(resolution.act, signal.at, duration, history.header.schedule) };
+}
+
+function scheduleWith(
+  act: Resolution['act'],
+  at: Nanos,
+  duration: Nanos,
+  schedule: readonly ScheduledFault[],
+): readonly ScheduledFault[] {
+  // At the end, so that all others keep the random numbers that they had.
+  if (act !== 'heal')
+    return [...schedule, { nemesis: act.nemesis, options: act.options ?? {}, at, lasts: duration - at }];
+  return schedule
+    .map((fault, stream) => ({ stream, ...fault, lasts: Math.min(fault.lasts, at - fault.at) }))
+    .filter(({ lasts }) => lasts > 0);
+}
+
+/** What the report says of both, made of the runs that it shows. */
+export function documented(
+  pattern: FailurePattern,
+  { flawed, fixed, resolved }: Readonly<Record<'flawed' | 'fixed' | 'resolved', RunResult | undefined>>,
+): Pick<FlawFinding, 'resolved' | 'claims'> {
+  return defined({ resolved: resolvedBy(pattern, flawed, resolved), claims: claimsOf(pattern, flawed, fixed) });
+}
+
+function resolvedBy(
+  pattern: FailurePattern,
+  flawed: RunResult | undefined,
+  run: RunResult | undefined,
+): ResolvedRun | undefined {
+  const at = flawed?.signal?.at;
+  if (run === undefined || at === undefined) return undefined;
+  const recovery = (of: RunResult | undefined): Nanos | undefined => {
+    const recoveredAt = pattern.resolution?.recoveredAt ?? servedAgain;
+    const moment = of?.history === undefined ? undefined : recoveredAt(of.history, at);
+    return moment === undefined ? undefined : moment - at;
+  };
+  return { run, at, ...defined({ took: recovery(run), without: recovery(flawed) }) };
+}
+
+function claimsOf(
+  { claims }: FailurePattern,
+  flawed: RunResult | undefined,
+  fixed: RunResult | undefined,
+): readonly ClaimFinding[] | undefined {
+  const runs = defined({ flawed: flawed?.history, fixed: fixed?.history });
+  return claims?.map(({ id, quote, measure }): ClaimFinding => {
+    const found = measure(runs);
+    if (found === undefined) return { id, quote, status: 'unknown' };
+    return { id, quote, status: found.holds ? 'confirmed' : 'refuted', measured: found.measured };
+  });
+}

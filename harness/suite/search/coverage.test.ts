@@ -1,0 +1,55 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { FailurePattern, Target } from '../../core/model/target.ts';
+import { createStore } from '../../histories/store.ts';
+import * as registry from '../../run/notebook.fixture.ts';
+import { notebook, patterns } from '../../run/notebook.fixture.ts';
+import { runSuite } from '../suite.ts';
+import { addMarks, coverageOf } from './coverage.ts';
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'pitchpole-'));
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+const pattern = patterns.find(({ title }) => title === 'reproduced') as FailurePattern;
+
+const run = async (given: Target, all: readonly FailurePattern[] = [pattern]) => {
+  const target = { ...given, patterns: all };
+  return runSuite({
+    ...{ patterns: [{ target, pattern }], world: 'sim', baseSeed: 7, seeds: 4, workers: 0, version: '0' },
+    ...{ store: createStore(folder, 'run'), registry: { ...registry, targets: { notebook: target } } },
+    ...{ registryUrl: import.meta.url, environment: {} },
+  });
+};
+
+test('a suite counts the runs of the fixed variant that came by each mark, once each, and the flawed one not at all', async () => {
+  const { coverage, findings } = await run({ ...notebook, marks: { restarted: 3, hurried: 1, drowned: 1 } });
+  expect(findings[0]?.flaws[0]?.flawed?.marks).toEqual(['hurried', 'restarted']);
+  expect(coverage).toEqual([
+    {
+      target: 'notebook',
+      marks: [
+        { name: 'restarted', runs: 4, wanted: 3 },
+        { name: 'hurried', runs: 0, wanted: 1 },
+        { name: 'drowned', runs: 0, wanted: 1 },
+      ],
+    },
+  ]);
+});
+
+test('where only some of its patterns were run, nothing is demanded', async () => {
+  expect((await run({ ...notebook, marks: { restarted: 3 } }, patterns)).coverage).toBeUndefined();
+});
+
+test('a target that demands nothing, or of which no fixed variant was run, has no coverage', async () => {
+  expect((await run(notebook)).coverage).toBeUndefined();
+  expect(coverageOf([{ ...notebook, marks: { restarted: 1 } }], [])).toEqual([]);
+});
+
+test('counts add up by name', () => {
+  expect(addMarks({ a: 1, b: 2 }, { b: 3, c: 4 })).toEqual({ a: 1, b: 5, c: 4 });
+});

@@ -1,0 +1,93 @@
+// Which folder may import which. `node lint/layers.mjs` turns this table into Biome overrides and into the table in the
+// architecture guide; `test/layers.test.ts` fails if either is stale.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+
+const parts = ['checkers', 'workloads', 'nemeses'];
+const patternFiles = ['targets/mechanisms/*/patterns.ts', 'targets/mechanisms/*/{patterns,nemeses,workloads,checkers}'];
+
+/**
+ * `folders` are the other folders that a layer may import, and `packages` the modules (any module if omitted).
+ * `seeded` code may not use real clocks, timers or randomness. If two rows match a file, the later one applies.
+ */
+const layers = [
+  { files: ['harness/core'], folders: [], packages: ['pure-rand/**'], seeded: true },
+  { files: ['harness/sim'], folders: ['core'], packages: ['node:v8', 'node:module', 'node:vm'], seeded: true },
+  { files: ['harness/docker'], folders: ['core'], packages: ['node:*', 'dockerode', 'execa', 'esbuild'] },
+  { files: ['harness/process'], folders: ['core', 'sim'], packages: ['node:*'] },
+  { files: ['harness/histories'], folders: ['core'], packages: ['node:*', 'zod'] },
+  { files: ['harness/run'], folders: ['core', 'sim', 'docker'] },
+  { files: ['harness/suite', 'harness/mutate'], folders: ['core', 'sim', 'run', 'suite', 'histories'] },
+  { files: ['checkers'], folders: ['core'], packages: ['pitchpole/*-ts', 'simple-statistics'], seeded: true },
+  { files: ['checkers/{porcupine,elle}'], folders: [], packages: [], seeded: false },
+  { files: ['nemeses'], folders: ['core'], packages: [], seeded: true },
+  { files: ['workloads'], folders: ['core', 'checkers'], packages: [], seeded: true },
+  { files: ['reports'], folders: ['core'] },
+  { files: ['targets/mechanisms'], folders: ['core'], packages: [], seeded: true },
+  { files: patternFiles, folders: ['core', ...parts, 'programs'], packages: [], seeded: true },
+  { files: ['targets/compositions'], folders: ['core', ...parts, 'mechanisms'], packages: ['yaml'], seeded: true },
+  {
+    files: ['targets/libraries'],
+    folders: ['core', 'sim', ...parts, 'mechanisms'],
+    packages: ['node:*'],
+    seeded: true,
+  },
+  { files: ['targets/programs'], folders: ['core', 'checkers'], packages: [] },
+  { files: ['targets/systems'], folders: ['core', ...parts, 'mechanisms'] },
+];
+
+const harnessFolders = ['core', 'sim', 'docker', 'process', 'histories', 'run', 'suite', 'mutate'];
+const catalogueFolders = ['targets', 'mechanisms', 'compositions', 'libraries', 'programs', 'systems', 'claims'];
+const allFolders = [...harnessFolders, ...parts, 'reports', ...catalogueFolders, 'cli', 'api'];
+
+const realTime = 'Use the simulated clock and timers (Environment, World): real time makes a run unrepeatable.';
+const deniedGlobals = {
+  Date: realTime,
+  performance: realTime,
+  setTimeout: realTime,
+  setInterval: realTime,
+  setImmediate: realTime,
+  process: 'Deterministic code must not depend on the process that it runs in.',
+  crypto: 'Draw random values from the seed (harness/core/util/random.ts).',
+};
+
+/** The contents of `lint/layers.json`, which `biome.json` extends. */
+export function biomeOverrides() {
+  const overrides = layers.map((layer) => ({
+    includes: [...layer.files.map(globOf), '!**/*.test.ts', '!**/testing/**'],
+    linter: { rules: { style: rulesOf(layer) } },
+  }));
+  return `${JSON.stringify({ root: false, overrides })}\n`;
+}
+
+/** The same rules as a Markdown table. */
+export function markdownTable() {
+  const code = (names) => names.map((name) => `\`${name}\``).join(', ') || 'none';
+  const rows = layers.map(({ files, folders, packages, seeded }) =>
+    [code(files), code(folders), packages ? code(packages) : 'any', seeded ? 'yes' : 'no'].join(' | '),
+  );
+  const lines = ['Code in | Folders it may import | Modules it may import | Deterministic', '--- | --- | --- | ---'];
+  return [...lines, ...rows].map((line) => `| ${line} |\n`).join('');
+}
+
+function globOf(path) {
+  return path.endsWith('.ts') ? path : `${path}/**/*.ts`;
+}
+
+function rulesOf({ files, folders, packages, seeded }) {
+  const modules = packages
+    ? ['**', '!./**', '!../**', ...packages.flatMap((name) => [`!${name}`, `!${name}/*`])]
+    : ['dockerode', 'execa'];
+  const forbidden = allFolders.filter((name) => !folders.includes(name)).map((name) => `../**/${name}/**`);
+  const message = `${files[0]} may not import this. See the table in lint/layers.mjs.`;
+  return {
+    noRestrictedImports: { level: 'error', options: { patterns: [{ group: [...modules, ...forbidden], message }] } },
+    noRestrictedGlobals: seeded ? { level: 'error', options: { deniedGlobals } } : 'off',
+  };
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  writeFileSync(new URL('layers.json', import.meta.url), biomeOverrides());
+  const page = new URL('../docs/architecture.md', import.meta.url);
+  writeFileSync(page, readFileSync(page, 'utf8').replace(/^\| Code in \|.*\n(\|.*\n)+/m, markdownTable));
+}

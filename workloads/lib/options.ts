@@ -1,0 +1,4 @@
+/** How workloads read their options. */
+import { optionReaders } from '../../harness/core/util/options.ts';
+
+export const { numberOption, stringOption, choiceOption, booleanOption, refuse } = optionReaders('workload');

@@ -1,4 +1,0 @@
-/** How workloads read their options. */
-import { optionReaders } from '../harness/core/options.ts';
-
-export const { numberOption, stringOption, choiceOption, booleanOption, refuse } = optionReaders('workload');
