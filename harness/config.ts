@@ -46,6 +46,7 @@ export interface Config {
   readonly lastFailed?: boolean;
   readonly results?: string;
   readonly image?: string;
+  readonly offline?: boolean;
   readonly against?: string;
   /** Failures that are known, and no news until a day. */
   readonly knownFailures?: readonly KnownFailure[];

@@ -57,6 +57,12 @@ export const nightRows = {
     fallback: undefined as string | undefined,
     fallbackText: 'none',
   }),
+  offline: row({
+    flags: '--offline',
+    about: 'Never contact an image registry',
+    read: read.yesOrNo,
+    fallback: false,
+  }),
   sabotage: row({
     flags: '--sabotage',
     about:
