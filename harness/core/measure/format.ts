@@ -1,0 +1,36 @@
+/** Formats figures for messages and reports. Independent of the locale, so output is the same on every machine. */
+
+import type { Nanos } from '../model/types.ts';
+
+const notAvailable = 'n/a';
+
+/** Formats a number with thousands separators: `1,782,832`. */
+export function formatCount(count: number): string {
+  if (!Number.isFinite(count)) return notAvailable;
+  return String(count).replace(/\d+/, (whole) => whole.replace(/\B(?=(\d{3})+$)/g, ','));
+}
+
+/**
+ * Formats a share from 0 to 1: `99%`, `12.5%`, `0.04%`. Only 0 gives `0%` and only 1 gives `100%`.
+ * A share of nothing (0 / 0) gives `n/a`.
+ */
+export function percent(share: number): string {
+  if (!Number.isFinite(share)) return notAvailable;
+  const value = 100 * share;
+  if (Math.abs(value) < 1) return `${Number(value.toPrecision(2))}%`;
+  let decimals = 1;
+  while (share !== 1 && decimals < 10 && Number(value.toFixed(decimals)) === 100) decimals++;
+  return `${formatCount(Number(value.toFixed(decimals)))}%`;
+}
+
+/** Formats a duration in nanoseconds: `250 µs`, `1.5 ms`, `82 ms`, `1.25 s`, `90 s`. */
+export function formatDuration(duration: Nanos): string {
+  if (!Number.isFinite(duration)) return notAvailable;
+  const size = Math.abs(duration);
+  const scaled = (unit: number, decimals: number): string => formatCount(Number((duration / unit).toFixed(decimals)));
+  if (size === 0) return '0 ms';
+  if (size < 999.5) return `${scaled(1, 0)} ns`;
+  if (size < 999.5e3) return `${scaled(1e3, 0)} µs`;
+  if (size < 999.5e6) return `${scaled(1e6, size < 10e6 ? 1 : 0)} ms`;
+  return `${scaled(1e9, 2)} s`;
+}
