@@ -1,23 +1,37 @@
-/**
- * Verdicts and how they add up. Three-valued, as in Jepsen: `unknown` is an honest answer, never a pass.
- */
+/** Checkers and their verdicts. A verdict has three values, as in Jepsen; `unknown` never counts as a pass. */
 import { defined } from '../util/defined.ts';
 import type { History, HistoryHeader, Json, Nanos, Operation } from './types.ts';
 
 export type Validity = 'valid' | 'unknown' | 'invalid';
 
-/** One thing that must not happen, with the operations that prove it. */
+/** A violation that a checker found, with the operations that prove it. */
 export interface Anomaly {
-  /** From the literature where it has a name there: `nonlinearizable`, `stale-read`, `lost-write`, `split-brain`. */
+  /** The standard name, if the literature has one: `nonlinearizable`, `stale-read`, `lost-write`, `split-brain`. */
   readonly name: string;
-  /** One sentence with the values: what happened, and why it may not. */
+  /**
+   * The explanation for a person: the facts, then the limit. Reports print it as it is and never parse it, so write times as
+   * `1.547 s` and call the history's processes "client 3", as the timeline does.
+   */
   readonly because: string;
   /** Indices into the history's operations. */
   readonly operations: readonly number[];
-  /** When it happened, where a moment can be named. */
+  /**
+   * The keys that the anomaly is about, spelled as in the operations: `Operation.key`, or the key of a transaction's step.
+   * Reports show only the steps on these keys when a transaction is too long to draw. Default: the keys of `operations`.
+   * @example keys: ['k2']
+   */
+  readonly keys?: readonly Json[];
+  /**
+   * The values that prove the anomaly, exactly as they appear in the operations' inputs and outputs: the lost element, the
+   * duplicated message, the ID of the offending row. Reports use them to pick the relevant writes and the relevant part of
+   * a long read ("57 values, without 132"). Leave out counts, times and limits. Default: the inputs of `operations`.
+   * @example values: [132]
+   */
+  readonly values?: readonly Json[];
+  /** When it happened, if there is a single moment. */
   readonly at?: Nanos;
   readonly counterexample?: Counterexample;
-  /** Transactions of which each had to come before the next, and the last before the first (Adya 1999). */
+  /** A dependency cycle: each transaction must precede the next, and the last must precede the first (Adya 1999). */
   readonly cycle?: readonly CycleStep[];
 }
 
@@ -25,24 +39,24 @@ export interface CycleStep {
   /** Indices into the history's operations. */
   readonly from: number;
   readonly to: number;
-  /** Adya's dependency (`ww`, `wr`, `rw`), or the order that clients saw (`process`, `realtime`). */
+  /** Adya's dependency (`ww`, `wr`, `rw`), or an order that clients observed (`process`, `realtime`). */
   readonly type: string;
-  /** Why `from` came first, in one sentence in which operation 3 is `T3`. */
+  /** Why `from` precedes `to`, in one sentence that calls operation 3 `T3`. */
   readonly because: string;
 }
 
 /**
- * The longest partial linearization, and the operation that cannot come next (Wing & Gong 1993; Lowe 2017).
- * Operations are named by their index in the history.
+ * The longest partial linearization, and the operations that cannot come next (Wing & Gong 1993; Lowe 2017).
+ * Operations are identified by their index in the history.
  */
 export interface Counterexample {
   readonly key?: string;
   readonly model: string;
-  /** In the order found; `state` is what the object held after it, as text. */
+  /** The linearized operations in order. `state` describes the object after each one. */
   readonly stations: readonly { readonly operation: number; readonly state: string }[];
-  /** State before the blocked operation. */
+  /** The state before the blocked operations. */
   readonly state: string;
-  /** Operations that had to come next and could not, each with the reason. */
+  /** The operations that had to come next but could not, each with the reason. */
   readonly blocked: readonly { readonly operation: number; readonly why: string }[];
 }
 
@@ -50,19 +64,19 @@ export interface Verdict {
   readonly checker: string;
   readonly valid: Validity;
   readonly anomalies: readonly Anomaly[];
-  /** One line for a person: what was checked and what came out, with the counts. */
+  /** One line for a person: what was checked and the result, with counts. */
   readonly summary: string;
-  /** What the checker measured, for tables and plots. */
+  /** The checker's measurements, for tables and plots. */
   readonly details?: Json;
-  /** It had no say in this run, for the reason in `summary`, and the others judge it. */
+  /** The check was skipped for the reason in `summary`. The other checkers decide the run's result. */
   readonly abstained?: true;
-  /** It is a measurement: its summary is told with every result. */
+  /** The summary is a measurement and is printed with every result. */
   readonly measured?: true;
-  /** Where a failure runs through states: the report draws them. */
+  /** The stages of a failure that develops in steps. The report draws them. */
   readonly stages?: Stages;
 }
 
-/** The states of a failure in the order of its chain, and those of the recovery. One that was not reached has no time. */
+/** The stages of a failure and of its recovery, in order. A stage that was not reached has no time. */
 export interface Stages {
   readonly failure: readonly Stage[];
   readonly recovery: readonly Stage[];
@@ -76,21 +90,23 @@ export interface Stage {
 
 export interface Checker {
   readonly name: string;
+  /** Checks a finished history. Must not depend on anything else, so that a stored history gets the same verdict. */
   check(history: History): Verdict;
-  /** Begins to look on while the run goes on; absent where only a whole history can be judged. */
+  /** Starts checking while the run is in progress. Omit it if the checker needs the whole history. */
   watch?(header: HistoryHeader): Watch | undefined;
 }
 
 /**
- * Told of each operation as it happens. Both answer with one sentence once what has happened is convicted, whatever comes: at
- * the event after it, since what happens at one moment is concurrent. It may be less strict than `check`, and never more.
+ * An online checker, notified of every call and return. Each method returns a one-sentence explanation once a violation is
+ * certain, whatever happens later. That is at the next event, because events with the same timestamp are concurrent.
+ * A watch may miss violations that `check` finds, but must never report one that `check` would not.
  */
 export interface Watch {
   called(operation: Operation): string | undefined;
   returned(operation: Operation): string | undefined;
 }
 
-/** invalid > unknown > valid: one broken guarantee is enough, and doubt outweighs a pass. */
+/** The worst of several results: `invalid`, then `unknown`, then `valid`. */
 export function worst(validities: Iterable<Validity>): Validity {
   let result: Validity = 'valid';
   for (const validity of validities) {
@@ -100,32 +116,37 @@ export function worst(validities: Iterable<Validity>): Validity {
   return result;
 }
 
-/** What checkers come to together. Where none of them had a say, nothing is known of the run. */
+/** The combined result of several checkers. It is `unknown` if all of them were skipped. */
 export const together = (verdicts: readonly Verdict[]): Validity =>
   verdicts.length > 0 && verdicts.every(({ abstained }) => abstained)
     ? 'unknown'
     : worst(verdicts.map((verdict) => verdict.valid));
 
+/** A passing verdict. */
 export const valid = (checker: string, summary: string, details?: Json): Verdict =>
   verdict(checker, 'valid', [], summary, details);
 
+/** An inconclusive verdict. `summary` gives the reason. */
 export const unknown = (checker: string, summary: string, details?: Json): Verdict =>
   verdict(checker, 'unknown', [], summary, details);
 
+/** A failing verdict. */
 export const invalid = (checker: string, anomalies: readonly Anomaly[], summary: string, details?: Json): Verdict =>
   verdict(checker, 'invalid', anomalies, summary, details);
 
+/** The verdict of a checker that does not apply to this run. `why` is printed after "<checker> was ": `skipped: no faults`. */
 export const abstained = (checker: string, why: string): Verdict => ({ ...valid(checker, why), abstained: true });
 
+/** Marks a verdict as a measurement, so that its summary is printed with every result. */
 export const measured = (verdict: Verdict): Verdict => ({ ...verdict, measured: true });
 
-/** What was measured, a line each. */
+/** The summaries of all measurements. */
 export const measuresOf = (verdicts: readonly Verdict[]): readonly string[] =>
-  verdicts.filter((one) => one.measured).map(({ summary }) => summary);
+  verdicts.filter(({ measured }) => measured).map(({ summary }) => summary);
 
-/** Who had no say, and why: a sentence each, without a full stop. */
+/** One sentence per skipped checker, without a full stop. */
 export const abstentionsOf = (verdicts: readonly Verdict[]): readonly string[] =>
-  verdicts.filter((one) => one.abstained).map(({ checker, summary }) => `${checker} was ${summary}`);
+  verdicts.filter(({ abstained }) => abstained).map(({ checker, summary }) => `${checker} was ${summary}`);
 
 function verdict(
   checker: string,
