@@ -59,8 +59,10 @@ function createFront(environment: Environment, settings: Settings): Node {
     };
     const message = (id: number): Json => ({ type: 'call', id, name, batch, leftMs: settings.attemptMs });
     calls.ask(store, message, settings.attemptMs * 1e6, (answer) => {
-      if (answer === undefined && left > 0) send(items, settings.namesBatches ? name : nameOf(), left - 1);
-      else if (answer === undefined) answerAll({ lost: 'the store did not answer' });
+      // An error is no more final than a timeout: an earlier attempt or a duplicate may still be stored.
+      const isUndecided = answer === undefined || field(answer, 'outcome') !== 'ok';
+      if (isUndecided && left > 0) send(items, settings.namesBatches ? name : nameOf(), left - 1);
+      else if (isUndecided) answerAll({ lost: 'the store did not answer' });
       else if (field(answer, 'refused') !== true) answerAll({ stored: true });
       else if (items.length === 1 || !settings.halvesRefused) answerAll({ error: 'refused by the store' });
       else {

@@ -137,19 +137,25 @@ export function createShard(
     }
   };
 
+  /**
+   * Requests that arrived before the journal was open. They wait, because `elsewhere` promises that a request will never take effect. Only
+   * a journal record keeps that promise if a duplicate arrives later, possibly after another restart.
+   */
+  const deferred: (readonly [from: NodeId, message: Message])[] = [];
+
   return {
     start() {
       const opened = open(disk, 'commands', () => {
         journal = opened.journal;
         report();
+        for (const [from, message] of deferred.splice(0)) hear(from, message);
       });
       for (const command of opened.records) apply(command as unknown as Command);
     },
     onMessage(from, body) {
       const message = body as unknown as Message;
       if (journal !== undefined) hear(from, message);
-      // It has just started, and will serve in a moment: the router is to ask again.
-      else if (message.kind === 'request') send(from, { kind: 'answer', id: message.id, body: { elsewhere: true } });
+      else if (message.kind === 'request') deferred.push([from, message]);
     },
     onRequest() {},
     inspect: () => ({ role: 'shard', slots: slots.filter(({ owned }) => owned).length }),

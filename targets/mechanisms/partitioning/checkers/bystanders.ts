@@ -32,6 +32,7 @@ export const bystanders = ({ withinMs, fromMs, atLeast }: BystandersOptions): Ch
           phase !== 'final' &&
           !isDisturbed(history, { from: calledAt, to: returnedAt }, { after: 2_000_000_000 }),
       );
+      if (asked.length === 0) return [];
       const slow = asked.filter(
         ({ completion, calledAt, returnedAt = history.endedAt }) =>
           isRefused(completion) || returnedAt - calledAt > withinMs * 1e6,

@@ -24,6 +24,7 @@ export const promptQueries = ({ withinMs, fromMs }: PromptQueriesOptions): Check
       const asked = operations.filter(
         ({ action, calledAt, phase }) => action === 'read' && calledAt >= at && phase !== 'final',
       );
+      if (asked.length === 0) return [];
       const slow = asked.filter((query) => !answeredWithin(withinMs)(query));
       return [
         {

@@ -2,7 +2,7 @@
 
 import type { Json } from '../../../../harness/core/model/types.ts';
 import { field } from '../../parts/fields.ts';
-import { allSent, appendsOf, areAlike, goTo, timerOf } from '../../parts/rules.ts';
+import { allSent, appendsOf, goTo, timerOf } from '../../parts/rules.ts';
 import type { Request } from '../messages.ts';
 import type { RowAction } from '../versions.ts';
 import type { RowRules } from './rows.ts';
@@ -18,15 +18,8 @@ export function serving({ demand, settings, owners, taken, given }: Context, row
     const answers = allSent(move, 'answer');
     if (cause.kind === 'start') rows.started(node);
     isOpen ||= timerOf(move, 'report') !== undefined;
-    if (!isOpen)
-      return demand(
-        areAlike(
-          answers.map(({ body }) => body.body),
-          heard?.kind === 'request' ? [{ elsewhere: true }] : [],
-        ),
-        'a shard that starts has routers ask again',
-      );
     if (heard?.kind === 'request' && !asked.has(`${peer} ${heard.id}`)) asked.set(`${peer} ${heard.id}`, heard.request);
+    if (!isOpen) return demand(answers.length === 0, 'a shard must not respond before its journal is open');
     const cost = timerOf(move, 'worker 0');
     if (heard !== undefined && cost !== undefined)
       demand(
