@@ -1,0 +1,4 @@
+services:
+  api: { image: example/api }
+  metrics: { image: example/metrics, profiles: [monitoring] }
+  shell: { image: example/shell, profiles: [tools] }

@@ -1,0 +1,3 @@
+services:
+  cache:
+    mem_limit: $SIZE

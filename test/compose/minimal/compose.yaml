@@ -1,0 +1,3 @@
+services:
+  node:
+    image: example/node:1

@@ -1,0 +1,5 @@
+services:
+  api: { image: example/api:1 }
+---
+services:
+  api: { image: example/api:2 }

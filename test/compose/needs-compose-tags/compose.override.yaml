@@ -1,0 +1,4 @@
+services:
+  api:
+    ports: !override ["9090:90"]
+    environment: !reset {}

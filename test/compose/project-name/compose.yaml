@@ -1,0 +1,5 @@
+name: overridden
+services:
+  node:
+    build: .
+    environment: { PROJECT: $COMPOSE_PROJECT_NAME }

@@ -1,0 +1,5 @@
+name: cluster
+services:
+  db:
+    env_file: cluster/db.env
+    deploy: { replicas: 3 }

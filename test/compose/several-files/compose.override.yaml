@@ -1,0 +1,2 @@
+services:
+  unused: { image: example/unused }
