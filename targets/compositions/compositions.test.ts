@@ -9,7 +9,7 @@ import { asWritten, template as first } from './replicated-partition/template.ts
 
 for (const target of Object.values(compositions)) provePatterns(target, [1, 2]);
 
-test('the cascade follows the diagram, but for the two arrows that need a leader before the heal', async () => {
+test('the cascade follows the diagram, except for the two transitions that need a leader before the heal', async () => {
   const measured = Object.entries(await measureClaims(compositions.cascade, 'no-prevention', 'flawed'));
   const others = measured.filter(([, found]) => found?.holds !== true).map(([id, found]) => [id, found?.holds]);
   expect(others).toEqual([
@@ -19,12 +19,12 @@ test('the cascade follows the diagram, but for the two arrows that need a leader
 });
 
 describe('templates', () => {
-  const document = new URL('../../../shared/spec/mechanism-specifications.md', import.meta.url);
-  test.skipIf(!existsSync(document))('are those of the document, letter for letter', () => {
-    for (const text of [first, second]) expect(readFileSync(document, 'utf8')).toContain(`yaml\n${text}\`\`\``);
+  const specification = new URL('../../../shared/spec/mechanism-specifications.md', import.meta.url);
+  test.skipIf(!existsSync(specification))('match the specification exactly', () => {
+    for (const text of [first, second]) expect(readFileSync(specification, 'utf8')).toContain(`yaml\n${text}\`\`\``);
   });
 
-  test('come to the settings that they name', () => {
+  test('map to the expected settings', () => {
     expect(asWritten).toMatchObject({ slots: 16, replicas: 3, mode: 'async', electionTimeoutMs: 150, heartbeatMs: 50 });
     expect(asCorrected).toMatchObject({
       browserMs: 60_000,
@@ -35,9 +35,9 @@ describe('templates', () => {
     });
   });
 
-  test('are refused where a line is no YAML, or means nothing', () => {
+  test('are rejected if a line is invalid YAML or has an unknown key or value', () => {
     expect(() => settingsOfTemplate(second, {})).toThrow(/line 5/);
     expect(() => settingsOfTemplate(first, {})).toThrow('Partitioning has no setting `partitions`.');
-    expect(() => amountOf('resetMs')('3 weeks')).toThrow('is no amount');
+    expect(() => amountOf('resetMs')('3 weeks')).toThrow('is not a valid amount');
   });
 });

@@ -1,4 +1,7 @@
-/** What the document builds out of mechanisms, by name: five valid compositions, three invalid ones, two templates, and the cascade. */
+/**
+ * The systems that the specification composes from mechanisms: five valid compositions, three invalid ones, two
+ * templates and the cascade.
+ */
 import { cachedService } from './cached-service/patterns.ts';
 import { cascade } from './cascade/patterns.ts';
 import { configStore } from './config-store/patterns.ts';

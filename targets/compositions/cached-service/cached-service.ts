@@ -1,4 +1,4 @@
-/** Template 2 (P11 + P9 + P15): the nodes of `resilient-cache` behind one rate limit for all fronts. */
+/** Template 2 (P11 + P9 + P15): the nodes of `resilient-cache` behind one rate limit that all fronts share. */
 
 import type { NodeFactory } from '../../../harness/core/model/node.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';

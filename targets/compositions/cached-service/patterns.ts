@@ -1,4 +1,4 @@
-/** Template 2 as a target, with the times and the limits that it names. */
+/** The `cached-service` target: Template 2, with the durations and limits that the template specifies. */
 
 import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
@@ -13,24 +13,24 @@ import { field, numberField } from '../../mechanisms/parts/fields.ts';
 import { notesOf } from '../../mechanisms/parts/notes.ts';
 import { usual } from '../../mechanisms/parts/scenario.ts';
 import { callsBetween } from '../checkers/figures.ts';
-import { freshInCalm, inTime } from '../checkers/promises.ts';
+import { freshWithoutFaults, latencyTarget } from '../checkers/timing.ts';
 import { cachedServiceNode, reference } from './cached-service.ts';
 import { claims } from './patterns/claims.ts';
 import { asCorrected } from './template.ts';
 
-const figure = (name: string): number => numberField(asCorrected, name, 0);
+const templateValue = (name: string): number => numberField(asCorrected, name, 0);
 
-/** When the breakers have had the time to open, no query reaches the store until it is well. */
-const leftAlone = onlyAsPlanned(
+/** Checks that once the breakers have had time to open, almost no queries reach the store until it recovers. */
+const storeProtected = onlyAsPlanned(
   unlessTooBusy(
     breaches({
       name: 'left-alone',
       anomaly: 'unprotected-store',
-      what: 'outages of the store',
+      what: 'store outages',
       cases: (history) =>
         history.faults.map(({ from, until = history.endedAt }) => {
           const { length } = notesOf(history, 'cache: load').filter(({ at }) => at > from + seconds(3) && at < until);
-          const breach = `${length} more queries reached the store when it had answered none in time for 3 s.`;
+          const breach = `Unprotected store: ${length} queries reached the store more than 3 s into its outage (limit: 10).`;
           return { at: until, breach: length > 10 ? breach : undefined };
         }),
     }),
@@ -50,10 +50,10 @@ const outage: Scenario = {
   ],
   checkers: [
     crashes(),
-    leftAlone,
-    inTime({
+    storeProtected,
+    latencyTarget({
       anomaly: 'stuck-open',
-      when: 'When the circuits had been open for their time',
+      when: "After the breakers' timeout had passed",
       withinMs: 300,
       atLeast: 0.7,
       calls: (history) => callsBetween(history, seconds(35.5)),
@@ -61,12 +61,15 @@ const outage: Scenario = {
   ],
 };
 
-/** A twenty-fifth of the template's: containers on a small machine do not carry the whole. `pitchpole claims` tries that. */
-const smallLimit = { rate: figure('rate') / 25, burst: figure('burst') / 25, share: 2 };
+/**
+ * 1/25 of the template's limit, which is all that containers on a small machine can carry. `pitchpole claims` tests the
+ * full limit.
+ */
+const smallLimit = { rate: templateValue('rate') / 25, burst: templateValue('burst') / 25, share: 2 };
 
 const storeOutage = definePattern({
   id: 'cached-service/store-outage',
-  title: 'Template 2 while its store is out',
+  title: 'Template 2 during a store outage',
   card: {
     section: 'Implementation Templates, Template 2: Cached Service',
     symptoms: 'Backend latency spikes, cache miss rate increases',
@@ -77,7 +80,7 @@ const storeOutage = definePattern({
   flaws: [
     defineFlaw({
       name: 'no-breaker',
-      about: 'the template without its circuit breaker: every miss goes to a store that cannot answer',
+      about: 'the circuit breaker is removed, so every miss goes to the overloaded store',
       switches: { hasBreaker: false },
       expect: ['unprotected-store'],
       scenario: outage,
@@ -86,8 +89,7 @@ const storeOutage = definePattern({
   controls: [
     {
       name: 'old-values',
-      about:
-        'a write reaches the readers of another front after the lifetimes of CDN and browser, six minutes, and no later',
+      about: 'a write becomes visible at another front within the CDN and browser TTLs, six minutes in total',
       scenario: {
         ...usual,
         workload: 'register',
@@ -95,26 +97,26 @@ const storeOutage = definePattern({
           readShare: 0.96,
           keys: 4,
           operationsPerKey: 100_000,
-          staleWithinMs: figure('browserMs') + figure('edgeMs') + figure('ttlMs'),
+          staleWithinMs: templateValue('browserMs') + templateValue('edgeMs') + templateValue('ttlMs'),
         },
         rate: 0.4,
         duration: seconds(900),
         observeEvery: seconds(30),
         faults: [],
-        checkers: [crashes(), freshInCalm(figure('browserMs') + figure('edgeMs') + 1000, 0)],
+        checkers: [crashes(), freshWithoutFaults(templateValue('browserMs') + templateValue('edgeMs') + 1000, 0)],
       },
-      // A hundredth of all times.
+      // All durations are scaled to 1/100.
       inDocker: {
         rate: 30,
         duration: seconds(9),
         observeEvery: usual.observeEvery,
         settings: { browserMs: 600, edgeMs: 3000 },
-        checkers: [crashes(), freshInCalm(4600, 0)],
+        checkers: [crashes(), freshWithoutFaults(4600, 0)],
       },
     },
     {
       name: 'flood',
-      about: 'more requests come than burst and rate allow, and the two fronts together admit no more than that',
+      about: 'under overload, the two fronts together admit no more than the rate and burst allow',
       scenario: {
         ...usual,
         workload: 'calls',

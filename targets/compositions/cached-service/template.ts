@@ -1,4 +1,4 @@
-/** The document's Template 2, and what each of its lines sets. */
+/** Template 2 of the specification, and the setting that each of its lines maps to. */
 
 import type { Json } from '../../../harness/core/model/types.ts';
 import { field } from '../../mechanisms/parts/fields.ts';
@@ -23,10 +23,10 @@ export const template = `components:
       burst: 2000
 `;
 
-/** As it is written it is no YAML: two keys in one line need braces. */
+/** The template is not valid YAML as written: two keys on one line need braces. */
 const corrected = template.replace(/- (l\d: .*)/g, '- {$1}');
 
-/** The tiers of `cache`, from the client inwards. */
+/** The TTL settings of the `cache` tiers, from the client inwards. */
 const lifetimes = ['browserMs', 'edgeMs', 'ttlMs'];
 
 export const asCorrected = settingsOfTemplate(corrected, {

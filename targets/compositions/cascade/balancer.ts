@@ -1,4 +1,4 @@
-/** The gateway's way to the replicas: the health checks and the choice of `proxy`, and a circuit breaker for each replica. */
+/** The gateway's load balancer: the health checks and routing of `proxy`, plus one circuit breaker per replica. */
 
 import type { Environment } from '../../../harness/core/model/node.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
@@ -15,15 +15,15 @@ export type Read =
   | { readonly outcome: 'rejected' | 'circuit open' | 'no replica' };
 
 export interface Balancer {
-  /** Asks every replica for its table; `seen` is told of each that has one. */
-  check(seen: (table: Json) => void): void;
+  /** Requests the table from every replica, and calls `onTable` for each replica that returns one. */
+  check(onTable: (table: Json) => void): void;
   read(key: string, done: (read: Read) => void): void;
   inspect(): { readonly reads: readonly number[]; readonly up: number; readonly openCircuits: number };
 }
 
 const patience = 1_500_000_000;
 
-/** @param settings are looked at each time */
+/** @param settings read on every call, because an operator can change them during a run */
 export function createBalancer(environment: Environment, calls: Calls<Json>, settings: Settings): Balancer {
   const { clock, random, note } = environment;
   const backends = createBackends(environment, {
@@ -44,7 +44,7 @@ export function createBalancer(environment: Environment, calls: Calls<Json>, set
   );
 
   return {
-    check(seen) {
+    check(onTable) {
       for (const breaker of breakers.values()) breaker.wake(clock.monotonic());
       for (const backend of backends.all)
         calls.ask(
@@ -53,7 +53,7 @@ export function createBalancer(environment: Environment, calls: Calls<Json>, set
           patience,
           (table = null) => {
             backends.checked(backend, table !== null);
-            if (table !== null) seen(table);
+            if (table !== null) onTable(table);
           },
         );
     },
@@ -72,7 +72,7 @@ export function createBalancer(environment: Environment, calls: Calls<Json>, set
         (table) => {
           const now = clock.monotonic();
           backend.requests--;
-          // A replica that says at once that it is behind is a matter for the health checks.
+          // A replica that promptly reports that it lags is left to the health checks.
           breaker.record(
             admitted,
             table === null ? 'ignored' : { failed: table === undefined, slow: now - since > settings.slowCallMs * 1e6 },

@@ -1,6 +1,7 @@
 /**
- * The system of the document's "Mechanism Failure Cascade Analysis". Consensus (P5) decides each version of a small table, replication
- * (P2) brings it to the nodes that answer reads, and a gateway has a cache (P11), a load balancer (P12) and circuit breakers (P9).
+ * The system in the specification's "Mechanism Failure Cascade Analysis". Consensus (P5) decides each version of a
+ * small table, and replication (P2) distributes it to the nodes that serve reads. A gateway adds a cache (P11), a load
+ * balancer (P12) and circuit breakers (P9).
  */
 
 import type { NodeFactory } from '../../../harness/core/model/node.ts';
@@ -41,7 +42,7 @@ const createBackend: NodeFactory = (environment, variant) => {
           else reads.submit(settings.readMs * 1e6, () => answer(table));
         });
       } else {
-        // All are asked, and only who leads answers.
+        // The gateway sends to all nodes, and only the leader responds.
         host.onRequest(body, (result) => field(result, 'ok') === true && answer(field(result, 'value')));
       }
     },

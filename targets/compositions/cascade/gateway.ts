@@ -1,4 +1,4 @@
-/** The gateway: it watches how far the replicas are behind, and serves reads from its cache as long as it trusts them. */
+/** The gateway. It monitors replica lag, and serves reads from its cache while the lag is acceptable. */
 
 import type { NodeFactory } from '../../../harness/core/model/node.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
@@ -10,7 +10,7 @@ import { type Balancer, createBalancer, type Read } from './balancer.ts';
 import { settingsOf } from './settings.ts';
 import { createVersions } from './versions.ts';
 
-/** What it shows of itself. */
+/** The result of the gateway's `inspect`. */
 export type GatewayState = ReturnType<Balancer['inspect']> & {
   readonly undecidedMs: number;
   readonly lagMs: number;
@@ -28,16 +28,16 @@ export const createGateway: NodeFactory = (environment, variant) => {
   const balancer = createBalancer(environment, calls, settings);
   const nowMs = (): number => clock.monotonic() / 1e6;
   let shelf: ReturnType<typeof emptyShelf> | undefined = emptyShelf();
-  /** Who waits for the same miss. */
+  /** The readers waiting for each cache miss, by key. */
   const readers = new Map<string, ((read: Read) => void)[]>();
-  /** Of the replica that is furthest. */
+  /** The newest version seen at any replica. */
   let newest = { version: 0, atMs: nowMs() };
 
   const check = (): void => {
     balancer.check((table) => {
       const version = numberField(table, 'version', 0);
-      const isLevel = settings.lagsByPosition && version >= versions.decided().version;
-      if (version > newest.version || isLevel) newest = { version, atMs: nowMs() };
+      const isCaughtUp = settings.lagsByPosition && version >= versions.decided().version;
+      if (version > newest.version || isCaughtUp) newest = { version, atMs: nowMs() };
     });
     const isTrusted = settings.keepsCache || nowMs() - newest.atMs <= settings.mostLagMs;
     shelf = isTrusted ? (shelf ?? emptyShelf()) : undefined;
@@ -51,7 +51,7 @@ export const createGateway: NodeFactory = (environment, variant) => {
     balancer.read(key, (read) => {
       readers.delete(key);
       if (read.outcome === 'ok') shelf?.put(key, { value: read.value, since, expires: since + settings.ttlMs });
-      for (const each of all) each(read);
+      for (const reader of all) reader(read);
     });
   };
 

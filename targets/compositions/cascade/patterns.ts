@@ -1,4 +1,4 @@
-/** The cascade as a target: one scenario, run without any prevention, with each alone, and with all. */
+/** The `cascade` target: one scenario, run with no safeguards, with each safeguard alone, and with all of them. */
 
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import {
@@ -14,7 +14,7 @@ import type { JsonObject, VariantSettings } from '../../../harness/core/model/ty
 import { apart } from '../../../nemeses/network/grudge.ts';
 import { askOnce, callCompletion } from '../../mechanisms/parts/clients.ts';
 import { field } from '../../mechanisms/parts/fields.ts';
-import { freshInCalm } from '../checkers/promises.ts';
+import { freshWithoutFaults } from '../checkers/timing.ts';
 import { allAs, numbered, withRole } from '../parts/host.ts';
 import { cascadeNode } from './cascade.ts';
 import { stopsAt } from './checkers/chain.ts';
@@ -24,7 +24,7 @@ import { reference } from './settings.ts';
 
 const split = defineNemesis({
   name: 'split',
-  about: 'cuts the first node off from all others of its role: the same split on every seed',
+  about: 'isolates the first node from the other nodes of its role, giving the same split on every seed',
   needs: ['cut'],
   options: [],
   async inject({ cluster, record, inflict, skip }) {
@@ -42,8 +42,11 @@ const split = defineNemesis({
 
 const none = { voters: 2, lagsByPosition: false, keepsCache: false, spreadsHotKeys: false, sheds: false } as const;
 
-/** The split at `from` seconds, and then the diagram's recovery: traffic is shifted, the cache is filled, and the network comes last. */
-function course(from: number, recovery: number): Pick<Scenario, 'faults' | 'duration'> {
+/**
+ * Splits the network at `from` seconds, then follows the diagram's recovery: shift traffic, refill the cache, and heal
+ * the network last.
+ */
+function timeline(from: number, recovery: number): Pick<Scenario, 'faults' | 'duration'> {
   const operator = (after: number, change: JsonObject): FaultRule => ({
     nemesis: 'operator',
     options: { role: 'gateway', command: { change } },
@@ -63,7 +66,8 @@ function course(from: number, recovery: number): Pick<Scenario, 'faults' | 'dura
 const stoppingAt = (state: FailureState, settings: VariantSettings): Pick<Control, 'scenario' | 'inDocker'> => ({
   scenario: {
     workload: 'register',
-    // One replica cannot serve the hot key alone, and two can serve all. During a fault any value will do that was ever written.
+    // One replica cannot serve the hot key alone, but two can serve the whole load. During a fault, any value that was
+    // ever written is acceptable.
     workloadOptions: {
       keys: 6,
       operationsPerKey: 100_000,
@@ -77,10 +81,10 @@ const stoppingAt = (state: FailureState, settings: VariantSettings): Pick<Contro
     settle: seconds(1),
     observeEvery: milliseconds(200),
     settings: { heartbeatMs: 100, leaseMs: 400, ...settings },
-    ...course(2, 2.5),
-    checkers: [stopsAt(state), freshInCalm(1500, 0), crashes()],
+    ...timeline(2, 2.5),
+    checkers: [stopsAt(state), freshWithoutFaults(1500, 0), crashes()],
   },
-  inDocker: course(3, 7),
+  inDocker: timeline(3, 7),
 });
 
 const only = (prevention: keyof typeof none, name: string, state: FailureState, about: string): Control => ({
@@ -106,7 +110,7 @@ const networkSplit = definePattern({
   flaws: [
     defineFlaw({
       name: 'no-prevention',
-      about: 'none of the five preventions',
+      about: 'all five safeguards are disabled',
       switches: none,
       expect: ['cascade'],
       ...stoppingAt('PartitionFailure', {}),
@@ -117,17 +121,17 @@ const networkSplit = definePattern({
       'voters',
       'odd-quorum',
       'PartitionFailure',
-      'three voters in place of two: one side of the split has a majority',
+      'three voters instead of two, so one side of the split has a majority',
     ),
     only(
       'lagsByPosition',
       'lag-by-position',
       'ConsensusLoss',
-      'lag is what a replica lacks, and not the age of what it has',
+      'lag is measured by missing versions instead of by the age of the newest one',
     ),
     only('keepsCache', 'keep-the-cache', 'ReplicationLag', 'the cache is kept while replicas lag'),
-    only('spreadsHotKeys', 'spread-hot-keys', 'CacheInvalidation', 'every replica answers for the hot key'),
-    only('sheds', 'shed-load', 'LoadImbalance', 'no replica is given more than it can answer in time'),
+    only('spreadsHotKeys', 'spread-hot-keys', 'CacheInvalidation', 'every replica serves the hot key'),
+    only('sheds', 'shed-load', 'LoadImbalance', 'no replica is sent more reads than it can serve in time'),
   ],
 });
 

@@ -1,26 +1,28 @@
-/** The settings of the system that the cascade runs through. The last five are its preventions, in the order of the chain. */
+/**
+ * The settings of the cascade system. The last five are its safeguards, in the order of the states that they prevent.
+ */
 
 import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
 import type { VariantSettings } from '../../../harness/core/model/types.ts';
 
 export const reference = {
-  /** A new version is decided so often, with or without writes: its age at the replicas is their lag. */
+  /** The interval between versions, with or without writes. The age of the newest version measures replica lag. */
   versionMs: 250,
   mostLagMs: 3000,
   ttlMs: 500,
-  /** What a read costs a replica, and from when on the breaker holds it for slow. */
+  /** The service time of a read at a replica, and the latency above which the breaker counts a call as slow. */
   readMs: 25,
   slowCallMs: 460,
 
   /** 2f+1, so that one side of a split has a majority. */
   voters: 3,
-  /** A replica that has all that was decided has no lag, however long ago that was. */
+  /** Measures lag by position: a replica that has every decided version has no lag, however old that version is. */
   lagsByPosition: true,
-  /** The cache is used however far the replicas are behind. */
+  /** Keeps using the cache regardless of replica lag. */
   keepsCache: true,
-  /** A read goes to the replica that has least to do, and not to the one that its key belongs to. */
+  /** Routes a read to the least loaded replica instead of the replica that owns its key. */
   spreadsHotKeys: true,
-  /** No replica is given more reads than it can answer in time. */
+  /** Sheds the reads that a replica could not serve in time. */
   sheds: true,
 } as const;
 

@@ -1,4 +1,4 @@
-/** The gateway's writes: each version of the table is decided by consensus, and then given to replication. */
+/** The gateway's write path: consensus decides each version of the table, which is then handed to replication. */
 
 import type { Environment } from '../../../harness/core/model/node.ts';
 import type { Json, JsonObject, Nanos } from '../../../harness/core/model/types.ts';
@@ -12,7 +12,7 @@ export const tableKey = 'table';
 export interface Versions {
   start(): void;
   write(key: string, value: Json, done: () => void): void;
-  /** The newest that is known to be decided, and since when. */
+  /** The newest version known to be decided, and when the gateway learned of it. */
   decided(): { readonly version: number; readonly at: Nanos };
 }
 
@@ -23,7 +23,7 @@ export function createVersions(environment: Environment, calls: Calls<Json>, { v
   const waiting: { readonly key: string; readonly value: Json; readonly done: () => void }[] = [];
   let decided = { version: 0, at: clock.monotonic() };
 
-  /** For as long as it takes: both mechanisms perform a request once, however often it comes. */
+  /** Retries indefinitely. This is safe because both mechanisms deduplicate requests. */
   const ask = (type: 'consensus' | 'replication', body: Json, done: (value: Json) => void): void => {
     const wanted = { count: 1, patience: Number.POSITIVE_INFINITY, again: 150_000_000 };
     calls.collect(
@@ -42,7 +42,7 @@ export function createVersions(environment: Environment, calls: Calls<Json>, { v
     };
     const value = { version: numberField(before, 'version', 0) + 1, rows };
     ask('consensus', { op: 'cas', key: tableKey, expected: before, value, session, seq: turn }, (isDecided) => {
-      // The process that was here before a restart may have had a version under way.
+      // The previous process may have had a version in flight when the gateway restarted.
       if (isDecided !== true) return begin(turn + 1);
       decided = { version: value.version, at: clock.monotonic() };
       ask('replication', { action: 'write', key: tableKey, value, session, number: turn }, () => {

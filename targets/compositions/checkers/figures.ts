@@ -1,6 +1,7 @@
-/** What the checkers and the claims of compositions count. */
+/** Helpers that select and measure operations for the checkers and claims of compositions. */
 
-import { quantile } from '../../../harness/core/measure/series.ts';
+import { percent } from '../../../harness/core/measure/format.ts';
+import { percentile } from '../../../harness/core/measure/latency.ts';
 import type { Claim } from '../../../harness/core/model/pattern.ts';
 import type { History, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
@@ -10,14 +11,14 @@ export const isOk = ({ completion }: Operation): boolean => completion.type === 
 export const tookMs = ({ calledAt, returnedAt = Number.POSITIVE_INFINITY }: Operation): number =>
   (returnedAt - calledAt) / 1e6;
 
-export const medianMs = (calls: readonly Operation[]): number => quantile(calls.map(tookMs), 0.5) ?? Number.NaN;
+export const medianMs = (calls: readonly Operation[]): number => percentile(calls.map(tookMs), 0.5) ?? Number.NaN;
 
 export const shareOf = <Item>(all: readonly Item[], counts: (item: Item) => boolean): number =>
   all.filter(counts).length / all.length;
 
-export const percent = (share: number): string => `${Math.round(100 * share)} %`;
+export { percent };
 
-/** The calls of the load that began in that time. */
+/** Returns the operations invoked in the interval, excluding the final reads. */
 export const callsBetween = (
   { operations }: History,
   from: Nanos,
@@ -25,14 +26,14 @@ export const callsBetween = (
 ): readonly Operation[] =>
   operations.filter(({ calledAt, phase }) => phase !== 'final' && calledAt >= from && calledAt < to);
 
-/** The calls that began while the first fault stood, from `after` its beginning on. */
+/** Returns the operations invoked during the first fault, starting `after` its injection. */
 export function callsInFault(history: History, after: Nanos = 0): readonly Operation[] {
   const [fault] = history.faults;
   return fault === undefined ? [] : callsBetween(history, fault.from + after, fault.until);
 }
 
-/** That the reference keeps the promise of this checker, and serves, under the faults of its run. */
-export const keptUnderFaults = (id: string, quote: string, checker: Checker): Claim => ({
+/** A claim that the fixed variant passes this checker under the faults of its run. */
+export const holdsUnderFaults = (id: string, quote: string, checker: Checker): Claim => ({
   id,
   quote,
   measure({ fixed }) {

@@ -1,6 +1,7 @@
 /**
- * Consensus with replication (P5 + P2): a configuration store. The content of each version is replicated, and never changes; consensus
- * says only which version is in force. So large contents are read from the nearest replica, and each key is still one register.
+ * A configuration store built from consensus and replication (P5 + P2). The content of each version is immutable and
+ * replicated, and consensus decides only which version is current. Large contents can therefore be read from the
+ * nearest replica while each key stays linearizable.
  */
 
 import type { NodeFactory } from '../../../harness/core/model/node.ts';
@@ -19,7 +20,7 @@ import { connectionTo, createHost } from '../parts/host.ts';
 export const reference = {
   ...consensus,
   ...replication,
-  /** A version says how far a replica must have come to have its content. */
+  /** A version records the log position that a replica must reach before it can serve the content. */
   namesPosition: true,
 } as const;
 
@@ -33,8 +34,8 @@ export const configStoreNode: NodeFactory = (environment, variant) => {
 type Done = (completion: Completion) => void;
 type Version = { readonly name: string; readonly position: number };
 
-/** Content that no version names is never read, so a request for it that was not answered has changed nothing. */
-const asking: FollowOptions = {
+/** Content requests are safe to record as failed, because content that no version refers to is never read. */
+const contentRequestOptions: FollowOptions = {
   operationTimeout: 1_500_000_000,
   attemptTimeout: 600_000_000,
   retryPause: 20_000_000,
@@ -59,7 +60,7 @@ export const configClient: ClientFactory = (connection, variant) => {
         (completion) =>
           completion.type === 'ok' ? next(completion.output) : done(completion);
       const ask = (request: Request, next: (answer: Json) => void): void =>
-        followLeader(contents, request, node, asking, ifOk(next));
+        followLeader(contents, request, node, contentRequestOptions, ifOk(next));
       const store = (value: Json, next: (version: Version) => void): void => {
         const name = `${session} ${++number}`;
         ask({ action: 'write', key: name, value, session, number }, (answer) =>

@@ -1,4 +1,7 @@
-/** The configuration store as a target, and its pattern: a version that is in force before its content is where it is read. */
+/**
+ * The `config-store` target. Its pattern: a version becomes current before its content reaches the replica that is
+ * read.
+ */
 
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { served } from '../../../checkers/availability/served.ts';
@@ -7,7 +10,7 @@ import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harne
 import type { Scenario } from '../../../harness/core/model/pattern.ts';
 import { field, numberField } from '../../mechanisms/parts/fields.ts';
 import { often, usual, within } from '../../mechanisms/parts/scenario.ts';
-import { keptUnderFaults } from '../checkers/figures.ts';
+import { holdsUnderFaults } from '../checkers/figures.ts';
 import { allAs, numbered } from '../parts/host.ts';
 import { configClient, configStoreNode, reference } from './config-store.ts';
 
@@ -32,14 +35,14 @@ const inDocker: Partial<Scenario> = {
 
 const missingContent = definePattern({
   id: 'config-store/missing-content',
-  title: 'A version without its content',
+  title: 'The content of the current version is missing',
   card: {
     section: 'Valid Compositions, P5 + P2',
     symptoms: 'Read replicas falling behind primary',
     prevention: 'Consensus + Replication: P5 + P2: Consistent replicated state',
   },
   claims: [
-    keptUnderFaults(
+    holdsUnderFaults(
       'compositions/valid-consensus-replication',
       'Consistent replicated state',
       linearizable({ model: 'cas-register' }),
@@ -49,7 +52,7 @@ const missingContent = definePattern({
   flaws: [
     defineFlaw({
       name: 'any-replica',
-      about: 'the version is agreed on, and its content is read from a replica that may not have it yet',
+      about: 'content is read from a replica that may not have received it yet',
       switches: { namesPosition: false },
       expect: ['nonlinearizable', 'stale-read'],
       scenario,
@@ -59,8 +62,7 @@ const missingContent = definePattern({
   controls: [
     {
       name: 'all-faults',
-      about:
-        'nodes die, lose their power and are cut off, while the two mechanisms choose their leaders each for itself',
+      about: 'kills, power failures and partitions, while the two mechanisms elect their leaders independently',
       scenario: {
         ...scenario,
         rate: 80,
@@ -82,7 +84,7 @@ export const configStore = defineTarget({
   reference,
   node: configStoreNode,
   clients: { register: configClient },
-  /** Of the contents. */
+  /** Reports the primary that replicates the contents. */
   leads(state) {
     const member = field(state, 'contents');
     return field(member, 'role') === 'primary' ? { term: numberField(member, 'epoch', 0) } : undefined;

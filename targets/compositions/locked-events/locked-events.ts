@@ -1,6 +1,7 @@
 /**
- * Events that are published under a lock (P13 + P7), which the document calls invalid. The lock orders what producers do, and their
- * outboxes deliver it later, each at its own pace. Order is kept only by giving that up: by holding the lock until the broker has the event.
+ * Events published under a lock (P13 + P7), an invalid composition. The lock orders the producers, but each outbox
+ * delivers asynchronously at its own pace. The only way to preserve order is to give up asynchrony and hold the lock
+ * until the broker has the event.
  */
 
 import type { NodeFactory } from '../../../harness/core/model/node.ts';
@@ -21,7 +22,7 @@ export const lockedEventsNode: NodeFactory = (environment, variant) => {
   const node = host.add('events', roles, (part) => eventsNode(part, variant));
   if (roles[self] !== 'producer') return { ...node, ...host, onRequest: node.onRequest };
 
-  /** Who holds a lock until the outbox is empty. */
+  /** Releases the locks that are held until the outbox is empty. */
   const holding: (() => void)[] = [];
   return {
     ...node,
@@ -35,7 +36,7 @@ export const lockedEventsNode: NodeFactory = (environment, variant) => {
         if (held === undefined) return reply({ error: 'no lock' });
         node.onRequest(body, (refusal) => {
           const release = (): void =>
-            held.release((hasLasted) => reply(refusal ?? { token: hasLasted ? held.token : null }));
+            held.release((wasValid) => reply(refusal ?? { token: wasValid ? held.token : null }));
           if (refusal === null && variant.waitsForBroker !== false) holding.push(release);
           else release();
         });

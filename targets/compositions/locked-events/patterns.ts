@@ -1,4 +1,4 @@
-/** Events under a lock as a target, and its pattern: they are handled in another order than the lock was held in. */
+/** The `locked-events` target. Its pattern: events are handled in a different order than the lock was granted. */
 
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { served } from '../../../checkers/availability/served.ts';
@@ -25,7 +25,7 @@ const ask = askOnce({
   },
 });
 
-/** Any producer may publish for any key: that is what the lock is for. */
+/** Publishes through a random producer, so that producers compete for the lock on each key. */
 const publishClient: ClientFactory = (connection, variant) => {
   const client = ask(connection, variant);
   return {
@@ -38,7 +38,9 @@ const publishClient: ClientFactory = (connection, variant) => {
   };
 };
 
-/** The acknowledged events as they were handled, each held against the highest token of its key before it. */
+/**
+ * Returns the acknowledged events in the order of handling, each compared with the highest earlier token of its key.
+ */
 function handledOf({ operations }: History): readonly Case[] {
   const outputOf = (call: Operation | undefined): Json =>
     call?.completion.type === 'ok' ? call.completion.output : null;
@@ -52,7 +54,7 @@ function handledOf({ operations }: History): readonly Case[] {
     const before = highest.get(key) ?? call;
     const isLate = tokenOf(call) < tokenOf(before);
     if (!isLate) highest.set(key, call);
-    const breach = `Event ${id} of ${key} was published under token ${tokenOf(call)}, and handled after event ${before.input} of token ${tokenOf(before)}.`;
+    const breach = `Reordered events: event ${id} of ${key} (token ${tokenOf(call)}) was handled after event ${before.input} (token ${tokenOf(before)}).`;
     return [{ at: call.calledAt, operations: [call.index, before.index], breach: isLate ? breach : undefined }];
   });
 }
@@ -77,10 +79,10 @@ const noOrder: Claim = {
   measure({ flawed, fixed }) {
     if (flawed === undefined || fixed === undefined) return undefined;
     const late = (run: History): number => handledOf(run).filter(({ breach }) => breach !== undefined).length;
-    // A run in which none is late guarantees nothing either.
+    // A run without reordering neither confirms nor refutes the claim.
     if (late(flawed) === 0) return undefined;
     return {
-      measured: `${late(flawed)} of ${handledOf(flawed).length} events were handled against the order of the lock; ${late(fixed)} of ${handledOf(fixed).length} where it is held until the broker has the event, which is no longer asynchronous`,
+      measured: `${late(flawed)} of ${handledOf(flawed).length} events were handled out of lock order, and ${late(fixed)} of ${handledOf(fixed).length} when the lock is held until the broker has the event, which is no longer asynchronous`,
       holds: true,
     };
   },
@@ -100,7 +102,7 @@ const lostOrder = definePattern({
     defineFlaw({
       name: 'asynchronous',
       about:
-        "the lock is given back when the event is in the outbox: the next holder's event may reach the broker first",
+        "the lock is released once the event is in the outbox, so the next holder's event can reach the broker first",
       switches: { waitsForBroker: false },
       expect: ['reordered-events'],
       scenario,

@@ -1,4 +1,7 @@
-/** Partitioning under a lock (P13 + P1): a router holds a lease while a shard works. With one lock for all the document calls it invalid. */
+/**
+ * Partitioning under a lock (P13 + P1): a router holds a lease while a shard works. With one global lock, this is an
+ * invalid composition.
+ */
 
 import type { NodeFactory } from '../../../harness/core/model/node.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';

@@ -1,4 +1,4 @@
-/** Shards under a lock as a target, and its pattern: many shards that do the work of one. */
+/** The `locked-shards` target. Its pattern: several shards reach only the throughput of one. */
 
 import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
@@ -16,9 +16,9 @@ import { allAs, numbered } from '../parts/host.ts';
 import { lockedShardsNode, reference } from './locked-shards.ts';
 
 const shards = 4;
-const leastSpeedUp = 1.5;
+const minSpeedUp = 1.5;
 
-/** How many times as much was done as one shard can do; undefined where too little was asked for to tell. */
+/** Returns the throughput as a multiple of one shard's capacity, or undefined if the run had no generated load. */
 function speedUpOf(history: History): number | undefined {
   const { load, variant, story } = history.header;
   if (load === undefined || story !== undefined) return undefined;
@@ -33,28 +33,28 @@ const speedUp = breaches({
   cases(history) {
     const times = speedUpOf(history);
     if (times === undefined) return [];
-    const breach = `${shards} shards under full load did ${times.toFixed(2)} times what one of them can do alone.`;
+    const breach = `No speed-up: ${shards} shards under full load reached ${times.toFixed(2)} times the throughput of one (minimum: ${minSpeedUp}).`;
     return [
       {
         at: seconds(1),
         operations: callsBetween(history, seconds(1))
           .slice(0, 6)
           .map(({ index }) => index),
-        breach: times < leastSpeedUp ? breach : undefined,
+        breach: times < minSpeedUp ? breach : undefined,
       },
     ];
   },
 });
 
-const defeat: Claim = {
+const defeatsPartitioning: Claim = {
   id: 'compositions/invalid-global-lock-partitioning',
   quote: 'Defeats partitioning',
   measure({ flawed, fixed }) {
-    const [one, each] = [flawed && speedUpOf(flawed), fixed && speedUpOf(fixed)];
-    if (one === undefined || each === undefined || each < leastSpeedUp) return undefined;
+    const [global, perKey] = [flawed && speedUpOf(flawed), fixed && speedUpOf(fixed)];
+    if (global === undefined || perKey === undefined || perKey < minSpeedUp) return undefined;
     return {
-      measured: `${shards} shards do ${one.toFixed(2)} times the work of one under a global lock, and ${each.toFixed(2)} times under a lock for each key`,
-      holds: one <= 1,
+      measured: `${shards} shards reach ${global.toFixed(2)} times the throughput of one with a global lock, and ${perKey.toFixed(2)} times with one lock per key`,
+      holds: global <= 1,
     };
   },
 };
@@ -63,12 +63,12 @@ const noSpeedUp = definePattern({
   id: 'locked-shards/no-speed-up',
   title: 'Global Lock + Partitioning',
   card: { section: 'Invalid Compositions, P13 + P1', symptoms: 'Defeats partitioning', causes: 'Global vs Local' },
-  claims: [defeat],
+  claims: [defeatsPartitioning],
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({
       name: 'global-lock',
-      about: 'one lock for all keys: while a shard works, the others wait',
+      about: 'one lock covers all keys, so only one shard works at a time',
       switches: { locksByKey: false },
       expect: ['no-speed-up'],
       scenario: {

@@ -1,6 +1,6 @@
 /**
- * A rate limit before bulkheads (P15 + P10). Each tenant has a service of its own, and all services share one database. The limit bounds
- * how often a tenant asks, and its pool how many of its calls are open: neither does the work of the other.
+ * A rate limit in front of bulkheads (P15 + P10). Each tenant has its own service, and all services share one database.
+ * The limit bounds a tenant's request rate and the pool bounds its concurrency, so both are needed.
  */
 
 import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
@@ -13,8 +13,8 @@ import { field, numberField } from '../../mechanisms/parts/fields.ts';
 import { createHost, withRole } from '../parts/host.ts';
 import { addLimit } from '../parts/limiting.ts';
 
-const own = {
-  /** What a query costs the database, and how many the first tenant's service makes for a call; the others make one. */
+const ownSettings = {
+  /** The service time of a query, and the number of queries per call of the first tenant. Other tenants make one. */
   queryMs: 20,
   firstTenantQueries: 1,
   limitsRate: true,
@@ -22,7 +22,7 @@ const own = {
 
 export const reference = {
   ...bulkhead,
-  ...own,
+  ...ownSettings,
   poolSize: 6,
   callTimeoutMs: 1900,
   waitMs: 50,
@@ -33,7 +33,7 @@ export const reference = {
 
 export const multiTenantNode: NodeFactory = (environment, variant) => {
   const { self, roles } = environment;
-  const { queryMs, firstTenantQueries, limitsRate } = readSettings(own, variant);
+  const { queryMs, firstTenantQueries, limitsRate } = readSettings(ownSettings, variant);
   const [database] = withRole(environment, 'database') as [NodeId];
   const host = createHost(environment);
   const admit = addLimit(host, environment, database, variant);
@@ -61,7 +61,7 @@ function createTenantService(environment: Environment, database: NodeId, queries
     workers: 100,
     perform(_, done) {
       let open = queries;
-      // Without an answer the caller is left to its own time-out.
+      // If a query gets no response, the caller runs into its own timeout.
       const count = (answer: Json | undefined): void => {
         if (answer !== undefined && --open === 0) done({});
       };

@@ -1,4 +1,4 @@
-/** The multi-tenant service as a target, and its pattern: one tenant that takes what the others need. */
+/** The `multi-tenant` target. Its pattern: one tenant uses up a resource that all tenants share. */
 
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { openLoop, repeat } from '../../../harness/core/generators/generators.ts';
@@ -17,13 +17,13 @@ import { callClient } from '../../mechanisms/parts/clients.ts';
 import { numberField } from '../../mechanisms/parts/fields.ts';
 import { usual, within } from '../../mechanisms/parts/scenario.ts';
 import { callsBetween, medianMs } from '../checkers/figures.ts';
-import { inTime } from '../checkers/promises.ts';
+import { latencyTarget } from '../checkers/timing.ts';
 import { allAs, numbered } from '../parts/host.ts';
 import { multiTenantNode, reference } from './multi-tenant.ts';
 
 const tenants = defineWorkload({
   name: 'tenants',
-  about: 'calls of several tenants, of which the first makes six in seven',
+  about: 'calls from several tenants, of which the first makes six out of seven',
   generator(plan) {
     const services = nodesOf(plan, 'dependency');
     return openLoop(
@@ -44,9 +44,9 @@ const callsOfOthers = (history: History): readonly Operation[] =>
 
 const othersWithin = (limitMs: number, atLeast = 0.8): readonly Checker[] => [
   crashes(),
-  inTime({
+  latencyTarget({
     anomaly: 'noisy-neighbour',
-    when: 'Of the tenants that kept to their limits',
+    when: 'Among the tenants that stayed within their limits',
     withinMs: limitMs,
     atLeast,
     calls: callsOfOthers,
@@ -67,16 +67,14 @@ const isolation: Claim = {
   quote: 'Complete isolation',
   measure({ fixed }) {
     const calls = fixed === undefined ? [] : callsOfOthers(fixed);
-    // On containers a busy machine slows all tenants down as well.
+    // In containers, a busy host would slow all tenants down too.
     if (fixed?.header.world !== 'sim' || calls.length === 0) return undefined;
     const queries = numberField(fixed.header.variant, 'firstTenantQueries', 1);
-    const cheap = fixed.faults.length > 0 ? 'whose service hangs' : 'that asks for four times its limit';
-    const who =
-      queries > 1
-        ? `that is held to its rate and its pool, and whose calls cost the shared database ${queries} queries each`
-        : cheap;
+    const cheap = fixed.faults.length > 0 ? 'whose service hangs' : 'that sends four times its rate limit';
+    const description =
+      queries > 1 ? `that stays within its rate limit and pool, but makes ${queries} database queries per call` : cheap;
     return {
-      measured: `beside a tenant ${who}, the calls of the others took ${Math.round(medianMs(calls))} ms at the median; a query takes ${fixed.header.variant.queryMs} ms`,
+      measured: `next to a tenant ${description}, the other tenants' median latency was ${Math.round(medianMs(calls))} ms (one query takes ${fixed.header.variant.queryMs} ms)`,
       holds: medianMs(calls) <= withinMs,
     };
   },
@@ -84,7 +82,7 @@ const isolation: Claim = {
 
 const noisyNeighbour = definePattern({
   id: 'multi-tenant/noisy-neighbour',
-  title: 'One tenant takes what all need',
+  title: 'One tenant starves the others',
   card: {
     section: 'Valid Compositions, P15 + P10',
     symptoms: 'Failure Mode: Pool exhaustion',
@@ -95,11 +93,11 @@ const noisyNeighbour = definePattern({
   flaws: [
     defineFlaw({
       name: 'no-rate-limit',
-      about: 'pools alone: a tenant that keeps its own pool full keeps the shared database busy',
+      about: 'pools without rate limits: a tenant that keeps its own pool full saturates the shared database',
       switches: { limitsRate: false },
       expect: ['noisy-neighbour'],
       scenario: flood,
-      // A call passes four processes: the queue at the database has to be far longer than any wait for a processor.
+      // A call passes through four processes, so the database queue must be much longer than any CPU scheduling delay.
       inDocker: {
         rate: 28,
         duration: seconds(12),
@@ -109,7 +107,8 @@ const noisyNeighbour = definePattern({
     }),
     defineFlaw({
       name: 'no-bulkhead',
-      about: 'limits alone: the calls of a tenant whose service hangs keep to their rate, and fill the one pool of all',
+      about:
+        'rate limits without separate pools: a tenant whose service hangs fills the shared pool within its rate limit',
       switches: { isPartitioned: false },
       inDocker: { rate: 42, settings: { poolSize: 4, rate: 30 }, checkers: othersWithin(800) },
       expect: ['noisy-neighbour'],
@@ -130,7 +129,7 @@ const noisyNeighbour = definePattern({
   controls: [
     {
       name: 'costly-calls',
-      about: 'a tenant whose calls cost much: the others are slowed down, and still served',
+      about: 'one tenant makes expensive calls: the others slow down but still succeed',
       scenario: {
         ...flood,
         duration: seconds(4),

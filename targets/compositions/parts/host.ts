@@ -1,6 +1,6 @@
 /**
- * Nodes of several mechanisms in one process. Each is a part with a name: its messages, timers and files bear that name, so that it
- * meets only the parts of the same name on other nodes.
+ * Runs nodes of several mechanisms in one process. Each node is a named part. Its messages, timers and files are
+ * namespaced, so it communicates only with parts of the same name on other nodes.
  */
 
 import type { Disk, Environment, Node, Timers } from '../../../harness/core/model/node.ts';
@@ -37,7 +37,7 @@ export function createHost(environment: Environment): Host {
   };
 }
 
-/** For a mechanism's own client: its requests go to the parts of this name. */
+/** Wraps a connection so that a mechanism's own client reaches the parts with this name. */
 export const connectionTo = (connection: Connection, name: string): Connection => ({
   ...connection,
   request: (node, body, timeout, done) => connection.request(node, { type: name, body }, timeout, done),
@@ -49,9 +49,9 @@ export const allAs = (role: string, nodes: readonly NodeId[]): Environment['role
 export const withRole = ({ nodes, roles }: Pick<Environment, 'nodes' | 'roles'>, role: string): readonly NodeId[] =>
   nodes.filter((node) => roles[node] === role);
 
-/** `n1`, `n2` … */
+/** Returns node names such as `n1`, `n2`, `n3`. */
 export const numbered = (letter: string, count: number): readonly NodeId[] =>
-  Array.from({ length: count }, (_, place) => `${letter}${place + 1}`);
+  Array.from({ length: count }, (_, index) => `${letter}${index + 1}`);
 
 export const timersOf = (timers: Timers, part: string): Timers => ({
   set: (name, after, handler) => timers.set(`${part} ${name}`, after, handler),

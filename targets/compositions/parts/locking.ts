@@ -1,4 +1,4 @@
-/** The lock (P13) as a part of a host: one node is the lock service, and the others work under its leases. */
+/** Adds a lock (P13) to a host. One node is the lock service, and the others hold its leases. */
 
 import type { Environment } from '../../../harness/core/model/node.ts';
 import type { NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
@@ -10,11 +10,11 @@ import { allAs, type Host } from './host.ts';
 
 export interface Held {
   readonly token: number;
-  /** `done` is told whether the lease had lasted until then. */
-  release(done: (hasLasted: boolean) => void): void;
+  /** `done` receives whether the lease was still valid at the release. */
+  release(done: (wasValid: boolean) => void): void;
 }
 
-/** `done` gets nothing where the lock was not to be had in time. */
+/** `done` receives undefined if the lock was not acquired in time. */
 export type Acquire = (key: string, done: (held: Held | undefined) => void) => void;
 
 export function addLock(

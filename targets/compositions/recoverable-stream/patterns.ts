@@ -1,4 +1,4 @@
-/** The recoverable stream as a target, and its pattern: a checkpoint that is damaged while the processor is down. */
+/** The `recoverable-stream` target. Its pattern: a checkpoint is corrupted while the processor is down. */
 
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
@@ -6,7 +6,7 @@ import type { FaultRule } from '../../../harness/core/model/pattern.ts';
 import { usual, within } from '../../mechanisms/parts/scenario.ts';
 import { windows } from '../../mechanisms/stream/checkers/windows.ts';
 import { stream } from '../../mechanisms/stream/patterns.ts';
-import { keptUnderFaults } from '../checkers/figures.ts';
+import { holdsUnderFaults } from '../checkers/figures.ts';
 import { recoverableStreamNode, reference } from './recoverable-stream.ts';
 
 const damage: FaultRule = {
@@ -19,20 +19,20 @@ const damage: FaultRule = {
 
 const damagedCheckpoint = definePattern({
   id: 'recoverable-stream/damaged-checkpoint',
-  title: 'A damaged checkpoint',
+  title: 'A corrupted checkpoint',
   card: {
     section: 'Valid Compositions, P19 + P14',
     symptoms: 'Failure Mode: State loss; Failure Mode: Corrupted snapshot',
     prevention: 'Stream + Snapshot: P19 + P14: Recoverable stream processing',
     resolution: 'Recovery: Previous snapshot',
   },
-  claims: [keptUnderFaults('compositions/valid-stream-snapshot', 'Recoverable stream processing', windows())],
+  claims: [holdsUnderFaults('compositions/valid-stream-snapshot', 'Recoverable stream processing', windows())],
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({
       name: 'skips-the-damage',
       about:
-        'a damaged snapshot is left out of its chain: the offset is the newest, and the windows lack what that one had',
+        "recovery skips a corrupted snapshot in the chain, so it resumes at the newest offset without that snapshot's events",
       switches: { deltasOnTheirBase: false },
       expect: ['lost-events'],
       scenario: {
@@ -40,7 +40,8 @@ const damagedCheckpoint = definePattern({
         workload: 'measurements',
         rate: 60,
         settle: seconds(2),
-        // Short windows that wait for long: most are in one snapshot only, and not yet at the sink.
+        // With short windows and a long allowed lateness, most windows exist in only one snapshot and have not reached
+        // the sink.
         settings: { windowMs: 100, slideMs: 100, latenessMs: 3000, checkpointEvery: 5 },
         faults: [damage],
         checkers: [crashes()],

@@ -1,6 +1,6 @@
 /**
- * A stream on snapshots (P19 + P14): the nodes of `stream`, whose checkpoints are chains of a whole snapshot and changes. A processor
- * goes on from the last one that it can read, if need be from nothing: the sources have all that came after it.
+ * Stream processing on snapshots (P19 + P14). A checkpoint is a chain of one full snapshot and its deltas. A processor
+ * resumes from the last readable checkpoint, or from the start, and the sources replay everything after it.
  */
 
 import type { NodeFactory } from '../../../harness/core/model/node.ts';
@@ -11,7 +11,7 @@ import { settingsOf, reference as stream } from '../../mechanisms/stream/setting
 import { streamNode } from '../../mechanisms/stream/stream.ts';
 import { withRole } from '../parts/host.ts';
 
-const saving = {
+const snapshotSettings = {
   wholeEvery: 30,
   checksum: true,
   syncBeforeRemoving: true,
@@ -19,14 +19,14 @@ const saving = {
   refusesToStartEmpty: false,
 } as const;
 
-export const reference = { ...stream, ...saving } as const;
+export const reference = { ...stream, ...snapshotSettings } as const;
 
 export const recoverableStreamNode: NodeFactory = (environment, variant) => {
   if (environment.roles[environment.self] !== 'processor') return streamNode(environment, variant);
   const [sink] = withRole(environment, 'sink') as [NodeId];
   const settings = settingsOf(variant);
   return createProcessor(environment, withRole(environment, 'source'), sink, settings, {
-    ...readSettings(saving, variant),
+    ...readSettings(snapshotSettings, variant),
     snapshotEvery: settings.checkpointEvery,
   });
 };

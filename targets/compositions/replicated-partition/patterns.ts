@@ -1,6 +1,10 @@
-/** Template 1 as a target. As it is written it is the flawed variant; the reference differs in one line, and waits for a replica. */
+/**
+ * The `replicated-partition` target. Template 1 as written is the buggy variant, and the fixed variant waits for a
+ * replica.
+ */
 
 import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
+import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { increasesOf } from '../../../harness/core/measure/series.ts';
 import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
@@ -11,30 +15,30 @@ import { notesOf } from '../../mechanisms/parts/notes.ts';
 import {
   failover,
   failoverInDocker,
+  linearizableKeys,
   movesUnderFaults,
-  oneRegisterAKey,
-  patientInDocker,
   shardedStore,
+  timingInDocker,
 } from '../sharded-store/patterns.ts';
 import { asWritten } from './template.ts';
 
-/** The template says nothing of the lease. */
-const { leaseMs } = patientInDocker;
+/** The template does not specify the lease. */
+const { leaseMs } = timingInDocker;
 
 const runAsWritten = ({ flawed, fixed }: ShownRuns): History | undefined =>
   [flawed, fixed].find((run) => run?.header.variant.mode === asWritten.mode);
 
-/** The longest time for which a replica of the first shard lacked what its primary had shown. */
+/** The longest time for which a replica of the first shard lacked a write that was visible at its primary. */
 function longestLagMs({ observations }: History): number {
-  const looks = observations.map(({ at, state, leads }) => ({
+  const samples = observations.map(({ at, state, leads }) => ({
     at,
     leads,
     visible: numberField(field(state, 's1'), 'visible', Number.NaN),
   }));
-  const shown = looks.filter(({ leads }) => leads !== undefined);
+  const atPrimary = samples.filter(({ leads }) => leads !== undefined);
   return Math.max(
     0,
-    ...looks.map(({ at, visible }) => (at - (shown.find((look) => look.visible > visible)?.at ?? at)) / 1e6),
+    ...samples.map(({ at, visible }) => (at - (atPrimary.find((sample) => sample.visible > visible)?.at ?? at)) / 1e6),
   );
 }
 
@@ -45,10 +49,10 @@ const claims: readonly Claim[] = [
     measure(runs) {
       const run = runAsWritten(runs);
       if (run === undefined || run.faults.length > 0) return undefined;
-      const verdict = oneRegisterAKey.check(run);
+      const verdict = linearizableKeys.check(run);
       if (verdict.valid === 'unknown') return undefined;
       return {
-        measured: `as it is written, and without a fault: ${verdict.summary}`,
+        measured: `as written and without faults: ${verdict.summary}`,
         holds: verdict.valid === 'valid',
       };
     },
@@ -61,7 +65,7 @@ const claims: readonly Claim[] = [
       if (run === undefined || run.faults.length === 0) return undefined;
       const lagMs = Math.round(longestLagMs(run));
       return {
-        measured: `across a cut a replica was ${lagMs} ms behind, and writes were acknowledged all the same`,
+        measured: `during a partition, a replica lagged by ${formatDuration(lagMs * 1e6)} while writes were still acknowledged`,
         holds: lagMs <= Number(asWritten.lagTargetMs),
       };
     },
@@ -74,7 +78,7 @@ const claims: readonly Claim[] = [
       if (run === undefined || notesOf(run, 'resized').length === 0) return undefined;
       const moves = increasesOf(run, 'partition_moves_total').reduce((sum, { by }) => sum + by, 0);
       return {
-        measured: `a third shard joined, and ${moves} of ${asWritten.slots} partitions moved without a command`,
+        measured: `a third shard joined, and ${moves} of ${asWritten.slots} partitions moved automatically`,
         holds: moves > 0,
       };
     },
@@ -95,7 +99,7 @@ const lostAtFailover = definePattern({
   flaws: [
     defineFlaw({
       name: 'as-written',
-      about: 'the template as it is written: Raft agrees on where a partition is, and its writes wait for no replica',
+      about: 'the template as written: Raft decides the placement, but writes do not wait for any replica',
       switches: asWritten,
       expect: ['nonlinearizable', 'stale-read'],
       scenario: failover,
@@ -105,14 +109,14 @@ const lostAtFailover = definePattern({
   controls: [
     {
       name: 'shard-joins',
-      about: 'the template as it is written, without a fault: a shard joins, and partitions move to it',
+      about: 'the template as written, without faults: a shard joins and partitions move to it',
       scenario: {
         ...failover,
         duration: seconds(3),
         faults: [],
         settings: { resizeEveryMs: 1800, ...asWritten },
         workloadOptions: { keys: 10, staleWithinMs: 3_600_000 },
-        checkers: [...failover.checkers, onlyAsPlanned(unlessTooBusy(oneRegisterAKey))],
+        checkers: [...failover.checkers, onlyAsPlanned(unlessTooBusy(linearizableKeys))],
       },
       inDocker: { rate: 30, duration: seconds(7), settings: { leaseMs, resizeEveryMs: 4500, ...asWritten } },
     },

@@ -1,4 +1,4 @@
-/** The document's Template 1, and what each of its lines sets in `sharded-store`. */
+/** Template 1 of the specification, and the `sharded-store` setting that each of its lines maps to. */
 
 import { amountOf, oneOf, settingsOfTemplate } from '../parts/template.ts';
 
@@ -29,7 +29,7 @@ export const asWritten = settingsOfTemplate(template, {
   Replication: {
     replicas: amountOf('replicas'),
     consistency: oneOf({ async: { mode: 'async' } }),
-    // Nothing enforces a target: it is what the lag is measured against.
+    // The target is not enforced. The lag is only measured against it.
     lag_target: amountOf('lagTargetMs'),
   },
   Consensus: {

@@ -1,6 +1,7 @@
-/** The resilient cache as a target, and its pattern: a store that is too slow for a while. */
+/** The `resilient-cache` target. Its pattern: the store is temporarily too slow. */
 
 import { crashes } from '../../../checkers/availability/crashes.ts';
+import { percent } from '../../../harness/core/measure/format.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { Claim, Scenario } from '../../../harness/core/model/pattern.ts';
 import type { History, Operation } from '../../../harness/core/model/types.ts';
@@ -8,11 +9,11 @@ import { browser } from '../../mechanisms/cache/client.ts';
 import { field } from '../../mechanisms/parts/fields.ts';
 import { answeredWithin } from '../../mechanisms/parts/recovery.ts';
 import { usual, within } from '../../mechanisms/parts/scenario.ts';
-import { callsInFault, percent, shareOf } from '../checkers/figures.ts';
-import { freshInCalm, inTime } from '../checkers/promises.ts';
+import { callsInFault, shareOf } from '../checkers/figures.ts';
+import { freshWithoutFaults, latencyTarget } from '../checkers/timing.ts';
 import { reference, resilientCacheNode } from './resilient-cache.ts';
 
-/** By then a breaker has had the time to open. */
+/** Leaves out the first 1.2 s of the outage, which a breaker needs to open. */
 const readsInOutage = (history: History): readonly Operation[] =>
   callsInFault(history, seconds(1.2)).filter(({ action }) => action === 'read');
 const withinMs = 200;
@@ -20,7 +21,7 @@ const withinMs = 200;
 const scenario: Scenario = {
   ...usual,
   workload: 'register',
-  // During a fault any value will do that was ever written.
+  // During a fault, any value that was ever written is acceptable.
   workloadOptions: { readShare: 0.9, keys: 8, operationsPerKey: 100_000, staleWithinMs: 3_600_000 },
   concurrency: 30,
   rate: 50,
@@ -35,14 +36,14 @@ const scenario: Scenario = {
   ],
   checkers: [
     crashes(),
-    inTime({
+    latencyTarget({
       anomaly: 'spread-failure',
-      when: 'Of the reads while the store was slow',
+      when: 'Among the reads while the store was slow',
       withinMs,
       atLeast: 0.75,
       calls: readsInOutage,
     }),
-    freshInCalm(1200, 2500),
+    freshWithoutFaults(1200, 2500),
   ],
 };
 
@@ -52,9 +53,9 @@ const resilience: Claim = {
   measure({ flawed, fixed }) {
     if (flawed === undefined || fixed === undefined || readsInOutage(fixed).length === 0) return undefined;
     const quick = (run: History): number => shareOf(readsInOutage(run), answeredWithin(withinMs));
-    const missing = flawed.header.variant.hasBreaker === false ? 'the breaker' : 'old values to fall back on';
+    const missing = flawed.header.variant.hasBreaker === false ? 'the breaker' : 'the fallback to stale values';
     return {
-      measured: `while the store answered nothing in time, ${percent(quick(fixed))} of the reads were served within ${withinMs} ms; without ${missing} ${percent(quick(flawed))}`,
+      measured: `while the store was timing out, ${percent(quick(fixed))} of reads succeeded within ${withinMs} ms, compared with ${percent(quick(flawed))} without ${missing}`,
       holds: quick(fixed) > quick(flawed),
     };
   },
@@ -73,14 +74,14 @@ const slowStore = definePattern({
   flaws: [
     defineFlaw({
       name: 'no-breaker',
-      about: 'every miss waits for the store, and adds to a queue that outlasts the trouble',
+      about: 'every miss waits for the store, building a queue that outlasts the outage',
       switches: { hasBreaker: false },
       expect: ['spread-failure', 'too-stale'],
       scenario,
     }),
     defineFlaw({
       name: 'no-fallback',
-      about: 'what the breaker turns away fails, although an old value is at hand',
+      about: 'a read that the breaker rejects fails, although a stale value is available',
       switches: { fallsBack: false, staleMs: 0 },
       expect: ['spread-failure'],
       scenario,

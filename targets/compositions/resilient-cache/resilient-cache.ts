@@ -1,6 +1,6 @@
 /**
- * A cache with a circuit breaker (P11 + P9): the nodes of `cache`, where a front's queries to the store pass a breaker. What it
- * cannot load, a front answers with the last value that it has seen.
+ * A cache with a circuit breaker (P11 + P9). A front's queries to the store pass through a breaker. If a value cannot
+ * be loaded, the front serves the last one it has seen.
  */
 
 import type { Environment, Network, Node, NodeFactory } from '../../../harness/core/model/node.ts';
@@ -13,19 +13,19 @@ import { createBreaker } from '../../mechanisms/circuit-breaker/breaker.ts';
 import { settingsOf } from '../../mechanisms/circuit-breaker/settings.ts';
 import { field } from '../../mechanisms/parts/fields.ts';
 
-const own = {
+const ownSettings = {
   timeoutMs: 300,
-  /** A store that does not answer is left alone for a while. */
+  /** Stops querying an unresponsive store for a while. */
   hasBreaker: true,
-  /** An old value is better than none. */
+  /** Serves a stale value instead of an error. */
   fallsBack: true,
 } as const;
 
 export const reference = {
   ...cache,
-  ...own,
+  ...ownSettings,
   ttlMs: 500,
-  /** Nobody waits for a lease whose holder the breaker has turned away. */
+  /** Serves stale entries, so that no reader waits for a lease whose holder the breaker has rejected. */
   staleMs: 60_000,
   leaseMs: 60,
   loadMs: 10,
@@ -39,7 +39,7 @@ export const reference = {
 
 export const resilientCacheNode: NodeFactory = (environment, variant) => {
   if (environment.roles[environment.self] !== 'front') return cacheNode(environment, variant);
-  const { hasBreaker, fallsBack, timeoutMs } = readSettings(own, variant);
+  const { hasBreaker, fallsBack, timeoutMs } = readSettings(ownSettings, variant);
   const front = hasBreaker ? guardedFront(environment, variant, timeoutMs) : cacheNode(environment, variant);
   const seen = createShelf({ capacity: cache.capacity, weighsNewcomers: false });
   return {
@@ -71,7 +71,7 @@ function guardedFront(environment: Environment, variant: VariantSettings, timeou
     const id = field(body, 'id');
     const timer = `query ${id}`;
     const admitted = breaker.admit(clock.monotonic());
-    // To the front an empty answer is what none is, only sooner.
+    // The front treats an empty response like a timeout, so this fails the load immediately.
     if ('refused' in admitted) return timers.set(timer, 0, () => front.onMessage(to, { id, answer: null }));
     if (admitted.state === 'HalfOpen') note('trial', {});
     const end = (failed: boolean): void => {

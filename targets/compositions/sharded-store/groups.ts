@@ -1,30 +1,32 @@
-/** A replica of replication (P2) or of consensus (P5), as the place in which a service keeps its journal. */
+/** Adapts a replication (P2) or consensus (P5) replica to store the journal of a service. */
 
 import type { Node } from '../../../harness/core/model/node.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { field, numberField } from '../../mechanisms/parts/fields.ts';
 
 export interface Group {
-  /** In which this replica leads; 0 where it does not. */
+  /** The term in which this replica is the leader, or 0 if it is not. */
   term(): number;
-  /** Whether the service may speak now. */
-  maySpeak(): boolean;
-  /** All records, also those that were under way; nothing where this replica cannot tell. */
+  /** Whether the service may send messages now. */
+  maySend(): boolean;
+  /**
+   * Loads all records, including those that were in flight. Yields undefined if this replica cannot be sure of them.
+   */
   load(session: string, done: (records: readonly Json[] | undefined) => void): void;
-  /** @param place from 0 */
-  store(session: string, place: number, record: Json, done: (isStored: boolean) => void): void;
+  /** @param index the zero-based position of the record */
+  store(session: string, index: number, record: Json, done: (isStored: boolean) => void): void;
 }
 
 const isDone = (answer: Json): boolean => field(answer, 'ok') === true;
 const termOf = (state: Json, role: string, name: string): number =>
   field(state, 'role') === role ? numberField(state, name, 0) : 0;
 
-/** Each record is a row. */
+/** Stores each record as one row. */
 export function replicatedGroup(replica: Node): Group {
-  /** A primary answers reads at once, as long as its lease lasts. */
-  const read = (place: number): Json => {
+  /** A primary answers reads synchronously while its lease is valid. */
+  const read = (index: number): Json => {
     let answer: Json = null;
-    replica.onRequest({ action: 'read', key: String(place), seen: 0 }, (body) => {
+    replica.onRequest({ action: 'read', key: String(index), seen: 0 }, (body) => {
       answer = body;
     });
     return answer;
@@ -37,27 +39,27 @@ export function replicatedGroup(replica: Node): Group {
     }
     return undefined;
   };
-  const store: Group['store'] = (session, place, value, done) =>
-    replica.onRequest({ action: 'write', key: String(place), value, session, number: place }, (answer) =>
+  const store: Group['store'] = (session, index, value, done) =>
+    replica.onRequest({ action: 'write', key: String(index), value, session, number: index }, (answer) =>
       done(isDone(answer)),
     );
   return {
     term: () => termOf(replica.inspect(), 'primary', 'epoch'),
-    // A shard answers reads from its memory, which is right only while nobody else can be primary.
-    maySpeak: () => isDone(read(0)),
-    // When one more write is certain, so is all that was under way before it.
+    // A shard serves reads from memory, which is correct only while no other node can be the primary.
+    maySend: () => isDone(read(0)),
+    // Once a new write is committed, so is every write that was in flight before it.
     load: (session, done) => store(session, -1, session, (isStored) => done(isStored ? readAll() : undefined)),
     store,
   };
 }
 
-/** The records are one list. */
-export function agreedGroup(replica: Node): Group {
+/** Stores the records as one list. */
+export function consensusGroup(replica: Node): Group {
   const key = 'journal';
   return {
     term: () => termOf(replica.inspect(), 'leader', 'term'),
-    // All that a placement says bears an epoch, so that a deposed one does no harm.
-    maySpeak: () => true,
+    // Every message of a placement carries an epoch, so a deposed one is harmless.
+    maySend: () => true,
     load: (session, done) =>
       replica.onRequest({ op: 'write', key: 'opened', value: session, session, seq: 1 }, (written) => {
         if (!isDone(written)) return done(undefined);
@@ -65,7 +67,7 @@ export function agreedGroup(replica: Node): Group {
           done(isDone(answer) ? ((field(answer, 'value') ?? []) as readonly Json[]) : undefined),
         );
       }),
-    store: (session, place, value, done) =>
-      replica.onRequest({ op: 'append', key, value, session, seq: place + 2 }, (answer) => done(isDone(answer))),
+    store: (session, index, value, done) =>
+      replica.onRequest({ op: 'append', key, value, session, seq: index + 2 }, (answer) => done(isDone(answer))),
   };
 }

@@ -1,4 +1,4 @@
-/** Sharded replicated storage as a target: every key is one register, whichever machine fails and wherever its slot moves. */
+/** The `sharded-store` target: every key must stay linearizable through machine failures and slot moves. */
 
 import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
@@ -11,7 +11,7 @@ import type { Control, FaultRule, Scenario } from '../../../harness/core/model/p
 import { registerClient } from '../../mechanisms/partitioning/client.ts';
 import { field, numberField } from '../../mechanisms/parts/fields.ts';
 import { often, usual, within } from '../../mechanisms/parts/scenario.ts';
-import { keptUnderFaults } from '../checkers/figures.ts';
+import { holdsUnderFaults } from '../checkers/figures.ts';
 import { allAs, numbered } from '../parts/host.ts';
 import { reference, shardedStoreNode } from './sharded-store.ts';
 
@@ -22,7 +22,7 @@ const cutOff = (lasts: number, gap: number): FaultRule => ({
   lasts: within(lasts, lasts + 200),
 });
 
-/** The router still reaches a primary that its replicas do not. */
+/** Isolates a primary from its replicas, while the router can still reach it. */
 export const failover: Scenario = {
   ...usual,
   workload: 'register',
@@ -33,16 +33,18 @@ export const failover: Scenario = {
   checkers: [crashes(), served({ medianMs: 60, recoveryMs: 1000 })],
 };
 
-export const patientInDocker = { heartbeatMs: 150, leaseMs: 900 };
+export const timingInDocker = { heartbeatMs: 150, leaseMs: 900 };
 export const failoverInDocker: Partial<Scenario> = {
   rate: 30,
   duration: seconds(9),
   settle: seconds(2),
-  settings: patientInDocker,
+  settings: timingInDocker,
   faults: [cutOff(3000, 3500)],
 };
 
-/** A move that is forgotten half way leaves a slot to nobody, and so breaks no register. */
+/**
+ * An abandoned move leaves a slot without an owner. That does not violate linearizability, so it needs its own checker.
+ */
 const everyKeyHasAShard = breaches({
   name: 'owned',
   anomaly: 'orphaned-slot',
@@ -54,7 +56,7 @@ const everyKeyHasAShard = breaches({
       operations: [index],
       breach:
         completion.type === 'fail'
-          ? `With all faults healed, ${key} could not be read: ${completion.error}.`
+          ? `Orphaned slot: ${key} could not be read after all faults had healed (${completion.error}).`
           : undefined,
     }));
   },
@@ -62,7 +64,7 @@ const everyKeyHasAShard = breaches({
 
 export const movesUnderFaults: Control = {
   name: 'moves-under-faults',
-  about: 'slots move while machines die, lose their power, stand still and are cut off',
+  about: 'slots move under kills, power failures, pauses and partitions',
   scenario: {
     ...failover,
     settle: seconds(1),
@@ -75,10 +77,10 @@ export const movesUnderFaults: Control = {
     ],
     checkers: [crashes(), onlyAsPlanned(unlessTooBusy(everyKeyHasAShard))],
   },
-  inDocker: { ...failoverInDocker, settings: { ...patientInDocker, resizeEveryMs: 2000 } },
+  inDocker: { ...failoverInDocker, settings: { ...timingInDocker, resizeEveryMs: 2000 } },
 };
 
-export const oneRegisterAKey = linearizable({ model: 'cas-register' });
+export const linearizableKeys = linearizable({ model: 'cas-register' });
 
 const shardFailover = definePattern({
   id: 'sharded-store/shard-failover',
@@ -89,13 +91,13 @@ const shardFailover = definePattern({
     prevention: 'Partitioning + Replication: P1 + P2: Sharded replicated storage',
   },
   claims: [
-    keptUnderFaults('compositions/valid-partitioning-replication', 'Sharded replicated storage', oneRegisterAKey),
+    holdsUnderFaults('compositions/valid-partitioning-replication', 'Sharded replicated storage', linearizableKeys),
   ],
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({
       name: 'not-fenced',
-      about: 'a primary that is cut off from its replicas goes on serving its shard',
+      about: 'a primary that is isolated from its replicas keeps serving its shard',
       switches: { fenced: false },
       expect: ['nonlinearizable', 'stale-read'],
       scenario: failover,
@@ -116,7 +118,7 @@ export const shardedStore = defineTarget({
   reference,
   node: shardedStoreNode,
   clients: { register: registerClient },
-  /** Of the first shard. */
+  /** Reports the primary of the first shard. */
   leads(state) {
     const member = field(state, 's1');
     return field(member, 'role') === 'primary' ? { term: numberField(member, 'epoch', 0) } : undefined;

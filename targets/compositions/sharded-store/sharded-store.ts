@@ -1,6 +1,7 @@
 /**
- * Partitioning on replication (P1 + P2): the router, the shards and the placement of `partitioning`, where each shard keeps its journal
- * in a group of replicas and runs at their primary. The placement does the same, or stands on consensus (P5).
+ * Partitioning on top of replication (P1 + P2). It uses the router, shards and placement of `partitioning`. Each shard
+ * keeps its journal in a replica group and runs on that group's primary. The placement does the same, or uses consensus
+ * (P5).
  */
 
 import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
@@ -16,11 +17,11 @@ import { replicationNode } from '../../mechanisms/replication/replication.ts';
 import { reference as replication } from '../../mechanisms/replication/settings.ts';
 import { allAs, createHost, numbered, timersOf, withRole } from '../parts/host.ts';
 import { createDirectory } from './directory.ts';
-import { agreedGroup, replicatedGroup } from './groups.ts';
+import { consensusGroup, replicatedGroup } from './groups.ts';
 import { type CreateService, createStandby, type Standby } from './standby.ts';
 
-const own = {
-  /** In use at first; one more joins and leaves where `resizeEveryMs` says so. */
+const ownSettings = {
+  /** The initial number of shards. If `resizeEveryMs` is set, one more shard joins and leaves. */
   shards: 2,
   replicas: 3,
   placesByConsensus: false,
@@ -29,7 +30,7 @@ const own = {
 export const reference = {
   ...partitioning,
   ...replication,
-  ...own,
+  ...ownSettings,
   slots: 16,
   virtualNodes: 32,
   copyMs: 5,
@@ -37,12 +38,12 @@ export const reference = {
 } as const;
 
 const placement = 'm1';
-const lookEvery = 100_000_000;
+const pollInterval = 100_000_000;
 
 export const shardedStoreNode: NodeFactory = (environment, variant) => {
   const { self, timers } = environment;
   const settings = settingsOf(variant);
-  const { shards: inUse, replicas, placesByConsensus } = readSettings(own, variant);
+  const { shards: inUse, replicas, placesByConsensus } = readSettings(ownSettings, variant);
   const [machines, routers] = [withRole(environment, 'storage'), withRole(environment, 'router')];
   const shards = numbered('s', inUse + 1);
   const roles = { [placement]: 'placement', ...allAs('router', routers), ...allAs('shard', shards) };
@@ -61,13 +62,13 @@ export const shardedStoreNode: NodeFactory = (environment, variant) => {
   });
 
   const router = routers.includes(self) ? createRouter(environmentOf(self), settings, shards, () => false) : undefined;
-  if (router !== undefined) services.set(self, { look: () => 1, onMessage: router.onMessage });
+  if (router !== undefined) services.set(self, { poll: () => 1, onMessage: router.onMessage });
 
   for (const [first, service] of [...shards, placement].entries()) {
     const group = Array.from({ length: replicas }, (_, next) => machines[(first + next) % machines.length] as NodeId);
     if (!group.includes(self)) continue;
     const [factory, groupOf] =
-      service === placement && placesByConsensus ? [consensusNode, agreedGroup] : [replicationNode, replicatedGroup];
+      service === placement && placesByConsensus ? [consensusNode, consensusGroup] : [replicationNode, replicatedGroup];
     const member = host.add(service, allAs('replica', group), (part) => factory(part, variant));
     const create: CreateService = (fenced, open) =>
       service === placement
@@ -77,21 +78,21 @@ export const shardedStoreNode: NodeFactory = (environment, variant) => {
     services.set(service, createStandby(environmentOf(service), groupOf(member), create));
   }
 
-  /** What has not changed is said only now and then, for those who have missed it. */
-  const look = (turn: number, before: string): void => {
-    const terms = Object.fromEntries([...services].map(([name, service]) => [name, service.look()]));
+  /** Announces changes immediately, and repeats the announcement on every fourth poll in case it was lost. */
+  const poll = (turn: number, before: string): void => {
+    const terms = Object.fromEntries([...services].map(([name, service]) => [name, service.poll()]));
     const now = Object.values(terms).join();
     if (now !== before || turn % 4 === 0) directory.announce(terms);
-    timers.set('look', lookEvery, () => look(turn + 1, now));
+    timers.set('look', pollInterval, () => poll(turn + 1, now));
   };
 
   return {
     start() {
       host.start();
-      look(0, '');
+      poll(0, '');
     },
     onMessage(from, body) {
-      if (!directory.hear(from, body)) host.onMessage(from, body);
+      if (!directory.receive(from, body)) host.onMessage(from, body);
     },
     onRequest: (body, reply) =>
       router === undefined ? reply({ error: 'ask a router' }) : router.onRequest(body, reply),

@@ -5,8 +5,8 @@ import { createRandom } from '../../../harness/core/util/random.ts';
 import { replicatedGroup } from './groups.ts';
 import { createStandby } from './standby.ts';
 
-// No pattern shows this: their one router never goes back to a primary that it knows to be replaced.
-test('a service is silent once the lease of its primary is over, before that has stepped down', () => {
+// No pattern covers this, because their single router never returns to a primary that it knows was replaced.
+test("a service stops sending as soon as its primary's lease expires, even before the primary steps down", () => {
   let hasLease = true;
   const primary: Node = {
     start() {},
@@ -14,15 +14,15 @@ test('a service is silent once the lease of its primary is over, before that has
     onRequest: (_, reply) => reply({ ok: hasLease, value: null }),
     inspect: () => ({ role: 'primary', epoch: 1 }),
   };
-  const said: Json[] = [];
-  const environment = { random: createRandom(1), network: { send: (_: string, body: Json) => void said.push(body) } };
+  const sent: Json[] = [];
+  const environment = { random: createRandom(1), network: { send: (_: string, body: Json) => void sent.push(body) } };
   const standby = createStandby(environment as unknown as Environment, replicatedGroup(primary), ({ network }) => ({
     ...primary,
     onMessage: network.send,
   }));
-  standby.look();
+  standby.poll();
   standby.onMessage('r1', 'in time');
   hasLease = false;
   standby.onMessage('r1', 'late');
-  expect(said).toEqual(['in time']);
+  expect(sent).toEqual(['in time']);
 });

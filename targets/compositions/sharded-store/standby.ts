@@ -1,6 +1,6 @@
 /**
- * A service that runs wherever its group's leader is. It is written for one machine with a journal; here the journal is the group's,
- * and a failover is to it what a restart was.
+ * Runs a service on the leader of its replica group. The service is written for one machine with a journal. Here the
+ * group stores the journal, so a failover looks like a restart to the service.
  */
 
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
@@ -9,14 +9,16 @@ import type { Journal, openJournal } from '../../mechanisms/parts/journal.ts';
 import type { Group } from './groups.ts';
 
 export interface Standby {
-  /** To be called often: begins to serve where the replica has come to lead. Returns the term in which it serves, or 0. */
-  look(): number;
+  /**
+   * Starts the service if this replica has become the leader. Call it often. Returns the term in which it serves, or 0.
+   */
+  poll(): number;
   onMessage: Node['onMessage'];
 }
 
 export type CreateService = (environment: Environment, open: typeof openJournal) => Node;
 
-interface Reign {
+interface Tenure {
   readonly term: number;
   readonly session: string;
   service?: Node;
@@ -24,43 +26,48 @@ interface Reign {
 
 export function createStandby(environment: Environment, group: Group, create: CreateService): Standby {
   const { timers, network, random } = environment;
-  let current: Reign | undefined;
-  const lasts = (reign: Reign): boolean => reign === current && reign.term === group.term();
-  const end = (reign: Reign): void => {
-    if (reign === current) current = undefined;
+  let current: Tenure | undefined;
+  const isCurrent = (tenure: Tenure): boolean => tenure === current && tenure.term === group.term();
+  const end = (tenure: Tenure): void => {
+    if (tenure === current) current = undefined;
   };
 
-  const serve = (reign: Reign, records: readonly Json[]): void => {
-    let place = records.length;
+  const serve = (tenure: Tenure, records: readonly Json[]): void => {
+    let index = records.length;
     let opened = (): void => {};
     const journal: Journal = {
       append(record, durable) {
-        if (!lasts(reign)) return;
-        group.store(reign.session, place++, record, (isStored) => (isStored && lasts(reign) ? durable() : end(reign)));
+        if (!isCurrent(tenure)) return;
+        group.store(tenure.session, index++, record, (isStored) =>
+          isStored && isCurrent(tenure) ? durable() : end(tenure),
+        );
       },
     };
     const fenced: Environment = {
       ...environment,
-      timers: { ...timers, set: (name, after, handler) => timers.set(name, after, () => lasts(reign) && handler()) },
-      network: { send: (to, body) => lasts(reign) && group.maySpeak() && network.send(to, body) },
+      timers: {
+        ...timers,
+        set: (name, after, handler) => timers.set(name, after, () => isCurrent(tenure) && handler()),
+      },
+      network: { send: (to, body) => isCurrent(tenure) && group.maySend() && network.send(to, body) },
     };
-    reign.service = create(fenced, (_disk, _file, ready) => {
+    tenure.service = create(fenced, (_disk, _file, ready) => {
       opened = ready;
       return { journal, records };
     });
-    reign.service.start();
+    tenure.service.start();
     opened();
   };
 
   return {
-    look() {
+    poll() {
       const term = group.term();
       if (term === 0) current = undefined;
       else if (term !== current?.term) {
-        const reign = { term, session: String(random.int(0, 2 ** 40)) };
-        current = reign;
-        group.load(reign.session, (records) =>
-          records !== undefined && lasts(reign) ? serve(reign, records) : end(reign),
+        const tenure = { term, session: String(random.int(0, 2 ** 40)) };
+        current = tenure;
+        group.load(tenure.session, (records) =>
+          records !== undefined && isCurrent(tenure) ? serve(tenure, records) : end(tenure),
         );
       }
       return current?.service === undefined ? 0 : term;

@@ -1,10 +1,11 @@
 /**
- * Synchronous replication under many shards (P2 + P1), which the document calls invalid. A write waits for the slowest replica of
- * each shard that it touches: the more shards, the surer one of them is slow.
+ * Synchronous replication across many shards (P2 + P1), an invalid composition. A write waits for the slowest replica
+ * of every shard it touches, so more shards make a slow write more likely.
  */
 
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { repeat, stagger } from '../../../harness/core/generators/generators.ts';
+import { percent } from '../../../harness/core/measure/format.ts';
 import {
   defineFlaw,
   definePattern,
@@ -19,8 +20,8 @@ import { registerClient } from '../../mechanisms/partitioning/client.ts';
 import { ownersOf, slotOf } from '../../mechanisms/partitioning/ring.ts';
 import { numberField } from '../../mechanisms/parts/fields.ts';
 import { usual } from '../../mechanisms/parts/scenario.ts';
-import { callsInFault, medianMs, percent, shareOf, tookMs } from '../checkers/figures.ts';
-import { inTime } from '../checkers/promises.ts';
+import { callsInFault, medianMs, shareOf, tookMs } from '../checkers/figures.ts';
+import { latencyTarget } from '../checkers/timing.ts';
 import { numbered } from '../parts/host.ts';
 import { shardedStore } from '../sharded-store/patterns.ts';
 
@@ -34,7 +35,7 @@ const keyOfEachShard = shards.flatMap(
 
 const wideWrites = defineWorkload({
   name: 'wide-writes',
-  about: 'writes to one shard, and writes to all shards at once',
+  about: 'a mix of writes to one shard and writes to all shards',
   generator: ({ rate }) =>
     stagger(
       rate,
@@ -72,9 +73,9 @@ const oneSlowDisk = (byMs: number, from: number, lasts: number) => ({
   faults: [{ nemesis: 'disk-slow', options: { role: 'storage', byMs }, first: seconds(from), lasts: seconds(lasts) }],
   checkers: [
     crashes(),
-    inTime({
+    latencyTarget({
       anomaly: 'latency-explosion',
-      when: 'Of the writes to all shards while one disk was slow',
+      when: 'Among the writes to all shards while one disk was slow',
       withinMs: byMs,
       atLeast: 0.6,
       calls: (history) => writesOf(history, 'write-all'),
@@ -91,7 +92,7 @@ const explosion: Claim = {
     const slow = (kind: string): number => shareOf(writesOf(flawed, kind), (write) => tookMs(write) >= byMs);
     const [sync, majority] = [medianMs(writesOf(flawed, 'write-all')), medianMs(writesOf(fixed, 'write-all'))];
     return {
-      measured: `one disk that is ${byMs} ms slower held up ${percent(slow('write-one'))} of the writes to one shard and ${percent(slow('write-all'))} of those to all ${shards.length}; these took ${Math.round(sync)} ms at the median, and ${Math.round(majority)} ms where a majority is enough`,
+      measured: `a disk slowed by ${byMs} ms delayed ${percent(slow('write-one'))} of single-shard writes and ${percent(slow('write-all'))} of writes to all ${shards.length} shards; the median latency of the latter was ${Math.round(sync)} ms, compared with ${Math.round(majority)} ms when a majority is enough`,
       holds: sync > 3 * majority && slow('write-all') > slow('write-one'),
     };
   },
@@ -110,8 +111,7 @@ const latencyExplosion = definePattern({
   flaws: [
     defineFlaw({
       name: 'synchronous',
-      about:
-        'a write waits for every replica, and not for a majority: one slow disk holds up every write to all shards',
+      about: 'a write waits for every replica instead of a majority, so one slow disk delays every write to all shards',
       switches: { mode: 'sync' },
       expect: ['latency-explosion'],
       scenario: {

@@ -1,20 +1,24 @@
-/** What the lines of Template 2 come to when it runs. */
+/** The claims of Template 2, measured on a run. */
 
 import { parseDocument } from 'yaml';
+import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import type { Claim } from '../../../../harness/core/model/pattern.ts';
 import type { History } from '../../../../harness/core/model/types.ts';
 import { notesOf } from '../../../mechanisms/parts/notes.ts';
 import { template } from '../template.ts';
 
-/** Each time that a circuit opened: at which share of failures, for how long, and after how many trials it closed. */
+/**
+ * Returns, for each time a circuit opened: the failure counts, how long it stayed open, and the trial calls before it
+ * closed.
+ */
 function openingsOf(history: History) {
   const notes = notesOf<{ from?: string; to?: string; calls: number; failed: number }>(
     history,
     'cache: circuit',
     'cache: trial',
   );
-  return notes.flatMap(({ from, node, at, calls, failed }, place) => {
-    const later = notes.slice(place + 1).filter((note) => note.node === node);
+  return notes.flatMap(({ from, node, at, calls, failed }, index) => {
+    const later = notes.slice(index + 1).filter((note) => note.node === node);
     const [halfOpen, closed] = later.filter(({ to }) => to !== undefined);
     if (from !== 'Closed' || halfOpen === undefined || closed?.to !== 'Closed') return [];
     return [{ calls, failed, openMs: (halfOpen.at - at) / 1e6, trials: later.indexOf(closed) - 1 }];
@@ -24,13 +28,13 @@ function openingsOf(history: History) {
 const ofOpening = (
   id: string,
   quote: string,
-  judge: (opening: ReturnType<typeof openingsOf>[number]) => ReturnType<Claim['measure']>,
+  measureOpening: (opening: ReturnType<typeof openingsOf>[number]) => ReturnType<Claim['measure']>,
 ): Claim => ({
   id,
   quote,
   measure({ fixed }) {
     const [opening] = fixed === undefined ? [] : openingsOf(fixed);
-    return opening && judge(opening);
+    return opening && measureOpening(opening);
   },
 });
 
@@ -40,19 +44,19 @@ export const claims: readonly Claim[] = [
     quote: 'l1: browser, ttl: 60s',
     measure() {
       const [error] = parseDocument(template).errors;
-      if (error === undefined) return { measured: 'the template is read as it is written', holds: true };
+      if (error === undefined) return { measured: 'the template parses as written', holds: true };
       return {
-        measured: `as it is written it is no YAML (${error.message.split(':\n')[0]}); it is deployed with braces around each level`,
+        measured: `the template is not valid YAML as written (${error.message.split(':\n')[0]}); it is deployed with braces around each level`,
         holds: false,
       };
     },
   },
   ofOpening('templates/service-breaker-threshold', 'threshold: 50%', ({ calls, failed }) => ({
-    measured: `the circuit opened when ${failed} of ${calls} queries had failed`,
+    measured: `the circuit opened after ${failed} of ${calls} queries had failed`,
     holds: failed > calls / 2,
   })),
   ofOpening('templates/service-breaker-timeout', 'timeout: 30s', ({ openMs }) => ({
-    measured: `the first query after the opening passed ${(openMs / 1000).toFixed(1)} s later, however soon the store was well`,
+    measured: `the first query passed ${formatDuration(openMs * 1e6)} after the circuit opened, although the store had recovered earlier`,
     holds: Math.abs(openMs - 30_000) < 2000,
   })),
   ofOpening('templates/service-half-open', 'half_open_requests: 3', ({ trials }) => ({

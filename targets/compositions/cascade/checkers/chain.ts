@@ -1,4 +1,4 @@
-/** How far a cascade went: up to the state at which its preventions have to stop it, no further, and back to health. */
+/** Checks that a cascade reaches the state at which its safeguards should stop it, goes no further, and recovers. */
 
 import { unlessTooBusy } from '../../../../checkers/availability/busy-machine.ts';
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
@@ -14,11 +14,11 @@ import {
 } from '../../../../harness/core/model/verdict.ts';
 import { defined } from '../../../../harness/core/util/defined.ts';
 import {
+  chronological,
   type FailureState,
   failureStates,
-  inOrderOfTime,
-  inSeconds,
-  isTurnedAway,
+  formatTime,
+  isRejectedByBreaker,
   recoveryStates,
   type StateName,
   type Times,
@@ -28,41 +28,42 @@ import {
 const name = 'chain';
 
 export function stopsAt(last: FailureState): Checker {
-  const judged = onlyAsPlanned(unlessTooBusy({ name, check: (history) => judge(history, last) }));
+  const guarded = onlyAsPlanned(unlessTooBusy({ name, check: (history) => checkChain(history, last) }));
   return {
     name,
     check(history) {
-      const verdict = judged.check(history);
+      const verdict = guarded.check(history);
       return verdict.abstained ? verdict : { ...verdict, stages: stagesOf(timesOf(history)) };
     },
   };
 }
 
-function judge(history: History, last: FailureState): Verdict {
+function checkChain(history: History, last: FailureState): Verdict {
   const times = timesOf(history);
-  // Hotspots are a matter of load, and a shrunk run has next to none.
+  // Hotspots need load, and a shrunk run has almost none.
   if (times.PartitionFailure === undefined || history.header.story !== undefined)
-    return abstained(name, 'not judged: there was no split under load');
+    return abstained(name, 'skipped: the run had no network split under load');
   if (history.header.changed?.duration !== undefined)
-    return abstained(name, 'not judged: the chain and its recovery need the length of their own run');
-  const reached = inOrderOfTime(times, failureStates);
+    return abstained(name, "skipped: the cascade and its recovery need the scenario's own duration");
+  const reached = chronological(times, failureStates);
   const allowed = failureStates.slice(0, failureStates.indexOf(last) + 1);
-  const path = reached.map((state) => `${state} (${inSeconds(times[state])})`).join(' → ');
-  const convict = (anomaly: string, because: string): Verdict => {
+  const path = reached.map((state) => `${state} (${formatTime(times[state])})`).join(' → ');
+  const fail = (anomaly: string, because: string): Verdict => {
     const operations = history.operations
-      .filter(isTurnedAway)
+      .filter(isRejectedByBreaker)
       .slice(0, 3)
       .map(({ index }) => index);
     return invalid(name, [{ name: anomaly, because, operations, at: Number(times[reached.at(-1) ?? last]) }], because);
   };
-  if (reached.join() === failureStates.join()) return convict('cascade', `One split ran through every state: ${path}.`);
+  if (reached.join() === failureStates.join())
+    return fail('cascade', `Cascade: one network split led through every failure state: ${path}.`);
   if (reached.some((state) => !allowed.includes(state)))
-    return convict('partial-cascade', `The chain went on beyond ${last}: ${path}.`);
+    return fail('partial-cascade', `Partial cascade: the failure spread beyond ${last}: ${path}.`);
   if (times.HealthySystem === undefined)
-    return convict('no-recovery', `The system was not healthy again after ${path}.`);
+    return fail('no-recovery', `No recovery: the system did not become healthy again after ${path}.`);
   if (reached.length < allowed.length)
-    return unknown(name, `the chain did not come as far as ${last}, where it was to be stopped: ${path}`);
-  return valid(name, `the chain stopped at ${last}: ${path}`);
+    return unknown(name, `the cascade did not reach ${last}, so its safeguard was not tested: ${path}`);
+  return valid(name, `the cascade stopped at ${last}: ${path}`);
 }
 
 function stagesOf(times: Times): Stages {
@@ -75,9 +76,9 @@ function stagesOf(times: Times): Stages {
   };
 }
 
-/** Where the diagram's order was tried, and did not work: what happened instead. */
+/** Describes the actual order of recovery, if the diagram's order was attempted and did not work. */
 export function orderOfRecovery(times: Times): string | undefined {
   const { CacheWarm: warm, PartitionHeal: healed, ConsensusReform: reformed } = times;
   if (warm === undefined || healed === undefined || reformed === undefined || reformed < healed) return undefined;
-  return `The diagram's order of recovery is impossible: it has a new leader before the network is restored, and no side of the split has a majority. Nothing was decided in the ${inSeconds(healed - warm)} from CacheWarm to the heal, and ${inSeconds(reformed - healed)} after it something was. This order works: ${inOrderOfTime(times, recoveryStates).join(' → ')}.`;
+  return `The diagram's recovery order is impossible: it elects a new leader before the network is restored, but neither side of the split has a majority. Nothing was decided in the ${formatTime(healed - warm)} between CacheWarm and the heal, and a decision was made ${formatTime(reformed - healed)} after the heal. This order works: ${chronological(times, recoveryStates).join(' → ')}.`;
 }

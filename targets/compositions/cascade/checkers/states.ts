@@ -1,5 +1,9 @@
-/** When a run came to the states of the document's diagram. Each has a sign of its own, and none is concluded from another. */
+/**
+ * Finds when a run reached each state of the cascade diagram. Each state has its own evidence and is never inferred
+ * from another.
+ */
 
+import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { Fault, History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { field } from '../../../mechanisms/parts/fields.ts';
@@ -29,69 +33,70 @@ export type FailureState = (typeof failureStates)[number];
 export type StateName = FailureState | (typeof recoveryStates)[number];
 export type Times = Readonly<Partial<Record<StateName, Nanos | undefined>>>;
 
-type Look = GatewayState & { readonly at: Nanos };
+type Sample = GatewayState & { readonly at: Nanos };
 
-/** Longer than elections take. */
+/** Consensus counts as lost after this long without a decision, which is longer than an election takes. */
 const lostAfterMs = 2500;
 
 export function timesOf(history: History): Times {
   const split = history.faults.find(({ nemesis, skipped }) => nemesis === 'split' && skipped === undefined);
   if (split === undefined) return {};
   const { mostLagMs } = settingsOf(history.header.variant);
-  const looks = history.observations.flatMap(({ at, state }): Look[] =>
+  const samples = history.observations.flatMap(({ at, state }): Sample[] =>
     field(state, 'lagMs') === null ? [] : [{ ...(state as GatewayState), at }],
   );
-  const first = (since: Nanos | undefined, shows: (look: Look, place: number) => boolean): Look | undefined =>
-    since === undefined ? undefined : looks.find((look, place) => look.at >= since && shows(look, place));
-  const isUneven = (_: Look, place: number): boolean => hasHotspot(looks.slice(Math.max(0, place - 2), place + 1));
-  const isWell = (look: Look): boolean =>
-    look.undecidedMs <= lostAfterMs && look.lagMs <= mostLagMs && look.cached > 0 && look.openCircuits === 0;
+  const first = (since: Nanos | undefined, matches: (sample: Sample, index: number) => boolean): Sample | undefined =>
+    since === undefined ? undefined : samples.find((sample, index) => sample.at >= since && matches(sample, index));
+  const isUneven = (_: Sample, index: number): boolean => hasHotspot(samples.slice(Math.max(0, index - 2), index + 1));
+  const isHealthy = (sample: Sample): boolean =>
+    sample.undecidedMs <= lostAfterMs && sample.lagMs <= mostLagMs && sample.cached > 0 && sample.openCircuits === 0;
 
   const failure = {
     PartitionFailure: split.from,
     ConsensusLoss: first(split.from, ({ undecidedMs }) => undecidedMs > lostAfterMs)?.at,
     ReplicationLag: first(split.from, ({ lagMs }) => lagMs > mostLagMs)?.at,
-    // A cache that has not been filled yet was not invalidated.
+    // The cache must have been filled before it can count as invalidated.
     CacheInvalidation: first(first(0, ({ cached }) => cached > 0)?.at, ({ cached }) => cached === 0)?.at,
     LoadImbalance: first(split.from, isUneven)?.at,
     CircuitOpen: notesOf(history, 'circuit opened')[0]?.at,
-    ServiceDegraded: history.operations.filter(isTurnedAway)[9]?.returnedAt,
+    ServiceDegraded: history.operations.filter(isRejectedByBreaker)[9]?.returnedAt,
   };
   const shifted = failure.LoadImbalance && history.faults.find(({ nemesis }) => nemesis === 'operator')?.from;
   const caughtUp = first(failure.ReplicationLag, ({ lagMs }) => lagMs <= mostLagMs);
   return {
     ...failure,
-    LoadRebalance: first(shifted, (look, place) => look.openCircuits === 0 && !isUneven(look, place))?.at,
+    LoadRebalance: first(shifted, (sample, index) => sample.openCircuits === 0 && !isUneven(sample, index))?.at,
     CacheWarm: first(failure.CacheInvalidation, ({ cached }) => cached > 0)?.at,
     ReplicationCatchup: caughtUp?.at,
     ConsensusReform: reformedAt(first(failure.ConsensusLoss, ({ undecidedMs }) => undecidedMs <= lostAfterMs)),
     PartitionHeal: healBegunAt(history, split),
-    HealthySystem: first(split.until, (look) => isWell(look) && look.up === look.reads.length)?.at,
+    HealthySystem: first(split.until, (sample) => isHealthy(sample) && sample.up === sample.reads.length)?.at,
   };
 }
 
-export const isTurnedAway = ({ completion }: Operation): boolean =>
+export const isRejectedByBreaker = ({ completion }: Operation): boolean =>
   completion.type === 'fail' && completion.error === 'circuit open';
 
-const reformedAt = (look: Look | undefined): Nanos | undefined => look && look.at - milliseconds(look.undecidedMs);
+const reformedAt = (sample: Sample | undefined): Nanos | undefined =>
+  sample && sample.at - milliseconds(sample.undecidedMs);
 
-/** On containers a heal is recorded when it has been proven, and packets pass before that. */
+/** In containers, a heal is recorded only after it has been verified, and packets flow before that. */
 function healBegunAt({ header }: History, { nemesis, until }: Fault): Nanos | undefined {
   const planned = header.schedule.find((fault) => fault.nemesis === nemesis);
   return until && planned && Math.min(until, planned.at + planned.lasts);
 }
 
-/** Reads queue at one replica, look after look, and no other has half as many. */
-function hasHotspot(looks: readonly Look[]): boolean {
-  const isHot = ({ reads }: Look, replica: number): boolean => {
-    const own = reads[replica] ?? 0;
-    return own >= 5 && reads.every((count, other) => other === replica || 2 * count <= own);
+/** True if reads queue at one replica in every sample, and no other replica has more than half as many. */
+function hasHotspot(samples: readonly Sample[]): boolean {
+  const isHot = ({ reads }: Sample, replica: number): boolean => {
+    const queued = reads[replica] ?? 0;
+    return queued >= 5 && reads.every((count, other) => other === replica || 2 * count <= queued);
   };
-  return looks[0]?.reads.some((_, replica) => looks.every((look) => isHot(look, replica))) === true;
+  return samples[0]?.reads.some((_, replica) => samples.every((sample) => isHot(sample, replica))) === true;
 }
 
-/** Those of these states that were reached, as they came. */
-export const inOrderOfTime = <Name extends StateName>(times: Times, names: readonly Name[]): readonly Name[] =>
+/** Returns the given states that were reached, in chronological order. */
+export const chronological = <Name extends StateName>(times: Times, names: readonly Name[]): readonly Name[] =>
   names.filter((name) => times[name] !== undefined).toSorted((a, b) => Number(times[a]) - Number(times[b]));
 
-export const inSeconds = (time: Nanos | undefined): string => `${(Number(time) / 1e9).toFixed(1)} s`;
+export const formatTime = (time: Nanos | undefined): string => formatDuration(Number(time));

@@ -1,10 +1,11 @@
-/** The arrows and the notes of the document's diagram, held against the run without preventions. */
+/** The transitions and notes of the cascade diagram, measured on the run without safeguards. */
 
+import { percent } from '../../../../harness/core/measure/format.ts';
 import type { Claim } from '../../../../harness/core/model/pattern.ts';
 import type { History } from '../../../../harness/core/model/types.ts';
-import { callsBetween, isOk, percent, shareOf } from '../../checkers/figures.ts';
+import { callsBetween, isOk, shareOf } from '../../checkers/figures.ts';
 import { orderOfRecovery } from '../checkers/chain.ts';
-import { inSeconds, isTurnedAway, type StateName, type Times, timesOf } from '../checkers/states.ts';
+import { formatTime, isRejectedByBreaker, type StateName, type Times, timesOf } from '../checkers/states.ts';
 
 const claim = (
   slug: string,
@@ -16,7 +17,7 @@ const claim = (
   measure: ({ flawed }) => flawed && measure(timesOf(flawed), flawed),
 });
 
-const arrow = (
+const transition = (
   slug: string,
   from: StateName,
   to: StateName,
@@ -26,33 +27,33 @@ const arrow = (
     const [before, after] = [times[from], times[to]];
     if (before === undefined || after === undefined) return undefined;
     return {
-      measured: `${from} at ${inSeconds(before)}, ${to} at ${inSeconds(after)}. ${remark(times) ?? ''}`.trim(),
+      measured: `${from} at ${formatTime(before)}, ${to} at ${formatTime(after)}. ${remark(times) ?? ''}`.trim(),
       holds: before <= after,
     };
   });
 
 export const claims: readonly Claim[] = [
-  arrow('partition-to-consensus-loss', 'PartitionFailure', 'ConsensusLoss'),
-  arrow(
+  transition('partition-to-consensus-loss', 'PartitionFailure', 'ConsensusLoss'),
+  transition(
     'consensus-to-replication-lag',
     'ConsensusLoss',
     'ReplicationLag',
-    () => 'That is lag by the age of the last version; the replicas that serve lack no write.',
+    () => 'Lag is measured here by the age of the last version; the serving replicas are not missing any write.',
   ),
-  arrow(
+  transition(
     'lag-to-cache-invalidation',
     'ReplicationLag',
     'CacheInvalidation',
-    () => 'It takes a gateway that drops its cache when replicas lag.',
+    () => 'This requires a gateway that drops its cache when replicas lag.',
   ),
-  arrow('invalidation-to-hotspots', 'CacheInvalidation', 'LoadImbalance'),
-  arrow('imbalance-to-open-circuit', 'LoadImbalance', 'CircuitOpen'),
-  arrow('recovery-traffic-shift', 'CircuitOpen', 'LoadRebalance', () => 'An operator does it.'),
-  arrow('recovery-cache-rebuild', 'LoadRebalance', 'CacheWarm', () => 'An operator does it.'),
-  arrow('recovery-replica-catch-up', 'CacheWarm', 'ReplicationCatchup', () => 'The heal lies between them.'),
-  arrow('recovery-new-leader', 'ReplicationCatchup', 'ConsensusReform'),
-  arrow('recovery-network-last', 'ConsensusReform', 'PartitionHeal', orderOfRecovery),
-  arrow('recovery-full', 'PartitionHeal', 'HealthySystem'),
+  transition('invalidation-to-hotspots', 'CacheInvalidation', 'LoadImbalance'),
+  transition('imbalance-to-open-circuit', 'LoadImbalance', 'CircuitOpen'),
+  transition('recovery-traffic-shift', 'CircuitOpen', 'LoadRebalance', () => 'This is an operator action.'),
+  transition('recovery-cache-rebuild', 'LoadRebalance', 'CacheWarm', () => 'This is an operator action.'),
+  transition('recovery-replica-catch-up', 'CacheWarm', 'ReplicationCatchup', () => 'The network heals in between.'),
+  transition('recovery-new-leader', 'ReplicationCatchup', 'ConsensusReform'),
+  transition('recovery-network-last', 'ConsensusReform', 'PartitionHeal', orderOfRecovery),
+  transition('recovery-full', 'PartitionHeal', 'HealthySystem'),
   claim('consensus-loss-no-writes', 'Impact: No writes', ({ ConsensusLoss: lost, PartitionHeal: healed }, run) => {
     if (lost === undefined || healed === undefined) return undefined;
     const writes = callsBetween(run, lost, healed).filter(({ action }) => action === 'write');
@@ -65,8 +66,8 @@ export const claims: readonly Claim[] = [
     if (opened === undefined || shifted === undefined) return undefined;
     const reads = callsBetween(run, opened, shifted).filter(({ action }) => action === 'read');
     return {
-      measured: `from the first opening until the load was balanced ${percent(shareOf(reads, isOk))} of ${reads.length} reads were served, and the breaker turned ${percent(shareOf(reads, isTurnedAway))} away`,
-      holds: reads.some(isOk) && reads.some(isTurnedAway),
+      measured: `between the first circuit opening and the rebalance, ${percent(shareOf(reads, isOk))} of ${reads.length} reads succeeded and the breaker rejected ${percent(shareOf(reads, isRejectedByBreaker))}`,
+      holds: reads.some(isOk) && reads.some(isRejectedByBreaker),
     };
   }),
 ];

@@ -1,4 +1,6 @@
-/** Promises about time that several compositions make, each for the faults and the load of its own pattern. */
+/**
+ * Latency and freshness checkers shared by several compositions. They apply only under a pattern's own faults and load.
+ */
 
 import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { staleness } from '../../../checkers/consistency/staleness.ts';
@@ -10,24 +12,24 @@ import type { History, Operation } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { answeredWithin } from '../../mechanisms/parts/recovery.ts';
 
-export interface InTimeOptions {
+export interface LatencyTargetOptions {
   readonly anomaly: string;
-  /** Of the calls, as the beginning of a sentence: `While the store was slow`. */
+  /** Describes the calls, as the start of a sentence: `While the store was slow`. */
   readonly when: string;
   readonly withinMs: number;
   readonly atLeast: number;
   calls(history: History): readonly Operation[];
 }
 
-/** So great a share of these calls succeeds in time. */
-export const inTime = ({ anomaly, when, withinMs, atLeast, calls }: InTimeOptions): Checker =>
+/** Checks that at least the share `atLeast` of the calls succeeds within `withinMs`. */
+export const latencyTarget = ({ anomaly, when, withinMs, atLeast, calls }: LatencyTargetOptions): Checker =>
   onlyAsPlanned(
     unlessTooBusy(
       rates({
         name: 'in-time',
         anomaly,
-        events: `calls served within ${withinMs} ms`,
-        because: 'though nothing was wrong with them',
+        events: `calls that succeeded within ${withinMs} ms`,
+        because: 'although these calls should not have been affected',
         claim: { atLeast },
         optional: true,
         samples(history) {
@@ -42,8 +44,8 @@ export const inTime = ({ anomaly, when, withinMs, atLeast, calls }: InTimeOption
     ),
   );
 
-/** Old values may be served during a fault and for `recoveryMs` after it; at all other times none is older than `withinMs`. */
-export const freshInCalm = (withinMs: number, recoveryMs: number): Checker =>
+/** Checks that no read is more than `withinMs` stale, except during a fault and for `recoveryMs` after it. */
+export const freshWithoutFaults = (withinMs: number, recoveryMs: number): Checker =>
   onlyAsPlanned(
     unlessTooBusy({
       name: 'fresh-in-calm',
