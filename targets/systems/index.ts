@@ -1,4 +1,4 @@
-/** The real systems, by name. A new one is one folder and one line here. */
+/** The real systems, by name. To add one, create its folder and list it here. */
 
 import { cassandra } from './cassandra/patterns.ts';
 import { consul } from './consul/patterns.ts';

@@ -1,7 +1,10 @@
-/** Clients of one Cassandra node as their coordinator. No error is taken for a refusal: a write that failed may be on some replicas. */
+/**
+ * Clients that use one Cassandra node as their coordinator. No error counts as a definite failure, because a failed
+ * write may have reached some replicas.
+ */
 import type { VariantSettings } from '../../../harness/core/model/types.ts';
-import { clientsOf, comparing } from '../parts/actions.ts';
-import { briefly } from '../parts/session-client.ts';
+import { casAction, clientsOf } from '../parts/actions.ts';
+import { withSession } from '../parts/session-client.ts';
 import { clientPort } from './cluster.ts';
 import { openSession } from './session.ts';
 
@@ -9,10 +12,10 @@ const attempts = 5;
 
 async function connect(address: string, variant: VariantSettings) {
   const session = await openSession(address);
-  const ask = (statement: string, level = String(variant.consistency)) => session.query(statement, level);
-  const values = (from: string, level?: string) => ask(`select v from ${from}`, level);
+  const execute = (statement: string, level = String(variant.consistency)) => session.query(statement, level);
+  const values = (from: string, level?: string) => execute(`select v from ${from}`, level);
   const registers = variant.keepsTombstones === true ? 't.registers' : 't.registers_without_grace';
-  return { ...session, address, ask, values, registers };
+  return { ...session, address, execute, values, registers };
 }
 
 const clientOf = clientsOf(connect, clientPort);
@@ -22,40 +25,40 @@ const insert = (key: string, id: unknown, value: unknown): string =>
 export const registerClient = clientOf({
   read: async ({ values, registers }, { key, variant }) =>
     (await values(`${registers} where k = '${key}'`, variant.lightweight === true ? 'serial' : undefined))[0],
-  write({ ask, registers }, { key, input, variant }) {
+  write({ execute, registers }, { key, input, variant }) {
     const change = input === null ? `delete from ${registers}` : `update ${registers} set v = ${input}`;
-    // A condition that always holds makes it a lightweight transaction.
-    return ask(`${change} where k = '${key}'${variant.lightweight === true ? ' if v != -1' : ''}`);
+    // A condition that is always true turns the write into a lightweight transaction.
+    return execute(`${change} where k = '${key}'${variant.lightweight === true ? ' if v != -1' : ''}`);
   },
-  cas: comparing(
-    async ({ ask, registers }, key, expected, replacement) =>
-      (await ask(`update ${registers} set v = ${replacement} where k = '${key}' if v = ${expected}`))[0] === 1,
+  cas: casAction(
+    async ({ execute, registers }, key, expected, replacement) =>
+      (await execute(`update ${registers} set v = ${replacement} where k = '${key}' if v = ${expected}`))[0] === 1,
   ),
 });
 
 export const setClient = clientOf({
-  add: ({ ask }, { key, input }) => ask(insert(key, input, input)),
+  add: ({ execute }, { key, input }) => execute(insert(key, input, input)),
   read: ({ values }, { key }) => values(`t.members where k = '${key}'`),
 });
 
 export const pairClient = clientOf({
-  write: ({ ask }, { input, variant }) =>
-    ask(
+  write: ({ execute }, { input, variant }) =>
+    execute(
       `begin batch ${insert('a', 1, input)}; ${insert(variant.onePartition === true ? 'a' : 'b', 2, input)}; apply batch`,
     ),
   read: ({ values }) => values("t.members where k in ('a', 'b')"),
 });
 
-/** An application that sends again what had no answer. */
+/** Models an application that retries an increment after an error. */
 export const counterClient = clientOf({
-  async add({ ask, address }, { key, input, variant, cluster }) {
+  async add({ execute, address }, { key, input, variant, cluster }) {
     const statement =
       variant.counterColumn === true
         ? `update t.counters set v = v + ${input} where k = '${key}'`
         : insert(key, `${cluster.process}-${cluster.now()}`, input);
-    const again = () => briefly(openSession)(address, ({ query }) => query(statement, String(variant.consistency)));
-    let sending = ask(statement);
-    for (let attempt = 1; attempt < attempts; attempt++) sending = sending.catch(again);
+    const retry = () => withSession(openSession)(address, ({ query }) => query(statement, String(variant.consistency)));
+    let sending = execute(statement);
+    for (let attempt = 1; attempt < attempts; attempt++) sending = sending.catch(retry);
     await sending;
   },
   async read({ values }, { key, variant }) {

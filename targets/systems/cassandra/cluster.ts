@@ -1,35 +1,14 @@
-/** A ring of Cassandra nodes with three replicas of everything. The tables are made with the image: that takes seconds. */
+/**
+ * A Cassandra ring with a replication factor of 3. The tables are created in the image, which saves seconds per run.
+ */
 import type { System } from '../../../harness/core/model/target.ts';
 import type { NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
-import { request, saysReady, servicePort } from '../parts/http.ts';
+import { javaSource } from '../java-source.ts';
+import { request, servicePort, serviceReady } from '../parts/http.ts';
 import { archivingJava, java, jvmImage, jvmMemory } from '../parts/jvm.ts';
 import { fromTemplate, script, untilResolved, writeFile } from '../parts/shell.ts';
 
 export const clientPort = 9042;
-
-const source = `
-import org.apache.cassandra.cql3.QueryProcessor;
-import org.apache.cassandra.db.ConsistencyLevel;
-import org.apache.cassandra.service.*;
-
-public class Main {
-  static volatile boolean isUp;
-
-  public static void main(String[] statements) throws Exception {
-    Http.serve(words -> words[0].equals("ready") ? isUp : replicate(words[1]));
-    CassandraDaemon.main(new String[0]);
-    isUp = true;
-    if (statements.length == 0) return;
-    for (var statement : statements) QueryProcessor.process(statement, ConsistencyLevel.ONE);
-    StorageService.instance.drain();
-    System.exit(0);
-  }
-
-  static Object replicate(String key) {
-    QueryProcessor.process("update t.registers set v = 1 where k = '" + key + "' if v != -1", ConsistencyLevel.ALL);
-    return QueryProcessor.process("select v from t.registers where k = '" + key + "'", ConsistencyLevel.ALL).size() == 1;
-  }
-}`;
 
 const schema = [
   "create keyspace t with replication = {'class': 'SimpleStrategy', 'replication_factor': 3}",
@@ -40,7 +19,7 @@ const schema = [
 ];
 
 const syncOptions: Readonly<Record<string, object>> = {
-  // Longer than the default of 10 s, so that no sync falls by chance just before the power fails.
+  // Longer than the default of 10 s, so that a sync does not happen by chance just before the power failure.
   periodic: { commitlog_sync_period: '120s' },
   group: { commitlog_sync_group_window: '15ms' },
 };
@@ -53,7 +32,7 @@ const configure = (node: NodeId, nodes: readonly NodeId[], { commitlogSync }: Va
       initial_token: String((2n ** 64n / BigInt(nodes.length)) * BigInt(nodes.indexOf(node)) - 2n ** 63n + 1n),
       auto_bootstrap: false,
       partitioner: 'Murmur3Partitioner',
-      // It asks the coordinator's own replica first.
+      // This snitch prefers the coordinator's own replica.
       endpoint_snitch: 'GossipingPropertyFileSnitch',
       dynamic_snitch: false,
       seed_provider: [
@@ -86,7 +65,7 @@ export const system: System = {
   isHeavy: true,
   image: jvmImage('cassandra', {
     jars: ['org.apache.cassandra:cassandra-all:5.0.9'],
-    source,
+    source: () => javaSource('cassandra/Main.java'),
     prepare: [
       writeFile('logback.xml', logging),
       writeFile('rack', 'dc=datacenter1\nrack=rack1'),
@@ -101,20 +80,20 @@ export const system: System = {
       `[ -d /data/cassandra ] || ${untilResolved(nodes)}`,
       fromTemplate('/data/cassandra'),
       configure(node, nodes, variant),
-      // A log that was never synced may lack its header. An operator has to tell Cassandra to start all the same.
+      // A commit log that was never synced may lack its header. Cassandra then starts only with this option.
       `lenient=-Dcassandra.commitlog.ignorereplayerrors=${variant.commitlogSync === 'periodic'}`,
-      // By default a peer that is still starting is forgotten after the ring delay, which is short here.
+      // By default, a peer that is still starting is forgotten after the ring delay, which is short here.
       `exec ${java('cassandra')} ${options} -Dcassandra.failed_bootstrap_timeout_ms=60000 $lenient Main`,
     ),
     ports: [servicePort, clientPort],
     memory: jvmMemory,
   }),
-  ready: saysReady,
+  ready: serviceReady,
   async assemble(addresses) {
-    if (Object.keys(addresses).length === 1) return 'the only node serves';
+    if (Object.keys(addresses).length === 1) return 'the single node is ready';
     for (const [node, address] of Object.entries(addresses)) {
       if (!(await request<boolean>(address, `/replicate/${node}`, { timeoutMs: 5000 }))) return undefined;
     }
-    return 'through each node a row was written to all three replicas, and read from all';
+    return 'a row written through each node was read from all three replicas';
   },
 };

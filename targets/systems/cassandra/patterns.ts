@@ -1,4 +1,4 @@
-/** The target `cassandra`: quorums, last write wins, and what each of them does not promise. */
+/** The `cassandra` target: tunable consistency, last-write-wins, and the limits of both. */
 import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import { realSystem, staleValue, weakness } from '../parts/define.ts';
 import { allOfRole, between, isolating, lightLoad, underMixedFaults } from '../parts/scenarios.ts';
@@ -15,7 +15,7 @@ const registers = {
 };
 
 const clockSkew = weakness('cassandra/clock-skew', {
-  title: 'An update loses to the value that it replaces',
+  title: 'An update with an older timestamp is discarded',
   section: 'Cassandra: Dynamo, Data Versioning',
   symptoms: 'Acknowledged updates are never read',
   causes: 'The highest timestamp wins, and the clock of the coordinator is behind',
@@ -53,11 +53,11 @@ const halfBatch = weakness('cassandra/half-batch', {
   prevention: 'What belongs together is in one partition',
   scenario: { ...lightLoad, workload: pairs.name, rate: 200 },
   expect: ['fractured-read'],
-  flaws: { 'two-partitions': { about: 'the rows are in two partitions', switches: { onePartition: false } } },
+  flaws: { 'two-partitions': { about: 'the rows are in different partitions', switches: { onePartition: false } } },
 });
 
 const countedTwice = weakness('cassandra/counted-twice', {
-  title: 'An increment that is sent again counts again',
+  title: 'A retried increment is counted twice',
   section: 'Cassandra: Data Types, Counters',
   symptoms: 'A counter is higher than all that was added',
   causes: 'An increment is not idempotent, and one without an answer may have been applied',
@@ -70,11 +70,13 @@ const countedTwice = weakness('cassandra/counted-twice', {
     faults: [between(3, 5, 'pause')],
   },
   expect: ['wrong-sum'],
-  flaws: { 'counter-column': { about: 'a counter column, and clients that retry', switches: { counterColumn: true } } },
+  flaws: {
+    'counter-column': { about: 'clients retry increments of a counter column', switches: { counterColumn: true } },
+  },
 });
 
 const resurrection = weakness('cassandra/resurrection', {
-  title: 'Deleted rows come back',
+  title: 'Deleted rows reappear',
   section: 'Cassandra: Compaction, Tombstones',
   symptoms: 'Rows that were deleted while a node was down are read again',
   causes: 'The tombstones expired before that node heard of them',
@@ -93,14 +95,14 @@ const resurrection = weakness('cassandra/resurrection', {
 const periodic = { commitlogSync: 'periodic' };
 
 const powerFailure = weakness('cassandra/power-failure', {
-  title: 'Acknowledged before the commit log is synced',
+  title: 'Writes are acknowledged before the commit log is synced',
   section: 'Cassandra: Storage Engine, Commit Log',
   symptoms: 'Writes are gone after a power failure of all their replicas',
   causes: 'By default the commit log is synced periodically',
   prevention: '`commitlog_sync: batch` or `group`',
   scenario: {
     ...lightLoad,
-    // Replicas that lose their power together help each other with nothing, and three JVMs take long to start twice.
+    // One node is enough: replication does not help if all replicas lose power, and restarting three JVMs is slow.
     nodes: 1,
     workload: 'deliveries',
     duration: seconds(4),
@@ -112,8 +114,8 @@ const powerFailure = weakness('cassandra/power-failure', {
   controls: {
     group: { about: '`commitlog_sync: group`', settings: { commitlogSync: 'group' } },
     killed: {
-      about: 'periodic syncs, and the node is killed 1.5 s after the last write',
-      // A kill loses the last tenth of a second too: so often the log marks how far it is to be replayed.
+      about: 'periodic sync, with the node killed 1.5 s after the last write',
+      // Even a kill loses the last 100 ms, the interval at which the commit log writes its replay markers.
       workloadOptions: { quietMs: 2000 },
       settings: periodic,
       faults: [between(3.5, 4, 'kill', { target: 'all' })],
@@ -122,11 +124,11 @@ const powerFailure = weakness('cassandra/power-failure', {
 });
 
 const consistency = underMixedFaults('cassandra', {
-  promise: 'lightweight transactions are linearizable',
+  invariant: 'lightweight transactions are linearizable',
   workload: 'register',
   rate: 20,
   target: 'random',
-  lasts: 2.5,
+  faultSeconds: 2.5,
 });
 
 export const cassandra = defineTarget({

@@ -1,6 +1,6 @@
 /**
- * A connection to one node in version 4 of the native protocol. The driver for Node connects anew in silence, and after faults leaves
- * timers that keep the process alive. No timestamp is sent, so it is the coordinator's.
+ * A connection to one node over version 4 of the native protocol. The Node.js driver is not used, because this client
+ * must not reconnect on its own or leave timers running. Requests carry no timestamp, so the coordinator assigns one.
  */
 import { openSocket } from '../parts/socket.ts';
 
@@ -19,10 +19,10 @@ function integer(bytes: number, value: number): Buffer {
 const text = (lengthBytes: number, value: string): Buffer =>
   Buffer.concat([integer(lengthBytes, Buffer.byteLength(value)), Buffer.from(value)]);
 
-/** All cells that are not null, row by row. They are whole numbers that are not negative; a boolean is 0 or 1. */
+/** Returns all non-null cells, row by row, as non-negative integers. A boolean is 0 or 1. */
 function cellsOf(body: Buffer): number[] {
   const cells: number[] = [];
-  // After the kind, the flags, and how many columns and rows there are.
+  // Skip the result kind, the flags, the column count and the row count.
   for (let at = 16; at < body.length; ) {
     const length = Math.max(0, body.readInt32BE(at));
     if (length > 0) cells.push(Number(`0x${body.toString('hex', at + 4, at + 4 + length)}`));
@@ -36,14 +36,14 @@ export async function openSession(address: string) {
   const send = async (opcode: number, ...parts: readonly Buffer[]): Promise<Buffer> => {
     const body = Buffer.concat(parts);
     const frame = Buffer.concat([Buffer.of(4, 0, 0, 0, opcode), integer(4, body.length), body]);
-    const answer = await exchange(
+    const response = await exchange(
       frame,
       (bytes) => bytes.length >= headerBytes && bytes.length >= headerBytes + bytes.readInt32BE(5),
     );
-    // With a flag, warnings stand before the result.
-    if (answer[4] === opcodes.error || answer[1] !== 0)
-      throw new Error(/[ -~]{10,}/.exec(answer.toString('latin1', headerBytes))?.[0]);
-    return answer.subarray(headerBytes);
+    // If a flag is set, warnings precede the result.
+    if (response[4] === opcodes.error || response[1] !== 0)
+      throw new Error(/[ -~]{10,}/.exec(response.toString('latin1', headerBytes))?.[0]);
+    return response.subarray(headerBytes);
   };
   await send(opcodes.startup, integer(2, 1), text(2, 'CQL_VERSION'), text(2, '3.0.0'));
   const query = async (statement: string, level: string): Promise<number[]> => {

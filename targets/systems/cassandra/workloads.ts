@@ -1,4 +1,4 @@
-/** What only Cassandra's patterns ask for. */
+/** Workloads that only Cassandra's patterns use. */
 
 import { linearizable } from '../../../checkers/consistency/linearizable.ts';
 import { breaches } from '../../../checkers/lib/breaches.ts';
@@ -26,14 +26,14 @@ export const wholePairs = breaches({
       const breach =
         first === second
           ? undefined
-          : `Operation ${index} read ${first} and ${second} of two rows that are only written together.`;
+          : `Fractured read: operation ${index} read ${first} and ${second} from two rows that are always written together.`;
       return [{ at: calledAt, operations: [index], breach }];
     }),
 });
 
 export const pairs = defineWorkload({
   name: 'row-pairs',
-  about: 'writes one value to two rows at once, and reads both: they must be equal',
+  about: 'writes the same value to two rows in one batch, and checks that reads see equal values',
   generator: ({ rate }) =>
     stagger(
       rate,
@@ -49,8 +49,7 @@ const rows = 50;
 
 export const deletions = defineWorkload({
   name: 'deletions',
-  about:
-    'writes rows in the first third of the load and deletes them in the last, at the first node: none may come back',
+  about: 'writes rows at the first node, deletes them in the last third of the run, and checks that none reappears',
   model: 'cas-register',
   generator({ duration, nodes: [node = ''] }) {
     const third = Math.round(duration / 3);
@@ -63,7 +62,7 @@ export const deletions = defineWorkload({
   },
   final: (plan) =>
     phases(
-      // A node that was down takes its time, and without it nothing would be tested.
+      // Wait for the restarted node, because only it can resurrect a row.
       eachNode(() => untilOk({ action: 'read', input: null, key: 'unused' }, { attempts: 100, pause: seconds(1) })),
       finalReads(plan, { live: rows, operationsPerKey: 2, total: rows }),
     ),

@@ -1,9 +1,9 @@
-/** The target `consul`: registers in the key-value store of its servers. */
+/** The `consul` target: registers in Consul's key-value store. */
 import { defineTarget } from '../../../harness/core/model/define.ts';
 import type { System } from '../../../harness/core/model/target.ts';
 import type { Json, VariantSettings } from '../../../harness/core/model/types.ts';
 import { clientsOf } from '../parts/actions.ts';
-import { realSystem, statedLeader } from '../parts/define.ts';
+import { realSystem, reportedLeader } from '../parts/define.ts';
 import { endpointAt, HttpError, request } from '../parts/http.ts';
 import { raftPatterns } from '../parts/raft.ts';
 import { allOfRole } from '../parts/scenarios.ts';
@@ -37,9 +37,14 @@ const system: System = {
   image: { name: 'consul', packages: [], conda: ['consul=1.7.3'] },
   container(_, nodes) {
     const config = {
-      ...{ server: true, bootstrap_expect: nodes.length, retry_join: nodes, retry_interval: '1s' },
-      ...{ data_dir: '/data/consul', client_addr: '0.0.0.0', disable_update_check: true },
-      // For so long a server would try a request again by itself.
+      server: true,
+      bootstrap_expect: nodes.length,
+      retry_join: nodes,
+      retry_interval: '1s',
+      data_dir: '/data/consul',
+      client_addr: '0.0.0.0',
+      disable_update_check: true,
+      // A server retries requests internally for this long, so keep it minimal.
       performance: { raft_multiplier: 1, rpc_hold_timeout: '1ms' },
     };
     return {
@@ -68,7 +73,7 @@ export const consul = defineTarget({
   reference: { reads: 'consistent' },
   system,
   clients: { register: clientsOf(connect)(registerActions) },
-  leads: statedLeader,
+  leads: reportedLeader,
   patterns: raftPatterns('consul', {
     section: 'Consul: HTTP API, Consistency Modes',
     prevention: '`?consistent`',

@@ -1,4 +1,4 @@
-/** Envoy's bootstrap file. What is not named keeps its default. */
+/** Envoy's bootstrap configuration. Options that are not listed keep their defaults. */
 import type { NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { servicePort } from '../parts/http.ts';
 
@@ -34,7 +34,7 @@ const cluster = (
   name,
   type: 'STRICT_DNS',
   dns_lookup_family: 'V4_ONLY',
-  // Nodes keep their addresses.
+  // Node addresses do not change.
   dns_refresh_rate: '3600s',
   connect_timeout: '1s',
   load_assignment: {
@@ -47,7 +47,7 @@ const cluster = (
 
 const healthCheck = ({ retriableProbes }: VariantSettings) => ({
   timeout: '0.5s',
-  // Often, so that a few seconds hold enough of them for a share.
+  // Frequent checks give a large enough sample within a few seconds.
   interval: '0.03s',
   no_traffic_interval: '0.03s',
   unhealthy_threshold: 3,
@@ -58,7 +58,7 @@ const healthCheck = ({ retriableProbes }: VariantSettings) => ({
   },
 });
 
-/** With two `tiers` a request passes two listeners, each with retries and limits of its own. */
+/** With `tiers: 2`, a request passes through two listeners, each with its own retries and limits. */
 export const configOf = (backends: readonly NodeId[], variant: VariantSettings) => ({
   static_resources: {
     listeners: [

@@ -7,15 +7,15 @@ import { classify, registerClient, setClient, transactionClient } from './client
 import { leads, system } from './cluster.ts';
 import { certainFailures, GatewayError } from './gateway.ts';
 
-describe('what a failed request means', () => {
+describe('error classification', () => {
   const write = (code: string, message: string) => classify({ action: 'write' }, new GatewayError(code, message)).type;
 
-  test('a refused connection certainly did nothing', () => {
+  test('records fail if the request was rejected on arrival', () => {
     expect(write('ECONNREFUSED', 'connect ECONNREFUSED 127.0.0.1:2')).toBe('fail');
     expect(write('8', 'etcdserver: too many requests')).toBe('fail');
   });
 
-  test('everything else may have happened', () => {
+  test('records info for every other error', () => {
     for (const [code, message] of [
       ['TimeoutError', 'The operation was aborted due to timeout'],
       ['ECONNRESET', 'read ECONNRESET'],
@@ -23,17 +23,17 @@ describe('what a failed request means', () => {
       ['14', 'etcdserver: leader changed'],
       ['14', 'etcdserver: request timed out'],
       ['14', 'etcdserver: request timed out, possibly due to previous leader failure'],
-      ['HTTP 503', 'nobody knows this one'],
+      ['HTTP 503', 'an unknown error'],
     ] as const) {
       expect(write(code, message), message).toBe('info');
     }
   });
 
-  test('a read changes nothing, so one without an answer failed', () => {
+  test('records fail for a read that got no response', () => {
     expect(classify({ action: 'read' }, new GatewayError('TimeoutError', 'late')).type).toBe('fail');
   });
 
-  test('every certain failure has its reason', () => {
+  test('documents a reason for every definite failure', () => {
     for (const { because } of certainFailures) expect(because).toMatch(/\w{4}/);
   });
 });
@@ -42,28 +42,28 @@ describe('a client', () => {
   let stop = (): void => {};
   afterEach(() => stop());
 
-  const serve = async (answer: RequestListener): Promise<string> => {
-    const server = createServer(answer).listen(0, '127.0.0.1');
+  const serve = async (respond: RequestListener): Promise<string> => {
+    const server = createServer(respond).listen(0, '127.0.0.1');
     stop = () => server.close();
     await new Promise((resolve) => server.once('listening', resolve));
     return `127.0.0.1:${(server.address() as { port: number }).port}`;
   };
-  /** A gateway that gives these answers in turn, and keeps what it was asked. */
+  /** A mock gateway that returns these responses in order and records the requests. */
   const scripted = async (
-    ...answers: unknown[]
-  ): Promise<{ address: string; asked: { path: string; body: Json }[] }> => {
-    const asked: { path: string; body: Json }[] = [];
+    ...responses: unknown[]
+  ): Promise<{ address: string; requests: { path: string; body: Json }[] }> => {
+    const requests: { path: string; body: Json }[] = [];
     const address = await serve((request, response) => {
       let text = '';
       request.on('data', (chunk) => {
         text += chunk;
       });
       request.on('end', () => {
-        asked.push({ path: request.url ?? '', body: JSON.parse(text) as Json });
-        response.end(JSON.stringify(answers.shift() ?? {}));
+        requests.push({ path: request.url ?? '', body: JSON.parse(text) as Json });
+        response.end(JSON.stringify(responses.shift() ?? {}));
       });
     });
-    return { address, asked };
+    return { address, requests };
   };
   const connection = (address: string): Connection => ({
     process: 0,
@@ -75,58 +75,65 @@ describe('a client', () => {
     request: () => {},
     address: () => address,
   });
-  const carry = (make: typeof registerClient, address: string, invocation: Invocation, variant: VariantSettings = {}) =>
-    new Promise<Completion>((resolve) => make(connection(address), variant).invoke(invocation, resolve));
+  const perform = (
+    make: typeof registerClient,
+    address: string,
+    invocation: Invocation,
+    variant: VariantSettings = {},
+  ) => new Promise<Completion>((resolve) => make(connection(address), variant).invoke(invocation, resolve));
   const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
-  test('reads null where nothing was written, and asks for a serializable read only when the variant says so', async () => {
-    const { address, asked } = await scripted({}, { kvs: [{ value: base64('7') }] });
+  test('reads null for a missing key, and requests a serializable read only if the variant says so', async () => {
+    const { address, requests } = await scripted({}, { kvs: [{ value: base64('7') }] });
     const read = { action: 'read', input: null, key: 'k' };
-    expect(await carry(registerClient, address, read)).toEqual({ type: 'ok', output: null });
-    expect(await carry(registerClient, address, read, { serializableReads: true })).toEqual({ type: 'ok', output: 7 });
-    expect(asked).toEqual([
+    expect(await perform(registerClient, address, read)).toEqual({ type: 'ok', output: null });
+    expect(await perform(registerClient, address, read, { serializableReads: true })).toEqual({
+      type: 'ok',
+      output: 7,
+    });
+    expect(requests).toEqual([
       { path: '/v3/kv/range', body: { key: base64('register/k') } },
       { path: '/v3/kv/range', body: { key: base64('register/k'), serializable: true } },
     ]);
   });
 
-  test('compares with “never created” when a cas expects null, and fails on another value', async () => {
-    const { address, asked } = await scripted({ succeeded: true }, {});
-    expect(await carry(registerClient, address, { action: 'cas', input: [null, 1], key: 'k' })).toMatchObject({
+  test('compares the create revision if a cas expects null, and fails on a mismatch', async () => {
+    const { address, requests } = await scripted({ succeeded: true }, {});
+    expect(await perform(registerClient, address, { action: 'cas', input: [null, 1], key: 'k' })).toMatchObject({
       type: 'ok',
     });
-    expect(await carry(registerClient, address, { action: 'cas', input: [1, 2], key: 'k' })).toEqual({
+    expect(await perform(registerClient, address, { action: 'cas', input: [1, 2], key: 'k' })).toEqual({
       type: 'fail',
       error: 'precondition',
     });
-    expect(asked[0]?.body).toMatchObject({ compare: [{ target: 'CREATE', create_revision: '0' }] });
-    expect(asked[1]?.body).toMatchObject({ compare: [{ target: 'VALUE', value: base64('1') }] });
+    expect(requests[0]?.body).toMatchObject({ compare: [{ target: 'CREATE', create_revision: '0' }] });
+    expect(requests[1]?.body).toMatchObject({ compare: [{ target: 'VALUE', value: base64('1') }] });
   });
 
-  test('reads a set by its prefix, and no other set’s members', async () => {
-    const { address, asked } = await scripted({ kvs: [{ value: base64('3') }, { value: base64('12') }] });
-    expect(await carry(setClient, address, { action: 'read', input: null, key: 'k1' })).toEqual({
+  test('reads a set by a prefix that excludes other sets', async () => {
+    const { address, requests } = await scripted({ kvs: [{ value: base64('3') }, { value: base64('12') }] });
+    expect(await perform(setClient, address, { action: 'read', input: null, key: 'k1' })).toEqual({
       type: 'ok',
       output: [3, 12],
     });
-    expect(asked[0]?.body).toEqual({ key: base64('set/k1/'), range_end: base64('set/k10') });
+    expect(requests[0]?.body).toEqual({ key: base64('set/k1/'), range_end: base64('set/k10') });
   });
 
   const reads = (...kvs: (object | undefined)[]) => ({
     succeeded: true,
-    responses: kvs.map((one) => ({ response_range: one === undefined ? {} : { kvs: [one] } })),
+    responses: kvs.map((entry) => ({ response_range: entry === undefined ? {} : { kvs: [entry] } })),
   });
   const txn = (...steps: Json[]): Invocation => ({ action: 'txn', input: steps });
 
-  test('writes what a transaction appends only if nothing that it read has changed since', async () => {
-    const { address, asked } = await scripted(
+  test('commits the appends of a transaction only if the keys it read are unchanged', async () => {
+    const { address, requests } = await scripted(
       reads({ value: base64('[1]'), mod_revision: '7' }, undefined),
       { succeeded: true },
       reads(undefined),
       {},
     );
     const first = txn(['r', 'x', null], ['append', 'y', 1], ['append', 'y', 2], ['r', 'y', null]);
-    expect(await carry(transactionClient, address, first)).toEqual({
+    expect(await perform(transactionClient, address, first)).toEqual({
       type: 'ok',
       output: [
         ['r', 'x', [1]],
@@ -135,7 +142,7 @@ describe('a client', () => {
         ['r', 'y', [1, 2]],
       ],
     });
-    expect(asked[1]).toEqual({
+    expect(requests[1]).toEqual({
       path: '/v3/kv/txn',
       body: {
         compare: [
@@ -145,58 +152,58 @@ describe('a client', () => {
         success: [{ request_put: { key: base64('list/y'), value: base64('[1,2]') } }],
       },
     });
-    expect(await carry(transactionClient, address, txn(['append', 'x', 2]))).toEqual({
+    expect(await perform(transactionClient, address, txn(['append', 'x', 2]))).toEqual({
       type: 'fail',
       error: 'precondition',
     });
   });
 
-  test('asks once for a transaction that only reads, of the member alone where the variant says so', async () => {
-    const { address, asked } = await scripted(reads({ value: base64('[1,2]'), mod_revision: '7' }));
-    const read = await carry(transactionClient, address, txn(['r', 'x', null]), { serializableReads: true });
+  test('sends a read-only transaction as one request, serializable if the variant says so', async () => {
+    const { address, requests } = await scripted(reads({ value: base64('[1,2]'), mod_revision: '7' }));
+    const read = await perform(transactionClient, address, txn(['r', 'x', null]), { serializableReads: true });
     expect(read).toEqual({ type: 'ok', output: [['r', 'x', [1, 2]]] });
-    expect(asked).toEqual([
+    expect(requests).toEqual([
       { path: '/v3/kv/txn', body: { success: [{ request_range: { key: base64('list/x'), serializable: true } }] } },
     ]);
   });
 
-  test('says fail of a transaction that was broken off before it wrote, and never of one that may have written', async () => {
+  test('records fail for a transaction interrupted before its write, and info for one interrupted during it', async () => {
     const append = txn(['append', 'x', 1]);
     const broken = await serve((request) => request.socket.destroy());
-    expect(await carry(transactionClient, broken, append)).toMatchObject({ type: 'fail' });
+    expect(await perform(transactionClient, broken, append)).toMatchObject({ type: 'fail' });
     stop();
-    let asked = 0;
+    let requests = 0;
     const half = await serve((request, response) => {
-      asked += 1;
-      if (asked === 1) response.end(JSON.stringify(reads(undefined)));
+      requests += 1;
+      if (requests === 1) response.end(JSON.stringify(reads(undefined)));
       else request.socket.destroy();
     });
-    expect(await carry(transactionClient, half, append)).toMatchObject({ type: 'info' });
-    expect(asked).toBeGreaterThan(1);
+    expect(await perform(transactionClient, half, append)).toMatchObject({ type: 'info' });
+    expect(requests).toBeGreaterThan(1);
   });
 
-  test('never says fail of a write that the member broke off', async () => {
+  test('records info for a write whose connection is dropped', async () => {
     const address = await serve((request) => request.socket.destroy());
-    expect(await carry(registerClient, address, { action: 'write', input: 1, key: 'k' })).toMatchObject({
+    expect(await perform(registerClient, address, { action: 'write', input: 1, key: 'k' })).toMatchObject({
       type: 'info',
     });
   });
 
-  test('says fail of a write to a member that is down', async () => {
-    const result = await carry(registerClient, '127.0.0.1:2', { action: 'write', input: 1, key: 'k' });
+  test('records fail for a write to a member that is down', async () => {
+    const result = await perform(registerClient, '127.0.0.1:2', { action: 'write', input: 1, key: 'k' });
     expect(result).toMatchObject({ type: 'fail', error: expect.stringContaining('ECONNREFUSED') });
   });
 });
 
-describe('the status page', () => {
-  test('makes a leader of the member that it names itself', async () => {
+describe('the cluster', () => {
+  test('treats a member as leader only if it names itself and a quorum confirms it', async () => {
     expect(leads({ member: '7', leader: '7', term: 4, confirmed: true })).toEqual({ term: 4 });
     expect(leads({ member: '7', leader: '7', term: 4, confirmed: false })).toBe(undefined);
     expect(leads({ member: '7', leader: '8', term: 4, confirmed: true })).toBe(undefined);
     expect(leads({ member: '7', leader: null, term: 4, confirmed: true })).toBe(undefined);
   });
 
-  test('is asked of members that know each other by their names on the private network', () => {
+  test('configures peers by their names on the private network', () => {
     const { command, ports } = system.container('n2', ['n1', 'n2'], {});
     expect(command).toContain('n1=http://n1:2380,n2=http://n2:2380');
     expect(command).toContain('http://n2:2380');

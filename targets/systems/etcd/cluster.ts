@@ -1,18 +1,19 @@
 /**
- * A real etcd cluster, one member a container: how it is started, and what its status page says.
+ * Starts and inspects an etcd cluster with one member per container.
  *
- * The term on the status page is that of the entry applied last. A member that has just won an election
- * names itself leader beside the term of its predecessor until its own first entry is through, which on a busy disk
- * takes seconds. So a leader is believed only once it has answered a read of a quorum, and is asked for its term after.
+ * The status endpoint reports the term of the last applied entry. A newly elected leader therefore reports its
+ * predecessor's term until its own first entry is applied, which can take seconds on a busy disk. So a member counts as
+ * leader only after it has served a quorum read, and its term is read after that.
  */
 import type { System } from '../../../harness/core/model/target.ts';
 import type { Json, NodeId } from '../../../harness/core/model/types.ts';
+import { fetchJson } from '../parts/http.ts';
 import { post } from './gateway.ts';
 
-/** Ports of every member: for clients (gRPC and its JSON gateway), and for the other members. */
+/** Serves gRPC and its JSON gateway. */
 export const clientPort = 2379;
 export const peerPort = 2380;
-/** etcd's defaults, spelled out because the checkers reckon with them. */
+/** etcd's defaults, set explicitly because the checkers depend on them. */
 export const timing = { heartbeatMs: 100, electionTimeoutMs: 1000 };
 
 export const system: System = {
@@ -32,7 +33,7 @@ export const system: System = {
       command: [
         'etcd',
         ...flag('name', node),
-        // Not the volume's root: there, a file system keeps things of its own.
+        // Use a subfolder, because the file system keeps its own files in the root of the volume.
         ...flag('data-dir', '/data/etcd'),
         ...flag('listen-peer-urls', `http://0.0.0.0:${peerPort}`),
         ...flag('initial-advertise-peer-urls', peer(node)),
@@ -50,33 +51,32 @@ export const system: System = {
     };
   },
   async inspect(address) {
-    const seen = await statusOf(address);
-    if (seen.leader !== seen.member) return { ...seen, confirmed: false };
-    const confirmed = await answersForQuorum(address);
+    const state = await statusOf(address);
+    if (state.leader !== state.member) return { ...state, confirmed: false };
+    const confirmed = await confirmsQuorum(address);
     return { ...(await statusOf(address)), confirmed };
   },
   async ready(address) {
-    const answer = await fetch(`http://${address}/health`, { signal: AbortSignal.timeout(2000) });
-    return ((await answer.json()) as { health?: string }).health === 'true';
+    return (await fetchJson<{ health?: string }>(address, '/health', { method: 'GET' })).health === 'true';
   },
 };
 
-/** The member leads when its status page names itself, and it has a quorum behind it. */
+/** A member is the leader if its status names itself and a quorum has confirmed it. */
 export function leads(state: Json): { term: number } | undefined {
-  const { member, leader, term, confirmed } = state as Pick<Seen, 'member' | 'leader' | 'term'> & {
+  const { member, leader, term, confirmed } = state as Pick<MemberState, 'member' | 'leader' | 'term'> & {
     confirmed: boolean;
   };
   return confirmed && leader !== null && leader === member ? { term } : undefined;
 }
 
-interface Seen {
+interface MemberState {
   readonly [key: string]: Json;
   readonly member: string;
   readonly leader: string | null;
   readonly term: number;
 }
 
-async function statusOf(address: string): Promise<Seen> {
+async function statusOf(address: string): Promise<MemberState> {
   const status = await post<Status>(address, 'maintenance/status', {}, 1000);
   return {
     member: status.header.member_id,
@@ -88,14 +88,16 @@ async function statusOf(address: string): Promise<Seen> {
   };
 }
 
-/** A linearizable read: a leader answers it only when it has applied an entry of its own term and a quorum follows it. */
-const answersForQuorum = (address: string): Promise<boolean> =>
+/**
+ * Sends a linearizable read. A leader serves it only with a quorum, and after it has applied an entry of its own term.
+ */
+const confirmsQuorum = (address: string): Promise<boolean> =>
   post(address, 'kv/range', { key: 'AA==', count_only: true }, 500).then(
     () => true,
     () => false,
   );
 
-/** Numbers of 64 bits come as strings, and zeros not at all. */
+/** 64-bit numbers arrive as strings, and zero values are omitted. */
 interface Status {
   readonly header: { readonly member_id: string; readonly revision?: string };
   readonly leader?: string;

@@ -1,10 +1,10 @@
-/**
- * The v3 JSON gateway of one etcd member, over fetch. One request, one answer: no retries, no other member, no queue.
- */
+/** Calls the v3 JSON gateway of one etcd member, without retries or failover. */
+import type { Json } from '../../../harness/core/model/types.ts';
+import { fetchJson, HttpError } from '../parts/http.ts';
 
-/** What a request came to when it did not come to an answer; `classify` says what that means. */
+/** A request that did not succeed. `classify` decides whether it may have taken effect. */
 export class GatewayError extends Error {
-  /** Of the connection (`ECONNREFUSED`), of gRPC (`14`), or `TimeoutError`. */
+  /** A connection error code (`ECONNREFUSED`), a gRPC status code (`14`), or `TimeoutError`. */
   readonly code: string;
 
   constructor(code: string, message: string) {
@@ -15,21 +15,15 @@ export class GatewayError extends Error {
 }
 
 /** @throws GatewayError */
-export async function post<T>(address: string, path: string, body: unknown, timeoutMs: number): Promise<T> {
-  let answer: Response;
-  let text: string;
+export async function post<T>(address: string, path: string, body: Json, timeoutMs: number): Promise<T> {
   try {
-    answer = await fetch(`http://${address}/v3/${path}`, {
-      method: 'POST',
-      body: JSON.stringify(body),
-      signal: AbortSignal.timeout(timeoutMs),
-    });
-    text = await answer.text();
+    const headers = { 'content-type': 'text/plain;charset=UTF-8' };
+    return await fetchJson<T>(address, `/v3/${path}`, { body, headers, timeoutMs });
   } catch (error) {
-    throw connectionError(error);
+    // A successful response that is not JSON is a bug, not an outcome of the operation.
+    if (error instanceof SyntaxError) throw error;
+    throw error instanceof HttpError ? serverError(error.status, error.body) : connectionError(error);
   }
-  if (answer.ok) return JSON.parse(text) as T;
-  throw serverError(answer.status, text);
 }
 
 function connectionError(error: unknown): GatewayError {
@@ -51,8 +45,8 @@ function serverError(status: number, text: string): GatewayError {
 }
 
 /**
- * Errors after which an operation certainly did not happen, each with its reason. Everything else is `info`: it may have
- * happened, or may happen later.
+ * The errors after which an operation definitely did not take effect. Any other error is recorded as `info`, because
+ * the operation may have taken effect or may still do so.
  */
 export const certainFailures: readonly {
   readonly matches: (error: GatewayError) => boolean;
@@ -60,14 +54,14 @@ export const certainFailures: readonly {
 }[] = [
   {
     matches: ({ code }) => code === 'ECONNREFUSED',
-    because: 'nobody listened, so the request was never sent',
+    because: 'the connection was refused, so the request was never sent',
   },
   {
     matches: ({ message }) => message.includes('etcdserver: too many requests'),
-    because: 'refused before it was proposed, because too many proposals wait to be applied',
+    because: 'rejected before it was proposed, because too many proposals are waiting to be applied',
   },
   {
     matches: ({ message }) => message.includes('etcdserver: not capable'),
-    because: 'refused on arrival: the members have not yet agreed on a version',
+    because: 'rejected on arrival, because the members have not agreed on a cluster version yet',
   },
 ];

@@ -1,8 +1,6 @@
 /**
- * The target `etcd`: a real three-member cluster from Debian's package, judged by the same checkers as our own Raft.
- *
- * It has one flaw that is an honest option of etcd itself (serializable reads), and one long drive of the reference
- * through partitions, kills and pauses that must find nothing.
+ * The `etcd` target: a three-member cluster from Debian's package. Its flaws are documented options (serializable
+ * reads, locks without fencing). Its controls are long runs under partitions, kills and pauses, which must pass.
  */
 import { availability } from '../../../checkers/availability/availability.ts';
 import { splitBrain } from '../../../checkers/coordination/split-brain.ts';
@@ -17,8 +15,8 @@ import { lockClient } from './lock.ts';
 const section = 'M5: Consensus (P5), Common Failure Patterns';
 
 /**
- * What every run of etcd is also looked at for. A leader that is cut off looks for its quorum once an election timeout,
- * and may have heard of it just before: it steps down after two.
+ * Additional checkers for the runs below. An isolated leader checks its quorum once per election timeout and may have
+ * heard from it just before, so it can take two timeouts to step down.
  */
 const checkers = [splitBrain({ signs: 2, tolerance: 2.5 }), availability({ mustRecoverWithinMs: 10_000 })];
 
@@ -42,7 +40,7 @@ const isolated: Scenario = {
 
 const serializableReads = defineFlaw({
   name: 'serializable-reads',
-  about: 'reads are answered by one member alone (etcd’s `serializable`), without asking a quorum',
+  about: "reads use etcd's `serializable` option, so one member serves them without a quorum",
   switches: { serializableReads: true },
   expect: ['stale-read', 'nonlinearizable'],
   scenario: isolated,
@@ -63,8 +61,8 @@ const staleRead = definePattern({
   flaws: [serializableReads],
 });
 
-/** One after the other, without end: the drive meets all of them, in an order that the seed draws. */
-const everything: readonly FaultRule[] = [
+/** Repeats all three faults for the whole run. The seed determines their timing. */
+const mixedFaults: readonly FaultRule[] = [
   {
     nemesis: 'partition',
     options: { shape: 'random' },
@@ -88,34 +86,33 @@ const everything: readonly FaultRule[] = [
   },
 ];
 
-const drive = (workload: string, duration: number, rate: number): Scenario => ({
+const longRun = (workload: string, duration: number, rate: number): Scenario => ({
   workload,
   concurrency: 18,
   rate,
   duration: seconds(duration),
   settle: seconds(3),
   observeEvery: milliseconds(250),
-  faults: everything,
+  faults: mixedFaults,
   checkers,
 });
 
-const longDrive: Control = {
+const registerRun: Control = {
   name: 'register',
-  about: 'registers under partitions, kills of the leader and pauses',
-  scenario: drive('register', 45, 300),
+  about: 'registers under partitions, leader kills and pauses',
+  scenario: longRun('register', 45, 300),
 };
 
-const setDrive: Control = {
+const setRun: Control = {
   name: 'set',
-  about: 'sets that must lose nothing, under partitions, kills of the leader and pauses',
-  scenario: drive('set', 25, 150),
+  about: 'sets must lose no writes under partitions, leader kills and pauses',
+  scenario: longRun('set', 25, 150),
 };
 
-const transactionDrive: Control = {
+const transactionRun: Control = {
   name: 'transactions',
-  about:
-    'transactions over several lists that must be strict-serializable, under partitions, kills of the leader and pauses',
-  scenario: drive('txn-list-append', 25, 150),
+  about: 'list transactions must be strict serializable under partitions, leader kills and pauses',
+  scenario: longRun('txn-list-append', 25, 150),
 };
 
 const splitBrainPattern = definePattern({
@@ -124,7 +121,7 @@ const splitBrainPattern = definePattern({
   card: staleRead.card,
   worlds: ['docker'],
   flaws: [],
-  controls: [longDrive, setDrive, transactionDrive],
+  controls: [registerRun, setRun, transactionRun],
 });
 
 export const etcd = defineTarget({

@@ -1,6 +1,7 @@
-/** The target `evcache`: EVCache's client, which writes to a memcached in each zone and reads from one of them. */
+/** The `evcache` target: the EVCache client, which writes to one memcached per zone and reads from one of them. */
 import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { System } from '../../../harness/core/model/target.ts';
+import { javaSource } from '../java-source.ts';
 import { image as memcached, server } from '../memcached/patterns.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { registerService, request, servicePort } from '../parts/http.ts';
@@ -8,32 +9,18 @@ import { java, jvmImage } from '../parts/jvm.ts';
 import { between, isolating, lightLoad, rolesInOrder, underMixedFaults } from '../parts/scenarios.ts';
 import { script } from '../parts/shell.ts';
 
-/** Argument: how many zones have to take a write. A miss is an error: a cache may forget, and that says nothing of the value. */
-const source = `
-import com.netflix.evcache.*;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-
-public class Main {
-  public static void main(String[] arguments) throws Exception {
-    var cache = new EVCache.Builder().setAppName("CACHE").setDefaultTTL(3600).build();
-    Http.serve(words -> {
-      if (words[0].equals("read")) return Objects.requireNonNull(cache.<String>get(words[1]), "a miss");
-      var latch = cache.set(words[1], words[2], EVCacheLatch.Policy.ALL);
-      latch.await(300, TimeUnit.MILLISECONDS);
-      int taken = latch.getSuccessCount();
-      if (taken < Integer.parseInt(arguments[0])) throw new IllegalStateException("only " + taken + " zones have it");
-      return true;
-    });
-  }
-}`;
+/**
+ * The program takes the number of zones that must accept a write. It reports a miss as an error, because a cache may
+ * evict a key at any time and a miss says nothing about the value.
+ */
+const source = () => javaSource('evcache/Main.java');
 
 const system: System = {
   image: jvmImage('evcache', { jars: ['com.netflix.evcache:evcache-core:5.9.0'], source }),
   images: [memcached],
   container(node, [first, ...zones], { waitsForAll }) {
     if (node !== first) return server;
-    // A fixed list, in place of discovery by Eureka and the cloud's metadata.
+    // A fixed node list replaces discovery through Eureka and cloud metadata.
     const list = `-DCACHE.use.simple.node.list.provider=true '-DCACHE-NODES=${zones.map((zone) => `${zone}=${zone}:11211`).join(';')}'`;
     const command = script(`exec ${java('evcache')} ${list} Main ${waitsForAll === true ? zones.length : 1}`);
     return { image: 'evcache', command, ports: [servicePort], after: zones };
@@ -44,7 +31,7 @@ const system: System = {
 const registers = { workload: 'register', workloadOptions: { consistency: 'regular', keys: 20 } };
 
 const staleZone = weakness('evcache/stale-zone', {
-  title: 'A zone that missed writes is read again',
+  title: 'A zone that missed writes serves stale values',
   section: 'EVCache: `EVCacheLatch`',
   symptoms: 'Old values are read after a partition has healed',
   causes: 'Nothing repairs a zone that a write did not reach',
@@ -54,12 +41,11 @@ const staleZone = weakness('evcache/stale-zone', {
     ...registers,
     duration: seconds(8),
     settle: seconds(8),
-
-    // The zone that is read first. Without the reset TCP would bring it the writes late, and in their order.
+    // n3 is the zone that is read first. Without the reset, TCP would deliver the missed writes after the heal.
     faults: [between(3, 7, 'partition', isolating('n3')), between(6, 6.2, 'reset', { target: 'n3' })],
   },
   expect: ['irregular-read'],
-  flaws: { 'one-zone': { about: 'one zone is enough for a write', switches: { waitsForAll: false } } },
+  flaws: { 'one-zone': { about: 'a write succeeds as soon as one zone accepts it', switches: { waitsForAll: false } } },
 });
 
 export const evcache = defineTarget({
@@ -75,9 +61,9 @@ export const evcache = defineTarget({
     staleZone,
     underMixedFaults('evcache', {
       ...registers,
-      promise: 'no hit is older than a write that all zones took',
+      invariant: 'no cache hit is older than a write that all zones accepted',
       target: 'n3',
-      lasts: 2,
+      faultSeconds: 2,
     }),
   ],
 });

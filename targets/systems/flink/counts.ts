@@ -1,4 +1,4 @@
-/** The workload `deliveries`, where each number arrives with how many of its key the job had counted by then. */
+/** A variant of the `deliveries` workload in which each number arrives with the job's running count for its key. */
 import { breaches } from '../../../checkers/lib/breaches.ts';
 import { defineWorkload } from '../../../harness/core/model/define.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
@@ -7,7 +7,7 @@ import { keys } from './job.ts';
 
 type Counted = readonly [number: number, count: number];
 
-/** A number that comes again has to have the count that it had the first time. */
+/** A number that is delivered again must have the same count as the first time. */
 const rightCounts = breaches({
   name: 'right-counts',
   anomaly: 'wrong-count',
@@ -23,7 +23,7 @@ const rightCounts = breaches({
       const breach =
         count === rank
           ? undefined
-          : `With ${number} there were ${rank} numbers of its key, and the job counted ${count}.`;
+          : `Wrong count: ${number} was element ${rank} of its key, but the job counted ${count}.`;
       return { at: read.calledAt, operations: [read.index], breach };
     });
   },
@@ -32,6 +32,7 @@ const rightCounts = breaches({
 export const runningCounts = defineWorkload({
   ...deliveries,
   name: 'running-counts',
-  about: 'sends numbers through a job that counts them by key: each comes out once, with the right count',
+  about:
+    'sends numbers through a job that counts them by key, and checks that each is output once with the right count',
   checkers: () => [rightCounts, lossOf((arrived) => arrived.map((pair) => (pair as Counted)[0]))],
 });

@@ -1,10 +1,10 @@
-/** The target `flink`: a Kafka broker, a JobManager, and TaskManagers, which the faults hit. */
+/** The `flink` target: a Kafka broker, a JobManager and TaskManagers. Faults target the TaskManagers. */
 import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { ImageRecipe, System } from '../../../harness/core/model/target.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import { system as kafka } from '../kafka/cluster.ts';
 import { realSystem, weakness } from '../parts/define.ts';
-import { httpClient, request, saysReady, servicePort } from '../parts/http.ts';
+import { httpClient, request, servicePort, serviceReady } from '../parts/http.ts';
 import { java, jvmImage, jvmMemory } from '../parts/jvm.ts';
 import { between, lightLoad, rolesInOrder, underMixedFaults } from '../parts/scenarios.ts';
 import { optionLines, script, writeFile } from '../parts/shell.ts';
@@ -14,16 +14,18 @@ import { source } from './job.ts';
 const [broker, jobManager] = ['n1', 'n2'];
 const taskManagerPort = 6122;
 
-/** What Flink's start scripts would work out. */
+/** Memory sizes that Flink's start scripts would normally compute. */
 const memory = {
-  ...{
-    'framework.heap.size': '64m',
-    'task.heap.size': '128m',
-    'task.off-heap.size': '0b',
-    'framework.off-heap.size': '64m',
-  },
-  ...{ 'network.min': '16m', 'network.max': '16m', 'managed.size': '16m' },
-  ...{ 'jvm-metaspace.size': '128m', 'jvm-overhead.min': '64m', 'jvm-overhead.max': '64m' },
+  'framework.heap.size': '64m',
+  'task.heap.size': '128m',
+  'task.off-heap.size': '0b',
+  'framework.off-heap.size': '64m',
+  'network.min': '16m',
+  'network.max': '16m',
+  'managed.size': '16m',
+  'jvm-metaspace.size': '128m',
+  'jvm-overhead.min': '64m',
+  'jvm-overhead.max': '64m',
 };
 
 const optionsOf = (node: NodeId) => ({
@@ -37,7 +39,7 @@ const optionsOf = (node: NodeId) => ({
   'heartbeat.interval': 1000,
   'heartbeat.timeout': 8000,
   'cluster.registration.error-delay': 1000,
-  // Without checkpoints the default is to give up.
+  // Without checkpoints, a failed job is not restarted by default.
   'restart-strategy.type': 'fixed-delay',
   'restart-strategy.fixed-delay.attempts': 1000,
 });
@@ -71,9 +73,11 @@ const system: System = {
       memory: jvmMemory,
     };
   },
-  ready: saysReady,
+  ready: serviceReady,
   assemble: (addresses) =>
-    readAll(addresses[jobManager] as string).then(() => 'a record went from one topic through the job to the other'),
+    readAll(addresses[jobManager] as string).then(
+      () => 'a record passed through the job from the input to the output topic',
+    ),
 };
 
 const counting = { workload: runningCounts.name, rate: 30, settle: 0 };
@@ -86,7 +90,7 @@ const killed = {
 const section = 'Flink: Fault Tolerance via State Snapshots';
 
 const lostState = weakness('flink/lost-state', {
-  title: 'A job begins to count anew',
+  title: 'A restarted job loses its counts',
   section,
   symptoms: 'Counts are too low after a TaskManager was killed',
   causes: 'Its offsets are committed, and its state is kept nowhere',
@@ -94,12 +98,12 @@ const lostState = weakness('flink/lost-state', {
   scenario: killed,
   expect: ['wrong-count'],
   flaws: {
-    'no-checkpoints': { about: 'no checkpoints, which is the default', switches: { checkpointMs: 0, sink: 'NONE' } },
+    'no-checkpoints': { about: 'checkpoints are disabled (the default)', switches: { checkpointMs: 0, sink: 'NONE' } },
   },
 });
 
 const repeatedOutput = weakness('flink/repeated-output', {
-  title: 'What came after the last checkpoint is written again',
+  title: 'Output after the last checkpoint is written twice',
   section,
   symptoms: 'Counts are right, and some are in the output twice',
   causes: 'The job goes back to its checkpoint, and its output does not',
@@ -129,9 +133,9 @@ export const flink = defineTarget({
     repeatedOutput,
     underMixedFaults('flink', {
       ...counting,
-      promise: 'each number is counted and written once',
+      invariant: 'each number is counted and written exactly once',
       target: 'n3',
-      lasts: 2.5,
+      faultSeconds: 2.5,
     }),
   ],
 });

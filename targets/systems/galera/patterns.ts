@@ -1,4 +1,4 @@
-/** The target `galera`: MariaDB servers that all take writes, and certify each other's. */
+/** The `galera` target: multi-primary MariaDB with certification-based replication. */
 import { defineTarget } from '../../../harness/core/model/define.ts';
 import type { System } from '../../../harness/core/model/target.ts';
 import { image, mariadb, mariadbd, withoutSnapshotIsolation } from '../mariadb/patterns.ts';
@@ -7,11 +7,11 @@ import { staleValue, weakness } from '../parts/define.ts';
 import { lightLoad } from '../parts/scenarios.ts';
 import { fromTemplate, script } from '../parts/shell.ts';
 
-/** Found out within seconds that somebody is gone. */
+/** Short timeouts, so that a failed node is detected within seconds. */
 const providerOptions =
   'evs.keepalive_period=PT0.5S;evs.suspect_timeout=PT2.5S;evs.inactive_timeout=PT5S;evs.install_timeout=PT5S;gcache.size=8M';
 
-/** Of the group, and of transfers of state: a node listens there before it serves. */
+/** Ports for group communication and state transfer. A node listens on them before it accepts clients. */
 const clusterPorts = [4567, 4568, 4444];
 
 const system: System = {
@@ -21,7 +21,7 @@ const system: System = {
     image: image.name,
     command: script(
       `peers=${nodes.join()}`,
-      // At its first start a node knows only the founder, which knows nobody.
+      // On the first start, the first node bootstraps the cluster and the others join through it.
       `[ -d ${folder} ] || peers=${node === nodes[0] ? '' : nodes[0]}`,
       fromTemplate(folder),
       [
@@ -35,7 +35,7 @@ const system: System = {
 };
 
 const staleRead = weakness('galera/stale-read', {
-  title: 'What was committed at one node is not read at another',
+  title: 'A read at one node misses a commit at another',
   section: 'Galera: System Variables, `wsrep_sync_wait`',
   symptoms: 'A read misses an acknowledged write, without any fault',
   causes: 'Other nodes have a transaction when it is acknowledged, and apply it later',
@@ -47,7 +47,7 @@ const staleRead = weakness('galera/stale-read', {
     rate: 600,
   },
   expect: staleValue,
-  flaws: { 'no-sync-wait': { about: '`wsrep_sync_wait = 0`, the default', switches: { syncWait: 0 } } },
+  flaws: { 'no-sync-wait': { about: '`wsrep_sync_wait = 0` (the default)', switches: { syncWait: 0 } } },
 });
 
 export const galera = defineTarget({
@@ -60,7 +60,7 @@ export const galera = defineTarget({
       ...withoutSnapshotIsolation,
       controls: {
         serializable: {
-          about: '`SERIALIZABLE` in place of snapshot isolation',
+          about: '`SERIALIZABLE` instead of snapshot isolation',
           settings: { isolation: 'SERIALIZABLE', snapshotIsolation: 'OFF' },
         },
       },

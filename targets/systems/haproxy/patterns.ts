@@ -1,4 +1,4 @@
-/** The target `haproxy`: back-ends with health checks, and after which failures a request is retried. */
+/** The `haproxy` target: health-checked backends and the `retry-on` policy. */
 import { defineTarget } from '../../../harness/core/model/define.ts';
 import { servicePort } from '../parts/http.ts';
 import { proxy, proxyPatterns, proxySystem } from '../parts/proxy.ts';

@@ -1,4 +1,4 @@
-/** The target `hbase`: registers in a table of two regions. Faults hit the region servers. */
+/** The `hbase` target: registers in a table with two regions. Faults target the region servers. */
 import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import { realSystem, staleValue, weakness } from '../parts/define.ts';
 import { httpClient, request } from '../parts/http.ts';
@@ -9,7 +9,7 @@ const registers = { workload: 'register', workloadOptions: { casShare: 0, keys: 
 const byServer = { timestamps: 'server' };
 
 const clockSkew = weakness('hbase/clock-skew', {
-  title: 'A put from the future hides later ones',
+  title: 'A put with a future timestamp hides later puts',
   section: 'HBase: Reference Guide, Versions',
   symptoms: 'Acknowledged puts are not read after a clock was set right',
   causes: 'The highest timestamp wins, and it is taken from the clock of the region server',
@@ -22,7 +22,7 @@ const clockSkew = weakness('hbase/clock-skew', {
     faults: [between(1, 4, 'clock', { target: 'n2', offsetMs: 10_000, direction: 'forwards' })],
   },
   expect: staleValue,
-  flaws: { 'server-time': { about: 'puts have no timestamp of their own', switches: byServer } },
+  flaws: { 'server-time': { about: 'the region server assigns the timestamp of each put', switches: byServer } },
 });
 
 export const hbase = defineTarget({
@@ -43,10 +43,10 @@ export const hbase = defineTarget({
     clockSkew,
     underMixedFaults('hbase', {
       ...registers,
-      promise: 'registers are linearizable where clocks agree',
+      invariant: 'registers are linearizable if clocks agree',
       rate: 10,
       target: 'n2',
-      lasts: 3,
+      faultSeconds: 3,
       settle: seconds(15),
       settings: byServer,
     }),

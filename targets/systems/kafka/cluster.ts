@@ -1,8 +1,8 @@
-/** Kafka brokers that are their own controllers (KRaft): how they are started, what they say of themselves, and when they work together. */
+/** Starts and inspects Kafka brokers that also act as controllers (KRaft), and waits until they replicate. */
 import type { System } from '../../../harness/core/model/target.ts';
 import type { Json, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
-import { briefly, createSessions } from '../parts/session-client.ts';
-import { type Broker, type Brokers, connect, isAnswer, protocol } from './connection.ts';
+import { createSessions, withSession } from '../parts/session-client.ts';
+import { type Broker, type Brokers, connect, isBrokerError, protocol } from './connection.ts';
 import { createProducer } from './producer.ts';
 import { readAll } from './records.ts';
 import { prepareScript, startScript } from './start.ts';
@@ -12,7 +12,7 @@ import { workerGroup, workerPort } from './worker.ts';
 const port = 9092;
 const controllerPort = 9093;
 
-const through = briefly(connect);
+const withConnection = withSession(connect);
 
 export const system: System = {
   isHeavy: true,
@@ -20,7 +20,9 @@ export const system: System = {
     name: 'kafka',
     packages: ['default-jdk-headless'],
     jars: ['org.apache.kafka:kafka_2.13:4.3.1', 'org.slf4j:slf4j-simple:1.7.36'],
-    prepare: prepareScript,
+    get prepare() {
+      return prepareScript();
+    },
   },
   container(node, nodes, { consumer, commitsFirst, skipsRepeats }) {
     const consumes = consumer === true && node === nodes[0];
@@ -33,23 +35,26 @@ export const system: System = {
         CONFIG: lines.join('\n'),
         WORKER: consumes ? `${node}:${port} ${topic} ${commitsFirst} ${skipsRepeats}` : '',
       },
-      // The controller listens long before the broker, and would be taken for a broker on the wrong port.
+      // The controller listens long before the broker. Declare its port, or it looks like a broker on the wrong port.
       ports: [port, controllerPort, ...(consumes ? [workerPort] : [])],
       dataFolder: '/data',
       memory: 768 * 1024 * 1024,
     };
   },
   inspect: (address, node) =>
-    through(address, async (broker): Promise<Json> => {
+    withConnection(address, async (broker): Promise<Json> => {
       try {
         return { node, ...(await leadership(broker, partitions[0])) };
       } catch (error) {
-        if (isAnswer(error, 'LEADER_NOT_AVAILABLE')) return { node, leader: null };
+        if (isBrokerError(error, 'LEADER_NOT_AVAILABLE')) return { node, leader: null };
         throw error;
       }
     }),
   ready: (address) =>
-    through(address, async ({ ask }) => (await ask(protocol().metadataV12, [], false)).brokers.length > 0),
+    withConnection(
+      address,
+      async ({ request }) => (await request(protocol().metadataV12, [], false)).brokers.length > 0,
+    ),
   async assemble(addresses, variant) {
     const { sessionTo, end } = createSessions((node) => connect(addresses[node] as string));
     const replicas = Object.keys(addresses).slice(0, Number(variant.replicas));
@@ -57,7 +62,10 @@ export const system: System = {
   },
 };
 
-/** Of the first partition. All have the same replicas in the same order, and so mostly the same leader. */
+/**
+ * Reports the leader of the first partition. All partitions have the same replica order, so they usually share a
+ * leader.
+ */
 export function leads(state: Json): { term: number } | undefined {
   const { node, leader, epoch } = state as {
     readonly node: NodeId;
@@ -74,27 +82,27 @@ async function replicated(
 ): Promise<string | undefined> {
   const first = await brokers(replicas[0] as NodeId);
   await createTopic(first, replicas, variant);
-  // Kafka makes its own topics when it is first asked for a coordinator.
+  // Kafka creates its internal topics on the first coordinator lookup.
   await coordinatorOf(first, 'group', topic);
   const send = createProducer(brokers, variant);
   for (const partition of partitions) {
     const { leader, inSync } = await leadership(first, partition);
     if (inSync.length < replicas.length) return undefined;
-    // As clients will send, under a key that none of them reads.
+    // Send the way clients will, under a key that no client reads.
     const sent = await send(leader, `m${partition}`, null);
     if (sent.type !== 'ok') throw new Error(sent.error);
     for (const node of replicas)
       await readAll(await brokers(leader), await brokers(node), { partition, committedOnly: true });
   }
   if (variant.consumer === true) {
-    const { ask } = await brokers(await coordinatorOf(first, 'group', workerGroup));
-    const { groups } = await ask(protocol().describeGroupsV5, [workerGroup], false);
+    const { request } = await brokers(await coordinatorOf(first, 'group', workerGroup));
+    const { groups } = await request(protocol().describeGroupsV5, [workerGroup], false);
     if (groups[0]?.groupState !== 'Stable') return undefined;
   }
-  return `in each of ${partitions.length} partitions all replicas are in sync, and a record that was written at the leader was read at ${replicas.join(', ')}`;
+  return `all replicas of ${partitions.length} partitions are in sync, and a record written at each leader was read at ${replicas.join(', ')}`;
 }
 
-async function createTopic({ ask }: Broker, replicas: readonly NodeId[], variant: VariantSettings): Promise<void> {
+async function createTopic({ request }: Broker, replicas: readonly NodeId[], variant: VariantSettings): Promise<void> {
   const configs = Object.entries({
     'min.insync.replicas': Math.min(Number(variant.minInSync), replicas.length),
     'unclean.leader.election.enable': variant.uncleanElections,
@@ -102,14 +110,14 @@ async function createTopic({ ask }: Broker, replicas: readonly NodeId[], variant
   }).map(([name, value]) => ({ name, value: String(value) }));
   const assignments = partitions.map((partitionIndex) => ({ partitionIndex, brokerIds: replicas.map(idOf) }));
   try {
-    await ask(
+    await request(
       protocol().createTopicsV7,
       [{ name: topic, numPartitions: -1, replicationFactor: -1, assignments, configs }],
       1500,
       false,
     );
   } catch (error) {
-    if (!isAnswer(error, 'TOPIC_ALREADY_EXISTS')) throw error;
+    if (!isBrokerError(error, 'TOPIC_ALREADY_EXISTS')) throw error;
   }
 }
 
@@ -126,7 +134,7 @@ const optionsOf = (node: NodeId, nodes: readonly NodeId[]) => ({
   'offsets.topic.replication.factor': Math.min(3, nodes.length),
   'transaction.state.log.replication.factor': Math.min(3, nodes.length),
   'transaction.state.log.min.isr': Math.min(2, nodes.length),
-  // Found out within seconds, not within half a minute or five, that somebody is gone.
+  // Detect a failed broker within seconds instead of minutes.
   'broker.session.timeout.ms': 3000,
   'broker.heartbeat.interval.ms': 500,
   'replica.lag.time.max.ms': 4000,
@@ -138,7 +146,7 @@ const optionsOf = (node: NodeId, nodes: readonly NodeId[]) => ({
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': 500,
   'group.min.session.timeout.ms': 1000,
   'group.initial.rebalance.delay.ms': 0,
-  // A small machine is enough.
+  // Keep resource use low.
   'offsets.topic.num.partitions': 1,
   'transaction.state.log.num.partitions': 1,
   'num.network.threads': 1,

@@ -4,12 +4,12 @@ import type { VariantSettings } from '../../../harness/core/model/types.ts';
 import { type Broker, BrokerError, protocol } from './connection.ts';
 import { kafka } from './patterns.ts';
 import { createProducer } from './producer.ts';
-import { readAll, type Sending, visibleIn } from './records.ts';
+import { type ProduceOptions, readAll, visibleIn } from './records.ts';
 
 const { IS_CONTROL, produceV11, metadataV12, initProducerIdV4, findCoordinatorV4, endTxnV3 } = protocol();
 
-const brokerOf = (answer: (request: unknown, words: unknown[]) => unknown): Broker => ({
-  ask: async (request, ...words) => answer(request, words) as never,
+const brokerOf = (response: (apiRequest: unknown, args: unknown[]) => unknown): Broker => ({
+  request: async (apiRequest, ...args) => response(apiRequest, args) as never,
   isOpen: () => true,
   end() {},
 });
@@ -17,20 +17,20 @@ const brokerOf = (answer: (request: unknown, words: unknown[]) => unknown): Brok
 const produced = { responses: [{ partitionResponses: [{ baseOffset: 7n }] }] };
 
 describe('a producer', () => {
-  /** `n1` leads, and answers the requests of one kind with these errors in turn. */
+  /** A producer whose leader `n1` answers requests of type `failing` with these errors, in order. */
   function producerOf(settings: VariantSettings, errors: string[], failing: unknown = produceV11) {
     const sent: string[] = [];
     let producerId = 0n;
-    const broker = brokerOf((request, words) => {
-      if (request === produceV11) {
-        const sending = words[3] as Sending;
-        sent.push(`${sending.producerId}:${sending.sequences?.getWithDefault('log:0', 0)}`);
+    const broker = brokerOf((apiRequest, args) => {
+      if (apiRequest === produceV11) {
+        const options = args[3] as ProduceOptions;
+        sent.push(`${options.producerId}:${options.sequences?.getWithDefault('log:0', 0)}`);
       }
-      if (request === failing && errors.length > 0) throw new BrokerError(errors.shift());
-      if (request === metadataV12)
+      if (apiRequest === failing && errors.length > 0) throw new BrokerError(errors.shift());
+      if (apiRequest === metadataV12)
         return { topics: [{ partitions: [{ partitionIndex: 0, leaderId: 1, replicaNodes: [], isrNodes: [] }] }] };
-      if (request === findCoordinatorV4) return { coordinators: [{ nodeId: 1 }] };
-      return request === initProducerIdV4 ? { producerId: ++producerId, producerEpoch: 0 } : produced;
+      if (apiRequest === findCoordinatorV4) return { coordinators: [{ nodeId: 1 }] };
+      return apiRequest === initProducerIdV4 ? { producerId: ++producerId, producerEpoch: 0 } : produced;
     });
     const send = createProducer(async () => broker, { ...kafka.reference, ...settings });
     return { sent, send: async (node = 'n1') => (await send(node, 'k0', 1)).type };
@@ -41,23 +41,23 @@ describe('a producer', () => {
     ['info', ['NOT_ENOUGH_REPLICAS_AFTER_APPEND']],
     ['info', ['NOT_LEADER_OR_FOLLOWER']],
     ['info', ['REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS']],
-  ])('says %s after %j', async (type, errors) => {
+  ])('records %s after %j', async (type, errors) => {
     expect(await producerOf({ retries: errors.length - 1 }, [...errors]).send()).toBe(type);
   });
 
   test('sends nothing to a follower', async () => {
     const { send, sent } = producerOf({}, []);
-    await expect(send('n2')).rejects.toThrow('not sent: n1 leads');
+    await expect(send('n2')).rejects.toThrow('not sent: the leader is n1');
     expect(sent).toEqual([]);
   });
 
-  test('repeats a sequence number for the same record, and never for another one', async () => {
+  test('reuses a sequence number for a retry, but never for a different record', async () => {
     const { send, sent } = producerOf({ retries: 1 }, ['REQUEST_TIMED_OUT', 'REQUEST_TIMED_OUT']);
     expect([await send(), await send(), await send()]).toEqual(['info', 'ok', 'ok']);
     expect(sent).toEqual(['1:0', '1:0', '2:0', '2:1']);
   });
 
-  test('does not know what became of a commit that brought an error, and goes on as another producer', async () => {
+  test('records info for a failed commit, and continues with a new producer ID', async () => {
     const { send, sent } = producerOf({ transactions: true }, ['NOT_COORDINATOR'], endTxnV3);
     expect([await send(), await send()]).toEqual(['info', 'ok']);
     expect(sent).toEqual(['1:0', '2:0']);
@@ -74,7 +74,7 @@ describe('a read', () => {
       records: [{ offsetDelta: 0, key: null, value }],
     }) as RecordsBatch;
 
-  test('leaves out aborted transactions that overlap, and keeps what their producers committed before and after', () => {
+  test('skips overlapping aborted transactions, and keeps what their producers committed before and after', () => {
     const end = (offset: number, producer: bigint) => batch(offset, producer, IS_CONTROL);
     const all = [
       batch(0, 1n),
@@ -95,11 +95,11 @@ describe('a read', () => {
     expect([records.map(({ offset }) => offset), next]).toEqual([[0, 5], 9]);
   });
 
-  test('of everything goes on until its own mark, and gives nothing where the replica lacks that', async () => {
+  test('of the whole log continues up to its marker, and fails if the replica lacks the marker', async () => {
     const read = (isReplicated: boolean) => {
       const log = [batch(0, 1n), batch(1, 1n)];
-      const leader = brokerOf((_, words) => {
-        if (isReplicated) log.push(batch(2, -1n, 0, (words[2] as [{ value: Buffer }])[0].value));
+      const leader = brokerOf((_, args) => {
+        if (isReplicated) log.push(batch(2, -1n, 0, (args[2] as [{ value: Buffer }])[0].value));
         return produced;
       });
       const replica = brokerOf(() => ({
@@ -108,6 +108,6 @@ describe('a read', () => {
       return readAll(leader, replica, { partition: 0, committedOnly: true });
     };
     expect(await read(true)).toHaveLength(2);
-    await expect(read(false)).rejects.toThrow('nothing from offset 2 on');
+    await expect(read(false)).rejects.toThrow('no records from offset 2');
   });
 });

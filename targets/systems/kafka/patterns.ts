@@ -1,6 +1,6 @@
 /**
- * The target `kafka`: three real brokers from Maven Central. What they keep of what they acknowledged is said by options of the topic, of
- * producers and of consumers, so these are the flaws.
+ * The `kafka` target: three brokers from Maven Central. Its flaws are the topic, producer and consumer options that
+ * weaken durability and delivery guarantees.
  */
 import { availability } from '../../../checkers/availability/availability.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
@@ -22,7 +22,7 @@ const appends = (duration: number, faults: Scenario['faults'], settings: Variant
   observeEvery: seconds(1),
   faults,
   checkers: [availability()],
-  // Kafka's default: it relies on replicas, not on disks.
+  // Kafka's default: durability comes from replication, not from fsync.
   settings: { flushes: false, ...settings },
 });
 
@@ -34,12 +34,12 @@ const between = (from: number, until: number, nemesis: string, options: JsonObje
 });
 
 const leader = { target: 'primary' };
-const leaderAlone = { shape: 'isolate-primary' };
-const cutOff = appends(15, [between(3, 14, 'partition', leaderAlone)]);
+const isolateLeader = { shape: 'isolate-primary' };
+const cutOff = appends(15, [between(3, 14, 'partition', isolateLeader)]);
 
 const lostAtFailover = definePattern({
   id: 'kafka/lost-at-failover',
-  title: 'Acknowledged by the leader alone, and gone when a follower takes over',
+  title: 'Records acknowledged by the leader alone are lost at failover',
   card: {
     section: 'Kafka: Producer Configs, `acks`',
     symptoms: 'Acknowledged records are gone after a change of leader',
@@ -50,29 +50,29 @@ const lostAtFailover = definePattern({
   flaws: [
     defineFlaw({
       name: 'cut-off',
-      about: 'producers wait for the leader alone (`acks=1`), which is cut off and serves them on',
+      about: 'producers use `acks=1`, and an isolated leader keeps accepting their records',
       switches: { acks: '1' },
       expect: ['lost-write'],
       scenario: cutOff,
     }),
     defineFlaw({
       name: 'unacknowledged',
-      about: 'producers wait for nobody (`acks=0`), and the leader is cut off',
+      about: 'producers use `acks=0`, and the leader is isolated',
       switches: { acks: '0' },
       expect: ['lost-write'],
       scenario: cutOff,
     }),
     defineFlaw({
       name: 'killed',
-      about: 'producers wait for the leader alone (`acks=1`), which is killed while its followers are behind',
+      about: 'producers use `acks=1`, and the leader is killed while its followers lag',
       switches: { acks: '1' },
       expect: ['lost-write'],
-      scenario: appends(11, [between(3, 7, 'partition', leaderAlone), between(4.8, 10, 'kill', leader)]),
+      scenario: appends(11, [between(3, 7, 'partition', isolateLeader), between(4.8, 10, 'kill', leader)]),
     }),
   ],
 });
 
-/** Two replicas, so that the controllers still have a majority while all followers are away. */
+/** Uses two replicas, so that the controllers keep a majority while the only follower is paused. */
 const lastInSyncKilled = (settings: VariantSettings): Scenario =>
   appends(24, [between(3, 15, 'pause', { target: 'n2' }), between(13, 23, 'kill', { target: 'n1' })], {
     replicas: 2,
@@ -81,7 +81,7 @@ const lastInSyncKilled = (settings: VariantSettings): Scenario =>
 
 const uncleanElection = definePattern({
   id: 'kafka/unclean-election',
-  title: 'A replica that has fallen behind becomes the leader',
+  title: 'An out-of-sync replica becomes the leader',
   card: {
     section: 'Kafka: Topic Configs, `unclean.leader.election.enable`',
     symptoms: 'Records are gone that were acknowledged with `acks=all`',
@@ -93,7 +93,8 @@ const uncleanElection = definePattern({
   flaws: [
     defineFlaw({
       name: 'allowed',
-      about: 'any replica may be elected, and the leader is killed while it alone is in sync (`min.insync.replicas=1`)',
+      about:
+        'any replica can be elected, and the leader is killed while it is the only in-sync replica (`min.insync.replicas=1`)',
       switches: { uncleanElections: true },
       expect: ['lost-write'],
       scenario: lastInSyncKilled({ minInSync: 1 }),
@@ -102,8 +103,9 @@ const uncleanElection = definePattern({
   controls: [
     {
       name: 'two-in-sync',
-      about: 'any replica may be elected, but a leader that is alone acknowledges nothing (`min.insync.replicas=2`)',
-      // It is meant to refuse everything from the first fault on.
+      about:
+        'any replica can be elected, but a leader without in-sync followers rejects writes (`min.insync.replicas=2`)',
+      // Every write after the first fault is expected to be rejected.
       scenario: { ...lastInSyncKilled({ uncleanElections: true }), leastSuccess: 0.01 },
     },
   ],
@@ -111,7 +113,7 @@ const uncleanElection = definePattern({
 
 const duplicates = definePattern({
   id: 'kafka/duplicates',
-  title: 'A record that is sent again is in the log twice',
+  title: 'A retried record is appended twice',
   card: {
     section: 'Kafka: Producer Configs, `enable.idempotence`',
     symptoms: 'Consumers get a record several times, at different offsets',
@@ -122,7 +124,7 @@ const duplicates = definePattern({
   flaws: [
     defineFlaw({
       name: 'no-idempotence',
-      about: 'producers retry without sequence numbers, while a follower that stands still holds acknowledgements back',
+      about: 'producers retry without sequence numbers while a paused follower delays acknowledgements',
       switches: { idempotence: false },
       expect: ['duplicated-write'],
       scenario: appends(
@@ -139,7 +141,7 @@ const outage = (nemesis: string, target: string, settings?: VariantSettings): Sc
 
 const powerFailure = definePattern({
   id: 'kafka/power-failure',
-  title: 'Acknowledged by all replicas, and on the disk of none',
+  title: 'Records acknowledged by all replicas are lost in a power failure',
   card: {
     section: 'Kafka: Topic Configs, `flush.messages`',
     symptoms: 'Acknowledged records are gone after all brokers have lost their power at once',
@@ -150,7 +152,7 @@ const powerFailure = definePattern({
   flaws: [
     defineFlaw({
       name: 'no-flush',
-      about: 'logs are not synced before a record is acknowledged, which is the default',
+      about: 'logs are not synced before a record is acknowledged (the default)',
       switches: { flushes: false },
       expect: ['lost-write'],
       scenario: outage('power', 'all', { flushes: true }),
@@ -160,13 +162,13 @@ const powerFailure = definePattern({
     { name: 'all-killed', about: 'logs are not synced, and all brokers are killed', scenario: outage('kill', 'all') },
     {
       name: 'leader-alone',
-      about: 'logs are not synced, and only the leader loses its power',
+      about: 'logs are not synced, and only the leader loses power',
       scenario: outage('power', 'primary'),
     },
   ],
 });
 
-/** More comes than the consumer can do, so that it has its hands full when it is killed. */
+/** The load exceeds the consumer's capacity, so the consumer is in the middle of a batch when it is killed. */
 const consumerKilled: Scenario = {
   ...appends(
     5,
@@ -181,7 +183,7 @@ const consumerKilled: Scenario = {
 
 const consumerCrash = definePattern({
   id: 'kafka/consumer-crash',
-  title: 'A consumer dies between its work and the commit of its offset',
+  title: 'A consumer crashes between processing a record and committing its offset',
   card: {
     section: 'Kafka: Design, Message Delivery Semantics',
     symptoms: 'Records that are in the log are never worked on, or twice',
@@ -192,14 +194,14 @@ const consumerCrash = definePattern({
   flaws: [
     defineFlaw({
       name: 'commit-before-work',
-      about: 'the consumer commits what it has polled, and then works on it',
+      about: 'the consumer commits offsets before it processes the records',
       switches: { commitsFirst: true },
       expect: ['lost-event'],
       scenario: consumerKilled,
     }),
     defineFlaw({
       name: 'repeated-work',
-      about: 'the consumer commits after the work, and does not look whether it has done a record before',
+      about: 'the consumer commits offsets after processing, but does not deduplicate records',
       switches: { skipsRepeats: false },
       expect: ['duplicate-effect'],
       scenario: consumerKilled,
@@ -209,7 +211,7 @@ const consumerCrash = definePattern({
 
 const abortedRead = definePattern({
   id: 'kafka/aborted-read',
-  title: 'Consumers get the records of aborted transactions',
+  title: 'Consumers read records from aborted transactions',
   card: {
     section: 'Kafka: Consumer Configs, `isolation.level`',
     symptoms: 'A record is consumed whose transaction was aborted',
@@ -220,7 +222,7 @@ const abortedRead = definePattern({
   flaws: [
     defineFlaw({
       name: 'read-uncommitted',
-      about: 'consumers read what is not committed, which is the default',
+      about: 'consumers use `read_uncommitted` (the default)',
       switches: { readCommitted: false },
       expect: ['phantom-read'],
       scenario: appends(10, [], { transactions: true }),
@@ -229,12 +231,12 @@ const abortedRead = definePattern({
 });
 
 const polled = { workload: 'kafka', workloadOptions: { writesPerKey: 200 } };
-/** Each lasts long enough for another leader to be elected. */
-const everything = faultsInTurn(seconds(7));
+/** Each fault lasts long enough for a new leader to be elected. */
+const mixedFaults = faultsInTurn(seconds(7));
 
 const consistency = definePattern({
   id: 'kafka/consistency',
-  title: 'Three brokers under partitions, kills, pauses and clocks that jump',
+  title: 'Three brokers under partitions, kills, pauses and clock jumps',
   card: { ...lostAtFailover.card, symptoms: 'Records are lost, moved, doubled or skipped' },
   worlds: ['docker'],
   flaws: [],
@@ -242,16 +244,16 @@ const consistency = definePattern({
     {
       name: 'log',
       about: 'sends, polls and commits under partitions, kills and pauses',
-      scenario: { ...appends(45, everything), ...polled },
+      scenario: { ...appends(45, mixedFaults), ...polled },
     },
     {
       name: 'transactions',
-      about: 'transactions that are committed or aborted, under partitions, kills and pauses',
-      scenario: appends(45, everything, { transactions: true }),
+      about: 'committed and aborted transactions under partitions, kills and pauses',
+      scenario: appends(45, mixedFaults, { transactions: true }),
     },
     {
       name: 'clocks',
-      about: 'sends, polls and commits while clocks jump',
+      about: 'sends, polls and commits under clock jumps',
       scenario: { ...appends(12, clockJumps), ...polled },
     },
   ],
@@ -260,15 +262,24 @@ const consistency = definePattern({
 export const kafka = defineTarget({
   name: 'kafka',
   kind: 'system',
-  // The later ones need Node 22.
+  // Later major versions require Node.js 22.
   install: installOf(library, '1'),
   worlds: ['docker'],
   roles: allOfRole('broker'),
   defaultNodes: 3,
   reference: {
-    ...{ replicas: 3, minInSync: 2, uncleanElections: false, flushes: true },
-    ...{ acks: 'all', idempotence: true, retries: 0, transactions: false },
-    ...{ readCommitted: true, consumer: false, commitsFirst: false, skipsRepeats: true },
+    replicas: 3,
+    minInSync: 2,
+    uncleanElections: false,
+    flushes: true,
+    acks: 'all',
+    idempotence: true,
+    retries: 0,
+    transactions: false,
+    readCommitted: true,
+    consumer: false,
+    commitsFirst: false,
+    skipsRepeats: true,
   },
   system,
   clients: { append: appendClient, kafka: logClient, publish: publishClient },

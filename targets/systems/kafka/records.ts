@@ -1,4 +1,4 @@
-/** Records on their way into a partition and out of it: one request each, and a read that is certain to lack nothing. */
+/** Produces and fetches records with one request each, and reads a complete partition. */
 import { randomUUID } from 'node:crypto';
 import type { CreateRecordsBatchOptions, fetchV12 } from '@platformatic/kafka';
 import type { Json } from '../../../harness/core/model/types.ts';
@@ -6,7 +6,7 @@ import { type Broker, protocol } from './connection.ts';
 import { topic } from './topic.ts';
 
 export interface Message {
-  /** Marks have none. */
+  /** Undefined for marker records. */
   readonly key: string | undefined;
   readonly value: Json;
 }
@@ -15,20 +15,20 @@ export interface Stored extends Message {
   readonly offset: number;
 }
 
-export interface Sending extends Partial<CreateRecordsBatchOptions> {
-  /** -1 is all replicas that are in sync. */
+export interface ProduceOptions extends Partial<CreateRecordsBatchOptions> {
+  /** -1 means all in-sync replicas. */
   readonly acks: number;
 }
 
-/** So long a leader waits for its followers: less than a client waits for the leader. */
+/** How long a leader waits for its followers. Shorter than the client's request timeout. */
 const replicatedWithinMs = 1000;
 
-/** Resolves to its offset; to -1 where none is told. */
+/** Resolves to the record's offset, or to -1 if the broker reports none. */
 export async function produce(
-  { ask }: Broker,
+  { request }: Broker,
   partition: number,
   { key, value }: Message,
-  sending: Sending,
+  options: ProduceOptions,
 ): Promise<number> {
   const record = {
     topic,
@@ -36,12 +36,12 @@ export async function produce(
     value: Buffer.from(JSON.stringify(value)),
     ...(key === undefined ? {} : { key: Buffer.from(key) }),
   };
-  const answer = await ask(protocol().produceV11, sending.acks, replicatedWithinMs, [record], sending);
-  // With `acks=0` no answer comes.
-  return typeof answer === 'boolean' ? -1 : Number(answer.responses[0]?.partitionResponses[0]?.baseOffset);
+  const response = await request(protocol().produceV11, options.acks, replicatedWithinMs, [record], options);
+  // With `acks=0` there is no response.
+  return typeof response === 'boolean' ? -1 : Number(response.responses[0]?.partitionResponses[0]?.baseOffset);
 }
 
-export interface Reading {
+export interface FetchOptions {
   readonly partition: number;
   /** `isolation.level=read_committed` */
   readonly committedOnly: boolean;
@@ -49,33 +49,33 @@ export interface Reading {
 
 export interface Fetched {
   readonly records: readonly Stored[];
-  /** Where to go on. */
+  /** The offset to fetch next. */
   readonly next: number;
 }
 
-const mostBytes = 1024 * 1024;
+const maxBytes = 1024 * 1024;
 
-/** From this very broker, be it leader or follower. */
+/** Fetches from the given broker, whether it is the leader or a follower. */
 export async function fetchFrom(
-  { ask }: Broker,
-  { partition, committedOnly }: Reading,
+  { request }: Broker,
+  { partition, committedOnly }: FetchOptions,
   from: number,
-  waitsMs = 0,
+  waitMs = 0,
 ): Promise<Fetched> {
-  const place = {
+  const position = {
     partition,
     fetchOffset: BigInt(from),
     currentLeaderEpoch: -1,
     lastFetchedEpoch: -1,
-    partitionMaxBytes: mostBytes,
+    partitionMaxBytes: maxBytes,
   };
-  const wanted = [{ topicId: topic, partitions: [place] }];
+  const wanted = [{ topicId: topic, partitions: [position] }];
   const noSession = [0, -1] as const;
-  const { responses } = await ask(
+  const { responses } = await request(
     protocol().fetchV12,
-    waitsMs,
+    waitMs,
     1,
-    mostBytes,
+    maxBytes,
     Number(committedOnly),
     ...noSession,
     wanted,
@@ -85,7 +85,10 @@ export async function fetchFrom(
   return visibleIn(responses[0]?.partitions[0] ?? { abortedTransactions: [] }, from);
 }
 
-/** A broker sends what was aborted too, and says where each such transaction begins: it ends at its producer's next control batch. */
+/**
+ * Filters out aborted records. A broker returns them too, along with the first offset of each aborted transaction. The
+ * transaction ends at its producer's next control batch.
+ */
 export function visibleIn(
   {
     records: batches = [],
@@ -113,18 +116,19 @@ export function visibleIn(
 }
 
 /**
- * All that a replica has before a mark that is written now. A plain fetch may end early, at a follower that lags, at a new leader and
- * before an open transaction, and what it lacks would be taken for lost.
+ * Writes a marker and returns all records before it. A plain fetch can end early (at a lagging follower, at a new
+ * leader, or before an open transaction), and the missing records would be reported as lost.
  */
-export async function readAll(leader: Broker, replica: Broker, reading: Reading): Promise<readonly Stored[]> {
-  const mark = randomUUID();
-  await produce(leader, reading.partition, { key: undefined, value: mark }, { acks: -1 });
+export async function readAll(leader: Broker, replica: Broker, options: FetchOptions): Promise<readonly Stored[]> {
+  const marker = randomUUID();
+  await produce(leader, options.partition, { key: undefined, value: marker }, { acks: -1 });
   let all: readonly Stored[] = [];
   for (let from = 0; ; ) {
-    const { records, next } = await fetchFrom(replica, reading, from, replicatedWithinMs);
-    if (next === from) throw new Error(`the replica shows nothing from offset ${from} on, and there is more`);
+    const { records, next } = await fetchFrom(replica, options, from, replicatedWithinMs);
+    if (next === from)
+      throw new Error(`the replica returned no records from offset ${from}, before the end of the log`);
     all = all.concat(records);
-    const end = all.findIndex(({ value }) => value === mark);
+    const end = all.findIndex(({ value }) => value === marker);
     if (end >= 0) return all.slice(0, end);
     from = next;
   }

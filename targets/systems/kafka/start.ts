@@ -1,7 +1,7 @@
-/** What runs in each node's container: one JVM that is broker and controller, and at one node perhaps a consumer beside it. */
+/** Container scripts. Each node runs one JVM as broker and controller, and one node may also run a consumer. */
 import { workerSource } from './worker.ts';
 
-/** Small and quick to start rather than fast in the long run. */
+/** The JVM is tuned for low memory use and fast startup instead of peak performance. */
 const common = `
 set -eu
 PATH=$(dirname "$(ls /usr/lib/jvm/*/bin/javac | head -n 1)"):$PATH
@@ -11,11 +11,11 @@ jvm='-Xms64m -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData 
 jvm="$jvm -Dorg.slf4j.simpleLogger.log.org.apache.kafka.common.config=warn"
 `;
 
-/** The storage is formatted here, once, and a first start leaves an archive of classes: each saves seconds of every later start. */
-export const prepareScript = `${common}
+/** Formats the storage and creates a class archive during the image build. Both save seconds on every start. */
+export const prepareScript = (): string => `${common}
 java -Xshare:dump >/dev/null
 cat > Worker.java <<'END'
-${workerSource}
+${workerSource()}
 END
 javac -proc:none -cp 'libs/*' -d classes Worker.java
 jar cf libs/worker.jar -C classes .
@@ -41,7 +41,7 @@ wait
 rm -r /tmp/alone /tmp/alone.log /tmp/alone.properties
 `;
 
-/** Environment: `ID`, `CONFIG`, and where a consumer is to run its arguments, `WORKER`. */
+/** Environment: `ID`, `CONFIG` and `WORKER` (the consumer's arguments, or empty for no consumer). */
 export const startScript = `${common}
 if [ ! -d /data/kafka ]; then
   rm -rf /data/new

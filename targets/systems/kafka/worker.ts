@@ -1,73 +1,13 @@
 /**
- * An application that consumes in a group, with Kafka's own Java client. It is a process in a container, so that it can be killed in the
- * middle of its work. Its work is a line in a file for each record.
+ * A consumer group member that uses Kafka's Java client. It runs as a process in a container, so that it can be killed
+ * while it is processing. It processes a record by appending a line to a file.
  *
- * It tells what it has done only when no record waits any more: what still waits its turn is not lost.
+ * It reports the processed records only after it has caught up, so that pending records are not mistaken for lost ones.
  */
+import { javaSource } from '../java-source.ts';
 
 export const workerPort = 8080;
 export const workerGroup = 'workers';
 
-/** Arguments: the brokers, the topic, whether it commits before it works, and whether it leaves out what it has done before. */
-export const workerSource = String.raw`
-import com.sun.net.httpserver.*;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.file.*;
-import java.time.Duration;
-import java.util.*;
-import java.util.concurrent.LinkedBlockingQueue;
-import org.apache.kafka.clients.consumer.*;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.serialization.StringDeserializer;
-
-public class Worker {
-  static final Path file = Path.of("/data/done");
-
-  public static void main(String[] arguments) throws Exception {
-    boolean commitsFirst = Boolean.parseBoolean(arguments[2]);
-    boolean skipsRepeats = Boolean.parseBoolean(arguments[3]);
-    if (!Files.exists(file)) Files.createFile(file);
-    var done = new HashSet<>(Files.readAllLines(file));
-    var questions = new LinkedBlockingQueue<HttpExchange>();
-    var server = HttpServer.create(new InetSocketAddress(${workerPort}), 0);
-    server.createContext("/", questions::add);
-    server.start();
-    Map<String, Object> options = Map.of(
-        "bootstrap.servers", arguments[0], "group.id", "${workerGroup}", "enable.auto.commit", false, "auto.offset.reset", "earliest",
-        "session.timeout.ms", 3000, "heartbeat.interval.ms", 500, "metadata.max.age.ms", 1000);
-    var consumer = new KafkaConsumer<>(options, new StringDeserializer(), new StringDeserializer());
-    consumer.subscribe(List.of(arguments[1]));
-    while (true) {
-      try {
-        var records = consumer.poll(Duration.ofMillis(100));
-        if (commitsFirst) consumer.commitSync();
-        for (var record : records) {
-          var line = "[\"" + record.key() + "\"," + record.value() + "]";
-          if (record.key() == null || (!done.add(line) && skipsRepeats)) continue;
-          Thread.sleep(25); // The time that the work takes.
-          Files.write(file, List.of(line), StandardOpenOption.APPEND);
-        }
-        if (!commitsFirst) consumer.commitSync();
-        if (!questions.isEmpty() && isAtTheEnd(consumer)) answer(questions.remove());
-      } catch (KafkaException error) {
-        error.printStackTrace();
-      }
-    }
-  }
-
-  static boolean isAtTheEnd(Consumer<String, String> consumer) {
-    var ends = consumer.endOffsets(consumer.assignment()).entrySet();
-    return !ends.isEmpty() && ends.stream().allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
-  }
-
-  static void answer(HttpExchange question) {
-    try (question) {
-      var body = Files.readAllLines(file).toString().getBytes();
-      question.sendResponseHeaders(200, body.length);
-      question.getResponseBody().write(body);
-    } catch (IOException error) {
-      System.err.println("Not answered: " + error);
-    }
-  }
-}`;
+/** Program arguments: the brokers, the topic, whether to commit before processing, and whether to skip duplicates. */
+export const workerSource = (): string => javaSource('kafka/Worker.java', { workerPort, workerGroup });

@@ -1,4 +1,4 @@
-/** The target `mariadb`: a primary, and replicas that follow it by GTID. */
+/** The `mariadb` target: a primary and replicas with GTID replication. */
 import { defineTarget } from '../../../harness/core/model/define.ts';
 import type { ImageRecipe, System } from '../../../harness/core/model/target.ts';
 import type { VariantSettings } from '../../../harness/core/model/types.ts';
@@ -52,7 +52,12 @@ start slave;`,
 export const withoutSnapshotIsolation = {
   section: 'MariaDB: InnoDB System Variables, `innodb_snapshot_isolation`',
   prevention: '`innodb_snapshot_isolation = ON`',
-  flaws: { 'repeatable-read': { about: 'the default of MariaDB 10.11', switches: { snapshotIsolation: 'OFF' } } },
+  flaws: {
+    'repeatable-read': {
+      about: 'snapshot isolation is off (the default in MariaDB 10.11)',
+      switches: { snapshotIsolation: 'OFF' },
+    },
+  },
 };
 
 export const mariadb = defineTarget({

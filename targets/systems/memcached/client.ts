@@ -1,19 +1,22 @@
-/** An application that keeps registers in a database and caches them: it fills the cache on a miss, and deletes there after a write. */
+/**
+ * A cache-aside application: it keeps registers in a database, fills the cache on a miss, and invalidates it after a
+ * write.
+ */
 import type { Json } from '../../../harness/core/model/types.ts';
-import { type Asked, clientsOf, Refusal, standStill } from '../parts/actions.ts';
+import { type ActionContext, clientsOf, pauseClient, Refusal } from '../parts/actions.ts';
 import { request } from '../parts/http.ts';
 import { openSocket, type Socket } from '../parts/socket.ts';
 
 export const databaseNode = 'n2';
 const placeholder = 'filling';
 
-/** One command of the text protocol. */
+/** Sends one command of the text protocol. */
 export async function send({ exchange }: Socket, command: string): Promise<string> {
-  const answer = String(
+  const response = String(
     await exchange(`${command}\r\n`, (received) => /^(?!VALUE).*\r\n$|END\r\n$/.test(String(received))),
   ).trim();
-  if (answer.includes('ERROR')) throw new Error(answer);
-  return answer;
+  if (response.includes('ERROR')) throw new Error(response);
+  return response;
 }
 
 async function cached(
@@ -24,23 +27,23 @@ async function cached(
   return token === undefined ? undefined : { text, token };
 }
 
-/** A placeholder that a writer deletes as it would a value: then the fill fails (Nishtala et al., NSDI 2013). */
-async function lease(socket: Socket, { key, cluster }: Asked): Promise<string> {
+/** Takes a lease by adding a placeholder. If a writer deletes it, the fill fails (Nishtala et al., NSDI 2013). */
+async function lease(socket: Socket, { key, cluster }: ActionContext): Promise<string> {
   const own = `${placeholder}-${cluster.process}`;
   await send(socket, `add ${key} 0 2 ${own.length}\r\n${own}`);
   const found = await cached(socket, key);
-  if (found?.text !== own) throw new Refusal('another client fills it');
+  if (found?.text !== own) throw new Refusal('another client holds the lease');
   return found.token;
 }
 
 export const cacheAsideClient = clientsOf((address) => openSocket(address))({
-  async read(socket, asked) {
-    const { key, cluster, variant } = asked;
+  async read(socket, context) {
+    const { key, cluster, variant } = context;
     const found = await cached(socket, key);
     if (found !== undefined && !found.text.startsWith(placeholder)) return JSON.parse(found.text) as Json;
-    const token = variant.leases === true ? await lease(socket, asked) : undefined;
+    const token = variant.leases === true ? await lease(socket, context) : undefined;
     const value = await request(cluster.address(databaseNode), `/value/${key}`);
-    await standStill(cluster, cluster.random.unit() * Number(variant.fillMs));
+    await pauseClient(cluster, cluster.random.unit() * Number(variant.fillMs));
     const entry = `${key} 0 0 ${String(value).length}`;
     await send(socket, `${token === undefined ? `set ${entry}` : `cas ${entry} ${token}`}\r\n${value}`);
     return value;

@@ -1,10 +1,10 @@
-/** The target `memcached`: servers behind twemproxy, which spreads keys over them by consistent hashing, and a database beside them. */
+/** The `memcached` target: servers behind twemproxy, which shards keys by consistent hashing, and a database. */
 import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { System } from '../../../harness/core/model/target.ts';
 import { backend, backendImage } from '../parts/backend.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { between, isolating, lightLoad, rolesInOrder, underMixedFaults } from '../parts/scenarios.ts';
-import { briefly } from '../parts/session-client.ts';
+import { withSession } from '../parts/session-client.ts';
 import { script, writeFile } from '../parts/shell.ts';
 import { openSocket } from '../parts/socket.ts';
 import { cacheAsideClient, databaseNode, send } from './client.ts';
@@ -31,7 +31,7 @@ const system: System = {
   servers:`;
     const command = script(
       writeFile('/tmp/pool.yml', pool),
-      // By address: the name of a server that is down does not resolve, and twemproxy would block on it.
+      // Use IP addresses: the name of a stopped server does not resolve, and the lookup would block twemproxy.
       ...servers.map(
         (server) => `echo "    - $(getent hosts ${server} | cut -d' ' -f1):${port}:1 ${server}" >> /tmp/pool.yml`,
       ),
@@ -39,18 +39,18 @@ const system: System = {
     );
     return { image: 'memcached', command, ports: [port], after: servers };
   },
-  ready: (address) => briefly(openSocket)(address, async (socket) => (await send(socket, 'get ready')) === 'END'),
+  ready: (address) => withSession(openSocket)(address, async (socket) => (await send(socket, 'get ready')) === 'END'),
 };
 
 const registers = { workload: 'register', workloadOptions: { staleWithinMs: 1000, keys: 20 }, settle: seconds(3) };
 
 const staleFill = weakness('memcached/stale-fill', {
-  title: 'A slow fill puts back what a write has just deleted',
+  title: 'A slow cache fill restores a value that a write has invalidated',
   section: 'Scaling Memcache at Facebook, Leases',
   symptoms: 'A key has an old value until it is written again',
   causes: 'A write and its delete come between a read of the database and the fill',
   prevention: 'Leases: a placeholder by `add`, and the fill by `cas`',
-  // Keys are soon left alone, so that what is stale stays so.
+  // Each key gets few operations, so that a stale entry is not overwritten.
   scenario: {
     ...lightLoad,
     ...registers,
@@ -59,12 +59,15 @@ const staleFill = weakness('memcached/stale-fill', {
   },
   expect: ['too-stale'],
   flaws: {
-    'plain-set': { about: 'the cache is filled by `set`, up to 10 ms after the read', switches: { leases: false } },
+    'plain-set': {
+      about: 'the cache is filled with `set`, up to 10 ms after the database read',
+      switches: { leases: false },
+    },
   },
 });
 
 const rehashing = weakness('memcached/rehashing', {
-  title: 'A server comes back to the ring with old values',
+  title: 'A server rejoins the ring with stale values',
   section: 'twemproxy: Configuration, `auto_eject_hosts`',
   symptoms: 'Old values are read after a partition has healed',
   causes: 'While it was ejected, the deletes of its keys went to another server',
@@ -72,7 +75,7 @@ const rehashing = weakness('memcached/rehashing', {
   scenario: { ...lightLoad, ...registers, rate: 80, faults: [between(2, 5, 'partition', isolating('n3'))] },
   expect: ['too-stale'],
   flaws: {
-    'auto-eject': { about: 'a server that does not answer is taken out of the ring', switches: { ejectsHosts: true } },
+    'auto-eject': { about: 'an unresponsive server is ejected from the ring', switches: { ejectsHosts: true } },
   },
 });
 
@@ -88,6 +91,11 @@ export const memcached = defineTarget({
   patterns: [
     staleFill,
     rehashing,
-    underMixedFaults('memcached', { ...registers, promise: 'no read is staler than a second', target: 'n3', lasts: 2 }),
+    underMixedFaults('memcached', {
+      ...registers,
+      invariant: 'no read is more than 1 s stale',
+      target: 'n3',
+      faultSeconds: 2,
+    }),
   ],
 });

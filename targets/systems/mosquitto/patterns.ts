@@ -1,6 +1,6 @@
 /**
- * The target `mosquitto`: clients publish at a broker with QoS 1, and a subscriber at another node, which the faults hit, writes down
- * what it gets.
+ * The `mosquitto` target: clients publish to a broker with QoS 1, and a subscriber on another node records the messages
+ * it receives. Faults target the subscriber.
  */
 import { defineTarget } from '../../../harness/core/model/define.ts';
 import type { System } from '../../../harness/core/model/target.ts';
@@ -8,9 +8,9 @@ import { clientsOf } from '../parts/actions.ts';
 import { backend } from '../parts/backend.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { request } from '../parts/http.ts';
-import { installOf, inTime, load } from '../parts/library.ts';
+import { installOf, load, withTimeout } from '../parts/library.ts';
 import { between, lightLoad, rolesInOrder, underMixedFaults } from '../parts/scenarios.ts';
-import { briefly } from '../parts/session-client.ts';
+import { withSession } from '../parts/session-client.ts';
 import { script, writeFile } from '../parts/shell.ts';
 
 const library = 'mqtt';
@@ -19,7 +19,7 @@ const topic = 'numbers';
 const timeoutMs = 2000;
 
 async function connect(address: string) {
-  // Without new connections nothing is sent again.
+  // With reconnects disabled, the library never resends a message.
   const client = await load<typeof import('mqtt')>(library).connectAsync(
     `mqtt://${address}`,
     { reconnectPeriod: 0, connectTimeout: timeoutMs },
@@ -27,21 +27,24 @@ async function connect(address: string) {
   );
   client.on('error', () => {});
   return {
-    publish: (value: unknown) => inTime(client.publishAsync(topic, JSON.stringify(value), { qos: 1 }), timeoutMs),
+    publish: (value: unknown) => withTimeout(client.publishAsync(topic, JSON.stringify(value), { qos: 1 }), timeoutMs),
     isOpen: () => client.connected,
     end: () => void client.end(true),
   };
 }
 
-/** Rejects until such a mark has arrived, of this call or of an earlier one: what still waits its turn is not lost. */
-async function arrivedBefore(mark: string, { publish }: Awaited<ReturnType<typeof connect>>, address: string) {
-  await publish(mark);
+/**
+ * Publishes a marker and returns the delivered numbers. Rejects until this marker or an earlier copy has arrived, so
+ * that pending messages are not mistaken for lost ones.
+ */
+async function arrivedBefore(marker: string, { publish }: Awaited<ReturnType<typeof connect>>, address: string) {
+  await publish(marker);
   const arrived = await request<readonly unknown[]>(address, '/effects');
-  if (!arrived.includes(mark)) throw new Error('the subscriber has not come to the end yet');
+  if (!arrived.includes(marker)) throw new Error('the subscriber has not caught up yet');
   return arrived.filter((value) => typeof value === 'number');
 }
 
-/** Paho acknowledges a message after its handler; `mosquitto_sub` does so before, and a kill in between would lose it. */
+/** Uses Paho because it acknowledges a message after the handler has run, so a kill cannot lose the message. */
 const subscriberSource = `
 import os, sys
 from paho.mqtt.client import Client
@@ -61,7 +64,7 @@ const system: System = {
       );
       return { image: 'mosquitto', command: script(config, 'exec mosquitto -c /tmp/mosquitto.conf'), ports: [1883] };
     }
-    // The back-end tells what is in that file.
+    // The backend serves the contents of `/data/effects`.
     const start = script(
       writeFile('/tmp/subscriber.py', subscriberSource),
       `python3 /tmp/subscriber.py ${node} ${cleanSession} >> /data/effects &`,
@@ -69,19 +72,19 @@ const system: System = {
     );
     return { ...backend, image: 'mosquitto', entrypoint: start, after: [broker] };
   },
-  ready: (address) => briefly(connect)(address, async () => true),
+  ready: (address) => withSession(connect)(address, async () => true),
   async assemble(addresses) {
-    await briefly(connect)(addresses[broker] as string, (session) =>
+    await withSession(connect)(addresses[broker] as string, (session) =>
       arrivedBefore('first', session, addresses[subscriber] as string),
     );
-    return 'a message came to the subscriber';
+    return 'a message reached the subscriber';
   },
 };
 
 const messages = { workload: 'deliveries', workloadOptions: { atLeastOnce: true } };
 
 const cleanSession = weakness('mosquitto/clean-session', {
-  title: 'Nothing is kept for a subscriber that is away',
+  title: 'Messages are dropped while a subscriber is disconnected',
   section: 'MQTT 3.1.1: Clean Session',
   symptoms: 'Messages that were acknowledged with QoS 1 never arrive',
   causes: 'A clean session ends with its connection, and its subscriptions with it',
@@ -90,7 +93,7 @@ const cleanSession = weakness('mosquitto/clean-session', {
   expect: ['lost-write'],
   flaws: {
     clean: {
-      about: 'the subscriber has a clean session, the default of most clients',
+      about: 'the subscriber uses a clean session (the default in most clients)',
       switches: { cleanSession: true },
     },
   },
@@ -115,9 +118,9 @@ export const mosquitto = defineTarget({
     cleanSession,
     underMixedFaults('mosquitto', {
       ...messages,
-      promise: 'a persistent session gets every message',
+      invariant: 'a persistent session receives every message',
       target: subscriber,
-      lasts: 2,
+      faultSeconds: 2,
     }),
   ],
 });

@@ -1,19 +1,21 @@
-/** Clients of one server that speaks MySQL's protocol: MySQL, MariaDB, Galera, Vitess. */
+/** Clients for servers that speak the MySQL protocol: MySQL, MariaDB, Galera and Vitess. */
 
 import type { Json } from '../../../harness/core/model/types.ts';
 import { wordsOf } from '../../../harness/core/util/errors.ts';
-import { clientsOf, comparing, Refusal } from '../parts/actions.ts';
-import { inTime, load } from '../parts/library.ts';
-import { briefly } from '../parts/session-client.ts';
+import { type ActionContext, casAction, clientsOf, Refusal } from '../parts/actions.ts';
+import { load, withTimeout } from '../parts/library.ts';
+import { withSession } from '../parts/session-client.ts';
 
 export const library = 'mysql2';
 const timeoutMs = 2000;
 
-/** Refused on arrival: the server is a replica. */
+/** ER_OPTION_PREVENTS_STATEMENT: the server is a read-only replica. */
 const readOnly = 1290;
-/** A deadlock or a failed certification, and a row that has changed since the snapshot: the transaction is rolled back. */
-const conflicts = [1213, 1020];
-const numberOf = (error: unknown): number => (error as { readonly errno?: number }).errno ?? 0;
+/** ER_LOCK_DEADLOCK: a deadlock or, in Galera, a transaction that was not certified. */
+const deadlock = 1213;
+/** ER_CHECKREAD: a row has changed since the snapshot. */
+const rowChanged = 1020;
+const errorNumberOf = (error: unknown): number => (error as { readonly errno?: number }).errno ?? 0;
 
 export const tables = [
   'create table if not exists t.registers (k varchar(40) primary key, v bigint)',
@@ -25,7 +27,7 @@ type Rows = readonly Readonly<Record<string, Json>>[];
 
 async function connect(address: string) {
   const [host = '', port] = address.split(':');
-  // A connection, not a pool: it retries nothing and never connects anew.
+  // A single connection never retries or reconnects, unlike a pool.
   const connection = load<typeof import('mysql2')>(library).createConnection({
     host,
     port: Number(port),
@@ -38,12 +40,12 @@ async function connect(address: string) {
   };
   connection.on('error', end);
   const query = async <T = Rows>(text: string, ...values: Json[]): Promise<T> => {
-    const [result] = await inTime(connection.promise().query(text, values), timeoutMs).catch((error: unknown) => {
-      throw numberOf(error) === readOnly ? new Refusal(wordsOf(error)) : error;
+    const [result] = await withTimeout(connection.promise().query(text, values), timeoutMs).catch((error: unknown) => {
+      throw errorNumberOf(error) === readOnly ? new Refusal(wordsOf(error)) : error;
     });
     return result as T;
   };
-  await inTime(connection.promise().connect(), timeoutMs).catch((error: unknown) => {
+  await withTimeout(connection.promise().connect(), timeoutMs).catch((error: unknown) => {
     end();
     throw error;
   });
@@ -52,8 +54,8 @@ async function connect(address: string) {
   return { query, register, isOpen: () => isOpen, end };
 }
 
-export const ask = (address: string, text: string): Promise<Rows> =>
-  briefly(connect)(address, ({ query }) => query(text));
+export const queryOnce = (address: string, text: string): Promise<Rows> =>
+  withSession(connect)(address, ({ query }) => query(text));
 
 const clientOf = clientsOf(connect);
 type Changed = { readonly affectedRows: number };
@@ -63,6 +65,22 @@ const setClient = clientOf({
   read: async ({ query }, { key }) => (await query('select v from t.members where k = ?', key)).map(({ v }) => v),
 });
 
+/** Increments the counter with a read-modify-write transaction, as an ORM would. */
+export async function incrementCounter(
+  { query, register, end }: Awaited<ReturnType<typeof connect>>,
+  { input }: ActionContext,
+): Promise<void> {
+  try {
+    await query('begin');
+    await query("update t.registers set v = ? where k = 'counter'", Number(await register('counter')) + Number(input));
+    await query('commit');
+  } catch (error) {
+    await query('rollback').catch(end);
+    const isRolledBack = errorNumberOf(error) === rowChanged || errorNumberOf(error) === deadlock;
+    throw isRolledBack ? new Refusal(wordsOf(error)) : error;
+  }
+}
+
 export const clients = {
   set: setClient,
   'g-set': setClient,
@@ -70,28 +88,15 @@ export const clients = {
     read: ({ register }, { key }) => register(key),
     write: ({ query }, { key, input }) =>
       query('insert into t.registers values (?, ?) on duplicate key update v = ?', key, input, input),
-    cas: comparing(async ({ query }, key, expected, replacement) => {
+    cas: casAction(async ({ query }, key, expected, replacement) => {
       const { affectedRows } = await (expected === null
         ? query<Changed>('insert ignore into t.registers values (?, ?)', key, replacement)
         : query<Changed>('update t.registers set v = ? where k = ? and v = ?', replacement, key, expected));
       return affectedRows === 1;
     }),
   }),
-  // Read, added to by the application, and written back, as a mapper of objects does it.
   'g-counter': clientOf({
     read: ({ register }) => register('counter'),
-    async add({ query, register, end }, { input }) {
-      try {
-        await query('begin');
-        await query(
-          "update t.registers set v = ? where k = 'counter'",
-          Number(await register('counter')) + Number(input),
-        );
-        await query('commit');
-      } catch (error) {
-        await query('rollback').catch(end);
-        throw conflicts.includes(numberOf(error)) ? new Refusal(wordsOf(error)) : error;
-      }
-    },
+    add: incrementCounter,
   }),
 };

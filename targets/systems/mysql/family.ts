@@ -1,11 +1,11 @@
-/** What MySQL, MariaDB and Galera have in common. */
+/** Shared by MySQL, MariaDB and Galera. */
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { FailurePattern, System } from '../../../harness/core/model/target.ts';
 import type { NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { installOf } from '../parts/library.ts';
 import { allOfRole, lightLoad, underMixedFaults } from '../parts/scenarios.ts';
-import { ask, clients, library, tables } from './client.ts';
+import { clients, library, queryOnce, tables } from './client.ts';
 
 export const port = 3306;
 export const folder = '/data/mysql';
@@ -18,7 +18,7 @@ export const family = {
   clients,
 } as const;
 
-/** Without a right that would let it write at a replica. */
+/** The client user has no privilege that would let it write to a read-only replica. */
 export const setUp = [
   'create database t',
   ...tables,
@@ -31,27 +31,29 @@ export const setUp = [
 export const serverOptions = ({ isolation }: VariantSettings): string =>
   `--datadir=${folder} --socket=/tmp/socket --skip-name-resolve --performance-schema=OFF --transaction-isolation=${isolation}`;
 
-/** The first node is the primary, and stays it. */
+/** The first node is always the primary. */
 export const replicationOptions = (node: NodeId, nodes: readonly NodeId[]): string =>
   `--server-id=${nodes.indexOf(node) + 1} --log-bin=log --sync-binlog=1 --slave-net-timeout=2` +
   (node === nodes[0] ? '' : ' --read-only --skip-slave-start --init-file=/tmp/follow.sql');
 
 export const servers: Pick<System, 'ready' | 'assemble'> = {
-  ready: async (address) => (await ask(address, 'select count(*) from t.registers')).length === 1,
+  ready: async (address) => (await queryOnce(address, 'select count(*) from t.registers')).length === 1,
   async assemble(addresses) {
     const all = Object.values(addresses);
-    await ask(all[0] as string, "insert ignore into t.registers values ('mark', 1)");
-    const found = await Promise.all(all.map((address) => ask(address, "select v from t.registers where k = 'mark'")));
+    await queryOnce(all[0] as string, "insert ignore into t.registers values ('mark', 1)");
+    const found = await Promise.all(
+      all.map((address) => queryOnce(address, "select v from t.registers where k = 'mark'")),
+    );
     const nodes = Object.keys(addresses);
     return found.flat().length === all.length
-      ? `a row that was written at ${nodes[0]} was read at ${nodes.join(', ')}`
+      ? `a row written at ${nodes[0]} was read at ${nodes.join(', ')}`
       : undefined;
   },
 };
 
-type Particulars = Pick<Parameters<typeof weakness>[1], 'section' | 'prevention' | 'flaws' | 'controls'>;
+type PatternDetails = Pick<Parameters<typeof weakness>[1], 'section' | 'prevention' | 'flaws' | 'controls'>;
 
-export const lostUpdate = (name: string, nodes: number, particulars: Particulars): FailurePattern =>
+export const lostUpdate = (name: string, nodes: number, details: PatternDetails): FailurePattern =>
   weakness(`${name}/lost-update`, {
     title: 'Repeatable read loses updates',
     symptoms: 'A counter is lower than all that was added',
@@ -61,20 +63,20 @@ export const lostUpdate = (name: string, nodes: number, particulars: Particulars
       nodes,
       workload: 'g-counter',
       workloadOptions: { readShare: 0, convergeWithinMs: 2000 },
-      // In a cluster, one writer at each node.
+      // In a cluster, this gives one writer per node.
       concurrency: 3,
       rate: 200,
       duration: seconds(4),
     },
     expect: ['wrong-sum'],
-    ...particulars,
+    ...details,
   });
 
-export const replicasConverge = (name: string, target = 'n1', lasts = 2.5): FailurePattern =>
+export const replicasConverge = (name: string, target = 'n1', faultSeconds = 2.5): FailurePattern =>
   underMixedFaults(name, {
-    promise: 'every server has every acknowledged row in the end',
+    invariant: 'every server eventually has every acknowledged row',
     workload: 'g-set',
     workloadOptions: { convergeWithinMs: 40_000 },
     target,
-    lasts,
+    faultSeconds,
   });

@@ -1,4 +1,4 @@
-/** The target `mysql`: a primary, and replicas that follow it by GTID. Debian has no MySQL, so it is conda-forge's. */
+/** The `mysql` target: a primary and replicas with GTID replication. The server comes from conda-forge. */
 import { defineTarget } from '../../../harness/core/model/define.ts';
 import type { System } from '../../../harness/core/model/target.ts';
 import { fromTemplate, script, writeFile } from '../parts/shell.ts';
@@ -23,7 +23,7 @@ const system: System = {
     name: 'mysql',
     packages: [],
     conda: ['mysql-server=9.6.0'],
-    // Each server draws its own identity where that file is missing.
+    // Without `auto.cnf`, each server generates its own UUID.
     prepare: `${writeFile('/tmp/set-up.sql', setUp)}
 ${mysqld} --datadir=/template --initialize-insecure --init-file=/tmp/set-up.sql && rm /template/auto.cnf`,
   },
@@ -53,7 +53,7 @@ export const mysql = defineTarget({
       section: 'MySQL: InnoDB, Consistent Nonlocking Reads',
       prevention: '`SERIALIZABLE`, or a locking read',
       flaws: {
-        'repeatable-read': { about: 'the default isolation level', switches: { isolation: 'REPEATABLE-READ' } },
+        'repeatable-read': { about: '`REPEATABLE READ` (the default)', switches: { isolation: 'REPEATABLE-READ' } },
       },
     }),
     replicasConverge('mysql'),

@@ -1,4 +1,4 @@
-/** Clients of one NATS server. JetStream is asked by plain requests: its own library would send some of them again. */
+/** Clients of one NATS server. They call the JetStream API with plain requests, so that nothing is retried. */
 import type { Json } from '../../../harness/core/model/types.ts';
 import { clientsOf } from '../parts/actions.ts';
 import { load } from '../parts/library.ts';
@@ -8,7 +8,7 @@ const stream = 'numbers';
 const timeout = 2000;
 const noSuchMessage = 10037;
 
-interface Answer {
+interface ApiResponse {
   readonly error?: { readonly err_code: number; readonly description: string };
   readonly seq: number;
   readonly message?: { readonly data: string };
@@ -18,16 +18,16 @@ interface Answer {
 export async function connect(address: string) {
   const options = { servers: address, timeout, reconnect: false, ignoreClusterUpdates: true };
   const connection = await load<typeof import('@nats-io/transport-node')>(library).connect(options);
-  const ask = async (subject: string, body: Json): Promise<Answer> => {
-    const answer = (await connection.request(subject, JSON.stringify(body), { timeout })).json<Answer>();
-    if (answer.error !== undefined && answer.error.err_code !== noSuchMessage)
-      throw new Error(answer.error.description);
-    return answer;
+  const request = async (subject: string, body: Json): Promise<ApiResponse> => {
+    const response = (await connection.request(subject, JSON.stringify(body), { timeout })).json<ApiResponse>();
+    if (response.error !== undefined && response.error.err_code !== noSuchMessage)
+      throw new Error(response.error.description);
+    return response;
   };
-  const manage = (what: string, body: Json = {}) => ask(`$JS.API.STREAM.${what}.${stream}`, body);
+  const manage = (what: string, body: Json = {}) => request(`$JS.API.STREAM.${what}.${stream}`, body);
   return {
     manage,
-    publish: (value: Json) => ask(stream, value),
+    publish: (value: Json) => request(stream, value),
     create: () => manage('CREATE', { name: stream, storage: 'file', num_replicas: 3 }),
     isOpen: () => !connection.isClosed(),
     end: () => void connection.close(),
@@ -37,11 +37,11 @@ export async function connect(address: string) {
 export const streamClient = clientsOf(connect)({
   add: ({ publish }, { input }) => publish(input),
   async read({ publish, manage, create }) {
-    // A power failure may take the stream itself: an application would make it anew, and find it empty.
+    // A power failure can lose the stream itself. An application would recreate it and find it empty.
     await manage('INFO').catch((error: Error) =>
       error.message === 'stream not found' ? create() : Promise.reject(error),
     );
-    // Who acknowledges this has applied all that came before.
+    // A server that acknowledges this marker has applied all earlier messages.
     const last = (await publish('mark')).seq;
     const values: Json[] = [];
     for (let seq = 1; seq < last; seq++) {

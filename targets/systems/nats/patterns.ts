@@ -1,14 +1,17 @@
-/** The target `nats`: a JetStream stream with three replicas. Debian's server is older than `sync_interval`, so it is compiled. */
+/**
+ * The `nats` target: a JetStream stream with three replicas. The server is compiled, because Debian's predates
+ * `sync_interval`.
+ */
 import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { System } from '../../../harness/core/model/target.ts';
-import { realSystem, statedLeader, weakness } from '../parts/define.ts';
+import { realSystem, reportedLeader, weakness } from '../parts/define.ts';
 import { installOf } from '../parts/library.ts';
 import { allOfRole, between, lightLoad, underMixedFaults } from '../parts/scenarios.ts';
-import { briefly } from '../parts/session-client.ts';
+import { withSession } from '../parts/session-client.ts';
 import { script, writeFile } from '../parts/shell.ts';
 import { connect, library, streamClient } from './client.ts';
 
-const through = briefly(connect);
+const withConnection = withSession(connect);
 
 const system: System = {
   image: { name: 'nats', packages: [], go: ['github.com/nats-io/nats-server/v2@v2.14.10'] },
@@ -24,15 +27,15 @@ const system: System = {
     );
     return { image: 'nats', command, ports: [4222] };
   },
-  ready: (address) => through(address, async () => true),
+  ready: (address) => withConnection(address, async () => true),
   inspect: (address, node) =>
-    through(address, async ({ manage }) => {
+    withConnection(address, async ({ manage }) => {
       const info = await manage('INFO').catch(() => undefined);
-      // The stream's term is not told.
+      // The stream info does not include the Raft term.
       return { leads: info?.cluster?.leader === node, term: 0 };
     }),
   assemble: (addresses) =>
-    through(Object.values(addresses)[0] as string, async ({ create, publish, manage }) => {
+    withConnection(Object.values(addresses)[0] as string, async ({ create, publish, manage }) => {
       await create();
       await publish('assembled');
       const { leader, replicas = [] } = (await manage('INFO')).cluster ?? {};
@@ -42,10 +45,10 @@ const system: System = {
     }),
 };
 
-const lazily = { syncInterval: '2m' };
+const defaultSync = { syncInterval: '2m' };
 
 const powerFailure = weakness('nats/power-failure', {
-  title: 'Acknowledged by a quorum, and on no disk',
+  title: 'Messages acknowledged by a quorum are lost in a power failure',
   section: 'NATS: Configuration, JetStream, `sync_interval`',
   symptoms: 'Acknowledged messages are gone after a power failure',
   causes: 'By default files are synced every two minutes',
@@ -57,16 +60,16 @@ const powerFailure = weakness('nats/power-failure', {
     faults: [between(3, 4, 'power', { target: 'all' })],
   },
   expect: ['lost-write'],
-  flaws: { 'default-sync': { about: 'the default `sync_interval`', switches: lazily } },
+  flaws: { 'default-sync': { about: 'the default `sync_interval`', switches: defaultSync } },
   controls: {
     'one-node': {
-      about: 'the default, and one node loses its power',
-      settings: lazily,
+      about: 'the default `sync_interval`, and one node loses power',
+      settings: defaultSync,
       faults: [between(3, 4, 'power', { spare: 'primary' })],
     },
     'leader-killed': {
-      about: 'the default, and the leader is killed',
-      settings: lazily,
+      about: 'the default `sync_interval`, and the leader is killed',
+      settings: defaultSync,
       faults: [between(3, 4, 'kill', { target: 'primary' })],
     },
   },
@@ -81,15 +84,15 @@ export const nats = defineTarget({
   reference: { syncInterval: 'always' },
   system,
   clients: { deliveries: streamClient },
-  leads: statedLeader,
+  leads: reportedLeader,
   patterns: [
     powerFailure,
     underMixedFaults('nats', {
-      promise: 'the stream keeps what it acknowledged, once',
+      invariant: 'the stream has every acknowledged message exactly once',
       workload: 'deliveries',
       rate: 20,
       target: 'primary',
-      lasts: 7,
+      faultSeconds: 7,
     }),
   ],
 });

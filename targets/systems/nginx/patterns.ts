@@ -1,4 +1,4 @@
-/** The target `nginx`: an upstream of back-ends, and when a request goes on to the next of them. */
+/** The `nginx` target: an upstream group and the `proxy_next_upstream` policy. */
 import { defineTarget } from '../../../harness/core/model/define.ts';
 import { servicePort } from '../parts/http.ts';
 import { proxy, proxyPatterns, proxySystem } from '../parts/proxy.ts';
@@ -37,7 +37,10 @@ export const nginx = defineTarget({
     section: 'nginx: ngx_http_proxy_module, `proxy_next_upstream`',
     flaws: {
       get: { about: 'the request is a GET, which is retried by default', switches: { method: 'GET' } },
-      'non-idempotent': { about: 'a POST is retried too', switches: { nextUpstream: 'error timeout non_idempotent' } },
+      'non-idempotent': {
+        about: 'POST requests are retried too',
+        switches: { nextUpstream: 'error timeout non_idempotent' },
+      },
     },
   }),
 });

@@ -1,6 +1,6 @@
 /**
- * The service behind a proxy, a cache or a circuit breaker. It writes down each request that reaches it, and is as ill as it is told to
- * be: by the nemesis `dependency`, or by `illness`.
+ * The service behind a proxy, cache or circuit breaker. It records every request that reaches it. The `dependency`
+ * nemesis and `degrade` make it slow or unreliable.
  */
 import type {
   Connection,
@@ -10,7 +10,7 @@ import type {
   SystemContainer,
 } from '../../../harness/core/model/target.ts';
 import type { Json, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
-import { request, saysReady, servicePort } from './http.ts';
+import { request, servicePort, serviceReady } from './http.ts';
 import { between, rolesInOrder } from './scenarios.ts';
 
 const source = String.raw`
@@ -67,11 +67,11 @@ export const backend: SystemContainer = {
   ports: [servicePort],
 };
 
-/** Clients ask the first node, and that asks the others. */
+/** Clients call the first node, which calls the others. */
 export const callerAndBackends = { roles: rolesInOrder('caller', 'dependency'), clientRole: 'caller' } as const;
 
-/** What is tested runs at the first node, on `servicePort`, and back-ends at all others. */
-export const beforeBackends = (
+/** Runs the system under test on the first node, listening on `servicePort`, and a backend on every other node. */
+export const withBackends = (
   image: ImageRecipe,
   command: (backends: readonly NodeId[], variant: VariantSettings) => readonly string[],
 ): System => ({
@@ -81,17 +81,20 @@ export const beforeBackends = (
     node === first
       ? { image: image.name, command: command(backends, variant), ports: [servicePort], after: backends }
       : backend,
-  ready: saysReady,
+  ready: serviceReady,
   control: (address, body) => request(address, '/control', { body, timeoutMs: 10_000 }),
 });
 
-type Illness = { readonly [Name in 'failureRate' | 'probeFailureRate' | 'dropRate' | 'latencyMs']?: number };
+type Degradation = { readonly [Name in 'failureRate' | 'probeFailureRate' | 'dropRate' | 'latencyMs']?: number };
 
-/** `dropRate`: the share of requests that are performed and not answered. `probeFailureRate`: of health checks that get a 503. */
-export const illness = (from: number, until: number, target: string, command: Illness): FaultRule =>
+/**
+ * A fault that degrades backends between two times, given in seconds. `dropRate` is the share of requests that are
+ * executed but get no response. `probeFailureRate` is the share of health checks that get a 503.
+ */
+export const degrade = (from: number, until: number, target: string, command: Degradation): FaultRule =>
   between(from, until, 'operator', { role: 'dependency', target, command, undo: { failureRate: 0 } });
 
-/** Asked of the back-ends themselves. */
+/** Reads the recorded requests directly from the backends. */
 export async function effectsAt(cluster: Connection): Promise<readonly Json[]> {
   const lists = cluster.nodes.slice(1).map((node) => request<Json[]>(cluster.address(node), '/effects'));
   return (await Promise.all(lists)).flat();

@@ -1,4 +1,4 @@
-/** What the definitions of all systems would otherwise repeat. */
+/** Shared helpers for defining systems and their patterns. */
 import type { Control, DocumentCard, FailurePattern, Flaw, Scenario } from '../../../harness/core/model/target.ts';
 import type { Json, VariantSettings } from '../../../harness/core/model/types.ts';
 
@@ -8,17 +8,18 @@ interface Weakness extends DocumentCard {
   readonly title: string;
   readonly scenario: Scenario;
   readonly expect: readonly string[];
-  /** By name: the weak settings. Each runs in the pattern's scenario. */
+  /** The weak settings, by name. Each runs in the pattern's scenario. */
   readonly flaws: Readonly<Record<string, Pick<Flaw, 'about' | 'switches'>>>;
-  /** By name: what else must be acquitted, and how its scenario differs. */
+  /** Further configurations that must pass, by name, each with its changes to the scenario. */
   readonly controls?: Readonly<Record<string, { readonly about: string } & Partial<Scenario>>>;
 }
 
+/** Defines a pattern whose flaws are weak settings of a real system. */
 export function weakness(
   id: string,
   { title, scenario, expect, flaws, controls = {}, ...card }: Weakness,
 ): FailurePattern {
-  const over = (settings?: VariantSettings): VariantSettings => ({ ...scenario.settings, ...settings });
+  const mergeSettings = (settings?: VariantSettings): VariantSettings => ({ ...scenario.settings, ...settings });
   return {
     id,
     title,
@@ -29,17 +30,17 @@ export function weakness(
       ([name, { about, ...changes }]): Control => ({
         name,
         about,
-        scenario: { ...scenario, ...changes, settings: over(changes.settings) },
+        scenario: { ...scenario, ...changes, settings: mergeSettings(changes.settings) },
       }),
     ),
   };
 }
 
-/** `Target.leads` where `inspect` gives `{ leads, term }`. */
-export function statedLeader(state: Json): { readonly term: number } | undefined {
+/** Implements `Target.leads` for a system whose `inspect` returns `{ leads, term }`. */
+export function reportedLeader(state: Json): { readonly term: number } | undefined {
   const { leads, term } = state as { readonly leads: boolean; readonly term: number };
   return leads ? { term } : undefined;
 }
 
-/** What a register that returns an old value is convicted of. */
+/** The anomalies reported for a register that returns an old value. */
 export const staleValue = ['stale-read', 'nonlinearizable'] as const;

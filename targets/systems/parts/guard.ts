@@ -1,61 +1,37 @@
-/** What libraries of circuit breakers for the JVM have in common: a small service that calls two back-ends through them. */
+/** Shared by the JVM circuit breaker libraries: a small service that calls two backends through the library. */
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { FailurePattern, System } from '../../../harness/core/model/target.ts';
 import type { History, JsonObject, Operation } from '../../../harness/core/model/types.ts';
+import { javaSource } from '../java-source.ts';
 import { Refusal } from './actions.ts';
-import { fewErrors } from './answers.ts';
-import { beforeBackends, callerAndBackends } from './backend.ts';
+import { callerAndBackends, withBackends } from './backend.ts';
+import { errorRateLimit } from './checkers.ts';
 import { realSystem, weakness } from './define.ts';
 import { httpClient, request, servicePort } from './http.ts';
 import { java, jvmImage } from './jvm.ts';
 import { lightLoad, underMixedFaults } from './scenarios.ts';
 import { optionLines, script } from './shell.ts';
 
-const sourceAround = (imports: string, members: string): string => String.raw`${imports}
-import java.net.*;
-import java.util.concurrent.Callable;
-
-public class Main {
-  static class CallersMistake extends Exception {}
-
-  public static void main(String[] backends) throws Exception {
-    // Classes are loaded before the first call counts.
-    guarded("warm-up", () -> "ok");
-    for (var backend : backends) call(backend, "ready");
-    Http.serve(words -> switch (words[0]) {
-      case "call" -> "\"" + guarded(words[1], () -> call(words[1], words[2])) + "\"";
-      case "open" -> java.util.Arrays.stream(backends).filter(Main::isOpen).count();
-      default -> true;
-    });
-  }
-
-  static String call(String backend, String route) throws Exception {
-    var connection = (HttpURLConnection) new URL("http://" + backend + ":${servicePort}/" + route).openConnection();
-    connection.setRequestMethod("POST");
-    connection.setConnectTimeout(1000);
-    connection.setReadTimeout(Integer.getInteger("timeoutMs"));
-    int status = connection.getResponseCode();
-    var text = new String((status == 200 ? connection.getInputStream() : connection.getErrorStream()).readAllBytes());
-    if (status == 400) throw new CallersMistake();
-    if (status != 200) throw new Exception(text);
-    return "ok";
-  }
-${members}
-}`;
+function serviceSource(guard: string): string {
+  const [imports = '', ...members] = guard.trimStart().split('\n\n');
+  return javaSource('parts/GuardService.java', { imports, members: members.join('\n\n'), servicePort });
+}
 
 /**
- * @param members in Java: `guarded(backend, call)`, which returns "ok" or why it made no call, and `isOpen(backend)`. The variant's
- *   settings are system properties.
+ * Runs `GuardService.java` in front of the backends. The variant's settings are passed as system properties.
+ *
+ * @param guardSource returns the library's imports, a blank line, and two Java methods: `isOpen(backend)`, and
+ * `guarded(backend, call)`, which returns "ok" or the reason why it made no call
  */
-export const guardSystem = (name: string, jars: readonly string[], imports: string, members: string): System => ({
-  ...beforeBackends(jvmImage(name, { jars, source: sourceAround(imports, members) }), (backends, variant) => {
+export const guardSystem = (name: string, jars: readonly string[], guardSource: () => string): System => ({
+  ...withBackends(jvmImage(name, { jars, source: () => serviceSource(guardSource()) }), (backends, variant) => {
     const properties = optionLines({ ...variant, 'sun.net.http.retryPost': false }, '=').replace(/^|\n/g, ' -D');
     return script(`exec ${java(name)}${properties} Main ${backends.join(' ')}`);
   }),
   async assemble({ n1 = '' }) {
-    // A cold JVM would answer its first second of calls all at once.
+    // Warm up: a cold JVM would answer its first second of calls in one burst.
     for (let round = 0; round < 20; round++) await Promise.all(Array.from({ length: 6 }, () => request(n1, '/open')));
-    return 'the service has reached each back-end, and is warmed up';
+    return 'the service reached every backend and is warmed up';
   },
   inspect: async (address) => ({ openBreakers: await request(address, '/open') }),
 });
@@ -79,23 +55,26 @@ const callsWith =
   ({ operations }: History): readonly Operation[] =>
     operations.filter(({ input }) => (input as JsonObject)[field] === value);
 
-/** Faults hit `n2`. A few calls may be rejected where the machine stalls, and all that waited come at once. */
-export const otherBackendServed = fewErrors({
+/**
+ * Faults target `n2`, so `n3` must stay available. A few rejections are tolerated, because the calls that queued up
+ * during a host stall arrive in one burst.
+ */
+export const otherBackendAvailable = errorRateLimit({
   anomaly: 'cascading-failure',
   error: rejected,
   atMost: 0.2,
-  what: 'calls to the healthy back-end',
-  among: callsWith('to', 'n3'),
+  what: 'calls to the healthy backend',
+  select: callsWith('to', 'n3'),
 });
 
-/** The patterns that every circuit breaker has. */
+/** The patterns shared by all circuit breakers. */
 export const guardPatterns = (
   name: string,
   card: { readonly section: string; readonly prevention: string },
 ): readonly FailurePattern[] => [
   weakness(`${name}/false-trip`, {
     ...card,
-    title: 'Mistakes of callers open the breaker',
+    title: 'Client errors open the breaker',
     symptoms: 'Good calls to a healthy service are rejected',
     causes: 'Every exception counts as a failure, also that of a 400',
     scenario: {
@@ -104,34 +83,39 @@ export const guardPatterns = (
       workloadOptions: { badShare: 0.7 },
       leastSuccess: 0,
       checkers: [
-        fewErrors({
+        errorRateLimit({
           anomaly: 'false-trip',
           error: /^open$/,
           atMost: 0,
           what: 'good calls',
-          among: callsWith('kind', 'good'),
+          select: callsWith('kind', 'good'),
         }),
       ],
     },
     expect: ['false-trip'],
-    flaws: { 'counts-400': { about: 'a 400 counts against the service', switches: { ignoresMistakes: false } } },
+    flaws: {
+      'counts-400': {
+        about: 'a 400 response counts as a failure of the service',
+        switches: { ignoresMistakes: false },
+      },
+    },
   }),
   underMixedFaults(name, {
-    promise: 'one back-end is served while the other fails, and both are in the end',
+    invariant: 'one backend stays available while the other fails, and both are available afterwards',
     workload: 'calls',
     target: 'n2',
-    lasts: 2,
+    faultSeconds: 2,
     duration: seconds(24),
     settle: 0,
     settings: { timeoutMs: 1000, window: 20 },
     checkers: [
-      otherBackendServed,
-      fewErrors({
+      otherBackendAvailable,
+      errorRateLimit({
         anomaly: 'stuck-open',
         error: rejected,
         atMost: 0.9,
-        what: 'of the last calls to the other one',
-        among: (history) => callsWith('to', 'n2')(history).slice(-60),
+        what: 'final calls to the recovered backend',
+        select: (history) => callsWith('to', 'n2')(history).slice(-60),
       }),
     ],
   }),

@@ -1,15 +1,15 @@
 /**
- * A system's own client library. It is not among our dependencies: it is found in the project in whose folder pitchpole runs, else beside
- * pitchpole itself, and loaded when a run first needs it.
+ * Loads a system's client library on first use. These libraries are not dependencies of pitchpole, so they are resolved
+ * from the current project first, and then from pitchpole's own installation.
  */
 
-// Not `createRequire` by its name: the program of the containers, which knows all targets, begins with that one already.
+// A named import of `createRequire` would clash with the banner of the container bundle.
 import nodeModule from 'node:module';
 import { join } from 'node:path';
 import { cwd } from 'node:process';
 import { pathToFileURL } from 'node:url';
 
-/** `Target.install`: the command that installs the library where it is missing. */
+/** Implements `Target.install`: returns the install command if the library is missing. */
 export const installOf = (name: string, version?: string) => (): string | undefined =>
   requireFrom(name) === undefined
     ? `npm install --save-dev ${name}${version === undefined ? '' : `@${version}`}`
@@ -22,9 +22,9 @@ export function load<T>(name: string): T {
 }
 
 function requireFrom(name: string): NodeJS.Require | undefined {
-  const places = [pathToFileURL(join(cwd(), 'node.js')).href, import.meta.url];
-  return places
-    .map((place) => nodeModule.createRequire(place))
+  const bases = [pathToFileURL(join(cwd(), 'node.js')).href, import.meta.url];
+  return bases
+    .map((base) => nodeModule.createRequire(base))
     .find((require) => {
       try {
         return require.resolve(name) !== '';
@@ -35,16 +35,18 @@ function requireFrom(name: string): NodeJS.Require | undefined {
 }
 
 /**
- * Rejects when the time is over; what it waited for goes on, and nobody hears of it. The error speaks of us and not of the server: on a
- * busy machine it proves nothing against it.
+ * Rejects after `timeoutMs`. The underlying work is not cancelled, and its result is ignored.
+ *
+ * The message avoids the words "timeout" and "no answer", which are counted against the target. On a busy host, a
+ * missed client-side deadline says nothing about the server.
  */
-export async function inTime<T>(promise: Promise<T>, timeoutMs: number): Promise<T> {
+export async function withTimeout<T>(promise: Promise<T>, timeoutMs: number): Promise<T> {
   let timer: ReturnType<typeof setTimeout> | undefined;
-  const late = new Promise<never>((_, reject) => {
+  const deadline = new Promise<never>((_, reject) => {
     timer = setTimeout(() => reject(new Error(`given up after ${timeoutMs} ms`)), timeoutMs);
   });
   try {
-    return await Promise.race([promise, late]);
+    return await Promise.race([promise, deadline]);
   } finally {
     clearTimeout(timer);
   }

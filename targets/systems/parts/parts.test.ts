@@ -2,26 +2,26 @@ import { describe, expect, test } from 'vitest';
 import type { Connection } from '../../../harness/core/model/target.ts';
 import type { Completion, NodeId } from '../../../harness/core/model/types.ts';
 import { createRandom } from '../../../harness/core/util/random.ts';
-import { installOf, inTime, load } from './library.ts';
+import { installOf, load, withTimeout } from './library.ts';
 import { sessionClient } from './session-client.ts';
 
 describe('a client library', () => {
-  test('that is missing is named with the command that installs it', () => {
+  test('reports the install command if it is missing', () => {
     expect(installOf('@nobody/has-this')()).toBe('npm install --save-dev @nobody/has-this');
     expect(() => load('@nobody/has-this')).toThrow('is not installed');
   });
 
-  test('that is there is loaded', () => {
+  test('is loaded if it is installed', () => {
     expect(installOf('yaml')()).toBeUndefined();
     expect(load<{ parse(text: string): unknown }>('yaml').parse('a: 1')).toEqual({ a: 1 });
   });
 
-  test('that does not answer is given up', async () => {
-    await expect(inTime(new Promise(() => {}), 1)).rejects.toThrow('given up after 1 ms');
+  test('is abandoned if it does not respond in time', async () => {
+    await expect(withTimeout(new Promise(() => {}), 1)).rejects.toThrow('given up after 1 ms');
   });
 });
 
-describe('a client with a connection to each node', () => {
+describe('sessionClient', () => {
   const cluster: Connection = {
     process: 0,
     node: 'n1',
@@ -33,13 +33,13 @@ describe('a client with a connection to each node', () => {
     address: (node) => `address of ${node}`,
   };
 
-  /** Answers `ok`, or fails with what `errors` has for the operation. */
+  /** A client whose nth operation throws the nth entry of `errors`, or succeeds if that is undefined. */
   const clientOf = (errors: readonly (string | undefined)[]) => {
     const connected: string[] = [];
-    let asked = 0;
+    let calls = 0;
     const client = sessionClient(cluster, {
       async connect(address) {
-        if (address.endsWith('n2')) throw new Error('nobody there');
+        if (address.endsWith('n2')) throw new Error('unreachable');
         connected.push(address);
         let isOpen = true;
         return {
@@ -49,34 +49,34 @@ describe('a client with a connection to each node', () => {
           },
         };
       },
-      async carry() {
-        const error = errors[asked++];
+      async perform() {
+        const error = errors[calls++];
         if (error !== undefined) throw new Error(error);
         return { type: 'ok', output: null };
       },
       isRefusal: (error) => String(error).includes('refused'),
     });
-    const ask = (action: string, node?: NodeId) =>
+    const invoke = (action: string, node?: NodeId) =>
       new Promise<Completion>((resolve) =>
         client.invoke({ action, input: 1, ...(node === undefined ? {} : { node }) }, resolve),
       );
-    return { ask, connected };
+    return { invoke, connected };
   };
 
-  test('keeps its connection over answers and refusals, and makes a new one after any other error', async () => {
-    const { ask, connected } = clientOf([undefined, 'refused', 'broken']);
+  test('keeps its connection after a success or a refusal, and reconnects after any other error', async () => {
+    const { invoke, connected } = clientOf([undefined, 'refused', 'broken']);
     const types = [];
-    for (let time = 0; time < 4; time++) types.push((await ask('write')).type);
+    for (let time = 0; time < 4; time++) types.push((await invoke('write')).type);
     expect(types).toEqual(['ok', 'fail', 'info', 'ok']);
     expect(connected).toEqual(['address of n1', 'address of n1']);
   });
 
-  test('says fail where nothing was sent, and of a read', async () => {
-    const { ask } = clientOf(['broken']);
-    expect(await ask('write', 'n2')).toMatchObject({
+  test('records fail for an operation that was never sent, and for a failed read', async () => {
+    const { invoke } = clientOf(['broken']);
+    expect(await invoke('write', 'n2')).toMatchObject({
       type: 'fail',
       error: expect.stringContaining('nothing was sent'),
     });
-    expect((await ask('read')).type).toBe('fail');
+    expect((await invoke('read')).type).toBe('fail');
   });
 });

@@ -1,6 +1,6 @@
-/** What all proxies have in common: three back-ends, at which the effects of requests are counted. */
+/** Shared by all proxies: three backends that count how often each request is executed. */
 import type { FailurePattern, System } from '../../../harness/core/model/target.ts';
-import { beforeBackends, callerAndBackends, effectsAt, illness } from './backend.ts';
+import { callerAndBackends, degrade, effectsAt, withBackends } from './backend.ts';
 import { realSystem, weakness } from './define.ts';
 import { httpClient, request } from './http.ts';
 import { lightLoad, underMixedFaults } from './scenarios.ts';
@@ -18,32 +18,32 @@ export const proxy = {
   },
 } as const;
 
-export const proxySystem = (...parts: Parameters<typeof beforeBackends>): System => ({
-  ...beforeBackends(...parts),
+export const proxySystem = (...parts: Parameters<typeof withBackends>): System => ({
+  ...withBackends(...parts),
   async assemble(addresses) {
     const [front = '', ...backends] = Object.values(addresses);
     const names = new Set(await Promise.all([...backends, ...backends].map(() => request(front, '/name'))));
-    return names.size === backends.length ? `each of ${names.size} back-ends answered through the proxy` : undefined;
+    return names.size === backends.length ? `all ${names.size} backends responded through the proxy` : undefined;
   },
 });
 
-type Particulars = Pick<Parameters<typeof weakness>[1], 'section' | 'flaws'>;
+type PatternDetails = Pick<Parameters<typeof weakness>[1], 'section' | 'flaws'>;
 
-/** The patterns that every proxy has. */
-export const proxyPatterns = (name: string, retries: Particulars): readonly FailurePattern[] => [
+/** The patterns shared by all proxies. */
+export const proxyPatterns = (name: string, retries: PatternDetails): readonly FailurePattern[] => [
   weakness(`${name}/repeated-request`, {
-    title: 'A request that was performed is sent to another back-end',
+    title: 'A request that was already executed is retried on another backend',
     symptoms: 'One request has its effect twice',
     causes: 'The proxy cannot tell whether a back-end that dropped the connection did the work before',
     prevention: 'A request with an effect is retried only where it was never sent',
-    scenario: { ...lightLoad, workload: 'deliveries', faults: [illness(0.5, 4.5, 'random', { dropRate: 0.7 })] },
+    scenario: { ...lightLoad, workload: 'deliveries', faults: [degrade(0.5, 4.5, 'random', { dropRate: 0.7 })] },
     expect: ['duplicated-write'],
     ...retries,
   }),
   underMixedFaults(name, {
-    promise: 'a request that was acknowledged had its effect, and none had it twice',
+    invariant: 'every acknowledged request is executed, and no request is executed twice',
     workload: 'deliveries',
     target: 'n2',
-    lasts: 2,
+    faultSeconds: 2,
   }),
 ];

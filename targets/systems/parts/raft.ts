@@ -1,4 +1,4 @@
-/** The patterns of a store on Raft whose members can be told to answer reads alone. */
+/** The patterns shared by Raft-based stores that can serve reads from a member's local state. */
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { FailurePattern } from '../../../harness/core/model/target.ts';
 import { staleValue, weakness } from './define.ts';
@@ -23,5 +23,10 @@ export const raftPatterns = (
     expect: staleValue,
     ...reads,
   }),
-  underMixedFaults(name, { promise: 'registers are linearizable', workload: 'register', target: 'primary', lasts: 4 }),
+  underMixedFaults(name, {
+    invariant: 'registers are linearizable',
+    workload: 'register',
+    target: 'primary',
+    faultSeconds: 4,
+  }),
 ];

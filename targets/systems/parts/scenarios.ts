@@ -1,16 +1,16 @@
-/** What the patterns of several systems have in common. */
+/** Roles, loads and faults shared by the patterns of several systems. */
 import { availability } from '../../../checkers/availability/availability.ts';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { FailurePattern, FaultRule, Scenario, Target } from '../../../harness/core/model/target.ts';
 import type { JsonObject, Nanos } from '../../../harness/core/model/types.ts';
 
-/** `Target.roles` where all nodes are alike. */
+/** Implements `Target.roles` for a cluster in which all nodes have the same role. */
 export const allOfRole =
   (role: string): Target['roles'] =>
   (count) =>
     Object.fromEntries(Array.from({ length: count }, (_, index) => [`n${index + 1}`, role]));
 
-/** `Target.roles` where the first nodes have one of these roles each, and all others the last one. */
+/** Implements `Target.roles` by assigning the roles in order. Any remaining nodes get the last role. */
 export const rolesInOrder =
   (...roles: readonly string[]): Target['roles'] =>
   (count) =>
@@ -21,7 +21,7 @@ export const rolesInOrder =
       ]),
     );
 
-/** A load that a small machine carries beside the cluster. */
+/** A load light enough to run on the same small machine as the cluster. */
 export const lightLoad = {
   concurrency: 6,
   rate: 40,
@@ -32,7 +32,7 @@ export const lightLoad = {
   checkers: [availability()],
 } as const;
 
-/** One fault, between two moments that are given in seconds. */
+/** One fault between two times, given in seconds. */
 export const between = (from: number, until: number, nemesis: string, options: JsonObject = {}): FaultRule => ({
   nemesis,
   options,
@@ -40,7 +40,7 @@ export const between = (from: number, until: number, nemesis: string, options: J
   lasts: seconds(until - from),
 });
 
-/** Options of `partition` that cut off whom others call their `target`: `primary`, `random` or a node. */
+/** The options that make `partition` isolate a target: `primary`, `random` or a node name. */
 export const isolating = (target: string): JsonObject =>
   target === 'primary' || target === 'random'
     ? { shape: `isolate-${target}` }
@@ -48,37 +48,40 @@ export const isolating = (target: string): JsonObject =>
 
 interface MixedFaults extends Partial<Scenario> {
   readonly workload: string;
-  /** What must hold, as a clause. */
-  readonly promise: string;
-  /** `primary`, `random` or a node. */
+  /** The property that must hold, as a clause. */
+  readonly invariant: string;
+  /** `primary`, `random` or a node name. */
   readonly target: string;
-  /** Seconds that each fault lasts, and the calm after it: long enough for the system to notice. */
-  readonly lasts: number;
+  /** The duration of each fault and of the gap after it. It must be long enough for the system to detect the fault. */
+  readonly faultSeconds: number;
 }
 
 /** The pattern `<system>/consistency`: the safe settings under a partition, a pause and a kill. */
-export function underMixedFaults(system: string, { promise, target, lasts, ...rest }: MixedFaults): FailurePattern {
+export function underMixedFaults(
+  system: string,
+  { invariant, target, faultSeconds, ...rest }: MixedFaults,
+): FailurePattern {
   const faults = ['partition', 'pause', 'kill'].map((nemesis, turn) =>
-    between(2 + 2 * turn * lasts, 2 + (2 * turn + 1) * lasts, nemesis, {
+    between(2 + 2 * turn * faultSeconds, 2 + (2 * turn + 1) * faultSeconds, nemesis, {
       ...(nemesis === 'partition' ? isolating(target) : { target }),
-      patienceMs: lasts * 1000,
+      patienceMs: faultSeconds * 1000,
     }),
   );
-  const scenario = { ...lightLoad, duration: seconds(2 + 6 * lasts), settle: seconds(3), faults, ...rest };
+  const scenario = { ...lightLoad, duration: seconds(2 + 6 * faultSeconds), settle: seconds(3), faults, ...rest };
   return {
     id: `${system}/consistency`,
-    title: 'The safe settings under a partition, a pause and a kill',
+    title: 'Safe settings under a partition, a pause and a kill',
     card: {
       section: 'pitchpole: Real systems, Safe settings under mixed faults',
-      symptoms: `It no longer holds that ${promise}`,
+      symptoms: `It no longer holds that ${invariant}`,
     },
     worlds: ['docker'],
     flaws: [],
-    controls: [{ name: scenario.workload, about: promise, scenario }],
+    controls: [{ name: scenario.workload, about: invariant, scenario }],
   };
 }
 
-/** A partition, a pause and a kill in turn, without end. Each lasts so long, and so does the calm after it. */
+/** Cycles through a partition, a pause and a kill. Each fault, and the gap after it, has the given duration. */
 export const faultsInTurn = (lasts: Nanos, target = 'primary'): readonly FaultRule[] =>
   [
     { nemesis: 'partition', options: { shape: 'random' } },
@@ -92,7 +95,7 @@ export const faultsInTurn = (lasts: Nanos, target = 'primary'): readonly FaultRu
     gap: 5 * lasts,
   }));
 
-/** The clock of whoever leads is wrong by some seconds, and right again. */
+/** Skews the leader's clock by a few seconds and resets it, twice. */
 export const clockJumps: readonly FaultRule[] = [
   {
     nemesis: 'clock',

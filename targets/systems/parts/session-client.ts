@@ -1,6 +1,6 @@
 /**
- * A client that keeps one connection to each node that it is asked to speak to. It connects when it is first asked, and again when it
- * is asked after its connection broke; it never sends anything twice.
+ * A client that keeps one connection per node. It connects on first use, reconnects for the next operation if the
+ * connection broke, and never retries an operation.
  */
 import { promisedClient } from '../../../harness/core/model/define.ts';
 import type { Client, Connection } from '../../../harness/core/model/target.ts';
@@ -8,29 +8,29 @@ import type { Completion, Invocation, NodeId } from '../../../harness/core/model
 import { wordsOf } from '../../../harness/core/util/errors.ts';
 
 export interface Session {
-  /** False once it is broken: nothing more can be sent through it. */
+  /** False once the connection is broken. */
   isOpen(): boolean;
-  /** Ends it at once. */
+  /** Closes the connection immediately. */
   end(): void;
 }
 
 export interface SessionClientParts<S extends Session> {
-  /** `host:port`. Rejects where nobody answers there in time: then nothing was sent. */
+  /** Connects to `host:port`. If this rejects, the operation was not sent. */
   connect(address: string, node: NodeId): Promise<S>;
-  carry(invocation: Invocation, session: S, node: NodeId): Promise<Completion>;
-  /** The server answered, and refused: it certainly did nothing, and the connection goes on. */
+  perform(invocation: Invocation, session: S, node: NodeId): Promise<Completion>;
+  /** True if the server rejected the operation: it had no effect, and the connection is still usable. */
   isRefusal(error: unknown): boolean;
-  /** Whom to ask instead, where the server did nothing but name another one. */
-  redirected?(error: unknown): NodeId | undefined;
+  /** Returns the node to try instead, if the error is a redirect. */
+  redirectTarget?(error: unknown): NodeId | undefined;
 }
 
-/** Who is sent on more often than that is led around in a circle. */
-const mostRedirections = 3;
+/** More redirects than this indicate a loop. */
+const maxRedirects = 3;
 
 export function sessionClient<S extends Session>(cluster: Connection, parts: SessionClientParts<S>): Client {
-  const { connect, carry, isRefusal } = parts;
+  const { connect, perform, isRefusal } = parts;
   const { sessionTo, end } = createSessions((node) => connect(cluster.address(node), node));
-  const ask = async (node: NodeId, invocation: Invocation, redirections: number): Promise<Completion> => {
+  const attempt = async (node: NodeId, invocation: Invocation, redirects: number): Promise<Completion> => {
     let session: S;
     try {
       session = await sessionTo(node);
@@ -38,52 +38,52 @@ export function sessionClient<S extends Session>(cluster: Connection, parts: Ses
       return { type: 'fail', error: `not connected, so nothing was sent: ${wordsOf(error)}` };
     }
     try {
-      return await carry(invocation, session, node);
+      return await perform(invocation, session, node);
     } catch (error) {
-      const other = parts.redirected?.(error);
-      if (other !== undefined && redirections < mostRedirections) return ask(other, invocation, redirections + 1);
+      const other = parts.redirectTarget?.(error);
+      if (other !== undefined && redirects < maxRedirects) return attempt(other, invocation, redirects + 1);
       if (!isRefusal(error)) session.end();
       return classify(invocation, error, isRefusal);
     }
   };
-  return promisedClient((invocation) => ask(invocation.node ?? cluster.node, invocation, 0), end);
+  return promisedClient((invocation) => attempt(invocation.node ?? cluster.node, invocation, 0), end);
 }
 
-/** One connection to each node, made when it is asked for and there is none that is open. */
+/** Keeps one connection per node, and opens it on demand. */
 export function createSessions<S extends Session>(connect: (node: NodeId) => Promise<S>) {
   const sessions = new Map<NodeId, S>();
-  let hasEnded = false;
+  let isClosed = false;
   const end = (): void => {
-    hasEnded = true;
+    isClosed = true;
     for (const session of sessions.values()) session.end();
   };
   const sessionTo = async (node: NodeId): Promise<S> => {
-    const known = sessions.get(node);
-    if (known?.isOpen() === true) return known;
-    if (hasEnded) throw new Error('the client is closed');
+    const existing = sessions.get(node);
+    if (existing?.isOpen() === true) return existing;
+    if (isClosed) throw new Error('the client is closed');
     const session = await connect(node);
     sessions.set(node, session);
-    // It was closed while this one was being made.
-    if (hasEnded) end();
+    // The client may have been closed while this connection was being opened.
+    if (isClosed) end();
     return session;
   };
   return { sessionTo, end };
 }
 
-/** Does something through a connection of its own. */
-export const briefly =
+/** Runs an action on a new connection, and closes the connection afterwards. */
+export const withSession =
   <S extends Session>(connect: (address: string) => Promise<S>) =>
   async <T>(address: string, action: (session: S) => Promise<T>): Promise<T> => {
     const session = await connect(address);
     return action(session).finally(() => session.end());
   };
 
-/** What an operation came to that was sent, and brought an error. */
+/** Returns the completion of an operation that was sent and ended in an error. */
 export function classify(
   { action }: Pick<Invocation, 'action'>,
   error: unknown,
   isRefusal: (error: unknown) => boolean,
 ): Completion {
-  // A read that came to nothing has changed nothing, whatever became of it.
+  // A read has no side effects, so it is always safe to record it as failed.
   return { type: action === 'read' || isRefusal(error) ? 'fail' : 'info', error: wordsOf(error) };
 }

@@ -1,17 +1,17 @@
 /**
- * PostgreSQL whose failovers are made by Patroni. Each container also has a member of the etcd in which Patroni keeps who leads, so a node
- * that is cut off loses both.
+ * PostgreSQL with failover managed by Patroni. Each container also runs a member of the etcd cluster that holds the
+ * leader key, so an isolated node loses its etcd quorum too.
  */
 import type { System } from '../../../harness/core/model/target.ts';
 import type { NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { clientPort, system as etcd, peerPort } from '../etcd/cluster.ts';
-import { port, replicated, servers, usualOptions } from '../postgres/cluster.ts';
-import { ask } from '../postgres/connection.ts';
+import { commonOptions, port, replicated, servers } from '../postgres/cluster.ts';
+import { queryOnce } from '../postgres/connection.ts';
 import { preamble, prepareScript } from '../postgres/start.ts';
 
 const apiPort = 8008;
 
-/** Environment: `PATRONI_CONFIGURATION`. Arguments: the command of etcd. */
+/** Environment: `PATRONI_CONFIGURATION`. Arguments: the etcd command. */
 const startScript = `${preamble}
 "$@" &
 chmod 1777 /tmp /dev/shm /data
@@ -25,24 +25,24 @@ export const system: System = {
   image: {
     name: 'patroni',
     packages: ['postgresql', 'patroni', 'python3-etcd', 'etcd-server'],
-    // Debian's package brings the libraries. Its own 3.0.2 loses writes in any mode: a primary that was away may overwrite the leader key
-    // of its successor (https://github.com/patroni/patroni/pull/2689). Version 4 allows no lease as short as ours.
+    // Debian's package provides the dependencies. Its version 3.0.2 lacks the fix for a former primary overwriting the
+    // leader key (https://github.com/patroni/patroni/pull/2689). Version 4 does not allow a lease as short as ours.
     wheels: ['patroni==3.1.0'],
-    // Patroni starts several Pythons, and none of them may keep what it has compiled.
+    // Precompile: Patroni starts several Python processes, and none of them can write the bytecode cache.
     prepare: `${prepareScript}python3 -m compileall -q /usr/lib/python3* /opt/patroni/wheels`,
   },
   container: (node, nodes, variant) => ({
     image: 'patroni',
     command: ['bash', '-c', startScript, 'patroni', ...(etcd.container(node, nodes, variant).command ?? [])],
     environment: { PATRONI_CONFIGURATION: JSON.stringify(configurationOf(node, variant)) },
-    // The others are open long before the first, and would be taken for a server on the wrong port.
+    // The other ports open long before PostgreSQL's. Declare them, or they look like a server on the wrong port.
     ports: [port, apiPort, clientPort, peerPort],
     dataFolder: '/data',
   }),
   async assemble(addresses, { synchronousMode }) {
-    // Until Patroni has named a synchronous standby, it would promote none.
+    // Patroni promotes no standby until it has designated a synchronous one.
     const named = `select 1 from pg_stat_replication where sync_state = 'sync' and current_setting('synchronous_standby_names') <> '*'`;
-    const standbys = await Promise.all(Object.values(addresses).map((address) => ask(address, named)));
+    const standbys = await Promise.all(Object.values(addresses).map((address) => queryOnce(address, named)));
     return synchronousMode === true && standbys.flat().length === 0 ? undefined : replicated(addresses);
   },
 };
@@ -58,13 +58,15 @@ const configurationOf = (node: NodeId, { synchronousMode }: VariantSettings) => 
     template: { command: 'cp -aT /template /data/postgres', no_params: true },
     dcs: {
       // A third of the defaults.
-      ...{ ttl: 10, loop_wait: 2, retry_timeout: 3 },
+      ttl: 10,
+      loop_wait: 2,
+      retry_timeout: 3,
       synchronous_mode: synchronousMode,
       synchronous_mode_strict: synchronousMode,
       postgresql: {
         use_pg_rewind: true,
         remove_data_directory_on_rewind_failure: true,
-        parameters: Object.fromEntries(usualOptions),
+        parameters: Object.fromEntries(commonOptions),
       },
     },
   },

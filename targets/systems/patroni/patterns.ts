@@ -1,4 +1,4 @@
-/** The target `patroni`: PostgreSQL with automatic failover, on etcd. Its clients are those of the target `postgres`. */
+/** The `patroni` target: PostgreSQL with automatic failover, coordinated by etcd. It uses the `postgres` clients. */
 import { availability } from '../../../checkers/availability/availability.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Scenario } from '../../../harness/core/model/target.ts';
@@ -9,7 +9,7 @@ import { leads } from '../postgres/cluster.ts';
 import { library } from '../postgres/connection.ts';
 import { system } from './cluster.ts';
 
-/** Longer than an election of etcd and the leader's lease together. */
+/** Longer than an etcd election plus the leader's lease. */
 const outage = seconds(20);
 
 const adds = (duration: number, faults: Scenario['faults']): Scenario => ({
@@ -26,7 +26,7 @@ const adds = (duration: number, faults: Scenario['faults']): Scenario => ({
 
 const lostAtFailover = definePattern({
   id: 'patroni/lost-at-failover',
-  title: 'Acknowledged by a primary that is cut off, and gone when Patroni promotes a standby',
+  title: 'Commits acknowledged by an isolated primary are lost at failover',
   card: {
     section: 'Patroni: Replication modes',
     symptoms: 'Committed transactions are missing after an automatic failover',
@@ -37,7 +37,7 @@ const lostAtFailover = definePattern({
   flaws: [
     defineFlaw({
       name: 'asynchronous',
-      about: 'no standby has to have a transaction when it is acknowledged, which is the default',
+      about: 'commits are acknowledged without waiting for a standby (the default)',
       switches: { synchronousMode: false },
       expect: ['lost-write'],
       scenario: adds(30, [
@@ -56,7 +56,7 @@ const consistency = definePattern({
   controls: [
     {
       name: 'set',
-      about: 'sets that must lose nothing in synchronous mode',
+      about: 'sets must lose no writes in synchronous mode',
       scenario: adds(115, faultsInTurn(outage)),
     },
   ],

@@ -1,7 +1,4 @@
-/**
- * Clients of one PostgreSQL server: a register, a set, a list, and transactions over several lists. Each speaks to the node that it is
- * told to, and to no other.
- */
+/** PostgreSQL clients for a register, a set and list transactions. Each operation goes to exactly one server. */
 
 import type { ClientFactory } from '../../../harness/core/model/target.ts';
 import type { Completion, Invocation, Json, VariantSettings } from '../../../harness/core/model/types.ts';
@@ -9,29 +6,32 @@ import { wordsOf } from '../../../harness/core/util/errors.ts';
 import { sessionClient } from '../parts/session-client.ts';
 import { connect, type Database, isRefusal } from './connection.ts';
 
-type Carry = (invocation: Invocation, database: Database, variant: VariantSettings) => Promise<Completion>;
+type Perform = (invocation: Invocation, database: Database, variant: VariantSettings) => Promise<Completion>;
 
 const clientOf =
-  (carry: Carry): ClientFactory =>
+  (perform: Perform): ClientFactory =>
   (cluster, variant) =>
     sessionClient(cluster, {
       connect: (address) => (variant.readsAtStandbys === true ? connect(address) : connectToPrimary(address)),
-      carry: (invocation, database) => carry(invocation, database, variant),
+      perform: (invocation, database) => perform(invocation, database, variant),
       isRefusal,
     });
 
-/** As `target_session_attrs=primary` of the other client libraries. A primary ends all connections before it becomes a standby. */
+/**
+ * Works like libpq's `target_session_attrs=primary`. One check is enough, because a primary closes all connections
+ * before it becomes a standby.
+ */
 async function connectToPrimary(address: string): Promise<Database> {
   const database = await connect(address);
   const { rows } = await database.query('select pg_is_in_recovery() as standby');
   if (rows[0]?.standby === false) return database;
   database.end();
-  throw new Error('it is a standby');
+  throw new Error('the server is a standby');
 }
 
 const done: Completion = { type: 'ok', output: null };
 
-/** `read`, `write`, `cas` of one key. */
+/** Supports `read`, `write` and `cas`. */
 export const registerClient = clientOf(async ({ action, input, key = '' }, { query }) => {
   switch (action) {
     case 'read': {
@@ -53,17 +53,17 @@ export const registerClient = clientOf(async ({ action, input, key = '' }, { que
       return rowCount === 1 ? done : { type: 'fail', error: 'precondition' };
     }
     default:
-      throw new Error(`a register does not know the action ${action}`);
+      throw new Error(`the register client does not support the action ${action}`);
   }
 });
 
-/** `add` and `read` of a set: a row for each member. */
+/** Supports `add` and `read`, with one row per element. */
 export const setClient = clientOf(async ({ action, input, key = '' }, { query }) => {
   if (action === 'read') {
     const { rows } = await query('select value from members where key = $1', [key]);
     return { type: 'ok', output: rows.map(({ value }) => value as Json) };
   }
-  if (action !== 'add') throw new Error(`a set does not know the action ${action}`);
+  if (action !== 'add') throw new Error(`the set client does not support the action ${action}`);
   await query('insert into members values ($1, $2)', [key, input]);
   return done;
 });
@@ -72,7 +72,7 @@ const readList = 'select value from lists where key = $1';
 const appendToList =
   'insert into lists values ($1, array[$2::integer]) on conflict (key) do update set value = lists.value || excluded.value';
 
-/** `txn`: appends to lists and reads of them, in one transaction of the isolation level that the variant says. */
+/** Supports `txn`: appends to and reads of lists, in one transaction at the variant's isolation level. */
 export const transactionClient = clientOf(async ({ input }, database, { isolation }) => {
   const steps = input as readonly (readonly ['append' | 'r', string, Json])[];
   const output: Json[] = [];
@@ -85,11 +85,11 @@ export const transactionClient = clientOf(async ({ input }, database, { isolatio
     }
     isCommitting = true;
     const { command } = await database.query('commit');
-    // What cannot be committed any more is rolled back, without an error.
-    return command === 'COMMIT' ? { type: 'ok', output } : { type: 'fail', error: 'it was rolled back' };
+    // COMMIT of an aborted transaction rolls it back without an error.
+    return command === 'COMMIT' ? { type: 'ok', output } : { type: 'fail', error: 'the transaction was rolled back' };
   } catch (error) {
     if (isCommitting && !isRefusal(error)) throw error;
-    // Who never asked for the commit has changed nothing: the server rolls back when the connection ends.
+    // Nothing was committed. If the connection is closed instead of rolled back, the server rolls back by itself.
     if (isRefusal(error)) await database.query('rollback').catch(database.end);
     else database.end();
     return { type: 'fail', error: wordsOf(error) };

@@ -1,64 +1,67 @@
-/** A connection to PostgreSQL by its client library for Node, `pg`. */
-import { inTime, load } from '../parts/library.ts';
+/** A connection to PostgreSQL, using the `pg` library. */
+import { load, withTimeout } from '../parts/library.ts';
 import type { Session } from '../parts/session-client.ts';
 
 export const library = 'pg';
 
-/** Long beside an answer, short beside a fault. */
+/** Much longer than a normal response, and shorter than a fault. */
 const timeoutMs = 1500;
 
-export interface Answer {
-  /** What was done, as the server says it: `COMMIT`, or `ROLLBACK` where that was all it could do. */
+export interface QueryResult {
+  /** The server's command tag. A commit of an aborted transaction returns `ROLLBACK` instead of `COMMIT`. */
   readonly command: string;
   readonly rowCount: number | null;
   readonly rows: readonly Readonly<Record<string, unknown>>[];
 }
 
 export interface Database extends Session {
-  query(text: string, values?: readonly unknown[]): Promise<Answer>;
+  query(text: string, values?: readonly unknown[]): Promise<QueryResult>;
 }
 
-/** As much of the library as is used here. */
+/** The part of the library that is used here. */
 interface Library {
   readonly Client: new (options: Readonly<Record<string, unknown>>) => LibraryClient;
 }
 
 interface LibraryClient {
   connect(): Promise<unknown>;
-  query(text: string, values: unknown[]): Promise<Answer>;
+  query(text: string, values: unknown[]): Promise<QueryResult>;
   on(event: 'error' | 'end', listener: () => void): void;
   readonly connection: { readonly stream: { destroy(): void; unref(): void } };
 }
 
-/** @param address `host:port`. Rejects where nobody answers there in time, or lets nobody in. */
-export async function connect(address: string, waitsMs = timeoutMs): Promise<Database> {
+/** Connects to `host:port`. Rejects if the server does not respond in time or refuses the connection. */
+export async function connect(address: string, waitMs = timeoutMs): Promise<Database> {
   const { Client } = load<Library>(library);
   const [host, port] = address.split(':');
-  // A `Client`, not a `Pool`: that one would connect anew in silence. A client retries nothing, and has one statement at a time here,
-  // so that its queue stays empty.
+  // A `Client` never retries or reconnects, unlike a `Pool`. Only one statement runs at a time, so nothing is queued.
   const client = new Client({ host, port: Number(port), user: 'postgres', database: 'postgres' });
   let isOpen = true;
   const end = (): void => {
     isOpen = false;
     client.connection.stream.destroy();
   };
-  // Whoever waits for an answer is told by its rejection; without a listener the process would end of it.
+  // Errors reach the caller as rejections. Without a listener, the error event would crash the process.
   for (const event of ['error', 'end'] as const) client.on(event, end);
   try {
-    await inTime(client.connect(), waitsMs);
+    await withTimeout(client.connect(), waitMs);
   } catch (error) {
     end();
     throw error;
   }
-  // Of ours, not the library's: `query_timeout` leaves the statement at work on a connection that looks free.
-  // A connection on which nobody waits keeps no process alive.
+  // An idle connection must not keep the process alive.
   client.connection.stream.unref();
-  return { query: (text, values = []) => inTime(client.query(text, [...values]), waitsMs), isOpen: () => isOpen, end };
+  // Use our own timeout: after `query_timeout` the statement keeps running on a connection that looks idle.
+  return {
+    query: (text, values = []) => withTimeout(client.query(text, [...values]), waitMs),
+    isOpen: () => isOpen,
+    end,
+  };
 }
 
-/** One statement through a connection of its own. */
-export async function ask(address: string, text: string, waitsMs?: number): Promise<Answer['rows']> {
-  const database = await connect(address, waitsMs);
+/** Runs one statement on a new connection. */
+export async function queryOnce(address: string, text: string, waitMs?: number): Promise<QueryResult['rows']> {
+  const database = await connect(address, waitMs);
   try {
     return (await database.query(text)).rows;
   } finally {
@@ -66,31 +69,31 @@ export async function ask(address: string, text: string, waitsMs?: number): Prom
   }
 }
 
-/** By address: whoever looks at a server again and again does so through one connection, since each costs it a process. */
+/** Connections for repeated polling, by address. They are reused because each one costs the server a process. */
 const watched = new Map<string, Promise<Database>>();
 const turns = new Map<string, Promise<unknown>>();
 
-/** The same as `ask`, through a connection that is kept. One question at a time: the library's queue stays empty. */
-export function watch(address: string, text: string): Promise<Answer['rows']> {
-  const look = async (): Promise<Answer['rows']> => {
-    const known = watched.get(address) ?? connect(address);
-    watched.set(address, known);
+/** Like `queryOnce`, but on a cached connection. Calls run one at a time, so nothing is queued in the library. */
+export function watch(address: string, text: string): Promise<QueryResult['rows']> {
+  const poll = async (): Promise<QueryResult['rows']> => {
+    const connection = watched.get(address) ?? connect(address);
+    watched.set(address, connection);
     try {
-      return (await (await known).query(text)).rows;
+      return (await (await connection).query(text)).rows;
     } catch (error) {
       watched.delete(address);
-      known.then(({ end }) => end()).catch(() => {});
+      connection.then(({ end }) => end()).catch(() => {});
       throw error;
     }
   };
-  const turn = (turns.get(address) ?? Promise.resolve()).then(look, look);
+  const turn = (turns.get(address) ?? Promise.resolve()).then(poll, poll);
   turns.set(address, turn);
   return turn;
 }
 
 /**
- * An `ERROR` takes back all that the statement did, or the transaction. `FATAL` and `PANIC` end the connection, perhaps after the
- * commit. So may 40003, `statement_completion_unknown`, of databases that commit over a network.
+ * An `ERROR` rolls back the statement or the transaction. `FATAL` and `PANIC` close the connection, possibly after the
+ * commit. Code 40003 (`statement_completion_unknown`) from a distributed database also leaves the outcome unknown.
  */
 export const isRefusal = (error: unknown): boolean =>
   error instanceof Error &&

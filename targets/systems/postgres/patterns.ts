@@ -1,6 +1,6 @@
 /**
- * The target `postgres`: real servers from Debian's package, with streaming replication where there are several. What it keeps of what it
- * acknowledged, what its standbys show and how isolated its transactions are is said by options of its own, so these are the flaws.
+ * The `postgres` target: servers from Debian's package, with streaming replication if there are several. Its flaws are
+ * the options that weaken durability, standby freshness and isolation.
  */
 import { availability } from '../../../checkers/availability/availability.ts';
 import { transform } from '../../../harness/core/generators/generators.ts';
@@ -21,7 +21,7 @@ import { leads, system } from './cluster.ts';
 import { library } from './connection.ts';
 import { failover } from './failover.ts';
 
-const usual = {
+const common = {
   concurrency: 6,
   rate: 150,
   settle: seconds(2),
@@ -31,7 +31,7 @@ const usual = {
 
 const powerFailure = definePattern({
   id: 'postgres/power-failure',
-  title: 'Acknowledged before it is on the disk',
+  title: 'Commits are acknowledged before they are on disk',
   card: {
     section: 'PostgreSQL: Server Configuration, Write Ahead Log, `fsync`',
     symptoms: 'Committed transactions are gone after a power failure, or the database no longer starts',
@@ -46,7 +46,7 @@ const powerFailure = definePattern({
       switches: { fsync: false },
       expect: ['lost-write'],
       scenario: {
-        ...usual,
+        ...common,
         nodes: 1,
         workload: 'set',
         duration: seconds(5),
@@ -59,7 +59,7 @@ const powerFailure = definePattern({
 });
 
 const promoted = (by: 'cut' | 'kill'): Scenario => ({
-  ...usual,
+  ...common,
   workload: 'set',
   workloadOptions: { operationsPerKey: 500 },
   duration: seconds(9),
@@ -75,7 +75,7 @@ const promoted = (by: 'cut' | 'kill'): Scenario => ({
 
 const lostAtFailover = definePattern({
   id: 'postgres/lost-at-failover',
-  title: 'Acknowledged by the primary alone, and gone when a standby is promoted',
+  title: 'Commits acknowledged by the primary alone are lost at failover',
   card: {
     section: 'PostgreSQL: High Availability, Log-Shipping Standby Servers, Synchronous Replication',
     symptoms: 'Committed transactions are missing after a failover',
@@ -86,16 +86,14 @@ const lostAtFailover = definePattern({
   flaws: [
     defineFlaw({
       name: 'asynchronous-cut-off',
-      about:
-        'no standby has to have a transaction when it is acknowledged; the primary is cut off and serves its clients on',
+      about: 'replication is asynchronous, and an isolated primary keeps serving its clients',
       switches: { standbys: 'asynchronous' },
       expect: ['lost-write'],
       scenario: promoted('cut'),
     }),
     defineFlaw({
       name: 'asynchronous-killed',
-      about:
-        'no standby has to have a transaction when it is acknowledged; the primary is killed while they are a second behind',
+      about: 'replication is asynchronous, and the primary is killed while the standbys are 1 s behind',
       switches: { standbys: 'asynchronous' },
       expect: ['lost-write'],
       scenario: promoted('kill'),
@@ -104,13 +102,13 @@ const lostAtFailover = definePattern({
   controls: [
     {
       name: 'one-synchronous',
-      about: 'the primary waits for one named standby (`FIRST 1`) in place of any, and is cut off',
+      about: 'the primary waits for one specific standby (`FIRST 1`) instead of any, and is isolated',
       scenario: { ...promoted('cut'), settings: { standbys: 'first' } },
     },
   ],
 });
 
-/** Writes go to the primary and reads to a standby, as where an application sends its reads to replicas. */
+/** Sends writes to the primary and reads to a standby, like an application that uses read replicas. */
 const readsAtStandby = defineWorkload({
   ...register,
   name: 'reads-at-standby',
@@ -124,7 +122,7 @@ const readsAtStandby = defineWorkload({
 
 const staleStandby = definePattern({
   id: 'postgres/stale-standby',
-  title: 'What was just written is not read at the standby',
+  title: 'A read at a standby misses a recent write',
   card: {
     section: 'PostgreSQL: Server Configuration, Write Ahead Log, `synchronous_commit`',
     symptoms: 'A client does not read at a standby what it has just written',
@@ -135,17 +133,16 @@ const staleStandby = definePattern({
   flaws: [
     defineFlaw({
       name: 'acknowledged-before-applied',
-      about:
-        'the standby has written a transaction when it is acknowledged, and not applied it (`synchronous_commit = on`)',
+      about: 'a commit is acknowledged before the standby has applied it (`synchronous_commit = on`)',
       switches: { synchronousCommit: 'on' },
       expect: ['stale-read', 'nonlinearizable'],
-      scenario: { ...usual, nodes: 2, workload: readsAtStandby.name, rate: 800, duration: seconds(10), faults: [] },
+      scenario: { ...common, nodes: 2, workload: readsAtStandby.name, rate: 800, duration: seconds(10), faults: [] },
     }),
   ],
 });
 
 const isolated: Scenario = {
-  ...usual,
+  ...common,
   nodes: 1,
   workload: 'txn-list-append',
   workloadOptions: { consistency: 'serializable' },
@@ -155,7 +152,7 @@ const isolated: Scenario = {
 
 const isolation = definePattern({
   id: 'postgres/isolation',
-  title: 'Transactions that see half of each other',
+  title: 'Isolation anomalies below serializable',
   card: {
     section: 'PostgreSQL: Concurrency Control, Transaction Isolation',
     symptoms: 'Updates are lost, or two transactions each decide by what the other one changes',
@@ -166,14 +163,14 @@ const isolation = definePattern({
   flaws: [
     defineFlaw({
       name: 'read-committed',
-      about: 'each statement sees what is committed when it begins, which is the default',
+      about: 'each statement sees the data committed before it started (the default)',
       switches: { isolation: 'read-committed' },
       expect: ['lost-update', 'G-single-item', 'G-single'],
       scenario: isolated,
     }),
     defineFlaw({
       name: 'repeatable-read',
-      about: 'each transaction sees one snapshot, and two may write what the other one has read',
+      about: 'each transaction sees one snapshot, which allows write skew',
       switches: { isolation: 'repeatable-read' },
       expect: ['G2-item', 'G2'],
       scenario: isolated,
@@ -182,7 +179,7 @@ const isolation = definePattern({
 });
 
 const atPrimary: Scenario = {
-  ...usual,
+  ...common,
   workload: 'register',
   duration: seconds(30),
   faults: faultsInTurn(seconds(2.5), 'random'),
@@ -203,7 +200,7 @@ const consistency = definePattern({
     },
     {
       name: 'clocks',
-      about: 'registers at the primary while its clock jumps',
+      about: 'registers at the primary under clock jumps',
       scenario: { ...atPrimary, duration: seconds(11), faults: clockJumps },
     },
   ],

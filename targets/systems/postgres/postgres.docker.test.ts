@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { run } from '../../../test/testing/on-containers.ts';
 
-// On a new machine the image is built first.
+// The timeout includes building the image.
 test('a primary with standbys is linearizable under a partition, a pause and a kill', {
   timeout: 420_000,
 }, async () => {

@@ -1,17 +1,16 @@
 /**
- * What runs in each node's container. All begin with the database that was made with the image, the first node as the primary. Later, a
- * node without data copies the primary; and one that was primary and finds another one at its return becomes a copy of that, as an
- * operator would have it.
+ * Container scripts. All nodes start from the database in the image, with the first node as the primary. On a later
+ * start, a node without data clones the primary, and so does a former primary that finds a new one.
  */
 
-/** The server refuses to run as root, and images differ in which other users they have. */
+/** Defines `as_nobody`, because the server refuses to run as root and images differ in which other users they have. */
 export const preamble = `
 set -eu
 PATH=$(echo /usr/lib/postgresql/*/bin):$PATH
 as_nobody() { setpriv --reuid=65534 --regid=65534 --clear-groups -- "$@"; }
 `;
 
-/** All that clients need is there before the first start, and so survives every fault. */
+/** Created in the image, so that no fault can lose the tables. */
 const schema = [
   'create table registers (key text primary key, value integer)',
   'create table members (key text, value integer, primary key (key, value))',
@@ -27,7 +26,7 @@ printf 'host all all all trust\\nhost replication all all trust\\n' >> /template
 printf '${schema.map((line) => `${line}\\n`).join('')}' | as_nobody postgres --single -D /template postgres
 `;
 
-/** Environment: `FIRST` (`yes` at one node) and `PEERS`. Arguments: those of the server. */
+/** Environment: `FIRST` (`yes` on one node) and `PEERS`. Arguments are passed to the server. */
 export const startScript = `${preamble}
 export PGUSER=postgres PGDATABASE=postgres PGCONNECT_TIMEOUT=5 HOME=/tmp LC_ALL=C
 data=/data/postgres

@@ -1,7 +1,7 @@
-/** Clients of one RabbitMQ node: persistent messages with publisher confirms, and a reader that takes none of them away. */
+/** Clients of one RabbitMQ node: persistent messages with publisher confirms, and a non-destructive reader. */
 import type { Json } from '../../../harness/core/model/types.ts';
 import { clientsOf } from '../parts/actions.ts';
-import { inTime, load } from '../parts/library.ts';
+import { load, withTimeout } from '../parts/library.ts';
 
 export const library = 'amqplib';
 export const queue = 'numbers';
@@ -9,11 +9,11 @@ export const user = 'client';
 const timeoutMs = 2000;
 
 export async function connect(address: string) {
-  // The library's own `close` waits for an answer.
-  const ending = new AbortController();
-  const end = (): void => ending.abort();
+  // Abort the socket, because the library's `close` waits for a response.
+  const controller = new AbortController();
+  const end = (): void => controller.abort();
   const open = async () => {
-    const options = { noDelay: true, signal: ending.signal };
+    const options = { noDelay: true, signal: controller.signal };
     const connection = await load<typeof import('amqplib')>(library).connect(
       `amqp://${user}:${user}@${address}?heartbeat=0`,
       options,
@@ -21,15 +21,17 @@ export async function connect(address: string) {
     connection.on('error', end).on('close', end);
     return (await connection.createConfirmChannel()).on('error', end);
   };
-  const channel = await inTime(open(), timeoutMs).catch((error: unknown) => {
+  const channel = await withTimeout(open(), timeoutMs).catch((error: unknown) => {
     end();
     throw error;
   });
   const publish = (value: Json): Promise<void> =>
-    inTime(
+    withTimeout(
       new Promise((resolve, reject) => {
-        // What reaches no queue is confirmed too, after it was returned.
-        channel.removeAllListeners('return').on('return', () => reject(new Error('it reached no queue')));
+        // An unroutable message is returned first and then confirmed.
+        channel
+          .removeAllListeners('return')
+          .on('return', () => reject(new Error('the message was not routed to a queue')));
         const options = { persistent: true, mandatory: true };
         channel.sendToQueue(queue, Buffer.from(JSON.stringify(value)), options, (error) =>
           error ? reject(error) : resolve(),
@@ -37,14 +39,14 @@ export async function connect(address: string) {
       }),
       timeoutMs,
     );
-  return { channel, publish, isOpen: () => !ending.signal.aborted, end };
+  return { channel, publish, isOpen: () => !controller.signal.aborted, end };
 }
 
-/** All that is before a mark of its own. Nothing is acknowledged, so that a read that fails loses nothing. */
+/** Publishes a marker and returns all messages before it. Nothing is acknowledged, so a failed read loses nothing. */
 async function readAll({ channel, publish }: Awaited<ReturnType<typeof connect>>): Promise<Json[]> {
   if ((await channel.checkQueue(queue)).consumerCount > 0) throw new Error('an earlier reader still holds messages');
-  const mark = crypto.randomUUID();
-  await publish(mark);
+  const marker = crypto.randomUUID();
+  await publish(marker);
   await channel.prefetch(65_535);
   const values: Json[] = [];
   return new Promise((resolve, reject) => {
@@ -52,7 +54,7 @@ async function readAll({ channel, publish }: Awaited<ReturnType<typeof connect>>
       .consume(queue, (message) => {
         if (message === null) return reject(new Error('the broker cancelled the consumer'));
         const value = JSON.parse(String(message.content)) as Json;
-        if (value === mark) resolve([...values]);
+        if (value === marker) resolve([...values]);
         if (typeof value === 'number') values.push(value);
       })
       .catch(reject);
@@ -61,5 +63,5 @@ async function readAll({ channel, publish }: Awaited<ReturnType<typeof connect>>
 
 export const queueClient = clientsOf(connect)({
   add: ({ publish }, { input }) => publish(input),
-  read: (session) => inTime(readAll(session), 5 * timeoutMs).finally(session.end),
+  read: (session) => withTimeout(readAll(session), 5 * timeoutMs).finally(session.end),
 });

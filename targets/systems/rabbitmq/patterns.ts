@@ -1,14 +1,14 @@
-/** The target `rabbitmq`: one queue on all nodes of a cluster, mirrored or by Raft. It is declared at `n1`, which leads it at first. */
+/** The `rabbitmq` target: one mirrored or quorum queue across all nodes. It is declared on `n1`, its initial leader. */
 import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { System } from '../../../harness/core/model/target.ts';
 import { realSystem, weakness } from '../parts/define.ts';
-import { installOf, inTime } from '../parts/library.ts';
+import { installOf, withTimeout } from '../parts/library.ts';
 import { allOfRole, between, isolating, lightLoad, underMixedFaults } from '../parts/scenarios.ts';
-import { briefly } from '../parts/session-client.ts';
+import { withSession } from '../parts/session-client.ts';
 import { optionLines, script, writeFile } from '../parts/shell.ts';
 import { connect, library, queue, queueClient, user } from './client.ts';
 
-const through = briefly(connect);
+const withConnection = withSession(connect);
 
 const definitions = {
   vhosts: [{ name: '/' }],
@@ -49,22 +49,22 @@ const system: System = {
         RABBITMQ_CONFIG_FILE: '/tmp/rabbitmq.conf',
         RABBITMQ_MNESIA_BASE: '/data/rabbitmq',
         RABBITMQ_LOGS: '-',
-        // No busy waiting; and found out within seconds, not within a minute, that a node is gone.
+        // Disable busy waiting, and detect a failed node within seconds instead of a minute.
         RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS:
           '+S 1 +sbwt none +sbwtdcpu none +sbwtdio none -kernel net_ticktime 4 -setcookie pitchpole',
       },
-      // Erlang listens long before the broker does.
+      // The Erlang ports open long before the broker's.
       ports: [5672, 4369, 25672],
       after: node === first ? [] : [first],
     };
   },
-  ready: (address) => through(address, async () => true),
+  ready: (address) => withConnection(address, async () => true),
   async assemble(addresses, { queueType }) {
     const all = Object.values(addresses);
     const options = { durable: true, arguments: { 'x-queue-type': queueType } };
-    await through(all[0] as string, ({ channel }) => inTime(channel.assertQueue(queue, options), 8000));
-    for (const address of all) await through(address, ({ publish }) => publish('assembled'));
-    return `a ${queueType} queue that was declared at one node confirmed a message through each`;
+    await withConnection(all[0] as string, ({ channel }) => withTimeout(channel.assertQueue(queue, options), 8000));
+    for (const address of all) await withConnection(address, ({ publish }) => publish('assembled'));
+    return `a ${queueType} queue declared on one node confirmed a message through every node`;
   },
 };
 
@@ -100,9 +100,9 @@ export const rabbitmq = defineTarget({
     splitBrain,
     underMixedFaults('rabbitmq', {
       ...messages,
-      promise: 'a quorum queue keeps what it confirmed',
+      invariant: 'a quorum queue keeps every confirmed message',
       target: 'n1',
-      lasts: 6,
+      faultSeconds: 6,
     }),
   ],
 });

@@ -1,43 +1,43 @@
 /**
- * A connection to Redis by its own client library.
- *
- * Much of it is turned off. By itself the library queues commands while it is not connected, connects again
- * and sends them then; a client under test does nothing in silence.
+ * A connection to Redis, using `@redis/client`. The offline queue and automatic reconnects are disabled, so that no
+ * command is sent after its operation has ended.
  */
-import { inTime, load } from '../parts/library.ts';
+import { load, withTimeout } from '../parts/library.ts';
 import type { Session } from '../parts/session-client.ts';
 
 export const library = '@redis/client';
 
-/** Long beside an answer, short beside a fault. */
+/** Much longer than a normal response, and shorter than a fault. */
 const timeoutMs = 1000;
 
 export interface Connection extends Session {
-  /** Sends one command and waits for its answer. */
-  send(...words: readonly string[]): Promise<unknown>;
+  /** Sends one command and waits for its reply. */
+  send(...args: readonly string[]): Promise<unknown>;
 }
 
-/** Never connected. All others are its duplicates: for a client with other options the library makes hundreds of commands anew. */
+/**
+ * A client that never connects. All others are duplicated from it, which avoids rebuilding the command table each time.
+ */
 let first: ReturnType<typeof import('@redis/client').createClient> | undefined;
 
-/** @param address `host:port`. Rejects where nobody answers there in time. */
+/** Connects to `host:port`. Rejects if the server does not respond in time. */
 export async function connect(address: string): Promise<Connection> {
   const { createClient } = load<typeof import('@redis/client')>(library);
   const [host = '', port = ''] = address.split(':');
   first ??= createClient({ disableOfflineQueue: true });
   const socket = { host, port: Number(port), connectTimeout: timeoutMs, reconnectStrategy: false } as const;
   const client = first.duplicate({ socket });
-  // Whoever waits for an answer is told by its rejection; without a listener the process would end of it.
+  // Errors reach the caller as rejections. Without a listener, this event would crash the process.
   client.on('error', () => {});
   const end = (): void => {
     if (client.isOpen) client.destroy();
   };
   try {
-    await inTime(client.connect(), timeoutMs);
+    await withTimeout(client.connect(), timeoutMs);
   } catch (error) {
     end();
     throw error;
   }
-  // The library's own time-out ends when a command has been written, and not when it is answered.
-  return { send: (...words) => inTime(client.sendCommand(words), timeoutMs), isOpen: () => client.isReady, end };
+  // The library's own timeout covers writing a command, not waiting for the reply.
+  return { send: (...args) => withTimeout(client.sendCommand(args), timeoutMs), isOpen: () => client.isReady, end };
 }

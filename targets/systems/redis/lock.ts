@@ -1,8 +1,8 @@
 /**
- * The lock that Redis' manual describes, `SET … NX PX`, and a list that is to be written by its holder alone. Now and then a client
- * stands still before it writes, as for a collection of garbage: its lease may be over by then.
+ * A `SET NX PX` lock, as described in the Redis documentation, and a list that only the holder may write. A client
+ * sometimes pauses before a write, as in a garbage collection, and its lease may expire meanwhile.
  *
- * Each grant has a higher number than those before. Where `fencing` is on, the list takes no write with a number below the last one.
+ * Each grant has a higher token than the last. With `fencing`, the list rejects a write with an outdated token.
  */
 import type { ClientFactory } from '../../../harness/core/model/target.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
@@ -10,26 +10,26 @@ import { sessionClient } from '../parts/session-client.ts';
 import { isRefusal } from './client.ts';
 import { connect } from './connection.ts';
 
-/** Returns the number, or nothing where it is taken. */
+/** Returns the token, or nil if the lock is held. */
 const acquire = `local token = redis.call('incr', KEYS[1] .. ':token')
 if redis.call('set', KEYS[1], token, 'NX', 'PX', ARGV[1]) then return token end`;
 
-/** Only by whom it was granted to. */
+/** Releases the lock only if the caller holds it. */
 const release = `if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end`;
 
-/** Returns nothing where the write is refused. */
+/** Returns nil if the write is rejected. */
 const write = `if ARGV[3] == 'true' then
   if tonumber(ARGV[1]) < tonumber(redis.call('get', KEYS[1] .. ':written') or 0) then return end
   redis.call('set', KEYS[1] .. ':written', ARGV[1])
 end
 return redis.call('rpush', KEYS[1] .. ':list', '[' .. ARGV[1] .. ',' .. ARGV[2] .. ']')`;
 
-/** How often a client stands still. */
+/** The probability that a client pauses before a write. */
 const pauseShare = 0.3;
 
 export const lockClient: ClientFactory = (cluster, { fencing, clientPauseMs }) => {
   let token = 0;
-  const standStill = (): Promise<void> =>
+  const maybePause = (): Promise<void> =>
     new Promise((resolve) => {
       if (cluster.random.chance(pauseShare)) cluster.after(Number(clientPauseMs) * 1e6, resolve);
       else resolve();
@@ -37,8 +37,8 @@ export const lockClient: ClientFactory = (cluster, { fencing, clientPauseMs }) =
   return sessionClient(cluster, {
     connect,
     isRefusal,
-    async carry({ action, input, key = '' }, { send }) {
-      const run = (script: string, ...words: readonly Json[]) => send('EVAL', script, '1', key, ...words.map(String));
+    async perform({ action, input, key = '' }, { send }) {
+      const run = (script: string, ...args: readonly Json[]) => send('EVAL', script, '1', key, ...args.map(String));
       switch (action) {
         case 'acquire': {
           const granted = await run(acquire, input);
@@ -47,7 +47,7 @@ export const lockClient: ClientFactory = (cluster, { fencing, clientPauseMs }) =
           return { type: 'ok', output: { token, ttlMs: input, waitedMs: 0 } };
         }
         case 'write': {
-          await standStill();
+          await maybePause();
           const taken = await run(write, token, input, fencing === true);
           return taken === null ? { type: 'fail', error: 'a later holder has written' } : { type: 'ok', output: null };
         }
@@ -59,7 +59,7 @@ export const lockClient: ClientFactory = (cluster, { fencing, clientPauseMs }) =
           return { type: 'ok', output: lines.map((line) => JSON.parse(line)) };
         }
         default:
-          throw new Error(`a lock does not know the action ${action}`);
+          throw new Error(`the lock client does not support the action ${action}`);
       }
     },
   });

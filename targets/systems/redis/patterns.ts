@@ -1,6 +1,6 @@
 /**
- * The target `redis`: real servers from Debian's package, with an append-only file. What they keep of what they acknowledged is said by an
- * option of the server, and by whether clients wait for the replicas: so these are the flaws.
+ * The `redis` target: servers from Debian's package, with an append-only file. Its flaws are weak sync policies,
+ * clients that do not wait for replicas, and locks without fencing.
  */
 import { availability } from '../../../checkers/availability/availability.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
@@ -15,7 +15,7 @@ import { lostEntries, streamClient } from './streams.ts';
 
 const unsyncedWrites = definePattern({
   id: 'redis/unsynced-writes',
-  title: 'Acknowledged before it is on the disk',
+  title: 'Writes are acknowledged before they are on disk',
   card: {
     section: 'M3: Durable Log (P3), Specification; the document has no failure pattern of this name',
     symptoms: 'Failure Mode: Log corruption',
@@ -26,7 +26,7 @@ const unsyncedWrites = definePattern({
   flaws: [
     defineFlaw({
       name: 'appendfsync-no',
-      about: 'the append-only file is synced when the operating system likes (`appendfsync no`)',
+      about: 'the operating system decides when the append-only file is synced (`appendfsync no`)',
       switches: { appendfsync: 'no' },
       expect: ['lost-write'],
       scenario: {
@@ -49,13 +49,13 @@ const unsyncedWrites = definePattern({
   ],
 });
 
-const usual = {
+const common = {
   workload: 'set',
   workloadOptions: { operationsPerKey: 500 },
   concurrency: 6,
   rate: 150,
   observeEvery: milliseconds(500),
-  // No disk loses anything here, and one that syncs each write would only make a busy machine slower.
+  // These scenarios have no disk faults, so syncing every write would only slow the host down.
   settings: { appendfsync: 'everysec' },
   checkers: [],
 } as const;
@@ -66,9 +66,9 @@ const primary: Omit<FaultRule, 'nemesis'> = {
   lasts: [seconds(6), seconds(7)],
 };
 
-/** Sentinels look for a former primary every ten seconds, and clients may write to it until then. */
+/** Sentinels check for a former primary every 10 s, and clients can write to it until then. */
 const failover = (fault: FaultRule): Scenario => ({
-  ...usual,
+  ...common,
   nodes: 3,
   duration: seconds(14),
   settle: seconds(14),
@@ -82,7 +82,7 @@ const notWaiting = {
 
 const lostAtFailover = definePattern({
   id: 'redis/lost-at-failover',
-  title: 'Acknowledged by the primary alone, and gone when a replica takes over',
+  title: 'Writes acknowledged by the primary alone are lost at failover',
   card: {
     section: 'Redis: High availability with Redis Sentinel, Example 2',
     symptoms: 'Acknowledged writes are gone after a failover',
@@ -95,7 +95,7 @@ const lostAtFailover = definePattern({
     defineFlaw({
       ...notWaiting,
       name: 'cut-off',
-      about: 'clients do not wait for replicas, and the primary is cut off from the others and from their Sentinels',
+      about: 'clients do not wait for replicas, and the primary is isolated from the other servers and their Sentinels',
       scenario: failover({
         ...primary,
         nemesis: 'partition',
@@ -105,22 +105,22 @@ const lostAtFailover = definePattern({
     defineFlaw({
       ...notWaiting,
       name: 'killed',
-      about: 'clients do not wait for replicas, and the primary is killed and comes back',
+      about: 'clients do not wait for replicas, and the primary is killed and restarted',
       scenario: failover({ ...primary, nemesis: 'kill' }),
     }),
     defineFlaw({
       ...notWaiting,
       name: 'paused',
-      about: 'clients do not wait for replicas, and the primary stands still and goes on',
+      about: 'clients do not wait for replicas, and the primary is paused and resumed',
       scenario: failover({ ...primary, nemesis: 'pause' }),
     }),
   ],
   controls: [
     {
       name: 'calm',
-      about: 'the same without a fault, and without waiting for replicas',
+      about: 'clients do not wait for replicas, and no fault is injected',
       scenario: {
-        ...usual,
+        ...common,
         nodes: 3,
         duration: seconds(8),
         settle: seconds(1),
@@ -132,9 +132,9 @@ const lostAtFailover = definePattern({
 });
 
 const sharded: Scenario = {
-  ...usual,
+  ...common,
   nodes: 6,
-  // So many that each primary has some.
+  // Enough keys for every primary to own some.
   workloadOptions: { keys: 12, operationsPerKey: 500 },
   duration: seconds(12),
   settle: seconds(8),
@@ -143,7 +143,7 @@ const sharded: Scenario = {
 
 const lostInCluster = definePattern({
   id: 'redis/lost-in-cluster',
-  title: 'A primary of a cluster that is cut off acknowledges what will be thrown away',
+  title: 'An isolated cluster primary acknowledges writes that are later discarded',
   card: {
     section: 'Redis: Redis cluster specification, Write safety',
     symptoms: 'Acknowledged writes are gone after a partition',
@@ -155,7 +155,7 @@ const lostInCluster = definePattern({
     defineFlaw({
       ...notWaiting,
       name: 'cut-off',
-      about: 'clients do not wait for the replica, and a primary is cut off',
+      about: 'clients do not wait for the replica, and a primary is isolated',
       scenario: {
         ...sharded,
         faults: [{ ...primary, nemesis: 'partition', options: { shape: 'isolate-primary', patienceMs: 10_000 } }],
@@ -165,7 +165,7 @@ const lostInCluster = definePattern({
   controls: [
     {
       name: 'killed',
-      about: 'a primary is killed and comes back',
+      about: 'a primary is killed and restarted',
       scenario: { ...sharded, faults: [{ ...primary, nemesis: 'kill' }] },
     },
   ],
@@ -173,7 +173,7 @@ const lostInCluster = definePattern({
 
 const expiredLock = definePattern({
   id: 'redis/expired-lock',
-  title: 'A former holder writes to what the lock guards',
+  title: 'A former lock holder writes to the protected resource',
   card: {
     section: 'Redis: Distributed Locks with Redis',
     symptoms: 'Two clients write at once to what a lock is to guard',
@@ -184,11 +184,11 @@ const expiredLock = definePattern({
   flaws: [
     defineFlaw({
       name: 'no-fencing',
-      about: 'what the lock guards takes every write',
+      about: 'the protected resource accepts writes without checking the fencing token',
       switches: { fencing: false },
       expect: ['stale-token-write'],
       scenario: {
-        ...usual,
+        ...common,
         nodes: 1,
         workload: 'lock',
         workloadOptions: { ttlMs: 300, holder: 'server', resource: 'server' },
@@ -196,17 +196,17 @@ const expiredLock = definePattern({
         settle: seconds(1),
         faults: [],
         leastSuccess: 0.01,
-        settings: { ...usual.settings, clientPauseMs: 500 },
+        settings: { ...common.settings, clientPauseMs: 500 },
       },
     }),
   ],
 });
 
-const watched = { ...usual, nodes: 3, settings: {} };
+const withSentinels = { ...common, nodes: 3, settings: {} };
 
 const consistency = definePattern({
   id: 'redis/consistency',
-  title: 'A primary with replicas and Sentinels under partitions, kills, pauses and clocks that jump',
+  title: 'A primary with replicas and Sentinels under partitions, kills, pauses and clock jumps',
   card: { ...lostAtFailover.card, symptoms: 'Writes are gone although all replicas had them' },
   worlds: ['docker'],
   flaws: [],
@@ -214,12 +214,12 @@ const consistency = definePattern({
     {
       name: 'set',
       about: 'sets whose clients wait for all replicas, under partitions, kills and pauses',
-      scenario: { ...watched, duration: seconds(37), settle: seconds(14), faults: faultsInTurn(seconds(6)) },
+      scenario: { ...withSentinels, duration: seconds(37), settle: seconds(14), faults: faultsInTurn(seconds(6)) },
     },
     {
       name: 'clocks',
-      about: 'the same while the clock of the primary jumps',
-      scenario: { ...watched, duration: seconds(11), settle: seconds(2), faults: clockJumps },
+      about: "sets whose clients wait for all replicas, while the primary's clock jumps",
+      scenario: { ...withSentinels, duration: seconds(11), settle: seconds(2), faults: clockJumps },
     },
   ],
 });

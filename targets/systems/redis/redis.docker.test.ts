@@ -1,4 +1,4 @@
-/** Redis as a user gets it: the whole target, through a power failure. */
+/** Runs the `redis` target end to end in containers, through a power failure. */
 import { expect, test } from 'vitest';
 import { runOnce } from '../../../harness/run/run.ts';
 import { scenarioOf, variantOf } from '../../../harness/run/run-config.ts';
@@ -24,7 +24,7 @@ test('a power failure loses acknowledged writes with `appendfsync no`', async ()
   expect(lost.lost).toBeGreaterThan(100);
 });
 
-test('and none with `appendfsync always`', async () => {
+test('a power failure loses no writes with `appendfsync always`', async () => {
   const { valid, anomalies, doubts, history, verdicts } = await run('fixed');
   expect({ valid, anomalies, doubts }).toEqual({ valid: 'valid', anomalies: [], doubts: [] });
   expect(verdicts.find(({ checker }) => checker === 'data-loss')?.summary).toMatch(/^\d+ acknowledged, 0 lost/);

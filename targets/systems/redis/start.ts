@@ -1,8 +1,8 @@
-/** What runs in the containers of several Redis servers, where one of them is to take over from another. */
+/** Container scripts for Redis topologies with failover. */
 
 /**
- * Environment: `NODE`, `NODES` and `CONFIG`. The configuration is written once; from then on the server and its Sentinel keep it, and so
- * remember over a restart who leads.
+ * Environment: `NODE`, `NODES` and `CONFIG`. The configuration is written only once. After that the server and its
+ * Sentinel maintain it, which is how they remember the primary across restarts.
  */
 const common = `
 set -eu
@@ -14,7 +14,7 @@ address() {
 }
 `;
 
-/** A server and a Sentinel in each container: the second example of Redis' manual. */
+/** Runs a server and a Sentinel in each container, as in example 2 of the Sentinel documentation. */
 export const sentinelScript = `${common}
 if [ ! -f /data/redis.conf ]; then
   printf '%s\\n' "$CONFIG" > /data/redis.new
@@ -42,7 +42,7 @@ fi
 exec redis-server /data/redis.conf
 `;
 
-/** A cluster: half of the servers share the slots, the others are their replicas. */
+/** Runs a cluster in which half of the servers own the slots and the others are their replicas. */
 export const clusterScript = `${common}
 if [ ! -f /data/redis.conf ]; then
   printf '%s\\n' "$CONFIG" > /data/redis.conf

@@ -1,4 +1,4 @@
-/** Redis Streams: each number is an entry of one stream. */
+/** Redis Streams, with one entry per number. */
 import { seconds } from '../../../harness/core/model/define.ts';
 import { clientsOf } from '../parts/actions.ts';
 import { weakness } from '../parts/define.ts';
@@ -14,7 +14,7 @@ export const streamClient = clientsOf(connect)({
 });
 
 export const lostEntries = weakness('redis/lost-stream-entries', {
-  title: 'A stream loses its last second',
+  title: 'A stream loses its last second of entries',
   section: 'Redis: Streams, Persistence, replication and message safety',
   symptoms: 'Entries that were given an id are gone after a power failure',
   causes: 'By default the append-only file is synced once a second',

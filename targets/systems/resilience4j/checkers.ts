@@ -1,13 +1,17 @@
-/** What a circuit breaker owes once it has opened. */
+/** Checkers for the behavior of a circuit breaker after it has opened. */
 import { breaches } from '../../../checkers/lib/breaches.ts';
+import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { JsonObject } from '../../../harness/core/model/types.ts';
-import { errorOf } from '../parts/answers.ts';
+import { errorOf } from '../parts/checkers.ts';
 
 /** How long a breaker stays open. */
 export const openMs = 2000;
 
-/** An ill back-end says how many requests it had in flight. What reaches it after the first rejection is a probe. */
+/**
+ * Checks that probes are sent one at a time. Every request that reaches the backend after the first rejection is a
+ * probe, and a failing backend reports how many requests it had in flight.
+ */
 export const singleProbes = breaches({
   name: 'single-probes',
   anomaly: 'probe-herd',
@@ -19,24 +23,24 @@ export const singleProbes = breaches({
       if (inFlight === 0 || call.calledAt <= opened) return [];
       const breach =
         inFlight > 1
-          ? `Operation ${call.index} was one of ${inFlight} probes at once of a back-end that is still ill.`
+          ? `Probe herd: operation ${call.index} was one of ${inFlight} concurrent probes of a failing backend (limit: 1).`
           : undefined;
       return [{ at: call.calledAt, operations: [call.index], breach }];
     });
   },
 });
 
-/** The last look at a breaker that has opened, where no call came for twice its wait. */
+/** Checks that a breaker is no longer open at the last observation, if it has been idle for twice its wait duration. */
 export const leavesOpen = breaches({
   name: 'leaves-open',
   anomaly: 'stuck-open',
-  what: 'looks at a breaker that had opened and was left alone',
+  what: 'observations of an idle breaker that had opened',
   cases({ operations, observations }) {
     const last = observations.findLast(({ state }) => 'openBreakers' in (state as JsonObject));
     if (last === undefined || !operations.some((call) => errorOf(call) === 'open')) return [];
     const idle = last.at - operations.reduce((latest, { returnedAt = last.at }) => Math.max(latest, returnedAt), 0);
     if (idle < milliseconds(2 * openMs)) return [];
-    const breach = `The breaker says it is open ${Math.round(idle / 1e6)} ms after the last call; it was to wait ${openMs} ms.`;
+    const breach = `Stuck open: the breaker was still open ${formatDuration(idle)} after the last call (wait duration: ${formatDuration(milliseconds(openMs))}).`;
     return [{ at: last.at, breach: (last.state as JsonObject).openBreakers === 0 ? undefined : breach }];
   },
 });

@@ -1,6 +1,6 @@
 /**
- * The target `serf`: membership by gossip. A number is added as a tag of one member, and a node reads the tags of those that it takes
- * for alive. So the sets converge only where all are known to be back, with what they said while they were away.
+ * The `serf` target: gossip-based membership. `add` sets a tag on one member, and `read` returns the tags of all
+ * members that a node considers alive. The sets therefore converge only if every member rejoins and its tags propagate.
  */
 import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { System } from '../../../harness/core/model/target.ts';
@@ -9,7 +9,7 @@ import { httpClient, request, servicePort } from '../parts/http.ts';
 import { allOfRole, between, isolating, lightLoad, underMixedFaults } from '../parts/scenarios.ts';
 import { script, untilResolved, writeFile } from '../parts/shell.ts';
 
-/** Serf's command line behind HTTP. One at a time: a change of tags reads and writes all of them. */
+/** Exposes Serf's CLI over HTTP. It handles one request at a time, because a tag update rewrites all tags. */
 const gateway = `
 const { spawnSync } = require('node:child_process');
 require('node:http').createServer((request, response) => {
@@ -26,13 +26,13 @@ const system: System = {
   image: { name: 'serf', packages: ['serf'] },
   container(node, nodes, { reconnectTimeout }) {
     const config = {
-      ...{
-        profile: 'local',
-        tags_file: '/data/tags',
-        retry_join: nodes.filter((other) => other !== node),
-        retry_interval: '1s',
-      },
-      ...{ reconnect_interval: '1s', reconnect_timeout: reconnectTimeout, broadcast_timeout: '1s' },
+      profile: 'local',
+      tags_file: '/data/tags',
+      retry_join: nodes.filter((other) => other !== node),
+      retry_interval: '1s',
+      reconnect_interval: '1s',
+      reconnect_timeout: reconnectTimeout,
+      broadcast_timeout: '1s',
     };
     return {
       image: 'serf',
@@ -50,12 +50,12 @@ const system: System = {
   async assemble(addresses) {
     const views = await Promise.all(Object.values(addresses).map(aliveAt));
     return views.every(({ length }) => length === views.length)
-      ? `each node takes all ${views.length} for alive`
+      ? `every node sees all ${views.length} members as alive`
       : undefined;
   },
 };
 
-/** Few, since all tags of a member have to fit into 512 bytes. */
+/** The rate is low, because all tags of a member must fit into 512 bytes. */
 const tags = {
   workload: 'g-set',
   workloadOptions: { convergeWithinMs: 20_000 },
@@ -65,12 +65,12 @@ const tags = {
 };
 
 const forgotten = weakness('serf/forgotten-member', {
-  title: 'A partition that never ends',
+  title: 'The cluster stays split after a partition heals',
   section: 'Serf: Agent Configuration, `reconnect_timeout`',
   symptoms: 'There are two clusters after the network has healed',
   causes: 'Each side has forgotten the other, and no longer tries to reach it',
   prevention: '`reconnect_timeout` longer than any partition',
-  // Serf looks for whom to forget every 15 s.
+  // Serf reaps failed members every 15 s.
   scenario: {
     ...lightLoad,
     ...tags,
@@ -98,9 +98,9 @@ export const serf = defineTarget({
     forgotten,
     underMixedFaults('serf', {
       ...tags,
-      promise: 'every node knows every member and its tags in the end',
+      invariant: 'every node eventually knows every member and its tags',
       target: 'random',
-      lasts: 5,
+      faultSeconds: 5,
     }),
   ],
 });

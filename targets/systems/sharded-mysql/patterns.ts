@@ -1,9 +1,9 @@
-/** The target `sharded-mysql`: MySQL servers that know nothing of each other, behind a router of ours. */
+/** The `sharded-mysql` target: independent MySQL servers behind a small custom router. */
 import { defineTarget } from '../../../harness/core/model/define.ts';
 import type { ImageRecipe, System } from '../../../harness/core/model/target.ts';
 import { mysql } from '../mysql/patterns.ts';
 import { realSystem, weakness } from '../parts/define.ts';
-import { httpClient, registerService, request, saysReady, servicePort } from '../parts/http.ts';
+import { httpClient, registerService, request, servicePort, serviceReady } from '../parts/http.ts';
 import { java, jvmImage } from '../parts/jvm.ts';
 import { lightLoad, rolesInOrder, underMixedFaults } from '../parts/scenarios.ts';
 import { script } from '../parts/shell.ts';
@@ -23,11 +23,11 @@ const system: System = {
           after: shards,
         }
       : mysql.system.container(node, [node], { isolation: 'REPEATABLE-READ' }),
-  ready: saysReady,
+  ready: serviceReady,
 };
 
 const crossShardRead = weakness('sharded-mysql/cross-shard-read', {
-  title: 'A read over several shards sees half of a transfer',
+  title: 'A cross-shard read sees half of a transfer',
   section: 'Vitess: Shard Isolation and Atomicity Model',
   symptoms: 'The balances of all accounts do not add up',
   causes: 'Each shard is read at a snapshot of its own',
@@ -39,7 +39,9 @@ const crossShardRead = weakness('sharded-mysql/cross-shard-read', {
     rate: 100,
   },
   expect: ['wrong-total'],
-  flaws: { snapshots: { about: 'plain reads', switches: { locksReads: false } } },
+  flaws: {
+    snapshots: { about: 'reads take no locks, so each shard uses its own snapshot', switches: { locksReads: false } },
+  },
 });
 
 export const shardedMysql = defineTarget({
@@ -60,12 +62,12 @@ export const shardedMysql = defineTarget({
   patterns: [
     crossShardRead,
     underMixedFaults('sharded-mysql', {
-      promise: 'registers are linearizable',
+      invariant: 'registers are linearizable',
       workload: 'register',
       workloadOptions: { casShare: 0 },
       rate: 20,
       target: 'n2',
-      lasts: 2,
+      faultSeconds: 2,
     }),
   ],
 });

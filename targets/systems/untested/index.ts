@@ -1,10 +1,10 @@
-/** Definitions on the public images of systems that no package registry has. They are written from their manuals, and were never run. */
+/** Systems that are available only as public images. The definitions follow their manuals and have never been run. */
 import { defineTarget } from '../../../harness/core/model/define.ts';
 import type { System } from '../../../harness/core/model/target.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
-import { ask, tables } from '../mysql/client.ts';
+import { queryOnce, tables } from '../mysql/client.ts';
 import { family } from '../mysql/family.ts';
-import { comparing } from '../parts/actions.ts';
+import { casAction } from '../parts/actions.ts';
 import { realSystem } from '../parts/define.ts';
 import { httpClient, request } from '../parts/http.ts';
 import { installOf } from '../parts/library.ts';
@@ -15,12 +15,12 @@ import * as postgres from '../postgres/connection.ts';
 const untested = (image: string, standIn: string) => ({
   ...realSystem,
   roles: allOfRole('server'),
-  untested: `defined on the image ${image}, and never run; \`${standIn}\` stands for it`,
+  untested: `defined on the image ${image} but never run; the closest tested target is \`${standIn}\``,
 });
 
-const registers = { promise: 'registers are linearizable', workload: 'register', target: 'random', lasts: 5 };
-/** One container has no network to cut. */
-const alone = (name: string) => ({
+const registers = { invariant: 'registers are linearizable', workload: 'register', target: 'random', faultSeconds: 5 };
+/** A single container cannot be partitioned. */
+const singleServerPattern = (name: string) => ({
   ...underMixedFaults(name, { ...registers, faults: [between(5, 10, 'pause'), between(15, 17, 'kill')] }),
   title: 'One server under a pause and a kill',
 });
@@ -50,7 +50,7 @@ const cockroachSystem: System = {
       once: true,
     },
   }),
-  ready: async (address) => (await postgres.ask(address, 'select count(*) from registers')).length === 1,
+  ready: async (address) => (await postgres.queryOnce(address, 'select count(*) from registers')).length === 1,
 };
 
 const cockroachdb = defineTarget({
@@ -88,13 +88,13 @@ const vitess = defineTarget({
       dataFolder: '/vt/vtdataroot',
       memory,
     }),
-    ready: async (address) => (await ask(address, 'select 1')).length === 1,
+    ready: async (address) => (await queryOnce(address, 'select 1')).length === 1,
     async assemble({ n1 = '' }) {
-      for (const statement of tables) await ask(n1, statement);
-      return 'the tables were made through vtgate';
+      for (const statement of tables) await queryOnce(n1, statement);
+      return 'the tables were created through vtgate';
     },
   },
-  patterns: [alone('vitess')],
+  patterns: [singleServerPattern('vitess')],
 });
 
 const dynamoImage = 'amazon/dynamodb-local:2.5.2';
@@ -105,7 +105,7 @@ const dynamo = <T>(address: string, operation: string, body: Readonly<Record<str
     headers: {
       'content-type': 'application/x-amz-json-1.0',
       'x-amz-target': `DynamoDB_20120810.${operation}`,
-      // The local edition asks for the form of a signature, and checks none.
+      // DynamoDB Local requires a well-formed signature but does not verify it.
       authorization:
         'AWS4-HMAC-SHA256 Credential=local/20240101/local/dynamodb/aws4_request, SignedHeaders=host, Signature=0',
     },
@@ -135,7 +135,7 @@ const dynamodb = defineTarget({
         AttributeDefinitions: [{ AttributeName: 'k', AttributeType: 'S' }],
         BillingMode: 'PAY_PER_REQUEST',
       }).catch(unless('ResourceInUse'));
-      return 'the table was made';
+      return 'the table was created';
     },
   },
   clients: {
@@ -148,7 +148,7 @@ const dynamodb = defineTarget({
         return Item && Number(Item.v.N);
       },
       write: ({ address }, { key, input }) => dynamo(address, 'PutItem', item(key, input)),
-      cas: comparing(({ address }, key, expected, replacement) => {
+      cas: casAction(({ address }, key, expected, replacement) => {
         const v = expected === null ? { Exists: false } : { Value: { N: String(expected) } };
         return dynamo(address, 'PutItem', { ...item(key, replacement), Expected: { v } }).then(
           () => true,
@@ -157,7 +157,7 @@ const dynamodb = defineTarget({
       }),
     }),
   },
-  patterns: [alone('dynamodb')],
+  patterns: [singleServerPattern('dynamodb')],
 });
 
 export const untestedSystems = { cockroachdb, vitess, dynamodb } as const;

@@ -1,6 +1,6 @@
-/** The target `varnish`: registers that are written at the origin, and read through the cache. */
+/** The `varnish` target: registers that are written at the origin and read through the cache. */
 import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
-import { beforeBackends, callerAndBackends } from '../parts/backend.ts';
+import { callerAndBackends, withBackends } from '../parts/backend.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { httpClient, request, servicePort } from '../parts/http.ts';
 import { between, isolating, lightLoad, underMixedFaults } from '../parts/scenarios.ts';
@@ -8,7 +8,7 @@ import { script } from '../parts/shell.ts';
 
 const origin = 'n2';
 
-const system = beforeBackends({ name: 'varnish', packages: ['varnish'] }, (_, { graceSeconds }) =>
+const system = withBackends({ name: 'varnish', packages: ['varnish'] }, (_, { graceSeconds }) =>
   script(
     `exec varnishd -F -j none -n /tmp/varnish -a :${servicePort} -b ${origin}:${servicePort} -T none -s malloc,16m -l 2m -t 0.2 ` +
       `-p default_grace=${graceSeconds} -p first_byte_timeout=0.7 -p thread_pools=1 -p thread_pool_min=20`,
@@ -22,7 +22,7 @@ const registers = {
 };
 
 const grace = weakness('varnish/grace', {
-  title: 'An object is served long after its time to live',
+  title: 'An object is served long after its TTL has expired',
   section: 'Varnish: Grace mode and keep',
   symptoms: 'Values are seconds old at a time to live of 0.2 s',
   causes: 'While it fetches anew, Varnish serves the expired object: by default for 10 s',
@@ -52,6 +52,11 @@ export const varnish = defineTarget({
   },
   patterns: [
     grace,
-    underMixedFaults('varnish', { ...registers, promise: 'no read is staler than 1.5 s', target: origin, lasts: 2.5 }),
+    underMixedFaults('varnish', {
+      ...registers,
+      invariant: 'no read is more than 1.5 s stale',
+      target: origin,
+      faultSeconds: 2.5,
+    }),
   ],
 });

@@ -1,4 +1,4 @@
-/** Clients of one ZooKeeper server: a register is a node, and a lock is an ephemeral node of a session of its own. */
+/** Clients of one ZooKeeper server. A register is a znode, and a lock is an ephemeral znode with its own session. */
 import type { ClientFactory } from '../../../harness/core/model/target.ts';
 import type { Json, VariantSettings } from '../../../harness/core/model/types.ts';
 import { clientsOf } from '../parts/actions.ts';
@@ -23,7 +23,7 @@ async function connect(address: string, { syncsBeforeRead }: VariantSettings) {
       if (syncsBeforeRead === true) await sync();
       return get(key);
     },
-    // Nodes are never deleted: where another client made it meanwhile, the last step finds it.
+    // Znodes are never deleted, so the last `set` succeeds if another client created the znode concurrently.
     put: async (key: string, value: Json) => (await set(key, value)) || (await create(key, value)) || set(key, value),
     replace: (key: string, found: Versioned | undefined, value: Json) =>
       found === undefined ? create(key, value) : set(key, value, found.version),

@@ -1,10 +1,10 @@
-/** The target `zookeeper`: an ensemble whose writes are linearizable, and whose reads are not. */
+/** The `zookeeper` target: an ensemble with linearizable writes and local reads. */
 import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { System } from '../../../harness/core/model/target.ts';
-import { realSystem, staleValue, statedLeader, weakness } from '../parts/define.ts';
+import { realSystem, reportedLeader, staleValue, weakness } from '../parts/define.ts';
 import { java, jdk } from '../parts/jvm.ts';
 import { allOfRole, between, lightLoad, underMixedFaults } from '../parts/scenarios.ts';
-import { briefly } from '../parts/session-client.ts';
+import { withSession } from '../parts/session-client.ts';
 import { optionLines, script, untilResolved, writeFile } from '../parts/shell.ts';
 import { openSocket } from '../parts/socket.ts';
 import { expiredLock, lockReference } from '../parts/versioned.ts';
@@ -12,9 +12,9 @@ import { clients } from './client.ts';
 
 const port = 2181;
 
-/** Rejects while the server is in no quorum. */
+/** Rejects while the server is not part of a quorum. */
 const inspect = (address: string) =>
-  briefly(openSocket)(address, async ({ exchange }) => {
+  withSession(openSocket)(address, async ({ exchange }) => {
     const status = String(await exchange('srvr', (received) => received.includes('Node count')));
     // The upper half of a zxid is the epoch.
     return {
@@ -35,20 +35,18 @@ const system: System = {
       'org.xerial.snappy:snappy-java:1.1.10.5',
       'org.slf4j:slf4j-simple:1.7.36',
     ],
-    // Without a configuration that one logs every request.
+    // Without a configuration, Logback logs every request.
     prepare: 'rm /opt/zookeeper/libs/logback-*',
   },
   container(node, nodes) {
     const options = {
-      ...{
-        tickTime: 500,
-        initLimit: 20,
-        syncLimit: 4,
-        dataDir: '/data',
-        clientPort: port,
-        maxClientCnxns: 0,
-        preAllocSize: 1024,
-      },
+      tickTime: 500,
+      initLimit: 20,
+      syncLimit: 4,
+      dataDir: '/data',
+      clientPort: port,
+      maxClientCnxns: 0,
+      preAllocSize: 1024,
       'admin.enableServer': false,
       ...Object.fromEntries(nodes.map((other, index) => [`server.${index + 1}`, `${other}:2888:3888`])),
     };
@@ -68,7 +66,7 @@ const system: System = {
 };
 
 const staleRead = weakness('zookeeper/stale-read', {
-  title: 'A follower answers reads from what it has',
+  title: 'A follower serves stale reads',
   section: 'ZooKeeper: Programmer’s Guide, Consistency Guarantees',
   symptoms: 'A read misses what another client has written',
   causes: 'Reads ask no quorum, and a follower that is cut off serves until it notices',
@@ -76,7 +74,7 @@ const staleRead = weakness('zookeeper/stale-read', {
   scenario: {
     ...lightLoad,
     workload: 'register',
-    // A write at the follower that is cut off holds its client up.
+    // Mostly reads, because a write at the isolated follower blocks its client.
     workloadOptions: { keys: 1, readShare: 0.8, casShare: 0 },
     concurrency: 12,
     rate: 80,
@@ -95,17 +93,17 @@ export const zookeeper = defineTarget({
   reference: { syncsBeforeRead: true, ...lockReference },
   system,
   clients,
-  leads: statedLeader,
+  leads: reportedLeader,
   patterns: [
     staleRead,
     expiredLock('zookeeper', 'ZooKeeper: Recipes, Locks', 'the zxid of the lock’s node'),
-    // Not linearizable: `sync` asks no quorum either, and a leader that was paused may answer it.
+    // Linearizability is not expected: `sync` is not a quorum operation, so a leader that was paused can answer it.
     underMixedFaults('zookeeper', {
-      promise: 'registers are sequentially consistent',
+      invariant: 'registers are sequentially consistent',
       workload: 'register',
       workloadOptions: { consistency: 'sequential', operationsPerKey: 30 },
       target: 'primary',
-      lasts: 3.5,
+      faultSeconds: 3.5,
     }),
   ],
 });

@@ -1,17 +1,17 @@
 /**
- * A session with one ZooKeeper server, in its own protocol: the library in JavaScript has no `sync`, and connects anew in silence.
- * It sends no pings, so it ends when its client stands still for its time-out.
+ * A session with one ZooKeeper server. It implements the wire protocol directly, because it needs `sync` and must never
+ * reconnect on its own. It sends no pings, so the session expires if the client pauses for the session timeout.
  */
 import type { Json } from '../../../harness/core/model/types.ts';
 import { openSocket } from '../parts/socket.ts';
 import type { Versioned } from '../parts/versioned.ts';
 
 const operations = { create: 1, getData: 4, setData: 5, sync: 9, close: -11 };
-/** No such node, another version, the node exists: answers, after which nothing was changed. */
-const declined = [-101, -103, -110];
+/** NoNode, BadVersion and NodeExists. After these errors nothing was changed. */
+const noEffectErrors = [-101, -103, -110];
 const openToAll = [1, 31, 'world', 'anyone'];
 
-/** Jute: a number is four bytes, a boolean one, and a text has its length before it. */
+/** Jute encoding: a number takes four bytes, a boolean takes one, and a string is prefixed with its length. */
 type Field = number | boolean | string | Buffer;
 
 function encode(field: Field): Buffer {
@@ -30,27 +30,31 @@ export async function openSession(address: string, timeoutMs: number) {
       4,
     );
   };
-  // The protocol's version, the last zxid seen (two words), the time-out, the session (two words), its password, read-only.
+  // Protocol version, last zxid seen (two words), timeout, session ID (two words), password, read-only flag.
   await send(0, 0, 0, timeoutMs, 0, 0, Buffer.alloc(16), false);
   let sent = 0;
-  const ask = async (operation: keyof typeof operations, ...fields: readonly Field[]): Promise<Buffer | undefined> => {
-    const answer = await send(++sent, operations[operation], ...fields);
-    const code = answer.readInt32BE(12);
-    if (code !== 0 && !declined.includes(code)) throw new Error(`ZooKeeper answers ${operation} with error ${code}`);
-    return code === 0 ? answer.subarray(16) : undefined;
+  const request = async (
+    operation: keyof typeof operations,
+    ...fields: readonly Field[]
+  ): Promise<Buffer | undefined> => {
+    const response = await send(++sent, operations[operation], ...fields);
+    const code = response.readInt32BE(12);
+    if (code !== 0 && !noEffectErrors.includes(code))
+      throw new Error(`ZooKeeper ${operation} failed with error ${code}`);
+    return code === 0 ? response.subarray(16) : undefined;
   };
   return {
     isOpen,
     end,
-    sync: () => ask('sync', '/'),
-    close: () => ask('close').finally(end),
+    sync: () => request('sync', '/'),
+    close: () => request('close').finally(end),
     create: async (key: string, value: Json, isEphemeral = false) =>
-      (await ask('create', `/${key}`, JSON.stringify(value), ...openToAll, Number(isEphemeral))) !== undefined,
-    /** Version -1 is any. */
+      (await request('create', `/${key}`, JSON.stringify(value), ...openToAll, Number(isEphemeral))) !== undefined,
+    /** Version -1 matches any version. */
     set: async (key: string, value: Json, version = -1) =>
-      (await ask('setData', `/${key}`, JSON.stringify(value), version)) !== undefined,
+      (await request('setData', `/${key}`, JSON.stringify(value), version)) !== undefined,
     async get(key: string): Promise<(Versioned & { readonly createdZxid: number }) | undefined> {
-      const body = await ask('getData', `/${key}`, false);
+      const body = await request('getData', `/${key}`, false);
       if (body === undefined) return undefined;
       const stat = 4 + body.readInt32BE();
       const value = JSON.parse(body.toString('utf8', 4, stat)) as Json;
