@@ -70,13 +70,17 @@ export async function incrementCounter(
   { query, register, end }: Awaited<ReturnType<typeof connect>>,
   { input }: ActionContext,
 ): Promise<void> {
+  let isCommitting = false;
   try {
     await query('begin');
     await query("update t.registers set v = ? where k = 'counter'", Number(await register('counter')) + Number(input));
+    isCommitting = true;
     await query('commit');
   } catch (error) {
     await query('rollback').catch(end);
-    const isRolledBack = errorNumberOf(error) === rowChanged || errorNumberOf(error) === deadlock;
+    // Galera also answers a commit with the deadlock error if the node loses its cluster connection during
+    // certification. The other nodes may still apply that write set, and the client cannot tell the cases apart.
+    const isRolledBack = errorNumberOf(error) === rowChanged || (errorNumberOf(error) === deadlock && !isCommitting);
     throw isRolledBack ? new Refusal(wordsOf(error)) : error;
   }
 }
