@@ -10,6 +10,7 @@ runStages({
   typecheck: () => node('node_modules/typescript/bin/tsc', '-p', 'tsconfig.json'),
   knip: () => node('node_modules/knip/bin/knip.js'),
   browser: () => node('scripts/browser-needs.mjs'),
+  compose: () => node('scripts/compose-needs.mjs'),
   unit: () => vitest(),
   e2e: () => vitest('--config', 'vitest.e2e.config.ts'),
   containers() {

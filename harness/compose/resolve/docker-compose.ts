@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { HarnessError } from '../../core/util/errors.ts';
 import { shellWord } from '../../core/util/shell.ts';
+import { parseConfig } from './config-output.ts';
 import { contentVariables, entriesOf, type Mapping, type Request, type Resolution } from './request.ts';
 
 /** A program and its first arguments, such as `['docker', 'compose']`. */
@@ -14,7 +15,11 @@ const NO_REMOTE_FILES = { COMPOSE_EXPERIMENTAL_GIT_REMOTE: 'false', COMPOSE_EXPE
 
 const probed = new Map<string, boolean>();
 
-/** @throws HarnessError `bad-usage` if `PITCHPOLE_COMPOSE` names a program that is not Docker Compose 2 or later */
+/**
+ * Versions before 2.20 do not count: they lack `include`, and their output has other defaults.
+ *
+ * @throws HarnessError `bad-usage` if `PITCHPOLE_COMPOSE` names a program that is not Docker Compose 2.20 or later
+ */
 export function findCompose(environment: NodeJS.ProcessEnv): Command | undefined {
   const { PITCHPOLE_COMPOSE: program } = environment;
   if (!program || program === 'built-in') {
@@ -25,7 +30,7 @@ export function findCompose(environment: NodeJS.ProcessEnv): Command | undefined
   if (isCompose(command, environment)) return command;
   throw new HarnessError({
     code: 'bad-usage',
-    message: `PITCHPOLE_COMPOSE is \`${program}\`, which is not Docker Compose 2 or later.`,
+    message: `PITCHPOLE_COMPOSE is \`${program}\`, which is not Docker Compose 2.20 or later.`,
     hint: 'Set it to the path of `docker-compose` or to `built-in`, or unset it.',
   });
 }
@@ -34,8 +39,8 @@ function isCompose([program, ...args]: Command, env: NodeJS.ProcessEnv): boolean
   const key = JSON.stringify([program, env.PATH, env.HOME, env.DOCKER_CONFIG]);
   if (!probed.has(key)) {
     const { status, stdout } = spawnSync(program, [...args, 'version'], { ...LIMITS, env, encoding: 'utf8' });
-    // Some distributions build Compose without a version number, so this excludes 1.x instead of requiring 2 or later.
-    probed.set(key, status === 0 && /^Docker Compose version (?!v?1\.)/m.test(stdout));
+    // Some distributions build Compose without a version number, so this excludes old versions instead of requiring one.
+    probed.set(key, status === 0 && /^Docker Compose version (?!v?(1|2\.1?\d)\.)/m.test(stdout));
   }
   return probed.get(key) === true;
 }
@@ -99,13 +104,3 @@ const errorIn = (stderr: string): string =>
     .map((line) => line.trim())
     .filter((line) => line !== '' && !/^(time=.* level=warning|WARN\[)/.test(line))
     .join(' ');
-
-function parseConfig(output: string): Mapping {
-  // Compose doubles every `$` in the finished text, in keys and paths too.
-  const json = output
-    .replaceAll('$$', '$')
-    .replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.e+-]*/g, (token) =>
-      /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${token}"` : token,
-    );
-  return Object.fromEntries(Object.entries(JSON.parse(json)).filter(([key]) => !key.startsWith('x-')));
-}

@@ -24,7 +24,7 @@ export interface Resolution {
 
 export type Mapping = Record<string, unknown>;
 
-export const INSTALL_COMPOSE = 'Install Docker Compose 2 or later (https://docs.docker.com/compose/install/).';
+export const INSTALL_COMPOSE = 'Install Docker Compose 2.20 or later (https://docs.docker.com/compose/install/).';
 
 export const isMapping = (value: unknown): value is Mapping =>
   typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype;

@@ -25,7 +25,13 @@ export function readYaml(file: string, at: Context): Mapping {
   const bytes = readBytes(file);
   const text = orRefuse('is not UTF-8 text', () => new TextDecoder(utf16Of(bytes), { fatal: true }).decode(bytes));
   if (/(?![\t\n\r])[\p{Cc}\u2028\u2029]/u.test(text)) refuse('contains control characters');
-  const [document, second] = parseAllDocuments(text.replace(/\r\n?/g, '\n'), { schema: 'failsafe', merge: true });
+  const source = text.replace(/\r\n?/g, '\n');
+  const [document, second] = parseAllDocuments(source, {
+    schema: 'failsafe',
+    merge: true,
+    // Unlike the default, this also rejects a second `<<`.
+    uniqueKeys: (a, b) => isScalar(a) && isScalar(b) && a.source === b.source,
+  });
   if (document === undefined) refuse('is empty');
   const [error] = document.errors;
   if (error !== undefined) refuse(`is not valid YAML: ${error.message.replace(/:?\n.*/s, '')}`);
@@ -35,21 +41,25 @@ export function readYaml(file: string, at: Context): Mapping {
       const tag = node.tag?.replace('tag:yaml.org,2002:', '!!');
       if (tag !== undefined && !['!!str', '!!map', '!!seq', '!!merge'].includes(tag))
         report(at, `uses the tag \`${tag}\``);
-      if (!isScalar(node) || node.type !== 'PLAIN' || tag !== undefined || typeof node.value !== 'string') return;
-      const value = plainScalar(node.value);
+      if (!isScalar(node) || typeof node.value !== 'string') return;
+      // The parser adds a final line break to a block scalar even if the file ends without one. Compose does not.
+      const endsFile = node.type?.startsWith('BLOCK') && node.range?.[1] === source.length;
+      if (endsFile && /\S/.test(source.slice(source.lastIndexOf('\n')))) node.value = node.value.replace(/\n$/, '');
+      if (node.type !== 'PLAIN' || tag !== undefined) return;
+      const value = plainScalar(String(node.value));
       if (role !== 'key') node.value = value;
       else if (typeof value !== 'string') report(at, `has the key \`${node.value}\`, which must be quoted`);
     },
   });
   const root: unknown = orRefuse('has an invalid alias or merge', () =>
-    structuredCopy(document.toJS({ maxAliasCount: 1e4 })),
+    rejectCycles(document.toJS({ maxAliasCount: 1e4 })),
   );
   return isMapping(root) ? root : refuse('is not a mapping with `services`');
 }
 
-/** Overflows the stack if an alias refers to its own ancestor. */
-const structuredCopy = (value: unknown): unknown =>
-  Array.isArray(value) ? value.map(structuredCopy) : isMapping(value) ? mapValues(value, structuredCopy) : value;
+/** Copies a value, which throws a RangeError if an alias refers to its own ancestor. */
+const rejectCycles = (value: unknown): unknown =>
+  Array.isArray(value) ? value.map(rejectCycles) : isMapping(value) ? mapValues(value, rejectCycles) : value;
 
 function orRefuse<T>(reason: string, action: () => T): T {
   try {

@@ -6,9 +6,12 @@ import type { Context } from './problems.ts';
 
 export const string: Field = { read: asString };
 
-export const oneOf = (...choices: string[]): Field => ({
-  read: (value) => (choices.includes(asString(value)) ? value : expected(choices.join(' or '), value)),
+export const matching = (pattern: RegExp, kind: string): Field => ({
+  read: (value) => (pattern.test(asString(value)) ? value : expected(kind, value)),
 });
+
+export const oneOf = (...choices: string[]): Field =>
+  matching(new RegExp(`^(${choices.join('|')})$`), choices.join(' or '));
 
 /** Any scalar, formatted as Go does: `1.50` becomes `1.5`, and `1000000.0` becomes `1e+06`. */
 export function stringify(value: unknown): string {

@@ -18,7 +18,19 @@ import {
   unchanged,
 } from './fields.ts';
 import { refuse } from './problems.ts';
-import { absolutePath, boolean, bytes, duration, float, integer, oneOf, path, string, stringify } from './scalars.ts';
+import {
+  absolutePath,
+  boolean,
+  bytes,
+  duration,
+  float,
+  integer,
+  matching,
+  oneOf,
+  path,
+  string,
+  stringify,
+} from './scalars.ts';
 import { expandHosts, expandPorts, expandVolume, splitCommand } from './short-syntax.ts';
 
 /** Several keys of one type. */
@@ -32,7 +44,9 @@ const replaced = ({ read, print }: Field): Field => ({ read, ...(print && { prin
 const text = omitEmpty(string);
 const flag = omitEmpty(boolean);
 const count = omitEmpty(integer);
-const scalar: Field = { read: (value) => stringify(value ?? '') };
+const identifier = matching(/./, 'a name');
+const scalar: Field = { read: stringify };
+const options = mapOf(from((value) => value ?? '', scalar));
 const strings = listOf(string);
 const stringSet = listOf(string, String);
 const oneOrMore = (field: Field) => ifString((value) => [value], field);
@@ -41,11 +55,15 @@ function assignment(line: string): [string, string | null] {
   const [name = '', ...value] = line.split('=');
   return [name, value.length === 0 ? null : value.join('=')];
 }
-const labels = ifList(assignment, mapOf(scalar));
+const labels = ifList(assignment, options);
 /** A name without a value is null until the project is complete. In a list, the variables of its own file come first. */
 const environment = from(
-  (value, { variables }) =>
-    Array.isArray(value) ? value.map((name) => (variables.has(name) ? `${name}=${variables.get(name)}` : name)) : value,
+  (value, { variables }) => {
+    if (Array.isArray(value))
+      return value.map((name) => (variables.has(name) ? `${name}=${variables.get(name)}` : name));
+    const lost = Object.keys(asMapping(value)).find((name) => name.startsWith('x-'));
+    return lost === undefined ? value : refuse(`has \`${lost}\`, which Compose takes for an extension (use a list)`);
+  },
   ifList(assignment, mapOf({ read: (value) => (value === null ? null : stringify(value)) })),
 );
 const command: Field = ifString(splitCommand, { read: orNull(strings).read });
@@ -58,16 +76,19 @@ const ulimits = mapOf({
 });
 
 const fileMode: Field = {
-  read: (value) => (typeof value === 'string' && /^[0-7]+$/.test(value) ? BigInt(`0o${value}`) : value),
+  read: (value) =>
+    typeof value === 'bigint'
+      ? value
+      : /^[0-7]+$/.test(asString(value))
+        ? BigInt(`0o${value}`)
+        : expected('octal', value),
   print: (mode: bigint) => `0${mode.toString(8)}`,
 };
 const fileMount = struct(
   {
-    ...all('source target uid gid', text),
-    mode: from(
-      (value) => (/^[0-7]+$/.test(stringify(value)) || typeof value === 'bigint' ? value : expected('octal', value)),
-      fileMode,
-    ),
+    ...all('source target', identifier),
+    ...all('uid gid', text),
+    mode: fileMode,
   },
   { required: ['source'] },
 );
@@ -82,7 +103,12 @@ const secretMount = from(
 );
 
 const longPort = struct(
-  { ...all('name mode host_ip protocol app_protocol', text), target: count, published: omitEmpty(scalar) },
+  {
+    ...all('name app_protocol', text),
+    ...all('mode host_ip protocol', identifier),
+    target: count,
+    published: omitEmpty(scalar),
+  },
   { defaults: { mode: 'ingress', protocol: 'tcp' }, required: ['target'] },
 );
 const port: Field = {
@@ -146,7 +172,8 @@ const resources = { cpus: float, memory: from(asString, bytes) };
 const rollout = struct({
   parallelism: integer,
   ...all('delay monitor', omitEmpty(duration)),
-  ...all('failure_action order', text),
+  failure_action: text,
+  order: oneOf('start-first', 'stop-first'),
   max_failure_ratio: float,
 });
 const deploy = struct(
@@ -160,7 +187,11 @@ const deploy = struct(
       reservations: struct({ ...resources, devices, generic_resources: unchanged }),
     }),
     restart_policy: struct({ condition: text, delay: duration, max_attempts: integer, window: duration }),
-    placement: struct({ constraints: strings, preferences: unchanged, max_replicas_per_node: count }),
+    placement: struct({
+      constraints: strings,
+      preferences: listOf(struct({ spread: text })),
+      max_replicas_per_node: count,
+    }),
   },
   { defaults: { resources: {}, placement: {} } },
 );
@@ -179,17 +210,13 @@ const attachment = struct({
   ...all('priority gw_priority', count),
   driver_opts: mapOf(scalar),
 });
-const envFile = struct({ path, required: boolean, format: oneOf('raw', '') }, { required: ['path'] });
-const logging = struct({ driver: text, options: mapOf(scalar) });
-const omitNull = (field: Field): Field => ({
-  ...orNull(field),
-  print: (value) => (value ? print(field, value) : undefined),
-});
+const envFile = struct({ path, required: boolean, format: oneOf('raw') }, { required: ['path'] });
+const logging = struct({ driver: text, options });
 
 export const service = struct(
   {
-    ...all('image container_name hostname domainname user working_dir restart stop_signal platform runtime', text),
-    ...all('network_mode ipc uts userns_mode cgroup cgroup_parent cpuset mac_address isolation', text),
+    ...all('image hostname domainname user working_dir restart stop_signal platform runtime', text),
+    ...all('network_mode ipc pid uts userns_mode cgroup cgroup_parent cpuset mac_address isolation', text),
     ...all('privileged read_only tty stdin_open oom_kill_disable use_api_socket', flag),
     ...all('init attach', boolean),
     ...all('cpu_count cpu_shares cpu_quota cpu_period oom_score_adj pids_limit', count),
@@ -201,9 +228,10 @@ export const service = struct(
     ...all('command entrypoint', command),
     build: ifString((context) => ({ context }), build),
     configs: fileMounts('', fileMount),
+    container_name: matching(/[a-z\d][\w.-]/i, 'a name of at least two characters'),
     cpus: float,
     depends_on: ifList((name) => [name, { condition: 'service_started', required: true }], mapOf(dependency)),
-    deploy: omitNull(deploy),
+    deploy: { ...orNull(deploy), print: (value) => (value === null ? undefined : print(deploy, value)) },
     dns: oneOrMore(listOf({ read: (value) => asString(value) || undefined }, String)),
     env_file: oneOrMore(
       listOf(
@@ -227,9 +255,11 @@ export const service = struct(
         (base.driver ?? next.driver) === (next.driver ?? base.driver) ? merge(logging, base, next) : next,
     },
     networks: ifList((name) => [name, null], mapOf(orNull(attachment))),
-    pid: omitNull(text),
     ports: listOf(port, (p) => [p.host_ip ?? '0.0.0.0', p.published, p.target, p.protocol ?? 'tcp'].join()),
-    pull_policy: ifString((policy) => (policy === 'if_not_present' ? 'missing' : policy), text),
+    pull_policy: ifString(
+      (policy) => (policy === 'if_not_present' ? 'missing' : policy),
+      matching(/^(always|never|build|missing|refresh|daily|weekly|every_\w+)$/, 'a pull policy'),
+    ),
     scale: integer,
     secrets: fileMounts('/run/secrets', secretMount),
     stop_grace_period: duration,
@@ -245,11 +275,11 @@ function section(fields: Record<string, Field>, defaults: Mapping = {}): Field {
   const resource = from(
     (value, at) => {
       const given = asMapping(value ?? {});
-      const { external, driver, driver_opts: options } = given;
+      const { external, driver, driver_opts: opts } = given;
       // `external: { name }` is the old spelling of `name` with `external: true`.
       if (isMapping(external)) return { ...given, ...external, external: true };
-      const isBind = driver === 'local' && isMapping(options) && options.o === 'bind' && 'device' in options;
-      return isBind ? { ...given, driver_opts: { ...options, device: absolutePath(options.device, at) } } : given;
+      const isBind = driver === 'local' && isMapping(opts) && opts.o === 'bind' && 'device' in opts;
+      return isBind ? { ...given, driver_opts: { ...opts, device: absolutePath(opts.device, at) } } : given;
     },
     struct({ ...common, ...fields }, { defaults }),
   );
@@ -259,7 +289,7 @@ function section(fields: Record<string, Field>, defaults: Mapping = {}): Field {
 const pool = struct({ ...all('subnet ip_range gateway', text), aux_addresses: mapOf(string) });
 const pools: Field = { ...listOf(pool), merge: () => refuse('sets `ipam.config` of a network that already has one') };
 const ipam = struct({ driver: text, config: pools, options: mapOf(string) });
-const fileSource = { file: path, environment: text, template_driver: text };
+const fileSource = { file: path, environment: identifier, template_driver: text };
 
 export const project = struct({
   ...all('name version', string),

@@ -4,11 +4,14 @@ import type { Mapping } from '../request.ts';
 import { asMapping, asString, expected } from './fields.ts';
 import { refuse } from './problems.ts';
 
-const QUOTED = /\\(.)|'([^']*)'|"((?:[^"\\]|\\.)*)"/gs;
-const WORD = new RegExp(
-  `(?:${QUOTED.source}|\\$\\([^()"'\\\\]*\\)|\`[^\`"'\\\\]*\`|[^ \\t\\r\\n\\\\'"\`();&|<>])+`,
-  'gs',
-);
+const QUOTED = /(\\.)|'([^']*)'|"((?:[^"\\]|\\.)*)"/gs;
+/** `$(...)` and backticks are kept as they are, in one word. Compose rejects `$(` after a literal backslash. */
+const SUBSTITUTION = /(?<!\\["']*)\$\([^()"'\\]*\)|`[^`"'\\]*`/;
+const PLAIN = /[^ \t\r\n\\'"`();&|<>]/;
+const WORD = new RegExp(`(?:${QUOTED.source}|${SUBSTITUTION.source}|${PLAIN.source})+`, 'gs');
+
+const expandEscapes = (text: string): string =>
+  text.replace(/\\(.)/gs, (_, code: string) => ({ n: '\n', t: '\t' })[code] ?? code);
 
 export function splitCommand(command: string): string[] {
   const rest = command.replace(WORD, '').replace(/[ \t\r\n]/g, '');
@@ -16,7 +19,7 @@ export function splitCommand(command: string): string[] {
   if (/^[;&|<>]/.test(rest)) refuse(`has an unquoted \`${rest[0]}\`, but no shell runs it (use \`sh -c "..."\`)`);
   if (rest !== '') refuse(`has an unmatched or unquoted \`${rest[0]}\``);
   const unquote = (_: string, escaped?: string, single?: string, double = '') =>
-    escaped ?? single ?? double.replace(/\\(.)/gs, '$1');
+    single ?? expandEscapes(escaped ?? double);
   return (command.match(WORD) ?? []).map((word) => word.replace(QUOTED, unquote));
 }
 
@@ -66,7 +69,8 @@ export function expandHosts(value: unknown): string[] {
     ? value.map(asString)
     : Object.entries(asMapping(value)).flatMap(([host, ips]) => [ips].flat().map((ip) => `${host}=${asString(ip)}`));
   return lines.flatMap((line) => {
-    const [, host, ips = ''] = /^([^:=]+)[:=]([^=]*)$/.exec(line) ?? expected('a list of host=address', line);
+    const [, host, ips = ''] =
+      /^([^:=]+)[:=]([^=,]+(?:,[^=,]+)*)$/.exec(line) ?? expected('a list of host=address', line);
     return (Array.isArray(value) ? ips.split(',') : [ips]).map((ip) => `${host}=${ip.replace(/^\[(.+)\]$/, '$1')}`);
   });
 }

@@ -39,7 +39,7 @@ function upToClosingBrace(text: string): string {
 
 const BLANK = '[ \\t\\v\\f\\r\\x85\\xa0]';
 const GAP = /(?:\p{White_Space}|#[^\n]*)*/uy;
-const NAME = `(?:export(?=\\s)${BLANK}*)?([\\p{L}\\p{N}_.[\\]-]+)${BLANK}*`;
+const NAME = `(?:export[ \\t\\f\\r]${BLANK}*|(?!export\\s))([\\p{L}\\p{N}_.[\\]-]+)${BLANK}*`;
 const VALUE = `"((?:[^"\\\\]|\\\\.)*)"|'((?:[^'\\\\]|\\\\.)*)'|(?!["']|${BLANK})([^\\n]*)`;
 const STATEMENT = new RegExp(`${NAME}(?:\\n|[=:]${BLANK}*(?:${VALUE}))`, 'suy');
 const ESCAPES = new Map(Object.entries({ a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v', $: '$$' }));

@@ -1,0 +1,41 @@
+// Finds Docker Compose for the differential tests, or installs conda-forge's into node_modules/.cache if there is micromamba.
+// Exit code as of container-needs.mjs.
+import { spawnSync } from 'node:child_process';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { conclude, hasCommand, lastLine } from './debian.mjs';
+
+/** harness/compose/resolve/testing/fixtures.ts looks here too. */
+const PREFIX = fileURLToPath(new URL('../node_modules/.cache/docker-compose', import.meta.url));
+const { PITCHPOLE_COMPOSE, PITCHPOLE_INSTALL, PITCHPOLE_REQUIRE_COMPOSE, PITCHPOLE_REQUIRE_CONTAINERS } = process.env;
+
+conclude(
+  'the comparisons with Docker Compose',
+  ensureCompose(),
+  PITCHPOLE_REQUIRE_COMPOSE === '1' || PITCHPOLE_REQUIRE_CONTAINERS === '1',
+);
+
+function ensureCompose() {
+  if (PITCHPOLE_COMPOSE && PITCHPOLE_COMPOSE !== 'built-in') {
+    return isCompose(PITCHPOLE_COMPOSE) ? undefined : 'PITCHPOLE_COMPOSE does not name Docker Compose 2.20 or later';
+  }
+  const cached = join(PREFIX, 'bin/docker-compose');
+  if (isCompose(cached)) return undefined;
+  // The tests prefer the cached program, so a broken one must not stay.
+  rmSync(PREFIX, { recursive: true, force: true });
+  if (isCompose('docker', 'compose') || isCompose('docker-compose')) return undefined;
+  if (PITCHPOLE_INSTALL === '0')
+    return 'Docker Compose is not installed, and PITCHPOLE_INSTALL=0 forbids installing it';
+  if (!hasCommand('micromamba')) return 'neither Docker Compose nor micromamba is installed';
+  console.log('installing docker-compose');
+  const args = ['create', '-y', '-p', PREFIX, '--override-channels', '-c', 'conda-forge', 'docker-compose>=2.20'];
+  const { stderr, stdout } = spawnSync('micromamba', args, { encoding: 'utf8', timeout: 600_000 });
+  return isCompose(cached) ? undefined : `docker-compose could not be installed (${lastLine(stderr || stdout)})`;
+}
+
+/** The same test as in harness/compose/resolve/docker-compose.ts. */
+function isCompose(program, ...args) {
+  const { status, stdout } = spawnSync(program, [...args, 'version'], { encoding: 'utf8' });
+  return status === 0 && /^Docker Compose version (?!v?(1|2\.1?\d)\.)/m.test(stdout);
+}
