@@ -97,7 +97,12 @@ it('the replay command of a run works in another folder, with all that was chang
 
   // The same command stands in every report.
   const suite = readSuite(join(folder, 'results', id), 'findings');
-  const failed = suite.findings.map((finding) => ({ ...finding, status: 'not-reproduced' as const }));
+  const status = 'not-reproduced' as const;
+  const failed = suite.findings.map((finding) => ({
+    ...finding,
+    status,
+    flaws: finding.flaws.map((flaw) => ({ ...flaw, status })),
+  }));
   const xml = junitText({ ...suite, findings: failed });
   expect(xml.replaceAll('&apos;', "'").replaceAll('&quot;', '"')).toContain(replay);
 });

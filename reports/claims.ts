@@ -1,6 +1,8 @@
-/** The verdicts on the document's claims in words, for the terminal and the page. */
+/** Formats the results of claims for the terminal and the page. */
+
+import { formatCount } from '../harness/core/measure/format.ts';
 import { type ClaimStatus, claimStatuses, type JudgedClaim } from '../harness/core/model/claims.ts';
-import { countText, plural, visible } from './text.ts';
+import { plural, visible } from './text.ts';
 
 export const claimWords: Readonly<
   Record<ClaimStatus, { readonly glyph: string; readonly word: string; readonly meaning: string }>
@@ -34,7 +36,7 @@ export const countOf = (claims: readonly JudgedClaim[], wanted: ClaimStatus): nu
 export function tallyText(claims: readonly JudgedClaim[]): string {
   const counts = claimStatuses
     .filter((status) => countOf(claims, status) > 0)
-    .map((status) => `${countText(countOf(claims, status))} ${claimWords[status].word}`);
+    .map((status) => `${formatCount(countOf(claims, status))} ${claimWords[status].word}`);
   return `${plural(claims.length, 'claim')}: ${counts.join(', ')}`;
 }
 

@@ -1,49 +1,97 @@
-/** Of an answer that is too long for its box in a picture, the part that proves the anomaly. */
+/** Shortens a result that is too long for its box in a timeline to the part that proves the anomaly. */
 import type { Json, Operation } from '../harness/core/model/types.ts';
-import { jsonText, plural, visible, wordsOf } from './text.ts';
+import type { Anomaly } from '../harness/core/model/verdict.ts';
+import { jsonText, plural, visible } from './text.ts';
 
-/** Lists up to this length are understood as they are. */
-const short = 6;
+/** Lists up to this length are shown in full. */
+const shortList = 6;
 
-/** How often a read has the value of the one write among these operations that it should show; undefined where there is no such one. */
+/** The keys and values that an anomaly is about. */
+export interface Focus {
+  readonly keys: ReadonlySet<string>;
+  readonly values: ReadonlySet<string>;
+}
+
+/** Key 2 of a transaction and `Operation.key` `'2'` are the same key. */
+export const idOf = (value: Json): string => (typeof value === 'string' ? value : JSON.stringify(value));
+
+/**
+ * If the anomaly does not list its keys or values, they are taken from the operations that prove it: their keys, the keys that
+ * several of their transactions share, and their inputs.
+ *
+ * @param operations any operations of the history, including the anomaly's
+ */
+export function focusOf(anomaly: Anomaly | undefined, operations: readonly Operation[]): Focus {
+  const indices = new Set(anomaly?.operations);
+  const proof = operations.filter(({ index }) => indices.has(index));
+  const stepKeys = proof.flatMap((operation) => [...new Set(stepsOf(operation).map(([, key]) => idOf(key)))]);
+  const keys = anomaly?.keys ?? [
+    ...proof.flatMap(({ key }) => key ?? []),
+    ...stepKeys.filter((key, position) => stepKeys.indexOf(key) !== position),
+  ];
+  const values = anomaly?.values ?? proof.map(({ input }) => input).filter((input) => input !== null);
+  return { keys: new Set(keys.map(idOf)), values: new Set(values.map(idOf)) };
+}
+
+/** How often a read contains the value of the write that it should reflect. Undefined unless `among` has exactly one such write. */
 export function occurrences(read: Operation, among: readonly Operation[]) {
   const { action, completion } = read;
-  const [write, ...others] = among.filter((one) => shows(read, one));
+  const [write, ...others] = among.filter((operation) => shouldReflect(read, operation));
   if (write === undefined || others.length > 0 || typeof write.input === 'object') return undefined;
   if (completion.type !== 'ok' || !Array.isArray(completion.output)) return undefined;
   // An effect is `[key, value]`.
   const values = completion.output.map(
-    (one: Json): Json => (action === 'effects' && Array.isArray(one) ? one[1] : one),
+    (item: Json): Json => (action === 'effects' && Array.isArray(item) ? item[1] : item),
   );
   if (values.some((value) => value !== null && typeof value === 'object')) return undefined;
   return { value: write.input, times: values.filter((value) => value === write.input).length, of: values.length };
 }
 
-const shows = ({ action, key }: Operation, write: Operation): boolean =>
+const shouldReflect = ({ action, key }: Operation, write: Operation): boolean =>
   action === 'effects'
     ? write.action === 'publish'
     : action === 'read' && write.key === key && ['add', 'append'].includes(write.action);
 
-/** `→ 57 values, without 132`, where `about` speaks of that value. */
-export function membershipText(read: Operation, among: readonly Operation[], about: string): string | undefined {
+/** `→ 57 values, without 132`, if the anomaly is about that value. */
+export function membershipText(read: Operation, among: readonly Operation[], focus: Focus): string | undefined {
   const found = occurrences(read, among);
-  if (found === undefined || found.of <= short || !wordsOf(about).has(String(found.value))) return undefined;
+  if (found === undefined || found.of <= shortList || !focus.values.has(idOf(found.value))) return undefined;
   const { value, times, of } = found;
-  const often = times > 1 ? ` (${times} times)` : '';
-  return visible(`→ ${plural(of, 'value')}, ${times === 0 ? 'without' : 'with'} ${jsonText(value, 20)}${often}`);
+  const repeats = times > 1 ? ` (${times} times)` : '';
+  return visible(`→ ${plural(of, 'value')}, ${times === 0 ? 'without' : 'with'} ${jsonText(value, 20)}${repeats}`);
 }
 
-/** `txn read k2 […,10,11]; append k2 12`: the steps on the keys that `about` speaks of. */
-export function stepsText({ action, completion }: Operation, about: string): string | undefined {
-  if (action !== 'txn' || completion.type !== 'ok' || !Array.isArray(completion.output)) return undefined;
-  const words = wordsOf(about);
-  const steps = completion.output.flatMap((step: Json) => {
+/** The steps of a committed transaction, with their results. */
+function stepsOf({ action, completion }: Operation): (readonly [verb: Json, key: Json, value: Json])[] {
+  if (action !== 'txn' || completion.type !== 'ok' || !Array.isArray(completion.output)) return [];
+  return completion.output.map((step: Json) => {
     const [verb = null, key = null, value = null]: readonly Json[] = Array.isArray(step) ? step : [];
-    if (key === null || !words.has(String(key))) return [];
-    const end =
-      Array.isArray(value) && value.length > 2 ? `[…,${jsonText(value.slice(-2), 20).slice(1)}` : jsonText(value, 20);
-    return [`${verb === 'r' ? 'read' : jsonText(verb, 10)} ${jsonText(key, 20)} ${end}`];
+    return [verb, key, value] as const;
   });
-  if (steps.length === 0 || steps.length > short) return undefined;
-  return visible(`txn ${steps.join('; ')}${steps.length < completion.output.length ? ' (and others)' : ''}`);
+}
+
+/** `txn read k2 […,10,11]; append k2 12`: the steps on the anomaly's keys. */
+export function stepsText(operation: Operation, { keys }: Focus): string | undefined {
+  const all = stepsOf(operation);
+  const steps = all
+    .filter(([, key]) => key !== null && keys.has(idOf(key)))
+    .map(([verb, key, value]) => {
+      const end =
+        Array.isArray(value) && value.length > 2 ? `[…,${jsonText(value.slice(-2), 20).slice(1)}` : jsonText(value, 20);
+      return `${verb === 'r' ? 'read' : jsonText(verb, 10)} ${jsonText(key, 20)} ${end}`;
+    });
+  if (steps.length === 0 || steps.length > shortList) return undefined;
+  return visible(`txn ${steps.join('; ')}${steps.length < all.length ? ' (and others)' : ''}`);
+}
+
+/** The rows of a long result that best match the anomaly's keys and values. Undefined if no row matches. */
+export function rowsText({ completion }: Pick<Operation, 'completion'>, { keys, values }: Focus): string | undefined {
+  const rows: readonly Json[] = completion.type === 'ok' && Array.isArray(completion.output) ? completion.output : [];
+  const matches = (cell: Json): boolean => keys.has(idOf(cell)) || values.has(idOf(cell));
+  const scores = rows.map((row) => (Array.isArray(row) ? row.filter(matches).length : 0));
+  const best = scores.reduce((highest, score) => Math.max(highest, score), 0);
+  if (best === 0 || rows.length < 4) return undefined;
+  const texts = rows.map((row, index) => (scores[index] === best ? JSON.stringify(row) : '…'));
+  const list = `[${texts.filter((text, index) => text !== '…' || texts[index - 1] !== '…').join()}]`;
+  return visible(`→ ${list.length > 60 ? `${list.slice(0, 59)}…` : list}`);
 }

@@ -6,19 +6,18 @@
  */
 import type { Finding, SuiteResult } from '../harness/core/model/finding.ts';
 import { seedText } from '../harness/core/util/random.ts';
-import { findingReplay, findingSentence, toldStatus, totalsOf } from './model.ts';
-import { durationText, plural, statusGlyphs, statusWords, type ToldStatus } from './text.ts';
+import { displayStatus, findingReplay, findingSentence, totalsOf } from './model.ts';
+import { type Outcome, outcomeOf, outcomesText, statusGlyph, statusLabel } from './status.ts';
+import { durationText, plural } from './text.ts';
 
-const levels: Readonly<Partial<Record<ToldStatus, 'error' | 'warning'>>> = {
-  crashed: 'error',
-  regressed: 'error',
-  broken: 'error',
-  'not-reproduced': 'error',
-  'not-noticed': 'error',
-  unknown: 'warning',
+const levels: Readonly<Partial<Record<Outcome, 'error' | 'warning'>>> = {
+  ERROR: 'error',
+  FAIL: 'error',
+  INCONCLUSIVE: 'warning',
 };
 
-const levelOf = (finding: Finding) => (finding.accepted === undefined ? levels[toldStatus(finding)] : undefined);
+const levelOf = (finding: Finding) =>
+  finding.accepted === undefined ? levels[outcomeOf(displayStatus(finding))] : undefined;
 
 /**
  * Lines that the runner looks for in the output of a job.
@@ -29,7 +28,7 @@ export function annotations(suite: SuiteResult, workspace?: string): string {
   const lines = suite.findings.flatMap((finding) => {
     const level = levelOf(finding);
     if (level === undefined) return [];
-    const title = `${finding.pattern.id} ${statusWords[toldStatus(finding)].toLowerCase()}`;
+    const title = `${finding.pattern.id} ${statusLabel(displayStatus(finding))}`;
     return [`::${level} title=${inProperty(title)}::${inData(textOf(finding, workspace).join('\n'))}\n`];
   });
   const missing = (suite.missing ?? []).map((sentence) => `::error title=Missing::${inData(sentence)}\n`);
@@ -49,28 +48,25 @@ const inProperty = (text: string): string => inData(text).replaceAll(':', '%3A')
 
 export function markdownSummary(suite: SuiteResult, workspace?: string): string {
   const { statuses, runs, operations, faults } = totalsOf(suite);
-  const words = [...statuses].map(
-    ([status, count]) => `${statusGlyphs[status]} ${count} ${statusWords[status].toLowerCase()}`,
-  );
   const done = [plural(runs, 'run'), plural(operations, 'operation'), plural(faults, 'fault')].join(', ');
   const bad = suite.findings.filter((finding) => levelOf(finding) !== undefined);
   const rows = suite.findings
     .filter(({ skipped }) => skipped === undefined)
     .map((finding) => {
-      const status = toldStatus(finding);
+      const status = displayStatus(finding);
       const until = finding.accepted === undefined ? '' : `, accepted until ${finding.accepted.until}`;
       const time = durationText(finding.milliseconds * 1e6);
-      return `| ${statusGlyphs[status]} ${statusWords[status].toLowerCase()}${until} | ${escaped(finding.pattern.id)} | ${escaped(finding.pattern.title)} | ${time} |`;
+      return `| ${statusGlyph(status)} ${statusLabel(status)}${until} | ${escaped(finding.pattern.id)} | ${escaped(finding.pattern.title)} | ${time} |`;
     });
   return [
-    `## pitchpole: ${words.join(', ') || 'nothing was run'}`,
+    `## pitchpole: ${outcomesText(statuses) || 'nothing was run'}`,
     `${done} in ${durationText(suite.milliseconds * 1e6)}, base seed \`${seedText(suite.baseSeed)}\`.`,
     ...(suite.missing ?? []).map((sentence) => `**${escaped(sentence)}**`),
     ...(suite.interrupted ? ['Interrupted. These are the results so far.'] : []),
     ...bad.map((finding) => {
       const [sentence = '', replay] = textOf(finding, workspace);
       return [
-        `### ${statusGlyphs[toldStatus(finding)]} ${escaped(finding.pattern.id)}`,
+        `### ${statusGlyph(displayStatus(finding))} ${escaped(finding.pattern.id)}: ${statusLabel(displayStatus(finding))}`,
         escaped(sentence),
         ...(replay === undefined ? [] : [`\`\`\`sh\n${replay}\n\`\`\``]),
       ].join('\n\n');

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { fixtureFinding, fixtureSuite } from './fixtures.ts';
 import { junitText } from './junit.ts';
 import { findingSentence } from './model.ts';
+import { statusLabel } from './status.ts';
 
 const plain = (text: string): string =>
   text.replace(/&(lt|gt|amp);/g, (_, name) => ({ lt: '<', gt: '>', amp: '&' })[name as 'lt']);
@@ -33,7 +34,7 @@ describe('JUnit', () => {
     const xml = junitText(fixtureSuite([finding]));
     const [, message, content] = new RegExp(`<${name} message="([^"]+)"[^>]*>([^<]+)</${name}>`).exec(xml) ?? [];
     const [sentence, replay] = content?.split('\n') ?? [];
-    expect(plain(sentence ?? '')).toBe(findingSentence(finding));
+    expect(plain(sentence ?? '')).toBe(`${statusLabel(status)}: ${findingSentence(finding)}`);
     expect(message).toBe(content?.replaceAll('\n', '&#10;').replaceAll('"', '&quot;'));
     if (status === 'regressed') expect(replay).toContain('npx pitchpole replay');
   });
@@ -42,7 +43,7 @@ describe('JUnit', () => {
     const finding = fixtureFinding({ status: 'unknown' });
     const skipped = '\u001b[31mlast\u001b[0m output\u0000\ud800 ]]> \u{1f4a5}';
     expect(junitText(fixtureSuite([{ ...finding, skipped }]))).toContain(
-      '>Not run: last output\\u0000 ]]&gt; \u{1f4a5}.\n',
+      '>SKIPPED (not run): Last output\\u0000 ]]&gt; \u{1f4a5}.\n',
     );
   });
 

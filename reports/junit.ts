@@ -1,48 +1,52 @@
 /**
- * JUnit's XML, as CI systems read it: a suite for each target, a case for each pattern. What is unknown is skipped with
- * its reason, and the body of a failure holds the command that shows it again.
+ * JUnit XML: a test suite per target and a test case per pattern. JUnit has no inconclusive result, so it is reported as skipped.
+ * Each message starts with the outcome and ends with the replay command.
  *
- * Each text is there twice. GitLab shows only the content of an element, others (Azure, some actions of GitHub)
- * its `message`, and Jenkins either.
+ * The text appears twice because GitLab shows only an element's content, while Azure and some GitHub actions show its `message`.
  */
 import { stripVTControlCharacters } from 'node:util';
-import type { FindingStatus, SuiteResult } from '../harness/core/model/finding.ts';
-import { findingReplay, findingSentence, statusOf } from './model.ts';
-import { statusWords } from './text.ts';
+import type { SuiteResult } from '../harness/core/model/finding.ts';
+import { displayStatus, findingReplay, findingSentence } from './model.ts';
+import { type Outcome, outcomeOf, statusLabel } from './status.ts';
 
-type Outcome = 'failure' | 'error' | 'skipped';
+type Tag = 'failure' | 'error' | 'skipped';
 
-const outcomes: Readonly<Record<FindingStatus | 'skipped', Outcome | undefined>> = {
-  reproduced: undefined,
-  'not-reproduced': 'failure',
-  regressed: 'failure',
-  crashed: 'error',
-  unknown: 'skipped',
-  skipped: 'skipped',
+const tags: Readonly<Record<Outcome, Tag | undefined>> = {
+  PASS: undefined,
+  FAIL: 'failure',
+  ERROR: 'error',
+  INCONCLUSIVE: 'skipped',
+  SKIPPED: 'skipped',
 };
 
 export function junitText(suite: SuiteResult): string {
   const cases = suite.findings.map((finding) => {
-    const status = statusOf(finding);
-    const sentence = findingSentence(finding);
+    const status = displayStatus(finding);
     const until = finding.accepted && `Accepted until ${finding.accepted.until}.`;
+    const lines = [until, `${statusLabel(status)}: ${findingSentence(finding)}`, findingReplay(finding)];
     return {
-      ...{ target: finding.target, name: finding.pattern.id, seconds: finding.milliseconds / 1000 },
-      ...{ outcome: finding.accepted === undefined ? outcomes[status] : 'skipped', type: statusWords[status] },
-      text: [until, sentence, findingReplay(finding)].filter((line) => line !== undefined).join('\n'),
+      target: finding.target,
+      name: finding.pattern.id,
+      seconds: finding.milliseconds / 1000,
+      tag: finding.accepted === undefined ? tags[outcomeOf(status)] : 'skipped',
+      type: outcomeOf(status),
+      text: lines.filter((line) => line !== undefined).join('\n'),
     };
   });
   const totalsOf = (chosen: typeof cases): Attributes => {
-    const count = (outcome: Outcome): number => chosen.filter((one) => one.outcome === outcome).length;
+    const count = (wanted: Tag): number => chosen.filter(({ tag }) => tag === wanted).length;
     return {
-      ...{ tests: chosen.length, failures: count('failure'), errors: count('error'), skipped: count('skipped') },
+      tests: chosen.length,
+      failures: count('failure'),
+      errors: count('error'),
+      skipped: count('skipped'),
       time: Number(chosen.reduce((sum, { seconds }) => sum + seconds, 0).toFixed(3)),
     };
   };
   const suites = [...new Set(cases.map(({ target }) => target))].map((target) => {
-    const own = cases.filter((one) => one.target === target);
-    const children = own.map(({ name, seconds, outcome, type, text }) => {
-      const result = outcome === undefined ? '' : element(outcome, { message: text, type }, escaped(text));
+    const own = cases.filter((testCase) => testCase.target === target);
+    const children = own.map(({ name, seconds, tag, type, text }) => {
+      const result = tag === undefined ? '' : element(tag, { message: text, type }, escaped(text));
       return element('testcase', { classname: target, name, time: seconds }, result);
     });
     return element('testsuite', { name: `${target} (${suite.world})`, ...totalsOf(own) }, children.join('\n'));

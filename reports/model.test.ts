@@ -3,13 +3,13 @@ import { describe, expect, it } from 'vitest';
 import { historyOf, ok } from '../checkers/lib/history.fixture.ts';
 import { type Bin, binsOf, recoveriesOf } from '../harness/core/measure/series.ts';
 import { type Finding, pointOfNoReturn } from '../harness/core/model/finding.ts';
-import type { Json } from '../harness/core/model/types.ts';
+import type { History, Json, Operation } from '../harness/core/model/types.ts';
 import { fixtureFinding, fixtureHistory, fixtureSuite } from './fixtures.ts';
 import { renderFinding } from './html/render.ts';
-import { findingPage, findingSentence, toldStatus } from './model.ts';
-import { historyCap, outcomesOf } from './run-page.ts';
+import { displayStatus, findingPage, findingSentence } from './model.ts';
+import { historyCap, outcomesOf, type RunPage, recoveriesIn } from './run-page.ts';
 import { nodeLanes, orderAxis, summarize } from './summary.ts';
-import { faultText, jsonText, rowsText, sentence } from './text.ts';
+import { faultText, jsonText, sentence } from './text.ts';
 
 const ms = 1_000_000;
 
@@ -26,11 +26,11 @@ describe('the model of a report', () => {
       flaw: { ...flaw.flaw, expect: [] },
       flawedTried: 0,
     }));
-    expect(toldStatus({ ...finding, flaws })).toBe('held');
+    expect(displayStatus({ ...finding, flaws })).toBe('held');
     expect(findingSentence({ ...finding, flaws })).toContain('No violation in ');
-    expect(toldStatus(finding)).toBe('reproduced');
+    expect(displayStatus(finding)).toBe('reproduced');
     const fixedAlone = finding.flaws.map(({ flawed: _, ...flaw }) => ({ ...flaw, flawedTried: 0 }));
-    expect(toldStatus({ ...finding, flaws: fixedAlone })).toBe('held');
+    expect(displayStatus({ ...finding, flaws: fixedAlone })).toBe('held');
   });
 
   it('a program of one’s own did not regress but is broken, and is run again rather than replayed', () => {
@@ -39,7 +39,7 @@ describe('the model of a report', () => {
       world: 'process',
       flags: ['--bin', "'node a.mjs'", '--workload', 'lin-kv'],
     };
-    expect(toldStatus(finding)).toBe('broken');
+    expect(displayStatus(finding)).toBe('broken');
     const page = findingPage(finding, fixtureSuite([finding]));
     expect(page.replay).toMatch(
       /^npx pitchpole run -w process --bin 'node a.mjs' --workload lin-kv --seed 0x[0-9a-f]+$/,
@@ -130,7 +130,31 @@ describe('the model of a report', () => {
     const shown = (operations: number[]) => summarize(history, { name: 'wrong', because: '', operations }).operations;
     expect(shown([3, 4])).toEqual([1, 2, 3, 4]);
     expect(shown([1])).toEqual([1, 5]);
-    expect(rowsText(last, 'Event 2 of k was handled twice.')).toBe('→ […,["k",2],["k",2],…]');
+  });
+
+  it('chooses the operations around an anomaly by its keys, never by its explanation', () => {
+    const operations = ['a', 'b', 'a'].map((key, at) => ({ ...ok('write', 1, null, at, at), key }));
+    const history = historyOf({ operations: [...operations, ok('read', null, 1, 9, 9)] });
+    const anomaly = { name: 'wrong', because: 'Key a is wrong.', operations: [], at: 0 };
+    expect(summarize(history, { ...anomaly, keys: ['b'] }).operations).toEqual([1]);
+    expect(summarize(history, anomaly).operations).toEqual([0, 1, 2, 3]);
+  });
+
+  it('prints messages as they were written', () => {
+    expect(sentence('process 4711 was killed at 1547 ms')).toBe('Process 4711 was killed at 1547 ms.');
+    expect(faultText({ nemesis: 'kill', what: 'process 12 of n1' })).toBe('kill process 12 of n1');
+  });
+
+  it('does not count the wait for the final reads as an outage', () => {
+    const finding = fixtureFinding();
+    const run = findingPage(finding, fixtureSuite([finding])).flaws[0]?.fixed as RunPage & { history: History };
+    const duration = run.history.operations.at(-1)?.calledAt ?? 0;
+    const endedAt = duration + 60_000 * ms;
+    const final = { ...(run.history.operations[0] as Operation), calledAt: endedAt - 1, returnedAt: endedAt };
+    const header = { ...run.history.header, load: { duration, rate: 100 } };
+    const history = { ...run.history, header, operations: [...run.history.operations, final], endedAt };
+    const { from = 0, to = duration } = recoveriesIn({ ...run, history }).at(-1)?.longestGap ?? {};
+    expect(to - from).toBeLessThan(5_000 * ms);
   });
 
   it('the counterexample below the picture of the smallest run is of that run', () => {

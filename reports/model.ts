@@ -3,6 +3,7 @@
  * a terminal are poured from the same jug.
  */
 
+import { formatCount, percent } from '../harness/core/measure/format.ts';
 import {
   type ClaimFinding,
   type Finding,
@@ -23,16 +24,17 @@ import { seedText } from '../harness/core/util/random.ts';
 import { configFlags, shellWord } from '../harness/core/util/shell.ts';
 import { type Divergence, divergenceOf } from './divergence.ts';
 import { anomalyOf, type RunPage, runPage } from './run-page.ts';
+import { type DisplayStatus, displayStatuses } from './status.ts';
 import type { Summary } from './summary.ts';
 import {
-  countText,
   documentationText,
   durationText,
+  hasVariants,
   momentText,
   plural,
   replayCommand,
+  selectionOf,
   sentence,
-  type ToldStatus,
   type VariantName,
   variantDifferences,
 } from './text.ts';
@@ -47,7 +49,7 @@ export interface Cell {
 export interface FlawPage {
   readonly name: string;
   readonly about: string;
-  readonly status: ToldStatus;
+  readonly status: DisplayStatus;
   readonly because: string;
   /** What happened, in one sentence, with the values. */
   readonly sentence: string;
@@ -58,7 +60,7 @@ export interface FlawPage {
   readonly signal?: { readonly name: string; readonly quote: string };
   /** What a library's documentation says of it. */
   readonly documentation?: string;
-  /** What the document recommends, and what came of it here. */
+  /** The recommended resolution, and its effect in this run. */
   readonly resolution?: { readonly quote: string; readonly outcome: string; readonly file?: string };
   readonly claims: readonly ClaimFinding[];
   readonly flawed?: RunPage;
@@ -78,11 +80,12 @@ export interface FindingPage {
   readonly title: string;
   readonly target: string;
   readonly world: WorldKind;
-  readonly status: ToldStatus;
+  readonly status: DisplayStatus;
   readonly sentence: string;
   readonly replay?: string;
   readonly facts: readonly (readonly [name: string, value: string])[];
-  readonly card: DocumentCard;
+  readonly card?: DocumentCard;
+  readonly source?: string;
   readonly flaws: readonly FlawPage[];
   readonly environment: readonly (readonly [name: string, value: string])[];
   readonly version: string;
@@ -90,67 +93,78 @@ export interface FindingPage {
   readonly index: string;
 }
 
-/** How the status is told: see `ToldStatus`. */
-export function toldStatus(finding: Finding): ToldStatus {
-  const status = statusOf(finding);
-  if (status === 'regressed' && (finding.world === 'process' || hasNoFlaw(finding))) return 'broken';
-  if (finding.flaws.some(({ flaw }) => flaw.sabotage !== undefined)) {
-    const untried = finding.flaws.filter(({ status: one, flawed }) => one === 'unknown' && flawed?.sabotaged === 0);
-    const others = finding.flaws.filter((flaw) => !untried.includes(flaw));
-    if (others.length > 0 && others.every((flaw) => flaw.status === 'reproduced')) return 'noticed';
-    if (status === 'not-reproduced') return 'not-noticed';
-    return status === 'regressed' ? 'broken' : status;
-  }
-  return status === 'reproduced' && finding.flaws.length > 0 && finding.flaws.every(isControl) ? 'held' : status;
+export function displayStatus(finding: Finding): DisplayStatus {
+  if (finding.skipped !== undefined) return 'skipped';
+  // A kind of sabotage that does not apply to the workload does not count.
+  const applicable = finding.flaws.filter(({ status, flawed }) => status !== 'unknown' || flawed?.sabotaged !== 0);
+  const statuses = applicable.map((flaw) => flawStatus(flaw, finding));
+  return displayStatuses.find((status) => statuses.includes(status)) ?? finding.status;
 }
 
-/** There was no flaw to reproduce: somebody's own system under faults. */
-export const hasNoFlaw = ({ flaws }: Finding): boolean =>
-  flaws.length > 0 && flaws.every(({ flaw }) => flaw.expect.length === 0);
+export function flawStatus(found: FlawFinding, { world }: Pick<Finding, 'world'>): DisplayStatus {
+  const { status, flaw } = found;
+  const isSabotage = flaw.sabotage !== undefined;
+  switch (status) {
+    case 'reproduced':
+      return ranFixedOnly(found) ? 'held' : isSabotage ? 'noticed' : status;
+    case 'not-reproduced':
+      return isSabotage ? 'not-noticed' : shownVariant(found) === 'fixed' ? 'false-alarm' : status;
+    case 'regressed':
+      return hasVariants(flaw, world) && !isSabotage ? status : 'broken';
+    default:
+      return status;
+  }
+}
 
-/** Nothing was convicted because nothing was taken away: a control, or a run of the fixed variant alone (`--variant fixed`). */
-const isControl = ({ flaw, flawedTried }: FlawFinding): boolean => flaw.expect.length === 0 || flawedTried === 0;
+/** True if no flaw of the finding has a buggy variant, as with a user's own system. */
+export const hasNoFlaw = ({ flaws, world }: Finding): boolean =>
+  flaws.length > 0 && flaws.every(({ flaw }) => !hasVariants(flaw, world));
+
+/** True for a control, and under `--variant fixed`. */
+const ranFixedOnly = ({ flaw, flawedTried }: FlawFinding): boolean => flaw.expect.length === 0 || flawedTried === 0;
 
 export const statusOf = (finding: Finding): FindingStatus | 'skipped' =>
   finding.skipped === undefined ? finding.status : 'skipped';
 
 /** The flaw that decides the finding: the worst one. */
-export const decisiveFlaw = (finding: Finding): FlawFinding | undefined =>
-  finding.flaws.find(({ status }) => status === finding.status) ?? finding.flaws[0];
+export function decisiveFlaw(finding: Finding): FlawFinding | undefined {
+  const status = displayStatus(finding);
+  return finding.flaws.find((flaw) => flawStatus(flaw, finding) === status) ?? finding.flaws[0];
+}
 
-const toldRun = (flaw: FlawFinding): RunResult | undefined =>
-  flaw.status === 'regressed' ? flaw.fixed : (flaw.flawed ?? flaw.fixed);
+/** The variant that decided the status. Results of older versions do not record it. */
+const shownVariant = ({ status, flawed, decisiveRun }: FlawFinding): VariantName =>
+  decisiveRun?.variant ?? (status === 'regressed' || flawed === undefined ? 'fixed' : 'flawed');
 
-const shownVariant = ({ status, flawed }: FlawFinding): VariantName =>
-  status === 'regressed' || flawed === undefined ? 'fixed' : 'flawed';
+const shownRun = (flaw: FlawFinding): RunResult | undefined => flaw[shownVariant(flaw)];
 
-/** What happened with this flaw: the anomaly where one decides, else why there is none. */
+/** The anomaly that decided the status, or else the reason for the status. */
 export function flawSentence(flaw: FlawFinding): string {
-  const decided = flaw.status === 'reproduced' || flaw.status === 'regressed';
-  if (isControl(flaw) && flaw.status === 'reproduced') {
-    const load = `${plural(flaw.operations, 'operation')}${flaw.faults === 0 ? '' : ` under ${plural(flaw.faults, 'fault')}`}`;
-    return sentence(`no violation in ${load}: ${flaw.because.charAt(0).toLowerCase()}${flaw.because.slice(1)}`);
+  if (ranFixedOnly(flaw) && flaw.status === 'reproduced') {
+    const faults = flaw.faults === 0 ? '' : ` under ${plural(flaw.faults, 'fault')}`;
+    return sentence(`no violation in ${plural(flaw.operations, 'operation')}${faults}: ${flaw.because}`);
   }
-  // Of a few operations on three nodes the same is said more simply.
-  const simplest = flaw.status === 'reproduced' ? (flaw.shrunk?.run ?? toldRun(flaw)) : toldRun(flaw);
-  return sentence((decided ? anomalyOf(simplest, flaw)?.because : undefined) ?? flaw.because);
+  const hasAnomaly = flaw.status === 'reproduced' || flaw.status === 'regressed';
+  // The anomaly of the shrunk run is easier to follow.
+  const simplest = flaw.status === 'reproduced' ? (flaw.shrunk?.run ?? shownRun(flaw)) : shownRun(flaw);
+  return sentence((hasAnomaly ? anomalyOf(simplest, flaw)?.because : undefined) ?? flaw.because);
 }
 
 /** The cycle of the anomaly that convicted the fixed variant, where it is one. */
 export const regressedCycle = (flaw: FlawFinding): readonly CycleStep[] =>
-  (flaw.status === 'regressed' ? anomalyOf(toldRun(flaw), flaw)?.cycle : undefined) ?? [];
+  (flaw.status === 'regressed' ? anomalyOf(shownRun(flaw), flaw)?.cycle : undefined) ?? [];
 
 /** One sentence for the whole finding. */
 export function findingSentence(finding: Finding): string {
-  if (finding.skipped !== undefined) return sentence(`not run: ${finding.skipped}`);
+  if (finding.skipped !== undefined) return sentence(finding.skipped);
   const flaw = decisiveFlaw(finding);
-  return flaw === undefined ? 'No flaw of this pattern was tried.' : flawSentence(flaw);
+  return flaw === undefined ? 'Nothing was run.' : flawSentence(flaw);
 }
 
-/** `at least 43 %`: so much succeeded in the acquitted run in which it was least. */
+/** `at least 43%`: the lowest share of successful operations in any passing run. */
 export function leastServedText(flaws: readonly FlawFinding[]): string | undefined {
   const least = leastServed(flaws.map((flaw) => flaw.leastServed));
-  return least === undefined ? undefined : `at least ${Math.floor(100 * least)} %`;
+  return least === undefined ? undefined : `at least ${percent(Math.floor(100 * least) / 100)}`;
 }
 
 /** What did not judge it, and why: never left out in silence. */
@@ -162,24 +176,26 @@ export const abstentions = ({ flaws }: Finding): readonly string[] => [
 export const measures = ({ flaws }: Finding): readonly string[] =>
   flaws.flatMap(({ fixed }) => measuresOf(fixed?.verdicts ?? []));
 
-/** The command that shows the deciding run again. */
+/** The command that repeats the run that decided the status. */
 export function findingReplay(finding: Finding): string | undefined {
   const flaw = decisiveFlaw(finding);
-  return flaw === undefined ? undefined : flawReplay(finding, flaw, shownVariant(flaw));
+  if (flaw === undefined) return undefined;
+  // A crash that cannot be traced to a seed has no run to repeat.
+  if (flaw.status === 'crashed' && flaw.decisiveRun === undefined) return undefined;
+  return flawReplay(finding, flaw, shownVariant(flaw), flaw.decisiveRun?.seed);
 }
 
-function flawReplay(finding: Finding, flaw: FlawFinding, twin: VariantName): string | undefined {
-  const run = flaw[twin];
-  if (run === undefined) return undefined;
-  if (run.toldBy !== undefined) return storedReplay(run.toldBy, finding);
-  return replayCommand({
-    pattern: finding.pattern.id,
-    flaw: flaw.flaw.name,
-    twin,
-    seed: run.seed,
-    world: finding.world,
-    ...defined({ flags: finding.flags, config: finding.config }),
-  });
+function flawReplay(
+  finding: Finding,
+  found: FlawFinding,
+  variant: VariantName,
+  seed = found[variant]?.seed,
+): string | undefined {
+  if (seed === undefined) return undefined;
+  const run = found[variant];
+  if (run?.seed === seed && run.toldBy !== undefined) return storedReplay(run.toldBy, finding);
+  const { pattern, world, flags, config } = finding;
+  return replayCommand({ ...selectionOf(pattern, found.flaw, variant), seed, world, ...defined({ flags, config }) });
 }
 
 /** The history tells what else was changed for its run. */
@@ -192,13 +208,14 @@ export const pageName = (finding: Finding): string =>
 
 export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
   const replay = findingReplay(finding);
-  const sample = finding.flaws.map((flaw) => toldRun(flaw)?.history).find((history) => history !== undefined);
+  const { card, source = card?.section } = finding.pattern;
+  const sample = finding.flaws.map((flaw) => shownRun(flaw)?.history).find((history) => history !== undefined);
   return {
     id: finding.pattern.id,
     title: finding.pattern.title,
     target: finding.target,
     world: finding.world,
-    status: toldStatus(finding),
+    status: displayStatus(finding),
     sentence: findingSentence(finding),
     ...defined({ replay }),
     facts: [
@@ -208,11 +225,11 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
         ? []
         : [['workload', `${sample.header.workload}, ${sample.header.concurrency} clients`] as const]),
       ['base seed', seedText(suite.baseSeed)],
-      ['operations', countText(sum(finding.flaws, 'operations'))],
-      ['faults injected', countText(sum(finding.flaws, 'faults'))],
+      ['operations', formatCount(sum(finding.flaws, 'operations'))],
+      ['faults injected', formatCount(sum(finding.flaws, 'faults'))],
       ['took', durationText(finding.milliseconds * 1e6)],
     ],
-    card: finding.pattern.card,
+    ...defined({ card, source }),
     flaws: finding.flaws.map((flaw) => flawPage(flaw, finding, suite)),
     environment: Object.entries(suite.environment),
     version: suite.version,
@@ -225,7 +242,9 @@ const sum = (flaws: readonly FlawFinding[], what: 'operations' | 'faults'): numb
   flaws.reduce((total, flaw) => total + flaw[what], 0);
 
 function flawPage(flaw: FlawFinding, finding: Finding, suite: SuiteResult): FlawPage {
-  const told = shownVariant(flaw);
+  const decisive = shownVariant(flaw);
+  // A run that crashed has no result to show.
+  const told = flaw[decisive] === undefined && flaw.flawed !== undefined ? 'flawed' : decisive;
   const run = (twin: VariantName, like?: Summary): RunPage | undefined => {
     const result = flaw[twin];
     return result === undefined ? undefined : runPage(result, twin, flaw, flawReplay(finding, flaw, twin) ?? '', like);
@@ -236,11 +255,11 @@ function flawPage(flaw: FlawFinding, finding: Finding, suite: SuiteResult): Flaw
   const divergence = divergenceOf(flaw.flawed?.history, flaw.fixed?.history);
   const { signal, documentation } = flaw.flaw;
   const least = leastServedText([flaw]);
-  const served = least === undefined ? '' : `; ${least} of the operations of each acquitted run succeeded`;
+  const served = least === undefined ? '' : `; ${least} of the operations of each passing run succeeded`;
   return {
     name: flaw.flaw.name,
     about: flaw.flaw.about,
-    status: isControl(flaw) && flaw.status === 'reproduced' ? 'held' : flaw.status,
+    status: flawStatus(flaw, finding),
     because: sentence(flaw.because),
     sentence: flawSentence(flaw),
     expect: flaw.flaw.expect,
@@ -254,9 +273,9 @@ function flawPage(flaw: FlawFinding, finding: Finding, suite: SuiteResult): Flaw
           })),
     cells: cellsOf(flaw, finding, suite),
     tried:
-      finding.world === 'process' || hasNoFlaw(finding)
-        ? `${plural(flaw.fixedTried, 'run')}${served}`
-        : `${plural(flaw.flawedTried, 'flawed run')}, ${plural(flaw.fixedTried, 'fixed run')}${served}`,
+      !hasVariants(flaw.flaw, finding.world) || flaw.flaw.sabotage !== undefined
+        ? `${plural(flaw.flawedTried + flaw.fixedTried, 'run')}${served}`
+        : `${plural(flaw.flawedTried, 'buggy run')}, ${plural(flaw.fixedTried, 'fixed run')}${served}`,
     ...(signal === undefined ? {} : { signal: { name: signal.name, quote: signal.quote } }),
     ...(documentation === undefined ? {} : { documentation: documentationText(documentation) }),
     ...defined({ resolution: resolutionOf(flaw, finding) }),
@@ -279,7 +298,7 @@ function resolutionOf({ resolved }: FlawFinding, { pattern }: Finding): FlawPage
 }
 
 function shrunkOf(flaw: FlawFinding, finding: Finding, run: string): Pick<FlawPage, 'shrunk' | 'shrinkage'> {
-  if (flaw.shrunk === undefined || flaw.status === 'regressed') return {};
+  if (flaw.shrunk === undefined || (shownVariant(flaw) === 'fixed' && flaw.flawed !== undefined)) return {};
   const { run: small, ...shrinkage } = flaw.shrunk;
   const replay =
     small.file === undefined
@@ -305,19 +324,19 @@ function cell(twin: VariantName, world: WorldKind, flaw: FlawFinding | undefined
   if (flaw === undefined || tried === undefined || tried === 0) return { twin, world, text: 'not run', mark: 'none' };
   const runs = plural(tried, 'run');
   if (twin === 'flawed') {
-    if (flaw.flawed?.valid !== 'invalid') return { twin, world, text: `not convicted in ${runs}`, mark: 'acquitted' };
+    if (flaw.flawed?.valid !== 'invalid') return { twin, world, text: `did not fail in ${runs}`, mark: 'acquitted' };
     return {
       twin,
       world,
-      text: `convicted at ${runName(flaw.flawed)}${tried === 1 ? '' : `, run ${tried}`}`,
+      text: `failed on seed ${runName(flaw.flawed)}${tried === 1 ? '' : `, run ${tried}`}`,
       mark: 'convicted',
     };
   }
   const convicted = flaw.fixedConvicted.length;
-  if (convicted > 0) return { twin, world, text: `convicted in ${convicted} of ${runs}`, mark: 'convicted' };
+  if (convicted > 0) return { twin, world, text: `failed in ${convicted} of ${runs}`, mark: 'convicted' };
   if (flaw.fixedUnknown > 0)
-    return { twin, world, text: `unknown in ${flaw.fixedUnknown} of ${runs}`, mark: 'unknown' };
-  return { twin, world, text: `acquitted in ${runs}`, mark: 'acquitted' };
+    return { twin, world, text: `inconclusive in ${flaw.fixedUnknown} of ${runs}`, mark: 'unknown' };
+  return { twin, world, text: `passed ${runs}`, mark: 'acquitted' };
 }
 
 /** The same in another world is another result. */
@@ -326,7 +345,7 @@ export const resultKey = ({ pattern, world }: Pick<Finding, 'pattern' | 'world'>
 
 /** What a suite adds up to: was the night worth anything? */
 export interface Totals {
-  readonly statuses: ReadonlyMap<ToldStatus, number>;
+  readonly statuses: ReadonlyMap<DisplayStatus, number>;
   readonly runs: number;
   readonly operations: number;
   readonly faults: number;
@@ -334,10 +353,10 @@ export interface Totals {
 }
 
 export function totalsOf(suite: SuiteResult): Totals {
-  const statuses = new Map<ToldStatus, number>();
+  const statuses = new Map<DisplayStatus, number>();
   let [runs, operations, faults, unknowns] = [0, 0, 0, 0];
   for (const finding of suite.findings) {
-    const status = toldStatus(finding);
+    const status = displayStatus(finding);
     statuses.set(status, (statuses.get(status) ?? 0) + 1);
     for (const flaw of finding.flaws) {
       runs += flaw.flawedTried + flaw.fixedTried;

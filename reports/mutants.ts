@@ -1,8 +1,9 @@
 /** What `pitchpole mutate` found, for a terminal: the mutants that nobody convicted, in the order in which they deserve a look. */
 import { Chalk, type ChalkInstance } from 'chalk';
+import { formatCount } from '../harness/core/measure/format.ts';
 import { type MutantResult, type MutantStatus, type MutationResult, scoreOf } from '../harness/core/model/mutants.ts';
 import type { Screen } from './reporter.ts';
-import { countText, durationText, plural, replayCommand } from './text.ts';
+import { durationText, plural, replayCommand } from './text.ts';
 
 /** More are for the report. */
 const told = 20;
@@ -41,7 +42,7 @@ export function meaningOf({ status, runs, differed, because = '' }: MutantResult
     case 'survived':
       return differed === 0
         ? `changed nothing in ${plural(runs, 'run')}: equal code, perhaps`
-        : `changed ${countText(differed)} of ${plural(runs, 'run')}, and no check minded`;
+        : `changed ${formatCount(differed)} of ${plural(runs, 'run')}, and no check minded`;
     case 'unknown':
       return `no check minded, and some runs could not be judged (${because})`;
     case 'unjudged':
@@ -84,9 +85,9 @@ export function scoreWords({ mutants }: Pick<MutationResult, 'mutants'>): string
   const others = unscored
     .map(([status, words]) => ({ count: countOf(mutants, status), words }))
     .filter(({ count }) => count > 0)
-    .map(({ count, words }) => `; ${countText(count)} ${words}`);
+    .map(({ count, words }) => `; ${formatCount(count)} ${words}`);
   const score = percent === undefined ? '' : `${Math.floor(percent)} %: `;
-  return `${score}${countText(found)} of ${plural(found + missed, 'mutant')} found${others.join('')}`;
+  return `${score}${formatCount(found)} of ${plural(found + missed, 'mutant')} found${others.join('')}`;
 }
 
 function scoreSentence({ target, mutants, milliseconds }: MutationResult, chalk: ChalkInstance): string {
@@ -98,4 +99,4 @@ export const mutantsPageName = ({ target }: Pick<MutationResult, 'target'>): str
 
 /** Shows the run that convicted a mutant, as it is without it. */
 export const replayOf = ({ run }: MutantResult): string | undefined =>
-  run === undefined ? undefined : replayCommand({ ...run, twin: 'fixed', world: 'sim' });
+  run === undefined ? undefined : replayCommand({ ...run, variant: 'fixed', world: 'sim' });

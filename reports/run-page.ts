@@ -8,19 +8,20 @@
 
 import { type Outcome, recoveriesOf } from '../harness/core/measure/series.ts';
 import type { FlawFinding, RunResult } from '../harness/core/model/finding.ts';
-import type { History, Nanos, NodeId, Operation } from '../harness/core/model/types.ts';
+import type { Flaw } from '../harness/core/model/target.ts';
+import type { History, Nanos, NodeId, Operation, WorldKind } from '../harness/core/model/types.ts';
 import type { Anomaly, Validity } from '../harness/core/model/verdict.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { mainAnomaly, type Summary, summarize } from './summary.ts';
-import { type Shown, sentence, visible } from './text.ts';
+import { hasVariants, type Shown, sentence, visible } from './text.ts';
 
 export const historyCap = 10_000;
 const observationCap = 5_000;
 
 export interface RunPage {
   readonly twin: Shown;
-  /** For people: `fixed run`; a program of somebody's own has no variants, and its run is the `run`. */
+  /** `buggy run` or `fixed run`; just `run` if there are no variants. */
   readonly name: string;
   readonly seed: string;
   readonly valid: Validity;
@@ -63,7 +64,7 @@ export function runPage(
   const summary = history === undefined ? undefined : summarize(history, anomaly, like);
   return {
     twin,
-    name: history?.header.world === 'process' ? 'run' : `${twin} run`,
+    name: nameOf(twin, flaw.flaw, history?.header.world ?? 'sim'),
     seed: seedText(result.seed),
     valid: result.valid,
     verdicts: result.verdicts.map(({ checker, valid, summary, anomalies, details }) => ({
@@ -89,6 +90,13 @@ export function runPage(
       messages: history?.messages.length ?? 0,
     },
   };
+}
+
+function nameOf(shown: Shown, flaw: Flaw, world: WorldKind): string {
+  if (shown === 'shrunk') return 'shrunk run';
+  if (flaw.sabotage !== undefined) return shown === 'flawed' ? 'sabotaged run' : 'normal run';
+  if (!hasVariants(flaw, world)) return 'run';
+  return shown === 'flawed' ? 'buggy run' : 'fixed run';
 }
 
 /** Keeps the operations around the evidence, and all that the script, the counterexample and the cycle name. */
@@ -135,7 +143,6 @@ function causeOf({ verdicts }: RunResult, anomaly: Anomaly | undefined): Pick<Ru
   return cause === undefined || cause === anomaly ? {} : { cause: readable(cause) };
 }
 
-/** With the names and the times that the pictures have. */
 const readable = (anomaly: Anomaly): Anomaly => ({ ...anomaly, because: sentence(anomaly.because) });
 
 export const anomalyOf = (run: RunResult | undefined, flaw: FlawFinding): Anomaly | undefined =>
@@ -170,7 +177,10 @@ const indexed = once(
     new Map(operations.map((operation) => [operation.index, operation])),
 );
 
-/** How long each fault was felt. */
-export const recoveriesIn = once((run: RunPage) =>
-  run.history === undefined ? [] : recoveriesOf(outcomesOf(run), run.history),
-);
+/** How long each fault affected the clients. The wait for the final reads is not an outage, so only the load counts. */
+export const recoveriesIn = once((run: RunPage) => {
+  if (run.history === undefined) return [];
+  const endedAt = run.history.header.load?.duration ?? run.history.endedAt;
+  const load = outcomesOf(run).filter(({ calledAt }) => calledAt <= endedAt);
+  return recoveriesOf(load, { faults: run.history.faults, endedAt });
+});

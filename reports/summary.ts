@@ -15,7 +15,8 @@ import {
   type Operation,
 } from '../harness/core/model/types.ts';
 import type { Anomaly } from '../harness/core/model/verdict.ts';
-import { jsonText, wordsOf } from './text.ts';
+import { idOf } from './gist.ts';
+import { jsonText } from './text.ts';
 
 export interface Summary {
   /** Indices of operations, by time of call. */
@@ -119,8 +120,8 @@ function neighbours(
   const proof = evidence.map((index) => operations[index] as Operation);
   const at = proof[0]?.calledAt ?? anomaly?.at;
   if (at === undefined) return [];
-  const words = wordsOf(anomaly?.because ?? '');
-  const named = operations.flatMap(({ key }) => (key !== undefined && words.has(key) ? key : []));
+  const listed = new Set(anomaly?.keys?.map(idOf));
+  const named = operations.flatMap(({ key }) => (key !== undefined && listed.has(key) ? key : []));
   const keys = new Set<string | undefined>(proof.length > 0 ? proof.map(({ key }) => key) : named);
   if (keys.size === 0 && proof.length === 0 && events.some(({ kind }) => kind === 'note')) return [];
   const distance = ({ calledAt, returnedAt }: Operation): number =>

@@ -38,7 +38,7 @@ describe('the terminal', () => {
     const reporter = createTerminalReporter(options);
     reporter.start(begun);
     reporter.finding(fixtureFinding());
-    expect(written.product).toMatch(/✓ \S+ +reproduced +flawed ✕ at seed 0x5eed1a7e +fixed ✓ 200/);
+    expect(written.product).toMatch(/✓ \S+ +PASS \(reproduced\) +buggy ✕ at seed 0x5eed1a7e +fixed ✓ 200/);
   });
 
   it('says how many tries a conviction took in containers', () => {
@@ -67,7 +67,7 @@ describe('the terminal', () => {
     reporter.start(begun);
     const flaws = finding.flaws.map((flaw) => ({ ...flaw, flawedTried: 0, leastServed: 0.437 }));
     reporter.finding({ ...finding, flaws });
-    expect(written.product).toMatch(/✓ \S+ +held +fixed ✓ 200 +at least 43 % served/);
+    expect(written.product).toMatch(/✓ \S+ +PASS \(no violation\) +fixed ✓ 200 +at least 43% succeeded/);
   });
 
   it('does not count a run that nobody could judge among the acquitted', () => {
@@ -85,7 +85,7 @@ describe('the terminal', () => {
     const finding = fixtureFinding({ status: 'regressed' });
     reporter.start(begun);
     reporter.finding(finding);
-    expect(written.product).toMatch(/✕ \S+ +REGRESSED/);
+    expect(written.product).toMatch(/✕ \S+ +FAIL \(regressed\)/);
     expect(written.product).not.toContain('replay');
     reporter.end(fixtureSuite([finding]), ['/runs/1/index.html']);
     expect(written.product).toContain(`replay  npx pitchpole replay ${finding.pattern.id}`);
@@ -98,7 +98,7 @@ describe('the terminal', () => {
     reporter.start(begun);
     pass(10_000);
     reporter.progress({ pattern: 'a/b', done: 900, planned: 1000, all: { done: 1500, planned: 3000, before: 500 } });
-    expect(written.chatter).toContain('0 of 2 patterns · 10.0 s · 1 500 of 3 000 runs, 100 a second, 15.0 s left');
+    expect(written.chatter).toContain('0 of 2 patterns · 10 s · 1,500 of 3,000 runs, 100 a second, 15 s left');
   });
 
   it('says what of a target’s marks was never reached, or too seldom', () => {

@@ -7,6 +7,7 @@
  */
 
 import { Chalk, type ChalkInstance } from 'chalk';
+import { formatCount } from '../harness/core/measure/format.ts';
 import {
   type Coverage,
   type Finding,
@@ -18,6 +19,7 @@ import {
 import { seedText } from '../harness/core/util/random.ts';
 import {
   abstentions,
+  displayStatus,
   findingReplay,
   findingSentence,
   hasNoFlaw,
@@ -26,20 +28,19 @@ import {
   pageName,
   regressedCycle,
   statusOf,
-  toldStatus,
   totalsOf,
 } from './model.ts';
 import type { Reporter, Screen, SuiteProgress, SuiteStart } from './reporter.ts';
 import {
-  countText,
-  cycleLines,
-  durationText,
-  plural,
-  statusGlyphs,
-  statusMeanings,
-  statusWords,
-  visible,
-} from './text.ts';
+  displayStatuses,
+  needsAttention,
+  outcomeOf,
+  outcomesText,
+  statusGlyph,
+  statusLabel,
+  statusMeaning,
+} from './status.ts';
+import { cycleLines, durationText, plural, visible } from './text.ts';
 
 export interface TerminalOptions {
   readonly screen: Screen;
@@ -103,19 +104,19 @@ export function createTerminalReporter({ screen, chatter, brief = false }: Termi
       finished++;
       erase();
       say(findingLine(finding, width, chalk));
-      const lies = liesIn(finding);
-      for (const { flaw, status, because } of lies) say(`     ${lieGlyphs[status]} ${flaw.name}: ${visible(because)}`);
-      if (!brief && lies.length === 0 && statusOf(finding) !== 'reproduced') say(`     ${findingSentence(finding)}`);
+      const sabotages = sabotagesIn(finding);
+      for (const { flaw, status, because } of sabotages) {
+        say(`     ${statusGlyph(status)} ${flaw.name}: ${visible(because)}`);
+      }
+      const isExplained = brief || sabotages.length > 0 || statusOf(finding) === 'reproduced';
+      if (!isExplained) say(`     ${findingSentence(finding)}`);
       if (finding.accepted !== undefined) say(`     ${acceptedText(finding.accepted)}`);
       for (const line of [...abstentions(finding), ...measures(finding)]) say(`     ${line}`);
     },
     end(suite, paths) {
       erase();
       const bad = suite.findings.filter(
-        (finding) =>
-          finding.accepted === undefined &&
-          toldStatus(finding) !== 'noticed' &&
-          !['reproduced', 'skipped'].includes(statusOf(finding)),
+        (finding) => finding.accepted === undefined && needsAttention(displayStatus(finding)),
       );
       for (const finding of bad) for (const line of account(finding, paths, chalk)) say(line);
       say('');
@@ -141,7 +142,7 @@ function headline({ version, world, baseSeed, seeds, patterns, shard }: SuiteSta
 function liveLine({ pattern, done, planned, doing = '' }: SuiteProgress, width: number, columns: number): string {
   const share = planned === 0 ? 0 : done / planned;
   const bar = '━'.repeat(Math.round(share * 20)).padEnd(20, '╌');
-  const line = ` … ${pattern.padEnd(width)} ${bar} ${countText(done)} of ${plural(planned, 'run')}  ${doing}`;
+  const line = ` … ${pattern.padEnd(width)} ${bar} ${formatCount(done)} of ${plural(planned, 'run')}  ${doing}`;
   return line.slice(0, Math.max(20, columns - 1));
 }
 
@@ -152,57 +153,40 @@ export function paceText({ all }: Pick<SuiteProgress, 'all'>, elapsed: number): 
   // The search for a failure may need more runs than are known of yet: then nobody can tell how long it takes.
   const left = all.planned > all.done ? `, ${durationText(((all.planned - all.done) / rate) * 1e6)} left` : '';
   const perSecond = 1000 * rate;
-  const told = perSecond < 10 ? perSecond.toFixed(1) : countText(Math.round(perSecond));
-  return ` · ${countText(all.done)} of ${plural(all.planned, 'run')}, ${told} a second${left}`;
+  const told = perSecond < 10 ? perSecond.toFixed(1) : formatCount(Math.round(perSecond));
+  return ` · ${formatCount(all.done)} of ${plural(all.planned, 'run')}, ${told} a second${left}`;
 }
 
 function heartbeat(running: readonly SuiteProgress[], finished: number, patterns: number, elapsed: number): string {
   const done = running.reduce((sum, progress) => sum + progress.done, 0);
   const planned = running.reduce((sum, progress) => sum + progress.planned, 0);
   const under = running.map(({ pattern }) => pattern).join(', ');
-  return ` … ${finished} of ${plural(patterns, 'pattern')} after ${durationText(elapsed * 1e6)}; ${countText(done)} of ${plural(planned, 'run')} of ${under}`;
+  return ` … ${finished} of ${plural(patterns, 'pattern')} after ${durationText(elapsed * 1e6)}; ${formatCount(done)} of ${plural(planned, 'run')} of ${under}`;
 }
 
-/** Whether what lying clients did was noticed. */
-const lieGlyphs = { reproduced: '✓', 'not-reproduced': '○', regressed: '✕', unknown: '?', crashed: '!' } as const;
+const sabotagesIn = ({ flaws }: Finding): readonly FlawFinding[] =>
+  flaws.filter(({ flaw }) => flaw.sabotage !== undefined);
 
-const liesIn = ({ flaws }: Finding): readonly FlawFinding[] => flaws.filter(({ flaw }) => flaw.sabotage !== undefined);
-
-const tints = {
-  held: 'green',
-  reproduced: 'green',
-  'not-reproduced': 'red',
-  noticed: 'green',
-  'not-noticed': 'red',
-  regressed: 'red',
-  broken: 'red',
-  unknown: 'yellow',
-  crashed: 'magenta',
-  skipped: 'dim',
-} as const;
+const colors = { PASS: 'green', FAIL: 'red', INCONCLUSIVE: 'yellow', ERROR: 'magenta', SKIPPED: 'dim' } as const;
+const labelWidth = Math.max(...displayStatuses.map((status) => statusLabel(status).length));
 
 function findingLine(finding: Finding, width: number, chalk: ChalkInstance): string {
-  const status = toldStatus(finding);
-  const tint = chalk[tints[status]];
-  const word = statusWords[status].padEnd(14);
-  // A program of one's own has no variants to tell apart.
-  const lies = liesIn(finding);
-  const noticed = lies.filter((flaw) => flaw.status === 'reproduced').length;
-  const twins =
-    lies.length > 0
-      ? `${noticed} of ${plural(lies.length, 'kind')} of lies  `
-      : finding.world === 'process'
-        ? ''
-        : `${variantsText(finding.flaws)}  ${triesText(finding)}`;
-  // Where nothing was convicted, the acquittal is all that there is: it is worth as much as was served.
+  const status = displayStatus(finding);
+  const color = chalk[colors[outcomeOf(status)]];
+  // A pass without a reproduced failure is only as strong as the share of operations that succeeded.
   const least = status === 'held' ? leastServedText(finding.flaws) : undefined;
-  const served = least === undefined ? '' : `${least} served  `;
-  const told =
-    status === 'skipped'
-      ? (finding.skipped ?? '')
-      : `${hasNoFlaw(finding) ? twins.replace('fixed ', '') : twins}${served}`;
-  const time = status === 'skipped' ? '' : chalk.dim(durationText(finding.milliseconds * 1e6));
-  return ` ${tint(statusGlyphs[status])} ${finding.pattern.id.padEnd(width)}  ${tint(word)} ${told}${time}`;
+  const succeeded = least === undefined ? '' : `${least} succeeded  `;
+  const details =
+    finding.skipped ?? `${runsText(finding)}${succeeded}${chalk.dim(durationText(finding.milliseconds * 1e6))}`;
+  const label = statusLabel(status).padEnd(labelWidth);
+  return ` ${color(statusGlyph(status))} ${finding.pattern.id.padEnd(width)}  ${color(label)} ${details}`;
+}
+
+function runsText(finding: Finding): string {
+  const sabotages = sabotagesIn(finding);
+  const caught = sabotages.filter(({ status }) => status === 'reproduced').length;
+  if (sabotages.length > 0) return `${caught} of ${plural(sabotages.length, 'kind')} caught  `;
+  return finding.world === 'process' ? '' : `${variantsText(finding)}  ${triesText(finding)}`;
 }
 
 /** In containers no seed brings a conviction back, so it matters how much chance it took. */
@@ -212,8 +196,9 @@ const triesText = ({ world, flaws }: Finding): string =>
     .map(({ flaw, flawedTried }) => `${flaw.name} took ${flawedTried} tries  `)
     .join('');
 
-/** `flawed ✕ at seed 0x5eed1a7e  fixed ✓ 200`; of several flaws, how many. */
-function variantsText(flaws: readonly FlawFinding[]): string {
+/** `buggy ✕ at seed 0x5eed1a7e  fixed ✓ 200`; with several flaws, how many failed. */
+function variantsText(finding: Finding): string {
+  const { flaws } = finding;
   const tried = flaws.filter(({ flawedTried }) => flawedTried > 0);
   const caught = tried.filter(({ flawed }) => flawed?.valid === 'invalid');
   const [only] = tried;
@@ -228,23 +213,24 @@ function variantsText(flaws: readonly FlawFinding[]): string {
   const convicted = flaws.flatMap(({ fixedConvicted }) => fixedConvicted);
   const unknown = flaws.reduce((sum, flaw) => sum + flaw.fixedUnknown, 0);
   const acquitted = [
-    ...(fixedTried > unknown ? [`✓ ${countText(fixedTried - unknown)}`] : []),
-    ...(unknown > 0 ? [`? ${countText(unknown)}`] : []),
+    ...(fixedTried > unknown ? [`✓ ${formatCount(fixedTried - unknown)}`] : []),
+    ...(unknown > 0 ? [`? ${formatCount(unknown)}`] : []),
   ];
   const fixed = convicted.length > 0 ? `✕ at seed ${seedText(convicted[0] as number)}` : acquitted.join(' ');
-  return [flawed === '' ? '' : `flawed ${flawed.padEnd(20)}`, fixedTried === 0 ? '' : `fixed ${fixed.padEnd(7)}`]
+  if (hasNoFlaw(finding)) return fixed.padEnd(7);
+  return [flawed === '' ? '' : `buggy ${flawed.padEnd(20)}`, fixedTried === 0 ? '' : `fixed ${fixed.padEnd(7)}`]
     .filter(Boolean)
     .join('  ');
 }
 
 /** All that a person needs to go on: what, why, the command to paste, the page to open. */
 function account(finding: Finding, paths: readonly string[], chalk: ChalkInstance): string[] {
-  const status = toldStatus(finding);
+  const status = displayStatus(finding);
   const replay = findingReplay(finding);
   const page = paths.find((path) => path.endsWith(pageName(finding)));
   return [
     '',
-    `${chalk[tints[status]](`${statusGlyphs[status]} ${finding.pattern.id} ${statusWords[status]}`)}  ${statusMeanings[status]}`,
+    `${chalk[colors[outcomeOf(status)]](`${statusGlyph(status)} ${finding.pattern.id} ${statusLabel(status)}`)}  ${statusMeaning(status)}`,
     ...finding.flaws
       .filter((flaw) => flaw.status !== 'reproduced')
       .flatMap((flaw) => [
@@ -261,16 +247,15 @@ function coverageLine({ target, marks }: Coverage): string {
   const short = marks.filter(({ runs, wanted }) => runs < wanted);
   const reached = `reached ${marks.length - short.length} of ${plural(marks.length, 'mark')} of ${target}`;
   const missing = short.map(({ name, runs, wanted }) =>
-    runs === 0 ? `never “${name}”` : `“${name}” in ${plural(runs, 'run')} of ${countText(wanted)}`,
+    runs === 0 ? `never “${name}”` : `“${name}” in ${plural(runs, 'run')} of ${formatCount(wanted)}`,
   );
   return [reached, ...missing].join('; ');
 }
 
 function sums(suite: SuiteResult): string {
   const { statuses, runs, operations, faults } = totalsOf(suite);
-  const words = [...statuses].map(([status, count]) => `${count} ${statusWords[status].toLowerCase()}`);
   return [
-    words.join(', '),
+    outcomesText(statuses),
     plural(runs, 'run'),
     plural(operations, 'operation'),
     plural(faults, 'fault'),

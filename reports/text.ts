@@ -6,8 +6,8 @@
  * markup). Control characters are shown as what they are.
  */
 
-import type { FindingStatus } from '../harness/core/model/finding.ts';
-import type { Documentation } from '../harness/core/model/target.ts';
+import { formatCount, formatDuration } from '../harness/core/measure/format.ts';
+import type { Documentation, FailurePattern, Flaw } from '../harness/core/model/target.ts';
 import type { Json, JsonObject, Nanos, Operation, WorldKind } from '../harness/core/model/types.ts';
 import type { CycleStep, Validity } from '../harness/core/model/verdict.ts';
 import { seedText } from '../harness/core/util/random.ts';
@@ -18,66 +18,16 @@ export type VariantName = 'flawed' | 'fixed';
 /** Which run is looked at: a variant's, or the smallest run of the flawed one. */
 export type Shown = VariantName | 'shrunk';
 
-/**
- * A finding's status as it is told: a control, whose flaw is nothing, did not reproduce a failure but held; and somebody's
- * own program, which has no variant, did not regress but broke what its workload promises. What lying clients did was noticed or not.
- */
-export type ToldStatus = FindingStatus | 'skipped' | 'held' | 'broken' | 'noticed' | 'not-noticed';
-
-export const statusWords: Readonly<Record<ToldStatus, string>> = {
-  held: 'held',
-  reproduced: 'reproduced',
-  noticed: 'noticed',
-  'not-noticed': 'NOT NOTICED',
-  'not-reproduced': 'NOT REPRODUCED',
-  regressed: 'REGRESSED',
-  broken: 'BROKEN',
-  unknown: 'unknown',
-  crashed: 'CRASHED',
-  skipped: 'skipped',
-};
-
-export const statusGlyphs: Readonly<Record<ToldStatus, string>> = {
-  held: '✓',
-  reproduced: '✓',
-  noticed: '✓',
-  'not-noticed': '○',
-  'not-reproduced': '○',
-  regressed: '✕',
-  broken: '✕',
-  unknown: '?',
-  crashed: '!',
-  skipped: '–',
-};
-
-/** Nothing for anybody to look into. */
-export const isGood = (status: ToldStatus): boolean => ['held', 'reproduced', 'noticed', 'skipped'].includes(status);
-
-/** What a status means to somebody who has never read the glossary. */
-export const statusMeanings: Readonly<Record<ToldStatus, string>> = {
-  held: 'Passed: no violation was found.',
-  reproduced: 'As it should be: without the prevention the failure shows, with it the failure stays away.',
-  noticed: 'As it should be: this test notices when the system answers so.',
-  'not-noticed': 'A system with such a bug would pass this test: a check is missing, or the load never comes by it.',
-  'not-reproduced': 'The flawed variant passed, or its alert was wrong, so this test cannot detect the flaw yet.',
-  regressed: 'The variant that should be correct broke what it promises.',
-  broken: 'What the workload promises did not hold.',
-  unknown: 'Not enough evidence to convict or to acquit.',
-  crashed: 'The run did not end as a run should.',
-  skipped: 'Nothing was run here.',
-};
+/** False for a control and for a user's own program, which have no buggy variant. */
+export const hasVariants = ({ expect, sabotage }: Flaw, world: WorldKind): boolean =>
+  sabotage !== undefined || (expect.length > 0 && world !== 'process');
 
 export const validityGlyphs: Readonly<Record<Validity, string>> = { valid: '✓', unknown: '?', invalid: '✕' };
 
-/** A span of time, with the digits a person can use: `350 µs`, `12.4 ms`, `1.20 s`, `2 min 5 s`. */
+/** Like `formatDuration`, but in minutes from 2 minutes on: `2 min 5 s`. */
 export function durationText(duration: Nanos): string {
-  if (duration < 0) return `−${durationText(-duration)}`;
-  if (duration < 1_000) return `${Math.round(duration)} ns`;
-  if (duration < 999_500) return `${digits(duration / 1_000)} µs`;
-  if (duration < 999_500_000) return `${digits(duration / 1_000_000)} ms`;
-  if (duration < 119_500_000_000) return `${digits(duration / 1_000_000_000)} s`;
   const seconds = Math.round(duration / 1_000_000_000);
-  return `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
+  return seconds < 120 ? formatDuration(duration) : `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
 }
 
 /**
@@ -92,33 +42,11 @@ export const visible = (text: string): string =>
       (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
     );
 
-/**
- * Checkers speak of processes, and of milliseconds; the pictures beside their words have clients, and seconds. Moments (`at 1547 ms`)
- * become `1.547 s`, as on the axis, and long times are rounded.
- */
-export const asInPictures = (text: string): string =>
-  text
-    .replace(
-      /\b(at|from|around|until) (\d+(?:\.\d+)?) ms\b/g,
-      (_, word: string, time: string) => `${word} ${momentText(Number(time) * 1e6)}`,
-    )
-    .replace(/\b(\d{4,}(?:\.\d+)?|\d+\.\d{3,}) ms\b/g, (_, time: string) => roundText(Number(time) * 1e6))
-    .replace(/\bprocess (\d+)\b/g, 'client $1')
-    .replace(/^Process (\d+)\b/, 'Client $1');
-
-/** `5 s` and not `5.00 s`. */
-const roundText = (duration: Nanos): string => durationText(duration).replace(/\.0+ |(\.\d*?)0+ /, '$1 ');
-
 /** A moment of the run: always in seconds, so that moments can be compared quickly. */
 export const momentText = (at: Nanos): string => `${(at / 1_000_000_000).toFixed(3)} s`;
 
-const digits = (value: number): string => value.toFixed(value < 10 ? 2 : value < 100 ? 1 : 0);
-
-/** Thousands apart by a narrow space: `83 112`. */
-export const countText = (count: number): string => String(count).replace(/\B(?=(\d{3})+$)/g, ' ');
-
 export const plural = (count: number, noun: string, many = `${noun}s`): string =>
-  `${countText(count)} ${count === 1 ? noun : many}`;
+  `${formatCount(count)} ${count === 1 ? noun : many}`;
 
 export function jsonText(value: Json, limit = 60): string {
   const text = plainText(value);
@@ -159,19 +87,6 @@ export function answerText(operation: Pick<Operation, 'action' | 'input' | 'comp
   return plain && operation.input !== null ? 'ok' : visible(`→ ${jsonText(completion.output, limit)}`);
 }
 
-export const wordsOf = (text: string): ReadonlySet<string> => new Set(text.split(/[^\w-]+/));
-
-/** Of an answer that is a long list of rows, those that `about` speaks of most; `undefined` where it speaks of none. */
-export function rowsText({ completion }: Pick<Operation, 'completion'>, about: string): string | undefined {
-  const rows: readonly Json[] = completion.type === 'ok' && Array.isArray(completion.output) ? completion.output : [];
-  const words = wordsOf(about);
-  const scores = rows.map((row) => (Array.isArray(row) ? row.filter((cell) => words.has(plainText(cell))).length : 0));
-  const best = scores.reduce((most, score) => Math.max(most, score), 0);
-  if (best === 0 || rows.length < 4) return undefined;
-  const told = rows.map((row, place) => (scores[place] === best ? plainText(row) : '…'));
-  return `→ ${cut(`[${told.filter((text, place) => text !== '…' || told[place - 1] !== '…').join()}]`, 60)}`;
-}
-
 /** Of an answer that says `outcome: 'ok'` itself, the rest. */
 function withoutOutcome(output: Json): string | undefined {
   if (output === null || typeof output !== 'object' || Array.isArray(output)) return undefined;
@@ -195,28 +110,40 @@ export const cycleLines = (steps: readonly CycleStep[]): string[] =>
         ...steps.map(({ from, to, type, because }) => `  T${from} -${type}-> T${to}: ${visible(because)}`),
       ];
 
-/** The command that shows one run again; what a person pastes. */
-export function replayCommand(run: {
+/** Which test of a pattern to replay. */
+export interface Selection {
   readonly pattern: string;
   readonly flaw?: string;
-  readonly twin: VariantName;
-  readonly seed: number;
-  readonly world: WorldKind;
-  /** Whatever else was changed for the run, quoted for a shell. */
-  readonly flags?: readonly string[];
-  readonly config?: string;
-}): string {
-  // No seed can repeat what a process does: the same is run once more.
-  if (run.world === 'process') {
-    const words = ['npx pitchpole run -w process', ...configFlags(run.config), ...(run.flags ?? [])];
-    return [...words, '--seed', seedText(run.seed)].join(' ');
-  }
-  const words = ['npx pitchpole replay', shellWord(run.pattern), ...configFlags(run.config)];
-  if (run.flaw !== undefined) words.push('--flaw', shellWord(run.flaw));
-  words.push('--variant', run.twin, '--seed', seedText(run.seed));
-  if (run.world !== 'sim') words.push('-w', run.world);
-  if (run.flags !== undefined) words.push(...run.flags);
-  return words.join(' ');
+  readonly variant?: VariantName;
+}
+
+/** Leaves out what `replay` does not need: a control has only one variant, and a pattern's only control needs no name. */
+export function selectionOf({ id, flaws, controls = [] }: FailurePattern, flaw: Flaw, variant: VariantName): Selection {
+  if (flaw.expect.length > 0 || variant !== 'fixed') return { pattern: id, flaw: flaw.name, variant };
+  return flaws.length + controls.length === 1 ? { pattern: id } : { pattern: id, flaw: flaw.name };
+}
+
+export const selectionFlags = ({ flaw, variant }: Selection): string[] => [
+  ...(flaw === undefined ? [] : ['--flaw', shellWord(flaw)]),
+  ...(variant === undefined ? [] : ['--variant', variant]),
+];
+
+/** The command that repeats one run. */
+export function replayCommand(
+  run: Selection & {
+    readonly seed: number;
+    readonly world: WorldKind;
+    /** Other options of the run, quoted for a shell. */
+    readonly flags?: readonly string[];
+    readonly config?: string;
+  },
+): string {
+  const { world, flags = [] } = run;
+  const [config, seed] = [configFlags(run.config), ['--seed', seedText(run.seed)]];
+  // A process is not deterministic, so it can only be run again.
+  if (world === 'process') return ['npx pitchpole run -w process', ...config, ...flags, ...seed].join(' ');
+  const words = ['npx pitchpole replay', shellWord(run.pattern), ...config, ...selectionFlags(run), ...seed];
+  return [...words, ...(world === 'sim' ? [] : ['-w', world]), ...flags].join(' ');
 }
 
 /** `isolate n1`: the nemesis, its options, and whom it hit. */
@@ -228,7 +155,7 @@ export function faultText(fault: {
   if (fault.skipped !== undefined) return `${fault.nemesis} (skipped: ${fault.skipped})`;
   if (fault.what === '') return fault.nemesis;
   const isNamed = fault.what.replaceAll('-', ' ').startsWith(fault.nemesis.replaceAll('-', ' '));
-  return asInPictures(isNamed ? fault.what : `${fault.nemesis} ${fault.what}`);
+  return isNamed ? fault.what : `${fault.nemesis} ${fault.what}`;
 }
 
 /** Which switches differ: what the fixed variant has, and what the flawed one has in its place. */
@@ -245,7 +172,7 @@ export function variantDifferences(
 
 /** Begins with a capital letter, unless the first word is a name with digits (`n1`), and ends with a full stop. */
 export function sentence(text: string): string {
-  const trimmed = abridge(asInPictures(visible(text.trim())));
+  const trimmed = abridge(visible(text.trim()));
   if (trimmed === '') return '';
   const first = /^[a-z]+\b(?![\d_-])/.test(trimmed) ? trimmed.charAt(0).toUpperCase() + trimmed.slice(1) : trimmed;
   return /[.!?…]$/.test(first) ? first : `${first}.`;

@@ -7,6 +7,7 @@
  */
 
 import { Chalk, type ChalkInstance } from 'chalk';
+import { formatCount } from '../../harness/core/measure/format.ts';
 import type { Flaw } from '../../harness/core/model/target.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
@@ -24,7 +25,7 @@ import {
 import { flipMoments, flipPointsOf } from '../../harness/suite/crash/flip-points.ts';
 import { createPool, defaultWorkers, type Pool } from '../../harness/suite/workers/pool.ts';
 import { paceText } from '../../reports/terminal.ts';
-import { countText, plural, replayCommand } from '../../reports/text.ts';
+import { plural, replayCommand, selectionOf } from '../../reports/text.ts';
 import type { Context } from '../context.ts';
 import { type Chosen, findPattern, flawNamed, openProject, type Project } from '../lookup.ts';
 import { flagsOf, overridesOf, settle } from '../options/options.ts';
@@ -162,7 +163,9 @@ const moments = ['before', 'midway', 'after', ...Object.keys(flipMoments)];
 function toldOf({ chosen, flaw, seed, overrides, config }: Plan, { twin, points, tried }: Survival) {
   const replay = ({ fault }: DiskPoint): string =>
     replayCommand({
-      ...{ pattern: chosen.pattern.id, flaw: flaw.name, twin, seed, world: 'sim' },
+      ...selectionOf(chosen.pattern, flaw, twin),
+      seed,
+      world: 'sim',
       ...defined({ config }),
       flags: flagsOf({ ...overrides, weather: [...(overrides.weather ?? []), fault] }),
     });
@@ -208,22 +211,22 @@ function linesOf(told: Told, flipsBits: boolean, chalk: ChalkInstance) {
   const { twin, tried, convicted, unknown, groups, because, replay } = told;
   const amount = amountOf(told, flipsBits);
   const mark = convicted > 0 ? chalk.red('✕') : unknown > 0 || tried === 0 ? chalk.yellow('?') : chalk.green('✓');
-  const verdict = convicted > 0 ? chalk.red(`${countText(convicted)} convict it`) : 'none convicts it';
+  const verdict = convicted > 0 ? chalk.red(`${formatCount(convicted)} convict it`) : 'none convicts it';
   return [
     ` ${mark} ${twin.padEnd(6)}  ${amount}${tried === 0 ? '' : `: ${verdict}`}`,
     ...groups.flatMap((group) => [
-      `   ${chalk.bold(group.operation)}: ${countText(group.convicted)} of ${countText(group.tried)} (${group.moments.join(', ')}): ${group.anomalies.join(', ')}`,
+      `   ${chalk.bold(group.operation)}: ${formatCount(group.convicted)} of ${formatCount(group.tried)} (${group.moments.join(', ')}): ${group.anomalies.join(', ')}`,
       `     ${chalk.dim(group.first.replay)}`,
     ]),
     ...(unknown === 0
       ? []
-      : [`   ${chalk.yellow(`${countText(unknown)} unknown`)}: ${because}`, `     ${chalk.dim(replay)}`]),
+      : [`   ${chalk.yellow(`${formatCount(unknown)} unknown`)}: ${because}`, `     ${chalk.dim(replay)}`]),
   ];
 }
 
 function amountOf({ points, tried }: Told, flipsBits: boolean): string {
   if (points === 0) return 'its nodes never write to their disks';
-  if (flipsBits) return `${plural(points, 'byte')} written, a bit flipped in ${countText(tried)} places`;
+  if (flipsBits) return `${plural(points, 'byte')} written, a bit flipped in ${formatCount(tried)} places`;
   const isAll = tried === points;
-  return `${plural(points, 'crash point')}, ${isAll ? 'all' : `${countText(tried)} of them`} tried${isAll ? '' : ', evenly'}`;
+  return `${plural(points, 'crash point')}, ${isAll ? 'all' : `${formatCount(tried)} of them`} tried${isAll ? '' : ', evenly'}`;
 }

@@ -5,6 +5,7 @@
 
 import { resolve } from 'node:path';
 import { Chalk, type ChalkInstance } from 'chalk';
+import { formatCount } from '../../harness/core/measure/format.ts';
 import type { FlawFinding, RunResult } from '../../harness/core/model/finding.ts';
 import type { StabilityField, StabilityMap } from '../../harness/core/model/stability.ts';
 import type { Flaw } from '../../harness/core/model/target.ts';
@@ -22,7 +23,7 @@ import {
 } from '../../harness/run/run-config.ts';
 import { calm, mapStability, triggerFor, triggerOf } from '../../harness/suite/stability.ts';
 import { createPool, defaultWorkers } from '../../harness/suite/workers/pool.ts';
-import { countText, durationText } from '../../reports/text.ts';
+import { durationText } from '../../reports/text.ts';
 import type { Context } from '../context.ts';
 import { type Chosen, findPattern, flawNamed, openProject, type Project } from '../lookup.ts';
 import { flagsOf, overridesOf, settle } from '../options/options.ts';
@@ -206,6 +207,6 @@ function gridOf(twin: VariantName, { fields, rates, lengths }: StabilityMap, cha
     ...rows
       .map((row, place) => `${`${(lengths[place] ?? 0) / 1e9} s`.padStart(10)}${row.map(cell).join('')}`)
       .toReversed(),
-    `${' '.repeat(10)}${rates.map((rate) => countText(rate).padStart(width)).join('')}  calls a second`,
+    `${' '.repeat(10)}${rates.map((rate) => formatCount(rate).padStart(width)).join('')}  calls a second`,
   ];
 }

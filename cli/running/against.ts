@@ -8,8 +8,8 @@ import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
-import { toldStatus } from '../../reports/model.ts';
-import { statusWords } from '../../reports/text.ts';
+import { displayStatus } from '../../reports/model.ts';
+import { statusLabel } from '../../reports/status.ts';
 import type { Chosen } from '../lookup.ts';
 
 /** @throws HarnessError for targets that run from no image */
@@ -58,7 +58,7 @@ function differenceOf(here: Finding, there: Finding, image: string): string {
 
 function outcomeOf(finding: Finding): string {
   const anomalies = new Set(finding.flaws.flatMap(({ fixed }) => fixed?.anomalies ?? []));
-  const word = statusWords[toldStatus(finding)].toLowerCase();
+  const word = statusLabel(displayStatus(finding));
   return anomalies.size === 0 ? word : `${word} (${[...anomalies].join(', ')})`;
 }
 

@@ -47,10 +47,10 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
   it('shows the verdict, the sentence and the replay command with JavaScript off', async () => {
     const { page } = await open(report, { javaScriptEnabled: false });
     const text = await page.innerText('body');
-    expect(text).toContain('REPRODUCED');
+    expect(text).toContain('PASS (reproduced)');
     expect(text).toContain(plain.pattern.title);
     expect(text).toContain(`npx pitchpole replay ${plain.pattern.id}`);
-    expect(text).toContain(plain.pattern.card.symptoms);
+    expect(text).toContain('Multiple leaders, inconsistent state');
     await page.context().close();
   });
 
@@ -132,7 +132,7 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
     expect(text).toMatch(/Inevitable from .* on/);
     await page.keyboard.press('f');
     expect(await page.evaluate('location.hash')).toContain('/flawed');
-    expect(await page.innerText('.what-happened')).toContain('The flawed run');
+    expect(await page.innerText('.what-happened')).toContain('The buggy run');
     expect(await page.innerText('.what-happened')).not.toContain('Inevitable');
     expect(complaints).toEqual([]);
     await page.context().close();

@@ -52,8 +52,8 @@ it('says and draws how long goodput was down after the trigger was gone', () => 
   const section = page.slice(page.indexOf('<h3>Goodput</h3>'), page.indexOf('Show as table'));
   const texts = (expression: RegExp): unknown => [...section.matchAll(expression)].map(([, text]) => text);
   expect(texts(/<p>(The .*?)<\/p>/g)).toEqual([
-    'The flawed run: the trigger was gone after 8.00 s, and goodput was still down when the load ended, 11.9 s later.',
-    'The fixed run: the trigger was gone after 8.00 s, and goodput was back 900 ms later.',
+    'The buggy run: the trigger was gone after 8 s, and goodput was still down when the load ended, 11.9 s later.',
+    'The fixed run: the trigger was gone after 8 s, and goodput was back 900 ms later.',
   ]);
   expect(texts(/>((?:down for|back after) .*?)<\/text>/g)).toEqual(['down for 11.9 s', 'back after 900 ms']);
 });

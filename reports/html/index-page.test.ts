@@ -28,9 +28,9 @@ it('without marks there is no such section', () => {
 it('of variants that were not run nothing is told, and a program of one’s own has none', () => {
   const finding = fixtureFinding({ status: 'regressed' });
   const flaws = finding.flaws.map(({ flawed: _, ...flaw }) => ({ ...flaw, flawedTried: 0 }));
-  expect(renderIndex(fixtureSuite([finding]))).toContain('stale-read: convicted in run 3; fixed: convicted on 1 seed');
-  expect(renderIndex(fixtureSuite([{ ...finding, flaws }]))).toContain('stale-read: fixed: convicted on 1 seed');
-  expect(renderIndex(fixtureSuite([{ ...finding, flaws, world: 'process' }]))).toContain('stale-read: convicted on 1');
+  expect(renderIndex(fixtureSuite([finding]))).toContain('stale-read: failed in run 3; fixed: failed on 1 seed');
+  expect(renderIndex(fixtureSuite([{ ...finding, flaws }]))).toContain('stale-read: fixed: failed on 1 seed');
+  expect(renderIndex(fixtureSuite([{ ...finding, flaws, world: 'process' }]))).toContain('stale-read: failed on 1');
 });
 
 it('says what is new, still failing and resolved since each pattern was run last, and what the night was worth', () => {

@@ -14,7 +14,7 @@ import type { JudgedClaim } from '../../harness/core/model/claims.ts';
 import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import type { MutationResult } from '../../harness/core/model/mutants.ts';
 import { findingPage } from '../model.ts';
-import { statusGlyphs, statusWords } from '../text.ts';
+import { statusGlyph, statusLabel } from '../status.ts';
 import { assets } from './assets.ts';
 import { pack } from './columnar.ts';
 import { Chain } from './view/chain.ts';
@@ -32,7 +32,7 @@ export function renderFinding(finding: Finding, suite: SuiteResult): string {
     <div id="page"><${Page} page=${page} state=${firstState(page)} actions=${noActions} slots=${{}} /></div>
     <${Foot} page=${page} /></main>` as VNode;
   return document({
-    title: `${statusGlyphs[page.status]} ${page.id} ${statusWords[page.status]}`,
+    title: `${statusGlyph(page.status)} ${page.id} ${statusLabel(page.status)}`,
     kind: 'finding',
     body: render(body),
     data: gzipSync(pack(page)).toString('base64'),
@@ -72,7 +72,7 @@ export function renderIndex(
 
 export const renderClaims = (claims: readonly JudgedClaim[], version: string): string =>
   document({
-    title: 'The claims of the document',
+    title: 'Claims of “Mechanism Specifications”',
     kind: 'index',
     body: render(html`<div id="page"><${ClaimsPage} claims=${claims} version=${version} /></div>` as VNode),
     data: '',

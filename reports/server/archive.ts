@@ -3,7 +3,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SuiteResult } from '../../harness/core/model/finding.ts';
 import { wordsOf } from '../../harness/core/util/errors.ts';
-import { findingSentence, pageName, resultKey, toldStatus, totalsOf } from '../model.ts';
+import { displayStatus, findingSentence, pageName, resultKey, totalsOf } from '../model.ts';
 import { readLive } from './live.ts';
 import type { Overview, StoredRun, Trend, TrendPoint } from './overview.ts';
 
@@ -86,7 +86,7 @@ function summarized(id: string, folder: string, read: ReadSuite): StoredRun {
       results: suite.findings.map((finding) => ({
         pattern: resultKey(finding),
         title: finding.pattern.title,
-        status: toldStatus(finding),
+        status: displayStatus(finding),
         sentence: findingSentence(finding),
         page: pageName(finding),
       })),

@@ -4,7 +4,7 @@
  */
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findingSentence, toldStatus } from '../model.ts';
+import { displayStatus, findingSentence } from '../model.ts';
 import type { Reporter, SuiteProgress } from '../reporter.ts';
 import type { LiveRun } from './overview.ts';
 
@@ -40,7 +40,11 @@ export function createLiveFile(
       },
       finding(finding) {
         running.delete(finding.pattern.id);
-        const told = { pattern: finding.pattern.id, status: toldStatus(finding), sentence: findingSentence(finding) };
+        const told = {
+          pattern: finding.pattern.id,
+          status: displayStatus(finding),
+          sentence: findingSentence(finding),
+        };
         if (live !== undefined) live = { ...live, done: [...live.done, told] };
         save();
       },

@@ -1,14 +1,14 @@
 /** What is known of the runs below a folder: plain data, which the page in the browser asks for again and again. */
 import type { WorldKind } from '../../harness/core/model/types.ts';
 import type { SuiteProgress } from '../reporter.ts';
-import type { ToldStatus } from '../text.ts';
+import type { DisplayStatus } from '../status.ts';
 
 /** A run that goes on. */
 export interface LiveRun {
   readonly process: number;
   readonly world: WorldKind;
   readonly patterns: readonly string[];
-  readonly done: readonly { readonly pattern: string; readonly status: ToldStatus; readonly sentence: string }[];
+  readonly done: readonly { readonly pattern: string; readonly status: DisplayStatus; readonly sentence: string }[];
   readonly running: readonly SuiteProgress[];
 }
 
@@ -16,7 +16,7 @@ export interface PatternResult {
   /** Its id, with the world where that is not the simulator. */
   readonly pattern: string;
   readonly title: string;
-  readonly status: ToldStatus;
+  readonly status: DisplayStatus;
   readonly sentence: string;
   /** The file of its report. */
   readonly page: string;
@@ -33,7 +33,7 @@ export interface RunSummary {
   readonly unknowns: number;
   readonly milliseconds: number;
   readonly interrupted: boolean;
-  readonly statuses: readonly (readonly [status: ToldStatus, count: number])[];
+  readonly statuses: readonly (readonly [status: DisplayStatus, count: number])[];
   /** Its reports were written. */
   readonly hasPage: boolean;
   readonly results: readonly PatternResult[];
@@ -48,7 +48,7 @@ export interface StoredRun<Summary = RunSummary> {
 
 export interface TrendPoint {
   readonly run: string;
-  readonly status: ToldStatus;
+  readonly status: DisplayStatus;
   readonly hasPage: boolean;
 }
 

@@ -1,8 +1,18 @@
 /** The pages of `pitchpole serve`: all runs with what goes on just now, and two runs side by side. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
+import { formatCount } from '../../harness/core/measure/format.ts';
 import { Table } from '../html/view/table.ts';
-import { countText, durationText, isGood, plural, statusGlyphs, statusWords, type ToldStatus } from '../text.ts';
+import {
+  countOutcomes,
+  type DisplayStatus,
+  needsAttention,
+  outcomeGlyphs,
+  statusClass,
+  statusGlyph,
+  statusLabel,
+} from '../status.ts';
+import { durationText, plural } from '../text.ts';
 import {
   type Change,
   changesBetween,
@@ -16,8 +26,8 @@ import {
 /** Results of a pattern that fit side by side. */
 const shownPoints = 20;
 
-const Status = ({ status }: { status: ToldStatus }): VNode =>
-  html`<span class=${`status ${status}`}><span aria-hidden="true">${statusGlyphs[status]}</span> ${statusWords[status]}</span>` as VNode;
+const Status = ({ status }: { status: DisplayStatus }): VNode =>
+  html`<span class=${`status ${statusClass(status)}`}><span aria-hidden="true">${statusGlyph(status)}</span> ${statusLabel(status)}</span>` as VNode;
 
 const reportOf = (run: string, page: string): string => `./runs/${encodeURIComponent(run)}/${encodeURIComponent(page)}`;
 
@@ -37,13 +47,13 @@ export function RunsPage({ overview, lost = false }: { overview: Overview; lost?
 function Live({ run }: { run: Overview['live'][number] }): VNode {
   const { id, world, patterns, done, running } = run;
   const all = running.findLast((progress) => progress.all !== undefined)?.all;
-  const bad = done.filter(({ status }) => !isGood(status));
+  const bad = done.filter(({ status }) => needsAttention(status));
   return html`<section><h2>Running now: ${dateOf(id)}</h2>
     <p><progress aria-label="Patterns finished" max=${patterns.length} value=${done.length}></progress>
-      ${` ${countText(done.length)} of ${plural(patterns.length, 'pattern')} in ${world === 'sim' ? 'the simulator' : world}`}${all === undefined ? '' : `, ${countText(all.done)} of ${plural(all.planned, 'run')}`}</p>
+      ${` ${formatCount(done.length)} of ${plural(patterns.length, 'pattern')} in ${world === 'sim' ? 'the simulator' : world}`}${all === undefined ? '' : `, ${formatCount(all.done)} of ${plural(all.planned, 'run')}`}</p>
     <ul class="plain">${running.map(
       ({ pattern, done: finished, planned, doing }) =>
-        html`<li key=${pattern}><code>${pattern}</code>: ${countText(finished)} of ${plural(planned, 'run')}${doing === undefined ? '' : `, ${doing}`}</li>`,
+        html`<li key=${pattern}><code>${pattern}</code>: ${formatCount(finished)} of ${plural(planned, 'run')}${doing === undefined ? '' : `, ${doing}`}</li>`,
     )}</ul>
     ${bad.length === 0 ? null : html`<ul class="plain">${bad.map(({ pattern, status, sentence }) => html`<li key=${pattern}><${Status} status=${status} /> <code>${pattern}</code>: ${sentence}</li>`)}</ul>`}
   </section>` as VNode;
@@ -59,10 +69,10 @@ function Runs({ runs }: Pick<Overview, 'runs'>): VNode {
         const { statuses, seeds, runs: count, operations, faults, unknowns, milliseconds } = summary;
         const choose = (name: string, chosen: boolean): VNode =>
           html`<td><input type="radio" name=${name} value=${id} defaultChecked=${chosen} aria-label=${`${name}: ${id}`} /></td>` as VNode;
-        const sums = [seeds, count, operations, faults, unknowns].map(countText);
+        const sums = [seeds, count, operations, faults, unknowns].map(formatCount);
         return html`<tr key=${id}>${choose('before', place === 1)}${choose('after', place === 0)}
           <td>${summary.hasPage ? html`<a href=${reportOf(id, 'index.html')}>${dateOf(id)}</a>` : dateOf(id)}<div class="quiet">${summary.command}</div></td>
-          <td>${statuses.map(([status, number]) => html`<div><span class=${`status ${status}`}>${statusGlyphs[status]} ${countText(number)}</span> ${statusWords[status].toLowerCase()}</div>`)}${summary.interrupted ? html`<div class="quiet">interrupted</div>` : null}</td>
+          <td>${countOutcomes(statuses).map(([outcome, number]) => html`<div class=${`status ${outcome.toLowerCase()}`}>${outcomeGlyphs[outcome]} ${formatCount(number)} ${outcome}</div>`)}${summary.interrupted ? html`<div class="quiet">interrupted</div>` : null}</td>
           ${[...sums, durationText(milliseconds * 1e6)].map((text) => html`<td class="number">${text}</td>`)}</tr>`;
       })}<//>
       ${runs.length < 2 ? null : html`<button>Compare the two chosen runs</button>`}
@@ -70,7 +80,7 @@ function Runs({ runs }: Pick<Overview, 'runs'>): VNode {
 }
 
 function Trends({ trends }: Pick<Overview, 'trends'>): VNode {
-  const isFailing = ({ points }: Trend): boolean => points.slice(-1).some(({ status }) => !isGood(status));
+  const isFailing = ({ points }: Trend): boolean => points.slice(-1).some(({ status }) => needsAttention(status));
   return html`<section><h2>Trends</h2>
     <p class="quiet">What each pattern came to in its last ${shownPoints} runs, the newest on the right.</p>
     <${Table} label="Trends by pattern" heads=${['pattern', 'results', 'now']}>${trends
@@ -85,25 +95,25 @@ function Trends({ trends }: Pick<Overview, 'trends'>): VNode {
 function pointsOf({ page, points }: Trend): VNode[] {
   const shown = points.slice(-shownPoints);
   return shown.map(({ run, status, hasPage }, place) => {
-    const words = `${dateOf(run)}: ${statusWords[status].toLowerCase()}`;
-    const mark = html`<span aria-hidden="true">${statusGlyphs[status]}</span><span class="sr">${words} </span>`;
-    const about = { key: run, class: `status ${status}`, title: words };
-    return hasPage && (place === shown.length - 1 || !isGood(status))
+    const words = `${dateOf(run)}: ${statusLabel(status)}`;
+    const mark = html`<span aria-hidden="true">${statusGlyph(status)}</span><span class="sr">${words} </span>`;
+    const about = { key: run, class: `status ${statusClass(status)}`, title: words };
+    return hasPage && (place === shown.length - 1 || needsAttention(status))
       ? (html`<a ...${about} href=${reportOf(run, page)}>${mark}</a>` as VNode)
       : (html`<span ...${about}>${mark}</span>` as VNode);
   });
 }
 
-/** `regressed since 2026-12-20 02:00 (3 runs); before that reproduced` */
+/** `FAIL (regressed) since 2026-12-20 02:00 (3 runs); before that PASS (reproduced)` */
 function sinceText({ points }: Trend): string {
   const now = points.at(-1)?.status ?? 'skipped';
-  const words = statusWords[now].toLowerCase();
+  const words = statusLabel(now);
   const before = points.findLastIndex(({ status }) => status !== now);
   const [last, first] = [points[before], points[before + 1]];
   if (first === undefined || last === undefined)
     return points.length === 1 ? words : `${words} in all ${points.length} runs`;
   const runs = plural(points.length - before - 1, 'run');
-  return `${words} since ${dateOf(first.run)} (${runs}); before that ${statusWords[last.status].toLowerCase()}`;
+  return `${words} since ${dateOf(first.run)} (${runs}); before that ${statusLabel(last.status)}`;
 }
 
 export function ComparePage({ before, after }: { before: Compared; after: Compared }): VNode {
@@ -113,11 +123,11 @@ export function ComparePage({ before, after }: { before: Compared; after: Compar
     ['command', ({ command }) => command],
     ['pitchpole', ({ version }) => version],
     ['world', ({ world }) => world],
-    ['seeds', ({ seeds }) => countText(seeds)],
-    ['runs', ({ runs }) => countText(runs)],
-    ['operations', ({ operations }) => countText(operations)],
-    ['faults', ({ faults }) => countText(faults)],
-    ['unknown', ({ unknowns }) => countText(unknowns)],
+    ['seeds', ({ seeds }) => formatCount(seeds)],
+    ['runs', ({ runs }) => formatCount(runs)],
+    ['operations', ({ operations }) => formatCount(operations)],
+    ['faults', ({ faults }) => formatCount(faults)],
+    ['unknown', ({ unknowns }) => formatCount(unknowns)],
     ['took', ({ milliseconds }) => durationText(milliseconds * 1e6)],
   ];
   const sides = [before, after];
@@ -131,7 +141,7 @@ export function ComparePage({ before, after }: { before: Compared; after: Compar
     )}<//>` as VNode;
   return html`<main class="live index">
     <header class="verdict"><p class="crumb"><a href="./">All runs</a></p><h1>Two runs side by side</h1>
-      <p class="sentence">${different.length === 0 ? 'Every pattern came to the same in both runs.' : `${plural(different.length, 'pattern')} of ${countText(changes.length)} came to something else.`}</p></header>
+      <p class="sentence">${different.length === 0 ? 'Every pattern came to the same in both runs.' : `${plural(different.length, 'pattern')} of ${formatCount(changes.length)} came to something else.`}</p></header>
     ${different.length === 0 ? null : html`<section><h2>What differs</h2>${table('What differs', different)}</section>`}
     <section><h2>The runs</h2><${Table} label="The runs" heads=${heads}>
       <tr><th scope="row">report</th>${sides.map((side) => html`<td>${name(side)}</td>`)}</tr>

@@ -65,7 +65,7 @@ it('tells past runs, the newest first, and since when a pattern fails', async ()
     '2026-12-20 02:00',
     '2026-12-19 02:00',
   ]);
-  expect(text).toContain('regressed since 2026-12-20 02:00 (2 runs); before that reproduced');
+  expect(text).toContain('FAIL (regressed) since 2026-12-20 02:00 (2 runs); before that PASS (reproduced)');
 });
 
 it('links the report of a run as soon as it is written, which is after the result', async () => {
@@ -153,7 +153,7 @@ describe.skipIf(lacksChromium('the server of runs'))('in a browser', { timeout: 
     await page.waitForURL(/compare/);
     expect(await page.innerText('.sentence')).toContain('1 pattern of 1');
     expect(await violationsIn(page)).toEqual([]);
-    await page.getByRole('link', { name: 'REGRESSED' }).first().click();
+    await page.getByRole('link', { name: 'FAIL (regressed)' }).first().click();
     await page.waitForSelector('main.live .replay');
     expect(await page.evaluate('window.pwned')).toBeUndefined();
     expect(complaints).toEqual([]);

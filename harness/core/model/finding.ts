@@ -11,6 +11,12 @@ import { together, type Validity, type Verdict, worst } from './verdict.ts';
 
 export type FindingStatus = 'reproduced' | 'not-reproduced' | 'regressed' | 'unknown' | 'crashed';
 
+/** Identifies a run of a flaw. */
+export interface RunId {
+  readonly variant: 'flawed' | 'fixed';
+  readonly seed: number;
+}
+
 /** One run, judged. */
 export interface RunResult {
   readonly seed: number;
@@ -141,6 +147,8 @@ export interface FlawFinding {
   readonly status: FindingStatus;
   /** One sentence: why this status. */
   readonly because: string;
+  /** The run that `because` refers to, if there is one. The printed replay command repeats it. */
+  readonly decisiveRun?: RunId;
   /** The first flawed run that was convicted, else the last tried. */
   readonly flawed?: RunResult;
   /** The script of `flawed`, as small as it could be made. Simulator only. */

@@ -199,6 +199,8 @@ export interface FailurePattern {
   readonly id: string;
   readonly title: string;
   readonly card: DocumentCard;
+  /** Where the pattern comes from: a paper, an incident report, a URL. Default: the card's `section`. */
+  readonly source?: string;
   readonly worlds: readonly WorldKind[];
   readonly flaws: readonly Flaw[];
   readonly resolution?: Resolution;

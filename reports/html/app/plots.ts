@@ -6,10 +6,11 @@ import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
+import { formatCount } from '../../../harness/core/measure/format.ts';
 import { binsOf, metricsOf, type Outcome } from '../../../harness/core/measure/series.ts';
 import type { History, Nanos } from '../../../harness/core/model/types.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
-import { countText, durationText, faultText } from '../../text.ts';
+import { durationText, faultText } from '../../text.ts';
 
 const token = (name: string): string => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
 
@@ -97,7 +98,7 @@ function latencyLabel(outcomes: readonly Outcome[]): string {
   );
   const every = everyDot(outcomes.length);
   const which = every > 1 ? `one in ${every}` : 'each';
-  return `Latency of ${which} of ${countText(outcomes.length)} operations, by when it was called (logarithmic); the slowest answer took ${durationText(slowest)}.`;
+  return `Latency of ${which} of ${formatCount(outcomes.length)} operations, by when it was called (logarithmic); the slowest answer took ${durationText(slowest)}.`;
 }
 
 const second = 1_000_000_000;
@@ -176,7 +177,7 @@ function ratePlot(outcomes: readonly Outcome[], history: History, element: HTMLE
     {
       ...options,
       scales: { ...options.scales, y: { range: (_plot, _min, max) => [0, Math.max(1, max * 1.15)] } },
-      axes: axes((value) => `${countText(value)}/s`),
+      axes: axes((value) => `${formatCount(value)}/s`),
       series: [
         {},
         { stroke: token('--ok'), width: 2, points: { show: false } },
@@ -259,7 +260,7 @@ function metricPlot(
   return new uPlot(
     {
       ...base(history, width, 170),
-      axes: axes((value) => countText(value)),
+      axes: axes((value) => formatCount(value)),
       series: [
         {},
         ...[...nodes.keys()].map((_, place) => ({

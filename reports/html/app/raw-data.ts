@@ -2,9 +2,10 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
+import { formatCount } from '../../../harness/core/measure/format.ts';
 import type { Operation } from '../../../harness/core/model/types.ts';
 import type { RunPage } from '../../run-page.ts';
-import { answerText, countText, requestText } from '../../text.ts';
+import { answerText, requestText } from '../../text.ts';
 import { operationCells, operationHeads, Table } from '../view/table.ts';
 
 const perPage = 100;
@@ -27,7 +28,7 @@ export function RawData({ run, select }: { run: RunPage; select: (index: number)
     }} /></label>
       <button disabled=${first === 0} onClick=${() => setFirst(Math.max(0, first - perPage))}>earlier</button>
       <button disabled=${first + perPage >= matching.length} onClick=${() => setFirst(first + perPage)}>later</button>
-      <span class="quiet" role="status"> showing ${countText(shown.length === 0 ? 0 : first + 1)}–${countText(first + shown.length)} of ${countText(matching.length)}${run.totals.operations > operations.length ? ` (the page holds ${countText(operations.length)} of ${countText(run.totals.operations)})` : ''}</span></p>
+      <span class="quiet" role="status"> showing ${formatCount(shown.length === 0 ? 0 : first + 1)}–${formatCount(first + shown.length)} of ${formatCount(matching.length)}${run.totals.operations > operations.length ? ` (the page holds ${formatCount(operations.length)} of ${formatCount(run.totals.operations)})` : ''}</span></p>
     <${Table} label="Operations" heads=${operationHeads}>${shown.map(
       (operation) => html`<tr key=${operation.index}>
         <td><button class="link" onClick=${() => select(operation.index)}>${operation.index}</button></td>${operationCells(operation)}</tr>`,

@@ -5,10 +5,10 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { formatCount } from '../../../harness/core/measure/format.ts';
 import type { Operation } from '../../../harness/core/model/types.ts';
 import type { RunPage } from '../../run-page.ts';
 import { nodeLanes, timeAxis } from '../../summary.ts';
-import { countText } from '../../text.ts';
 import { band, bandLabels, hatch, laneLabelWidth, momentLine, nodeLane, shorten, timeScale } from '../view/picture.ts';
 import { momentsOf, wrongOperations } from '../view/summary.ts';
 
@@ -65,7 +65,7 @@ export function Timeline(props: {
   const hit = history.faults.filter(({ skipped }) => skipped === undefined);
   const shown = history.operations.length;
   return html`<div class="timeline">
-    <p class="quiet">showing ${countText(shown)} of ${countText(run.totals.operations)} operations${shown < run.totals.operations ? ', those around the evidence' : ''}, true to time${' '}
+    <p class="quiet">showing ${formatCount(shown)} of ${formatCount(run.totals.operations)} operations${shown < run.totals.operations ? ', those around the evidence' : ''}, true to time${' '}
       <button onClick=${() => zoomTo(Math.max(1, zoom / 2))} disabled=${zoom === 1} aria-label="zoom out">−</button>
       <button onClick=${() => zoomTo(Math.min(256, zoom * 2))} disabled=${zoom >= 256} aria-label="zoom in">+</button> ×${zoom}</p>
     <div class="lanes"><svg class="lane-names" width=${laneLabelWidth} height=${bottom + 24} aria-hidden="true">

@@ -1,6 +1,4 @@
-/**
- * The pattern's card: what the document says of it, word for word, and beside its figures what this run measured.
- */
+/** The description of a pattern, and what this run measured next to the figures of the pattern's source. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { Recovery } from '../../../harness/core/measure/series.ts';
@@ -10,35 +8,39 @@ import { durationText, faultText, momentText } from '../../text.ts';
 import { Table } from './table.ts';
 
 export function PatternCard({ page, flaw }: { page: FindingPage; flaw: FlawPage | undefined }): VNode {
-  const { card } = page;
+  const { card, source } = page;
   const rows: readonly (readonly [string, string | undefined])[] = [
-    ['Symptoms', card.symptoms],
-    ['Causes', card.causes],
-    ['Detection', card.detection],
-    ['Prevention', card.prevention],
-    ['Resolution', card.resolution],
+    ['Symptoms', card?.symptoms],
+    ['Causes', card?.causes],
+    ['Detection', card?.detection],
+    ['Prevention', card?.prevention],
+    ['Resolution', card?.resolution],
   ];
   return html`<section class="card">
-    <h2>Why, and how to prevent it</h2>
-    <p class="quiet">Quoted from the document, ${card.section}.</p>
-    <dl class="quotes">${rows.flatMap(([name, text]) => (text === undefined ? [] : [html`<div><dt>${name}</dt><dd>${text}</dd></div>`]))}</dl>
+    <h2>About this test</h2>
+    ${source === undefined ? null : html`<p class="quiet">Source: ${source}</p>`}
+    ${card === undefined ? null : html`<dl class="quotes">${rows.flatMap(([name, text]) => (text === undefined ? [] : [html`<div><dt>${name}</dt><dd>${text}</dd></div>`]))}</dl>`}
     ${flaw === undefined ? null : html`<${Measured} page=${page} flaw=${flaw} />`}
   </section>` as VNode;
 }
 
+const cited = (figure: string | undefined): string => (figure === undefined ? '' : ` (source: ${figure})`);
+
 function Measured({ page, flaw }: { page: FindingPage; flaw: FlawPage }): VNode {
   const { card } = page;
+  const runs = [flaw.flawed, flaw.fixed].filter((run) => run !== undefined);
+  const recoveries = runs.map((run) => `${runs.length > 1 ? `${run.name}: ` : ''}${recovery(run)}`);
   return html`<div>
     <h3>Measured${page.flaws.length > 1 ? ` with ${flaw.name}` : ''}</h3>
     <dl class="quotes">
-      <div><dt>${flaw.switches.length === 0 ? 'What was tried' : 'Missing prevention'}</dt><dd>${flaw.about}${flaw.switches.length === 0 ? null : html` <code>${flaw.switches.map(({ name, fixed, flawed }) => `${name}: ${flawed} → ${fixed}`).join(', ')}</code>`}</dd></div>
+      <div><dt>${flaw.switches.length === 0 ? 'Scenario' : 'Missing safeguard'}</dt><dd>${flaw.about}${flaw.switches.length === 0 ? null : html` <code>${flaw.switches.map(({ name, fixed, flawed }) => `${name}: ${flawed} → ${fixed}`).join(', ')}</code>`}</dd></div>
       ${flaw.documentation === undefined ? null : html`<div><dt>Documentation</dt><dd>${flaw.documentation}</dd></div>`}
-      <div><dt>Why this status</dt><dd>${flaw.because}</dd></div>
+      <div><dt>Result</dt><dd>${flaw.because}</dd></div>
       ${flaw.signal === undefined ? null : html`<div><dt>Signal</dt><dd><${SignalLine} flaw=${flaw} /></dd></div>`}
       ${flaw.resolution === undefined ? null : html`<div><dt>Resolution tried</dt><dd>“${flaw.resolution.quote}”: ${flaw.resolution.outcome}.${flaw.resolution.file === undefined ? null : html` <a href=${`./${encodeURI(flaw.resolution.file)}`}>history</a>`}</dd></div>`}
-      ${flaw.claims.map(({ quote, status, measured }) => html`<div><dt>Claim ${status === 'unknown' ? 'not judged' : status}</dt><dd>“${quote}”${measured === undefined ? '' : `: ${measured}`}</dd></div>`)}
-      <div><dt>Detection time</dt><dd>${detection(flaw.flawed)}; the document: ${card.detectionTime ?? 'no figure'}</dd></div>
-      <div><dt>Recovery time</dt><dd>${[flaw.flawed, flaw.fixed].flatMap((run) => (run === undefined ? [] : recovery(run))).join(', ')}; the document: ${card.recoveryTime ?? 'no figure'}</dd></div>
+      ${flaw.claims.map(({ quote, status, measured }) => html`<div><dt>Claim ${status === 'unknown' ? 'inconclusive' : status}</dt><dd>“${quote}”${measured === undefined ? '' : `: ${measured}`}</dd></div>`)}
+      ${flaw.signal === undefined || flaw.flawed === undefined ? null : html`<div><dt>Detection time</dt><dd>${detection(flaw.flawed)}${cited(card?.detectionTime)}</dd></div>`}
+      ${runs.length === 0 ? null : html`<div><dt>Recovery time</dt><dd>${recoveries.join(', ')}${cited(card?.recoveryTime)}</dd></div>`}
     </dl>
   </div>` as VNode;
 }
@@ -64,14 +66,13 @@ function detection(run: RunPage | undefined): string {
 }
 
 function recovery(run: RunPage): string {
-  const { twin } = run;
   const recoveries = recoveriesIn(run);
   const times = recoveries.flatMap(({ afterHeal }) => afterHeal ?? []);
-  if (times.length === 0) return `${twin}: none to measure`;
+  if (times.length === 0) return 'nothing to measure';
   const slowest = Math.max(...times);
   return times.length === 1
-    ? `${twin}: ${durationText(slowest)} after the heal`
-    : `${twin}: at most ${durationText(slowest)} after ${times.length} heals`;
+    ? `${durationText(slowest)} after the heal`
+    : `at most ${durationText(slowest)} after ${times.length} heals`;
 }
 
 /** Fault by fault, what clients saw. */

@@ -1,4 +1,4 @@
-/** The document with its evidence: what was refuted first, and then every claim in the document's order. */
+/** The claims with their evidence: the refuted ones first, then all of them in their original order. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { claimStatuses, type JudgedClaim } from '../../../harness/core/model/claims.ts';
@@ -11,7 +11,7 @@ export function ClaimsPage({ claims, version }: { claims: readonly JudgedClaim[]
   const refuted = claims.filter(({ status }) => status === 'refuted');
   const chapters = [...new Set(claims.map(({ chapter }) => chapter))];
   return html`<main class="still index claims">
-    <header class="verdict held"><p class="crumb">pitchpole ${version}</p>
+    <header class="verdict pass"><p class="crumb">pitchpole ${version}</p>
       <h1><span class="name">“Mechanism Specifications”: its claims, with their evidence</span></h1>
       <p class="sentence">${tallyText(claims)}.</p>
       <p class="meaning">The list of claims, their wording and their kinds are model-labelled, and so is which experiment speaks to which claim.</p>
@@ -34,7 +34,7 @@ export function ClaimsPage({ claims, version }: { claims: readonly JudgedClaim[]
 
 const readings = [
   'Core claims are the failure patterns, detections, preventions, resolutions, guarantees and formulas, and the tables of recovery times, scaling limits, performance and selection. Each has a measurement or a reason.',
-  'Experiments run our own implementations of the mechanisms, and not the products that the document names. Unless a row says “on containers” they run in the simulator, on three seeds that have to agree; what work costs there is a setting.',
+  'Experiments run our own implementations of the mechanisms, and not the products that the claims name. Unless a row says “on containers” they run in the simulator, on three seeds that have to agree; what work costs there is a setting.',
   'A guarantee is confirmed where it held in those runs. That is no proof.',
   'A claim that says what to watch is confirmed where that quantity tells a failing run from a sound one.',
   'A recommended choice is confirmed where it does what it is chosen for. Whether it is the best one is not measured.',

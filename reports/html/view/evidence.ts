@@ -5,11 +5,13 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { formatCount } from '../../../harness/core/measure/format.ts';
+import { percentile } from '../../../harness/core/measure/latency.ts';
 import { binsOf } from '../../../harness/core/measure/series.ts';
 import { assembledNote } from '../../../harness/core/model/types.ts';
 import type { FlawPage } from '../../model.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
-import { countText, durationText, momentText, plural, validityGlyphs } from '../../text.ts';
+import { durationText, momentText, plural, validityGlyphs } from '../../text.ts';
 import { RecoveryTable } from './card.ts';
 import type { ViewProps } from './state.ts';
 import { Table } from './table.ts';
@@ -23,7 +25,7 @@ export function EvidenceSections(props: ViewProps & { flaw: FlawPage; several: b
   const of = several ? html`<span class="of"> ${flaw.name}</span>` : null;
   const rates = useMemo(() => run && html`<${RateSentence} run=${run} />`, [run]);
   return html`<div>
-    <section><h2>${runs.length > 1 ? 'Flawed and fixed, side by side' : 'The whole run'}${of}</h2><${VariantTable} flaw=${flaw} width=${state.width} /></section>
+    <section><h2>${runs.length > 1 ? 'Both runs side by side' : 'The whole run'}${of}</h2><${VariantTable} flaw=${flaw} width=${state.width} /></section>
     ${
       run?.history === undefined
         ? null
@@ -47,17 +49,12 @@ export function EvidenceSections(props: ViewProps & { flaw: FlawPage; several: b
 function RateSentence({ run }: { run: RunPage }): VNode {
   const outcomes = outcomesOf(run);
   const count = (type: string): number => outcomes.filter(({ completion }) => completion.type === type).length;
-  const times = Float64Array.from(
-    outcomes
-      .filter(({ completion, returnedAt }) => completion.type === 'ok' && returnedAt !== undefined)
-      .map(({ calledAt, returnedAt }) => (returnedAt ?? calledAt) - calledAt),
-  ).sort();
-  const at = (share: number): string =>
-    durationText(times[Math.min(times.length - 1, Math.floor(times.length * share))] ?? 0);
-  return html`<p>${`The ${run.name}: ${plural(outcomes.length, 'operation')} in ${durationText(run.history?.endedAt ?? 0)}: ${countText(count('ok'))} ok, ${countText(count('fail'))} failed, ${countText(count('info'))} unknown.${
-    times.length === 0
-      ? ''
-      : ` Half of the successes took less than ${at(0.5)}, one in a hundred more than ${at(0.99)}.`
+  const latencies = outcomes
+    .filter(({ completion, returnedAt }) => completion.type === 'ok' && returnedAt !== undefined)
+    .map(({ calledAt, returnedAt = calledAt }) => returnedAt - calledAt);
+  const at = (share: number): string => durationText(percentile(latencies, share) ?? 0);
+  return html`<p>${`The ${run.name}: ${plural(outcomes.length, 'operation')} in ${durationText(run.history?.endedAt ?? 0)}: ${formatCount(count('ok'))} ok, ${formatCount(count('fail'))} failed, ${formatCount(count('info'))} unknown.${
+    latencies.length === 0 ? '' : ` Latency of successful operations: median ${at(0.5)}, p99 ${at(0.99)}.`
   }`}</p>` as VNode;
 }
 
@@ -98,7 +95,7 @@ function Raw({ run, page, actions }: ViewProps & { run: RunPage }): VNode {
   return html`<p><b>${run.name}</b>, seed <code>${run.seed}</code>:
     ${run.file === undefined ? ' the history was not stored; ' : html` <a href=${`./${encodeURI(run.file)}`}>stored history</a>, `}
     <button class="needs-js" onClick=${() => actions.download(run, page)} disabled=${run.history === undefined}>download JSONL</button>
-    ${` showing ${countText(shown)} of ${plural(run.totals.operations, 'operation')}`}${run.totals.messages > 0 ? `, ${plural(run.totals.messages, 'message')} in the stored file only` : ''}.
+    ${` showing ${formatCount(shown)} of ${plural(run.totals.operations, 'operation')}`}${run.totals.messages > 0 ? `, ${plural(run.totals.messages, 'message')} in the stored file only` : ''}.
     ${run.hash === undefined ? null : html` Hash <code>${run.hash}</code>.`}
     ${Object.entries(run.logs ?? {}).map(([node, file]) => html`<a href=${`./${encodeURI(file)}`}>log of ${node}</a> `)}
     <br /><code>${run.replay}</code></p>` as VNode;

@@ -5,15 +5,15 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { Cell, FindingPage, FlawPage } from '../../model.ts';
-import { statusGlyphs, statusMeanings, statusWords } from '../../text.ts';
+import { statusClass, statusGlyph, statusLabel, statusMeaning } from '../../status.ts';
 
 export function Head({ page }: { page: FindingPage }): VNode {
-  return html`<header class=${`verdict ${page.status}`}>
+  return html`<header class=${`verdict ${statusClass(page.status)}`}>
     <p class="crumb"><a href=${`./${page.index}`}>All patterns of this run</a></p>
-    <h1><span class="word"><span aria-hidden="true">${statusGlyphs[page.status]}</span> ${statusWords[page.status].toUpperCase()}</span>
+    <h1><span class="word"><span aria-hidden="true">${statusGlyph(page.status)}</span> ${statusLabel(page.status)}</span>
       <span class="name">${page.title}</span> <span class="id">${page.id}</span></h1>
     <p class="sentence">${page.sentence}</p>
-    <p class="meaning">${statusMeanings[page.status]}</p>
+    <p class="meaning">${statusMeaning(page.status)}</p>
     ${
       page.replay === undefined
         ? null

@@ -5,12 +5,13 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { formatCount } from '../../../harness/core/measure/format.ts';
 import type { Outcome } from '../../../harness/core/measure/series.ts';
 import type { Fault, History, Nanos } from '../../../harness/core/model/types.ts';
 import type { FlawPage } from '../../model.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
 import { type Axis, timeAxis } from '../../summary.ts';
-import { countText, durationText, momentText } from '../../text.ts';
+import { durationText, momentText } from '../../text.ts';
 import { band, bandLabels, characterWidth, frame, hatch, laneLabelWidth, momentLine, timeScale } from './picture.ts';
 import { Table } from './table.ts';
 
@@ -81,7 +82,7 @@ export function Goodput({ flaw, place, width }: { flaw: FlawPage; place: number;
   const pattern = `goodput-hatch-${place}`;
   const names = rows.map(
     ({ run }, row) => html`<text x="0" y=${row * rowHeight + 18} class="strong">${run.name}</text>
-      <text x="0" y=${(row + 1) * rowHeight - barsHeight + 4} class="quiet">${countText((peak * 1e9) / step)}/s</text>
+      <text x="0" y=${(row + 1) * rowHeight - barsHeight + 4} class="quiet">${formatCount((peak * 1e9) / step)}/s</text>
       <text x="0" y=${(row + 1) * rowHeight - 12} class="quiet">0</text>`,
   );
   const picture = html`${hatch(pattern)}${rows.map((row, index) => plot(row, index * rowHeight, axis, peak, pattern))}${timeScale(axis, bottom)}`;

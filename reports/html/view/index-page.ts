@@ -5,6 +5,7 @@
 
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
+import { formatCount } from '../../../harness/core/measure/format.ts';
 import type {
   Coverage,
   Finding,
@@ -14,17 +15,27 @@ import type {
 } from '../../../harness/core/model/finding.ts';
 import type { MutationResult } from '../../../harness/core/model/mutants.ts';
 import { seedText } from '../../../harness/core/util/random.ts';
-import { findingReplay, findingSentence, pageName, resultKey, statusOf, toldStatus, totalsOf } from '../../model.ts';
+import {
+  displayStatus,
+  findingReplay,
+  findingSentence,
+  flawStatus,
+  pageName,
+  resultKey,
+  statusOf,
+  totalsOf,
+} from '../../model.ts';
 import { mutantsPageName, scoreWords } from '../../mutants.ts';
 import {
-  countText,
-  durationText,
-  plural,
-  statusGlyphs,
-  statusMeanings,
-  statusWords,
-  type ToldStatus,
-} from '../../text.ts';
+  displayStatuses,
+  needsAttention,
+  outcomesText,
+  statusClass,
+  statusGlyph,
+  statusLabel,
+  statusMeaning,
+} from '../../status.ts';
+import { durationText, hasVariants, plural } from '../../text.ts';
 
 type Status = FindingStatus | 'skipped';
 
@@ -45,19 +56,6 @@ function changeOf(finding: Finding, previous: PreviousStatuses | undefined): Cha
   return isFailing(before) && now === 'reproduced' ? 'resolved' : undefined;
 }
 
-const order: readonly ToldStatus[] = [
-  'crashed',
-  'regressed',
-  'broken',
-  'not-reproduced',
-  'not-noticed',
-  'unknown',
-  'reproduced',
-  'noticed',
-  'held',
-  'skipped',
-];
-
 export function IndexPage({
   suite,
   previous,
@@ -68,21 +66,18 @@ export function IndexPage({
   mutations: readonly MutationResult[];
 }): VNode {
   const totals = totalsOf(suite);
-  const present = order.filter((status) => totals.statuses.has(status));
+  const present = displayStatuses.filter((status) => totals.statuses.has(status));
   const worst = present[0] ?? 'skipped';
   const mechanisms = [...new Set(suite.findings.map(mechanismOf))];
-  const words = present.map(
-    (status) => `${countText(totals.statuses.get(status) ?? 0)} ${statusWords[status].toLowerCase()}`,
-  );
   return html`<main class="still index">
-    <header class=${`verdict ${worst}`}>
+    <header class=${`verdict ${statusClass(worst)}`}>
       <p class="crumb">pitchpole ${suite.version}, run ${suite.id}</p>
-      <h1><span class="word"><span aria-hidden="true">${statusGlyphs[worst]}</span> ${words.join(', ') || 'nothing was run'}</span></h1>
+      <h1><span class="word"><span aria-hidden="true">${statusGlyph(worst)}</span> ${outcomesText(totals.statuses) || 'nothing was run'}</span></h1>
       ${suite.interrupted ? html`<p class="sentence">Interrupted: these are the results so far.</p>` : null}
       ${previous === undefined ? null : html`<${Changes} suite=${suite} previous=${previous} />`}
       <dl class="facts">${worthOf(suite).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
     </header>
-    <p class="filter needs-js"><label>Filter <input type="search" id="filter" placeholder="consensus, regressed …" /></label> <span id="filter-count" role="status"></span></p>
+    <p class="filter needs-js"><label>Filter <input type="search" id="filter" placeholder="name, fail …" /></label> <span id="filter-count" role="status"></span></p>
     ${mechanisms.map(
       (mechanism) => html`<section class="mechanism"><h2>${mechanism}</h2><ul class="tiles">
       ${suite.findings.filter((finding) => mechanismOf(finding) === mechanism).map((finding) => tile(finding, previous))}</ul></section>`,
@@ -96,7 +91,7 @@ export function IndexPage({
               html`<div><dt><a href=${`./${mutantsPageName(result)}`}>${result.target}</a></dt><dd>${scoreWords(result)}</dd></div>`,
           )}</dl></section>`
     }
-    <section><h2>What the words mean</h2><dl class="facts wide">${present.map((status) => html`<div><dt>${statusGlyphs[status]} ${statusWords[status]}</dt><dd>${statusMeanings[status]}</dd></div>`)}</dl></section>
+    <section><h2>What the words mean</h2><dl class="facts wide">${present.map((status) => html`<div><dt>${statusGlyph(status)} ${statusLabel(status)}</dt><dd>${statusMeaning(status)}</dd></div>`)}</dl></section>
     <section><h2>Environment</h2><dl class="facts wide">${Object.entries(suite.environment).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl></section>
   </main>` as VNode;
 }
@@ -118,15 +113,15 @@ function worthOf(suite: SuiteResult): (readonly [name: string, value: string])[]
   const marks = (suite.coverage ?? []).flatMap((coverage) => coverage.marks);
   const never = marks.filter((mark) => mark.runs === 0).length;
   return [
-    ['patterns', `${countText(suite.findings.length)} in ${suite.world === 'sim' ? 'the simulator' : suite.world}`],
-    ['seeds', `${countText(suite.seeds)} from ${seedText(suite.baseSeed)} on`],
-    ['runs', countText(runs)],
-    ['operations', countText(operations)],
-    ['faults injected', faults === 0 ? 'none: nothing was tested under faults' : countText(faults)],
-    ['runs that could not be judged', countText(unknowns)],
+    ['patterns', `${formatCount(suite.findings.length)} in ${suite.world === 'sim' ? 'the simulator' : suite.world}`],
+    ['seeds', `${formatCount(suite.seeds)} from ${seedText(suite.baseSeed)} on`],
+    ['runs', formatCount(runs)],
+    ['operations', formatCount(operations)],
+    ['faults injected', faults === 0 ? 'none: nothing was tested under faults' : formatCount(faults)],
+    ['inconclusive runs', formatCount(unknowns)],
     ...(marks.length === 0
       ? []
-      : [['marked places never reached', `${countText(never)} of ${countText(marks.length)}`] as const]),
+      : [['marked places never reached', `${formatCount(never)} of ${formatCount(marks.length)}`] as const]),
     ['took', durationText(suite.milliseconds * 1e6)],
   ];
 }
@@ -135,7 +130,7 @@ function worthOf(suite: SuiteResult): (readonly [name: string, value: string])[]
 function coverageSection({ target, marks }: Coverage): VNode {
   const rows = marks.toSorted((a, b) => a.runs / a.wanted - b.runs / b.wanted);
   const seen = ({ runs, wanted }: Coverage['marks'][number]): string =>
-    runs === 0 ? 'never' : `${plural(runs, 'run')}${runs < wanted ? ` of ${countText(wanted)} wanted` : ''}`;
+    runs === 0 ? 'never' : `${plural(runs, 'run')}${runs < wanted ? ` of ${formatCount(wanted)} wanted` : ''}`;
   return html`<section><h2>Which code paths of ${target} were reached?</h2><dl class="facts wide">${rows.map(
     (mark) => html`<div><dt>${mark.name}</dt><dd>${seen(mark)}</dd></div>`,
   )}</dl></section>` as VNode;
@@ -144,39 +139,37 @@ function coverageSection({ target, marks }: Coverage): VNode {
 const mechanismOf = (finding: Finding): string => finding.pattern.id.split('/')[0] ?? finding.target;
 
 function tile(finding: Finding, previous: PreviousStatuses | undefined): VNode {
-  const status = toldStatus(finding);
+  const status = displayStatus(finding);
   const change = changeOf(finding, previous);
-  const replay = status === 'reproduced' || status === 'held' ? undefined : findingReplay(finding);
-  const words = [finding.pattern.id, finding.pattern.title, statusWords[status], status, change ?? '']
+  const replay = needsAttention(status) ? findingReplay(finding) : undefined;
+  const words = [finding.pattern.id, finding.pattern.title, statusLabel(status), status, change ?? '']
     .join(' ')
     .toLowerCase();
-  return html`<li class=${`tile ${status}`} data-words=${words}>
-    <p class="head"><span class=${`status ${status}`}><span aria-hidden="true">${statusGlyphs[status]}</span> ${statusWords[status]}</span>
+  return html`<li class=${`tile ${statusClass(status)}`} data-words=${words}>
+    <p class="head"><span class=${`status ${statusClass(status)}`}><span aria-hidden="true">${statusGlyph(status)}</span> ${statusLabel(status)}</span>
       ${change === undefined ? null : html`<span class="change">${change}</span>`}</p>
     <h3><a href=${`./${pageName(finding)}`}>${finding.pattern.title}</a></h3>
     <p class="id">${finding.pattern.id}${finding.world === 'sim' ? '' : ` · ${finding.world}`}</p>
     <p>${findingSentence(finding)}</p>
-    <ul class="plain flaws">${finding.flaws.map(
-      (
-        flaw,
-      ) => html`<li><span class=${`status ${flaw.status}`}><span aria-hidden="true">${statusGlyphs[flaw.status]}</span><span class="sr"> ${statusWords[flaw.status]}</span></span>
-      ${` ${flaw.flaw.name}: ${outcomesText(flaw, finding)}`}</li>`,
-    )}</ul>
+    <ul class="plain flaws">${finding.flaws.map((flaw) => {
+      const status = flawStatus(flaw, finding);
+      return html`<li><span class=${`status ${statusClass(status)}`}><span aria-hidden="true">${statusGlyph(status)}</span><span class="sr"> ${statusLabel(status)}</span></span>
+      ${` ${flaw.flaw.name}: ${runsText(flaw, finding)}`}</li>`;
+    })}</ul>
     ${replay === undefined ? null : html`<code class="command">${replay}</code>`}
   </li>` as VNode;
 }
 
-/** What became of the variants that were run. */
-function outcomesText(flaw: FlawFinding, { world }: Finding): string {
+/** The results of the variants that were run. */
+function runsText(flaw: FlawFinding, { world }: Finding): string {
   const flawed =
     flaw.flawed?.valid === 'invalid'
-      ? `convicted in run ${flaw.flawedTried}`
-      : `not convicted in ${plural(flaw.flawedTried, 'run')}`;
+      ? `failed in run ${flaw.flawedTried}`
+      : `did not fail in ${plural(flaw.flawedTried, 'run')}`;
   const fixed =
     flaw.fixedConvicted.length > 0
-      ? `convicted on ${plural(flaw.fixedConvicted.length, 'seed')}`
-      : `acquitted in ${plural(flaw.fixedTried - flaw.fixedUnknown, 'run')}`;
-  // A program of somebody's own has no variants.
-  if (world === 'process') return fixed;
+      ? `failed on ${plural(flaw.fixedConvicted.length, 'seed')}`
+      : `passed ${plural(flaw.fixedTried - flaw.fixedUnknown, 'run')}`;
+  if (!hasVariants(flaw.flaw, world)) return fixed;
   return [...(flaw.flawedTried > 0 ? [flawed] : []), ...(flaw.fixedTried > 0 ? [`fixed: ${fixed}`] : [])].join('; ');
 }

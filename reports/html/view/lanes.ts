@@ -9,9 +9,9 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { Fault, Nanos, Operation } from '../../../harness/core/model/types.ts';
-import { membershipText, stepsText } from '../../gist.ts';
+import { type Focus, membershipText, rowsText, stepsText } from '../../gist.ts';
 import { type Axis, type NodeLane, orderAxis, type Span, timeAxis } from '../../summary.ts';
-import { answerText, faultText, momentText, requestText, rowsText } from '../../text.ts';
+import { answerText, faultText, momentText, requestText } from '../../text.ts';
 import {
   band,
   characterWidth,
@@ -43,8 +43,8 @@ export interface LanesProps {
   readonly operations: readonly Operation[];
   /** Indices of those that must not be. */
   readonly wrong: ReadonlySet<number>;
-  /** The anomaly in words. */
-  readonly about: string;
+  /** Selects the part of a long result that is drawn. */
+  readonly focus: Focus;
   readonly faults: readonly Fault[];
   readonly nodes: readonly NodeLane[];
   readonly moments: readonly Moment[];
@@ -64,15 +64,15 @@ type Level = readonly [request: number, answer: number];
 const widest: Level = [30, 64];
 const levels: readonly Level[] = [widest, [30, 34], [18, 18], [12, 10], [8, 6]];
 
-function boxText(operation: Operation, level: Level, { wrong, about, operations }: LanesProps): string {
-  const steps = stepsText(operation, about);
+function boxText(operation: Operation, level: Level, { wrong, focus, operations }: LanesProps): string {
+  const steps = stepsText(operation, focus);
   if (steps !== undefined) return `#${operation.index} ${steps}`;
   const isWrong = wrong.has(operation.index);
   // Where one answer is the whole failure, the others make room for it.
   const [request, answer] = isWrong && wrong.size === 1 ? widest : level;
   const least = isWrong && operation.completion.type !== 'ok' ? 24 : 0; // an error that is cut short tells nothing
-  const rows = operation.input === null || (isWrong && wrong.size === 1) ? rowsText(operation, about) : undefined;
-  const gist = membershipText(operation, operations, about) ?? rows;
+  const rows = operation.input === null || (isWrong && wrong.size === 1) ? rowsText(operation, focus) : undefined;
+  const gist = membershipText(operation, operations, focus) ?? rows;
   return `#${operation.index} ${requestText(operation, request)} ${gist ?? answerText(operation, Math.max(answer, least))}`;
 }
 

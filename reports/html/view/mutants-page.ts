@@ -37,7 +37,7 @@ export function MutantsPage({ result, index }: { result: MutationResult; index: 
   const sections = Object.keys(about) as MutantStatus[];
   const found = mutants.filter(isFound);
   return html`<main class="still index">
-    <header class=${`verdict ${missed === 0 ? 'held' : 'unknown'}`}>
+    <header class=${`verdict ${missed === 0 ? 'pass' : 'inconclusive'}`}>
       <p class="crumb">${index === undefined ? `pitchpole ${pitchpole}` : html`<a href=${`./${index}`}>All patterns of this run</a>`}</p>
       <h1><span class="word">${percent === undefined ? 'No score' : `${Math.floor(percent)} %`}</span> <span class="name">How much does the test of ${target} find?</span></h1>
       <p class="sentence">${scoreWords(result)}.</p>

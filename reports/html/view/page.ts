@@ -6,7 +6,8 @@ import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
 import type { FlawPage } from '../../model.ts';
-import { type Shown, statusGlyphs, statusWords } from '../../text.ts';
+import { statusClass, statusGlyph, statusLabel } from '../../status.ts';
+import type { Shown } from '../../text.ts';
 import { PatternCard } from './card.ts';
 import { EvidenceSections } from './evidence.ts';
 import { Goodput } from './goodput.ts';
@@ -40,7 +41,7 @@ export function Page(props: ViewProps): VNode {
       if (element.open && !isOpen) actions.set({ flaw: place, twin: firstRun(flaw), selected: undefined, full: false });
     };
     return html`<details class="flaw" open=${isOpen} onToggle=${toggle}>
-        <summary><h2><span class=${`status ${flaw.status}`}><span aria-hidden="true">${statusGlyphs[flaw.status]}</span> ${statusWords[flaw.status]}</span>
+        <summary><h2><span class=${`status ${statusClass(flaw.status)}`}><span aria-hidden="true">${statusGlyph(flaw.status)}</span> ${statusLabel(flaw.status)}</span>
           <span class="name">${flaw.name}</span></h2><span class="about">${flaw.sentence}</span></summary>
         ${sections}
       </details>`;
@@ -59,10 +60,10 @@ function Counterexample({ flaw, twin }: { flaw: FlawPage; twin: Shown }): VNode 
 const keys: readonly (readonly [key: string, what: string])[] = [
   ['j / k', 'next / previous operation'],
   ['e', 'next anomaly'],
-  ['f', 'smallest, flawed or fixed run'],
+  ['f', 'next run'],
   ['t', 'order or time'],
   ['h', 'excerpt or full history'],
-  ['n', 'next flaw'],
+  ['n', 'next section'],
   ['Escape', 'close'],
 ];
 

@@ -1,8 +1,9 @@
 /** The stability map as tables: load across, length of the trigger upwards, and in each field whether goodput came back. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
+import { formatCount } from '../../../harness/core/measure/format.ts';
 import type { StabilityField, StabilityMap } from '../../../harness/core/model/stability.ts';
-import { countText, durationText, jsonText } from '../../text.ts';
+import { durationText, jsonText } from '../../text.ts';
 
 const glyphs = { back: '✓', away: '✕', overloaded: '–' } as const;
 
@@ -38,7 +39,7 @@ function Grid(props: { name: string; rows: readonly (readonly StabilityField[])[
   return html`<div class="scroll map" tabindex="0" role="group" aria-label=${`Stability map of the ${name}`}><table>
     <caption>${name}: trigger upwards, calls a second across</caption>
     <tbody>${lengths.map((_, place) => row(lengths.length - 1 - place))}</tbody>
-    <tfoot><tr><td></td>${rates.map((rate) => html`<th scope="col">${countText(Math.round(rate))}</th>`)}</tr></tfoot></table></div>` as VNode;
+    <tfoot><tr><td></td>${rates.map((rate) => html`<th scope="col">${formatCount(Math.round(rate))}</th>`)}</tr></tfoot></table></div>` as VNode;
 }
 
 /** What is seen as a colour and a mark is said, too. */

@@ -4,6 +4,7 @@
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
+import { formatCount } from '../../../harness/core/measure/format.ts';
 import {
   type History,
   type JsonObject,
@@ -12,11 +13,11 @@ import {
   stallNote,
 } from '../../../harness/core/model/types.ts';
 import type { Anomaly, Counterexample } from '../../../harness/core/model/verdict.ts';
-import { occurrences } from '../../gist.ts';
+import { focusOf, occurrences } from '../../gist.ts';
 import type { FlawPage } from '../../model.ts';
 import { operationsByIndex, type RunPage } from '../../run-page.ts';
 import { isAcknowledgement, nodeLanes } from '../../summary.ts';
-import { answerText, countText, jsonText, momentText, plural, requestText, visible } from '../../text.ts';
+import { answerText, jsonText, momentText, plural, requestText, visible } from '../../text.ts';
 import { Cycle } from './cycle.ts';
 import { Futures } from './futures.ts';
 import { Lanes, type Moment } from './lanes.ts';
@@ -86,7 +87,7 @@ export function SummarySection({
       ${choice('How much', ['excerpt', 'full history'], full ? 'full history' : 'excerpt', (which) => actions.set({ flaw: place, twin, full: which !== 'excerpt' }))}
       ${!full && choice('The axis', ['order', 'time'], state.axis, (axis) => actions.set({ axis }))}
     </div>
-    ${run === undefined ? html`<p>This variant was not run.</p>` : null}
+    ${run === undefined ? html`<p>There is no run to show.</p>` : null}
     ${run !== undefined && full ? html`<${Timeline} key=${`${place}-${twin}`} run=${run} width=${state.width} selected=${state.selected} select=${select} />` : null}
     ${run !== undefined && !full ? html`<${SummaryPicture} ...${{ page, state, actions, slots, flaw, place, run }} />` : null}
     ${twin === 'shrunk' && flaw.shrinkage?.futures !== undefined ? html`<${Futures} futures=${flaw.shrinkage.futures} width=${state.width} />` : null}
@@ -114,7 +115,7 @@ function SummaryPicture({
   const faults = history.faults.filter(({ id }) => summary.faults.includes(id));
   const wrong = wrongOperations(run);
   const small = run.twin === 'shrunk' ? flaw.shrinkage : undefined;
-  const shown = `${countText(operations.length)} of ${plural(small?.of.operations ?? run.totals.operations, 'operation')}${faultsText(faults.length, small?.of.faults ?? summary.totals.faults)}${small === undefined ? '' : `, ${small.nodes} of ${plural(small.of.nodes, 'node')}`}`;
+  const shown = `${formatCount(operations.length)} of ${plural(small?.of.operations ?? run.totals.operations, 'operation')}${faultsText(faults.length, small?.of.faults ?? summary.totals.faults)}${small === undefined ? '' : `, ${small.nodes} of ${plural(small.of.nodes, 'node')}`}`;
   const left =
     summary.leftOut > 0
       ? ` ${plural(summary.leftOut, 'more operation')} that prove the same ${summary.leftOut === 1 ? 'is' : 'are'} left out.`
@@ -132,7 +133,7 @@ function SummaryPicture({
     <p class="quiet">${small === undefined ? `The ${run.name}` : 'The smallest run that still fails'}: ${shown}.${left}
       ${state.axis === 'order' ? ' In order, not to scale.' : ' To scale.'}</p>
     <${Lanes} id=${`excerpt-${place}`} label=${`Timeline of the ${run.name}: ${shown}`} axis=${state.axis} width=${state.width}
-      from=${from} to=${to} endedAt=${to} operations=${operations} wrong=${wrong} about=${run.anomaly?.because ?? ''} faults=${faults}
+      from=${from} to=${to} endedAt=${to} operations=${operations} wrong=${wrong} focus=${focusOf(run.anomaly, operations)} faults=${faults}
       nodes=${nodeLanes(withFewStalls(history, from, to))} moments=${moments} selected=${place === state.flaw ? state.selected : undefined}
       hrefOf=${(index: number) => anchorOf(flaw, run.twin, index)} />
     <${Key} />
@@ -147,7 +148,7 @@ function SummaryPicture({
 }
 
 const faultsText = (shown: number, all: number): string =>
-  all === 0 ? '' : `, ${countText(shown)} of ${plural(all, 'fault')}`;
+  all === 0 ? '' : `, ${formatCount(shown)} of ${plural(all, 'fault')}`;
 
 const square = 'M2,1 h22 v12 h-22 z';
 
@@ -223,7 +224,7 @@ function EvidenceList({ anomaly, byIndex }: { anomaly: Anomaly; byIndex: ByIndex
   const more = anomaly.operations.length - atMost;
   return html`<ul class="steps plain">
     ${anomaly.operations.slice(0, atMost).map((index) => html`<li class="blocked"><span class="cross-mark" aria-hidden="true">✕</span><div>${operationLine(byIndex, index)}</div></li>`)}
-    ${more > 0 ? html`<li class="more">showing ${atMost} of ${countText(anomaly.operations.length)} operations</li>` : null}
+    ${more > 0 ? html`<li class="more">showing ${atMost} of ${formatCount(anomaly.operations.length)} operations</li>` : null}
   </ul>` as VNode;
 }
 
@@ -240,7 +241,7 @@ function Steps({ counterexample, byIndex }: { counterexample: Counterexample; by
     ${
       hidden > 0
         ? html`<details><summary>${plural(hidden, 'earlier step')}</summary>
-      <ol class="steps">${hidden > cap ? html`<li class="more">showing the last ${cap} of ${countText(hidden)}</li>` : null}
+      <ol class="steps">${hidden > cap ? html`<li class="more">showing the last ${cap} of ${formatCount(hidden)}</li>` : null}
         ${stations.slice(Math.max(0, hidden - cap), hidden).map((step, place) => item(step, Math.max(0, hidden - cap) + place))}</ol></details>`
         : null
     }
@@ -251,7 +252,7 @@ function Steps({ counterexample, byIndex }: { counterexample: Counterexample; by
         ({ operation, why }) => html`<li class="blocked"><span class="cross-mark" aria-hidden="true">✕</span>
         <div><strong>cannot come next: </strong>${operationLine(byIndex, operation)}<div class="why">${visible(why)}</div></div></li>`,
       )}
-      ${blocked.length > 8 ? html`<li class="more">showing 8 of ${countText(blocked.length)} operations that cannot come next</li>` : null}
+      ${blocked.length > 8 ? html`<li class="more">showing 8 of ${formatCount(blocked.length)} operations that cannot come next</li>` : null}
     </ol>
   </div>` as VNode;
 }

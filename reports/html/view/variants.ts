@@ -4,12 +4,13 @@
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
+import { formatCount } from '../../../harness/core/measure/format.ts';
 import { type Bin, binsOf } from '../../../harness/core/measure/series.ts';
 import type { History } from '../../../harness/core/model/types.ts';
 import type { FlawPage } from '../../model.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
 import { type Axis, nodeLanes, timeAxis } from '../../summary.ts';
-import { countText, durationText, momentText } from '../../text.ts';
+import { durationText, momentText } from '../../text.ts';
 import { band, bandLabels, frame, hatch, laneLabelWidth, momentLine, nodeLane, shorten, timeScale } from './picture.ts';
 import { momentsOf } from './summary.ts';
 import { Table } from './table.ts';
@@ -81,7 +82,7 @@ function Picture(props: {
         ${divergence === undefined ? null : momentLine(axis.x(divergence), 0, bottom, 'divergence')}
         ${timeScale(axis, bottom)}`,
   )}
-    <p class="quiet">Bars: successes solid, failures hollow, unknown outcomes light on top; the highest bar is ${countText(peak)} operations. Dashed line: first divergence. Heavy line: anomaly. Dotted line: signal.</p></div>` as VNode;
+    <p class="quiet">Bars: successes solid, failures hollow, unknown outcomes light on top; the highest bar is ${formatCount(peak)} operations. ${divergence === undefined ? '' : 'Dashed line: first divergence. '}Heavy line: anomaly.${runs.some(({ signal }) => signal !== undefined) ? ' Dotted line: signal.' : ''}</p></div>` as VNode;
 }
 
 function variantRow(

@@ -1,0 +1,111 @@
+/** Every reporter shows the same five outcomes, and none speaks of flaws or variants to a user who has neither. */
+import { describe, expect, it } from 'vitest';
+import type { Finding, FindingStatus, FlawFinding } from '../harness/core/model/finding.ts';
+import { fixtureFinding, fixtureSuite } from './fixtures.ts';
+import { annotations, markdownSummary } from './github.ts';
+import { renderFinding, renderIndex } from './html/render.ts';
+import { junitText } from './junit.ts';
+import { displayStatus, findingReplay } from './model.ts';
+import { statusLabel } from './status.ts';
+import { createTerminalReporter } from './terminal.ts';
+
+function terminalText(finding: Finding): string {
+  let text = '';
+  const write = (more: string): void => {
+    text += more;
+  };
+  const screen = { write, live: false, columns: 120, colors: 0, now: () => 0 } as const;
+  const reporter = createTerminalReporter({ screen, chatter: screen });
+  reporter.finding(finding);
+  reporter.end(fixtureSuite([finding]), []);
+  return text;
+}
+
+const visibleText = (page: string): string =>
+  page.replace(/<(script|style|template)\b.*?<\/\1>/gs, '').replace(/<[^>]*>/g, ' ');
+
+function outputsOf(finding: Finding) {
+  const suite = { ...fixtureSuite([finding]), environment: {} };
+  return {
+    terminal: terminalText(finding),
+    junit: junitText(suite),
+    github: annotations(suite) + markdownSummary(suite),
+    page: visibleText(renderFinding(finding, suite)),
+    index: visibleText(renderIndex(suite)),
+  };
+}
+
+function changed(status: FindingStatus, change: Partial<FlawFinding> = {}): Finding {
+  const finding = fixtureFinding({ status, operations: 60 });
+  return { ...finding, flaws: finding.flaws.map((flaw) => ({ ...flaw, ...change })) };
+}
+
+it.each([
+  ['reproduced', 'PASS (reproduced)'],
+  ['regressed', 'FAIL (regressed)'],
+  ['not-reproduced', 'FAIL (not reproduced)'],
+  ['unknown', 'INCONCLUSIVE (no proof)'],
+  ['crashed', 'ERROR (aborted)'],
+] as const)('shows %s as %s everywhere', (status, label) => {
+  const { junit, ...others } = outputsOf(changed(status));
+  for (const text of Object.values(others)) expect(text).toContain(label);
+  // A passing test case has no message.
+  if (status !== 'reproduced') expect(junit).toContain(label);
+});
+
+it('shows a skipped pattern with its reason', () => {
+  const { terminal, junit } = outputsOf({ ...changed('unknown'), flaws: [], skipped: 'it runs in docker only' });
+  expect(terminal).toMatch(/SKIPPED \(not run\) +it runs in docker only/);
+  expect(junit).toContain('type="SKIPPED"');
+});
+
+it('calls a signal in the fixed variant a false alarm, and replays that run', () => {
+  const finding = changed('not-reproduced', { decisiveRun: { variant: 'fixed', seed: 7 } });
+  expect(statusLabel(displayStatus(finding))).toBe('FAIL (false alarm)');
+  expect(findingReplay(finding)).toMatch(/--variant fixed --seed 0x00000007$/);
+});
+
+it('does not blame the buggy variant if it was not run', () => {
+  const finding = changed('not-reproduced', { flawedTried: 0, because: 'the signal fired' });
+  const text = terminalText({ ...finding, flaws: finding.flaws.map(({ flawed: _, ...flaw }) => flaw) });
+  expect(text).toContain('FAIL (false alarm)');
+  expect(text).not.toMatch(/buggy|flawed|not reproduced/i);
+});
+
+it('offers no replay of another run for a crash without a seed', () => {
+  expect(findingReplay(changed('crashed'))).toBeUndefined();
+});
+
+describe("a user's own system", () => {
+  function ownFinding(status: FindingStatus, world: Finding['world'], source?: string): Finding {
+    const finding = changed(status);
+    const { flawed: _, flaw, ...found } = finding.flaws[0] as FlawFinding;
+    const control = { name: 'kill', about: 'kills a node', scenario: flaw.scenario };
+    // Users may leave the card out.
+    const pattern = { id: 'shop/kill', title: 'shop', source, worlds: [world], flaws: [], controls: [control] };
+    const flaws = [{ ...found, flaw: { ...control, switches: {}, expect: [] }, flawedTried: 0, because: 'a reason' }];
+    return { ...finding, pattern: pattern as unknown as Finding['pattern'], target: 'shop', world, flaws };
+  }
+
+  it.each([
+    ['reproduced', 'docker', 'PASS (no violation)'],
+    ['regressed', 'docker', 'FAIL (violation)'],
+    ['unknown', 'docker', 'INCONCLUSIVE'],
+    ['regressed', 'process', 'FAIL (violation)'],
+  ] as const)('%s in %s mentions no flaw, variant or specification', (status, world, label) => {
+    const outputs = outputsOf(ownFinding(status, world));
+    expect(outputs.page).toContain(label);
+    for (const text of Object.values(outputs)) {
+      expect(text).not.toMatch(/flaw|variant|\bfixed|buggy|document|specification|source/i);
+    }
+  });
+
+  it('is replayed by pattern and seed', () => {
+    const replay = findingReplay(ownFinding('regressed', 'docker'));
+    expect(replay).toBe('npx pitchpole replay shop/kill --seed 0x5eed1a7e -w docker');
+  });
+
+  it('may cite a source', () => {
+    expect(outputsOf(ownFinding('regressed', 'docker', 'Incident 12')).page).toContain('Source: Incident 12');
+  });
+});

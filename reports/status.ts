@@ -1,0 +1,73 @@
+/** How a finding's status is shown: one of five outcomes, with a short reason. */
+import type { FindingStatus } from '../harness/core/model/finding.ts';
+
+/** From worst to best. */
+export const outcomes = ['ERROR', 'FAIL', 'INCONCLUSIVE', 'PASS', 'SKIPPED'] as const;
+export type Outcome = (typeof outcomes)[number];
+
+/**
+ * A finding's status, refined by what was run. A test without a buggy variant has `held` or is `broken`, sabotage is `noticed`
+ * or `not-noticed`, and a `false-alarm` is a signal that fired in a passing run.
+ */
+export type DisplayStatus = FindingStatus | 'skipped' | 'held' | 'broken' | 'noticed' | 'not-noticed' | 'false-alarm';
+
+const statuses: Readonly<Record<DisplayStatus, readonly [outcome: Outcome, reason: string, meaning: string]>> = {
+  crashed: ['ERROR', 'aborted', 'A run aborted with an unexpected error.'],
+  regressed: ['FAIL', 'regressed', 'A violation was found in the fixed variant, which must pass.'],
+  broken: ['FAIL', 'violation', 'The system violated a guarantee that the test checks.'],
+  'not-reproduced': [
+    'FAIL',
+    'not reproduced',
+    'The buggy variant did not fail as expected, or its signal did not fire. This test cannot detect the flaw.',
+  ],
+  'false-alarm': ['FAIL', 'false alarm', 'The signal fired in the fixed variant, although that run had no violation.'],
+  'not-noticed': [
+    'FAIL',
+    'sabotage missed',
+    'A system with this bug would pass the test. A checker is missing, or the workload never exercises this path.',
+  ],
+  unknown: ['INCONCLUSIVE', 'no proof', 'There is not enough evidence to pass or fail.'],
+  reproduced: ['PASS', 'reproduced', 'The failure occurs without the safeguard and not with it.'],
+  noticed: ['PASS', 'sabotage caught', 'The checkers detected the wrong client results.'],
+  held: ['PASS', 'no violation', 'No violation was found.'],
+  skipped: ['SKIPPED', 'not run', 'The pattern was not run.'],
+};
+
+/** From worst to best. */
+export const displayStatuses = Object.keys(statuses) as readonly DisplayStatus[];
+
+export const outcomeOf = (status: DisplayStatus): Outcome => statuses[status][0];
+
+/** `PASS (reproduced)`, `FAIL (violation)`. */
+export const statusLabel = (status: DisplayStatus): string => `${outcomeOf(status)} (${statuses[status][1]})`;
+
+/** The reason as a full sentence. */
+export const statusMeaning = (status: DisplayStatus): string => statuses[status][2];
+
+export const outcomeGlyphs: Readonly<Record<Outcome, string>> = {
+  ERROR: '!',
+  FAIL: '✕',
+  INCONCLUSIVE: '?',
+  PASS: '✓',
+  SKIPPED: '–',
+};
+
+export const statusGlyph = (status: DisplayStatus): string => outcomeGlyphs[outcomeOf(status)];
+
+/** The CSS class of a status: `pass`, `fail` … */
+export const statusClass = (status: DisplayStatus): string => outcomeOf(status).toLowerCase();
+
+export const needsAttention = (status: DisplayStatus): boolean => !['PASS', 'SKIPPED'].includes(outcomeOf(status));
+
+/** Adds up counts of statuses by outcome, worst first. Outcomes that do not occur are left out. */
+export function countOutcomes(counts: Iterable<readonly [DisplayStatus, number]>): (readonly [Outcome, number])[] {
+  const totals = new Map<Outcome, number>();
+  for (const [status, count] of counts) totals.set(outcomeOf(status), (totals.get(outcomeOf(status)) ?? 0) + count);
+  return outcomes.filter((outcome) => totals.has(outcome)).map((outcome) => [outcome, totals.get(outcome) ?? 0]);
+}
+
+/** `1 FAIL, 12 PASS`. */
+export const outcomesText = (counts: Iterable<readonly [DisplayStatus, number]>): string =>
+  countOutcomes(counts)
+    .map(([outcome, count]) => `${count} ${outcome}`)
+    .join(', ');
