@@ -1,8 +1,10 @@
 /**
- * Published bugs, put into our references: does `pitchpole run` convict them? `npx tsx bench/published-bugs.ts [mechanism[/bug] …]`.
+ * Injects published bugs into the reference mechanisms and checks that `pitchpole run` detects them.
  *
- * What a first look acquits is looked at under faults that are not aimed at it, as the night's suite does. At least nine of ten of each
- * mechanism have to be convicted, and all of our own (`published-bugs/subtle.ts`).
+ * Usage: `npx tsx bench/published-bugs.ts [mechanism[/bug] ...]`
+ *
+ * A bug that the default scenarios miss is retried under the fault presets, as in the nightly suite. At least 90% of
+ * each mechanism's published bugs must be detected, and all of our own (`published-bugs/subtle.ts`).
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -20,66 +22,73 @@ import type * as trial from './published-bugs/trial.ts';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const all: Readonly<Record<string, readonly Bug[]>> = { consensus, lock, 'circuit-breaker': circuitBreaker };
 const seeds = 20;
-const wanted = 0.9;
+const requiredShare = 0.9;
 
-// Below the project, so that its packages are found.
+// Inside the project, so that the bundle can resolve its packages.
 mkdirSync(join(root, '.pitchpole'), { recursive: true });
 const folder = mkdtempSync(join(root, '.pitchpole', 'published-bugs-'));
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
 
-const asked = process.argv.slice(2);
-for (const [mechanism, bugs] of Object.entries(all)) await tryAll(mechanism, bugs, 'published', wanted);
+const filters = process.argv.slice(2);
+for (const [mechanism, bugs] of Object.entries(all)) await tryAll(mechanism, bugs, 'published', requiredShare);
 for (const [mechanism, bugs] of Object.entries(subtle)) await tryAll(mechanism, bugs, 'subtle', 1);
 
-async function tryAll(mechanism: string, bugs: readonly Bug[], kind: string, leastShare: number): Promise<void> {
+async function tryAll(mechanism: string, bugs: readonly Bug[], kind: string, minShare: number): Promise<void> {
   const chosen = bugs.filter(
-    ({ name }) => asked.length === 0 || asked.some((one) => `${mechanism}/${name}`.startsWith(one)),
+    ({ name }) => filters.length === 0 || filters.some((item) => `${mechanism}/${name}`.startsWith(item)),
   );
-  let convicted = 0;
-  for (const bug of chosen) if (await isConvicted(mechanism, bug)) convicted++;
+  let detected = 0;
+  for (const bug of chosen) if (await isDetected(mechanism, bug)) detected++;
   if (chosen.length === 0) return;
-  process.stdout.write(`${mechanism}: ${convicted} of ${chosen.length} ${kind} bugs convicted\n\n`);
-  if (convicted < leastShare * chosen.length) process.exitCode = 1;
+  process.stdout.write(`${mechanism}: ${detected} of ${chosen.length} ${kind} bugs detected\n\n`);
+  if (detected < minShare * chosen.length) process.exitCode = 1;
 }
 
-async function isConvicted(mechanism: string, bug: Bug): Promise<boolean> {
+async function isDetected(mechanism: string, bug: Bug): Promise<boolean> {
   const { tryReference } = await withBug(mechanism, bug);
   const baseSeed = 1;
   const plans = [{}, { weather: presets.gale }, { weather: presets.hurricane }];
   let runs = 0;
   for (const plan of plans) {
-    const { convicted, runs: tried } = await tryReference(mechanism, baseSeed, seeds, plan);
+    const { detected, runs: tried } = await tryReference(mechanism, baseSeed, seeds, plan);
     runs += tried;
-    if (convicted === undefined) continue;
-    const { where, seed, anomalies } = convicted;
-    const night = 'weather' in plan ? ', at night' : '';
+    if (detected === undefined) continue;
+    const { where, seed, anomalies } = detected;
+    const suffix = 'weather' in plan ? ', under a fault preset' : '';
     process.stdout.write(
-      `  ✓ ${bug.name}: ${anomalies.join(', ')} in ${where}, seed ${seedText(seed)}, run ${runs}${night}\n`,
+      `  ✓ ${bug.name}: ${anomalies.join(', ')} in ${where}, seed ${seedText(seed)}, run ${runs}${suffix}\n`,
     );
     return true;
   }
-  process.stdout.write(`  ○ ${bug.name}: acquitted in ${runs} runs\n      ${bug.about}\n      ${bug.source ?? ''}\n`);
+  process.stdout.write(
+    `  ○ ${bug.name}: not detected in ${runs} runs\n      ${bug.about}\n      ${bug.source ?? ''}\n`,
+  );
   return false;
 }
 
-/** The trial with a reference in which these texts have been replaced. */
+/** Bundles and imports `trial.ts` with the bug's edits applied. */
 async function withBug(mechanism: string, { name, edits }: Bug): Promise<typeof trial> {
   const outfile = join(folder, `${mechanism}-${name}.mjs`);
-  const left = new Set(edits);
+  const unapplied = new Set(edits);
   const replace = (path: string): string => {
     let text = readFileSync(path, 'utf8');
     const file = relative(join(root, 'targets', 'mechanisms', mechanism), path);
-    for (const edit of edits.filter((one) => one.file === file)) {
+    for (const edit of edits.filter((item) => item.file === file)) {
       if (text.split(edit.from).length !== 2)
-        throw new Error(`${name}: ${file} does not hold this text once:\n${edit.from}`);
+        throw new Error(`${name}: ${file} must contain this text exactly once:\n${edit.from}`);
       text = text.replace(edit.from, () => edit.to);
-      left.delete(edit);
+      unapplied.delete(edit);
     }
     return text;
   };
   await build({
-    ...{ entryPoints: [join(root, 'bench/published-bugs/trial.ts')], outfile, bundle: true },
-    ...{ platform: 'node', format: 'esm', packages: 'external', logLevel: 'error' },
+    entryPoints: [join(root, 'bench/published-bugs/trial.ts')],
+    outfile,
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    packages: 'external',
+    logLevel: 'error',
     plugins: [
       {
         name: 'bug',
@@ -88,6 +97,7 @@ async function withBug(mechanism: string, { name, edits }: Bug): Promise<typeof 
       },
     ],
   });
-  if (left.size > 0) throw new Error(`${name}: there is no file ${[...left].map(({ file }) => file).join(', ')}`);
+  if (unapplied.size > 0)
+    throw new Error(`${name}: there is no file ${[...unapplied].map(({ file }) => file).join(', ')}`);
   return (await import(pathToFileURL(outfile).href)) as typeof trial;
 }

@@ -1,14 +1,14 @@
-/** A bug, and how it is put into our reference. */
+/** A bug, and the edits that inject it into a reference mechanism. */
 export interface Bug {
   readonly name: string;
-  /** Where somebody has reported it of a system of that kind. */
+  /** The URL of the report of this bug in a real system. */
   readonly source?: string;
-  /** What was wrong there, in one sentence. */
+  /** What went wrong, in one sentence. */
   readonly about: string;
   readonly edits: readonly Edit[];
 }
 
-/** In a file of the mechanism: the text that is there, once, and what takes its place. */
+/** Replaces `from`, which must occur exactly once in the mechanism's `file`, with `to`. */
 export interface Edit {
   readonly file: string;
   readonly from: string;

@@ -1,11 +1,11 @@
-/** Ten bugs of circuit breakers. */
+/** Ten published circuit breaker bugs. */
 import type { Bug } from './bug.ts';
 
 export const circuitBreaker: readonly Bug[] = [
   {
     name: 'ignored-outcome-keeps-its-place',
     source: 'https://github.com/resilience4j/resilience4j/issues/544',
-    about: 'a trial that ends in an ignored error keeps its place, and the circuit stays half open for ever',
+    about: 'a trial that ends in an ignored error keeps its slot, so the circuit stays half-open forever',
     edits: [
       { file: 'breaker.ts', from: "if (outcome === 'ignored') trials--;", to: "if (outcome === 'ignored') return;" },
     ],
@@ -13,7 +13,7 @@ export const circuitBreaker: readonly Bug[] = [
   {
     name: 'late-failure-stops-the-clock',
     source: 'https://github.com/nodeshift/opossum/issues/385',
-    about: 'a failure that comes home when the circuit is open stops the reset timer, and it is never tried again',
+    about: 'a failure that arrives while the circuit is open cancels the reset timer, so it never half-opens',
     edits: [
       { file: 'breaker.ts', from: 'admit(now) {\n      wake(now);', to: 'admit(now) {' },
       {
@@ -26,7 +26,7 @@ export const circuitBreaker: readonly Bug[] = [
   {
     name: 'failed-trial-below-volume',
     source: 'https://github.com/nodeshift/opossum/issues/276',
-    about: 'a failed trial opens the circuit only at the minimum volume, which trials never reach: it stays half open',
+    about: 'a failed trial reopens the circuit only at the minimum volume, which trials never reach',
     edits: [
       {
         file: 'breaker.ts',
@@ -38,13 +38,13 @@ export const circuitBreaker: readonly Bug[] = [
   {
     name: 'counts-calls-of-before',
     source: 'https://github.com/App-vNext/Polly/issues/217',
-    about: 'outcomes of calls that were let through before the circuit opened decide the trial',
+    about: 'calls admitted before the circuit opened decide the trial',
     edits: [{ file: 'breaker.ts', from: 'if (admission.period !== period) return;', to: '' }],
   },
   {
     name: 'slow-rate-without-volume',
     source: 'https://github.com/resilience4j/resilience4j/issues/808',
-    about: 'the share of slow calls is judged below the minimum volume',
+    about: 'the slow-call rate is evaluated below the minimum volume',
     edits: [
       {
         file: 'breaker.ts',
@@ -56,13 +56,13 @@ export const circuitBreaker: readonly Bug[] = [
   {
     name: 'failures-never-fall-out',
     source: 'https://github.com/vert-x3/vertx-circuit-breaker/issues/24',
-    about: 'failures are counted for ever, and not over a window',
+    about: 'failures never expire from the window',
     edits: [
-      { file: 'breaker.ts', from: 'if (filled[place] !== part) {', to: 'if ((filled[place] as number) < 0) {' },
+      { file: 'breaker.ts', from: 'if (filled[slot] !== bucket) {', to: 'if ((filled[slot] as number) < 0) {' },
       {
         file: 'breaker.ts',
-        from: 'if ((filled[place] as number) <= oldest) continue;',
-        to: 'if (oldest < -parts) continue;',
+        from: 'if ((filled[slot] as number) <= oldest) continue;',
+        to: 'if (oldest < -buckets) continue;',
       },
     ],
   },
@@ -81,19 +81,19 @@ export const circuitBreaker: readonly Bug[] = [
   {
     name: 'first-trial-not-counted',
     source: 'https://github.com/projectbeskar/virtrigaud/pull/100',
-    about: 'the call that makes the circuit half open is not counted, and one trial too many is let through',
+    about: 'the call that half-opens the circuit is not counted, so one extra trial is admitted',
     edits: [{ file: 'breaker.ts', from: 'trials >= settings.trialCalls)', to: 'trials > settings.trialCalls)' }],
   },
   {
     name: 'old-counts-after-closing',
     source: 'https://github.com/Netflix/Hystrix/issues/235',
-    about: 'the counts that opened the circuit still stand when it has closed, and open it again at once',
+    about: 'the window is not cleared on closing, so the old failures reopen the circuit immediately',
     edits: [{ file: 'breaker.ts', from: 'successes = 0;\n    window.clear();', to: 'successes = 0;' }],
   },
   {
     name: 'failures-restart-the-reset-time',
     source: 'https://github.com/agberohq/agbero/issues/7',
-    about: 'each failure that comes home while the circuit is open puts its next trial off',
+    about: 'each failure that arrives while the circuit is open postpones the next trial',
     edits: [
       {
         file: 'breaker.ts',

@@ -1,11 +1,11 @@
-/** Ten of the many bugs that implementations of Raft have had. */
+/** Ten published bugs of Raft implementations. */
 import type { Bug } from './bug.ts';
 
 export const consensus: readonly Bug[] = [
   {
     name: 'deletes-own-vote',
     source: 'https://github.com/hazelcast/hazelcast/pull/16643',
-    about: 'a leader that hears no majority steps down in its term and forgets whom it had voted for in it',
+    about: 'a leader that loses its quorum steps down and clears its vote for the current term',
     edits: [
       {
         file: 'roles.ts',
@@ -17,10 +17,10 @@ export const consensus: readonly Bug[] = [
   {
     name: 'commits-what-was-not-compared',
     source: 'https://github.com/atomix/copycat/issues/265',
-    about: "a follower commits up to the leader's index, also entries of its own that the message did not compare",
+    about: "a follower commits up to the leader's commit index, including entries that the message did not match",
     edits: [
       {
-        file: 'following.ts',
+        file: 'follower.ts',
         from: 'const commit = Math.min(message.commit, lastNew);',
         to: 'const commit = Math.min(message.commit, log.last);',
       },
@@ -29,10 +29,10 @@ export const consensus: readonly Bug[] = [
   {
     name: 'truncates-without-conflict',
     source: 'https://github.com/hashicorp/raft/pull/113',
-    about: 'a follower cuts its log at the first entry of each message, though it has the same entries already',
+    about: 'a follower truncates its log at the first entry of each message, even without a conflict',
     edits: [
       {
-        file: 'following.ts',
+        file: 'follower.ts',
         from: 'if (log.termAt(index) !== term) break;',
         to: 'if (log.termAt(index) !== term || index > 0) break;',
       },
@@ -41,8 +41,7 @@ export const consensus: readonly Bug[] = [
   {
     name: 'reads-before-own-commit',
     source: 'https://github.com/etcd-io/etcd/issues/7331',
-    about:
-      'a new leader answers reads before an entry of its own term is committed, and misses what others had committed',
+    about: 'a new leader serves reads before committing an entry of its own term, and misses committed writes',
     edits: [
       {
         file: 'reads.ts',
@@ -54,7 +53,7 @@ export const consensus: readonly Bug[] = [
   {
     name: 'snapshot-deletes-newer-entries',
     source: 'https://github.com/camunda/camunda/issues/6092',
-    about: 'a snapshot that ends within the log of a follower takes the newer entries away',
+    about: "installing a snapshot that ends within the follower's log deletes the later entries",
     edits: [
       {
         file: 'snapshot.ts',
@@ -66,7 +65,7 @@ export const consensus: readonly Bug[] = [
   {
     name: 'votes-before-sync',
     source: 'https://github.com/tikv/tikv/issues/1610',
-    about: 'a vote is sent before it is on the disk, and after a power failure the node votes again in the same term',
+    about: 'a vote is sent before it is durable, so the node can vote again in the same term after a power failure',
     edits: [
       {
         file: 'election.ts',
@@ -78,20 +77,19 @@ export const consensus: readonly Bug[] = [
   {
     name: 'index-saved-before-entry',
     source: 'https://github.com/etcd-io/etcd/pull/6248',
-    about:
-      'what is saved says that an entry was applied which it does not hold yet; after a crash the entry is skipped',
+    about: 'a snapshot claims an applied index whose entry it does not include, so a restart skips that entry',
     edits: [
       {
         file: 'apply.ts',
         from: 'const answer = machine.apply(entry);\n    replica.applied++;\n    const proposal',
-        to: 'replica.applied++;\n    considerSnapshot(replica);\n    const answer = machine.apply(entry);\n    const proposal',
+        to: 'replica.applied++;\n    maybeSnapshot(replica);\n    const answer = machine.apply(entry);\n    const proposal',
       },
     ],
   },
   {
     name: 'retry-performed-twice',
     source: 'https://github.com/rabbitmq/khepri/pull/250',
-    about: 'a command whose client asks again after a change of leaders is performed twice',
+    about: 'a command that is retried after a leader change is applied twice',
     edits: [
       {
         file: 'state-machine.ts',
@@ -103,7 +101,7 @@ export const consensus: readonly Bug[] = [
   {
     name: 'snapshot-takes-state-back',
     source: 'https://github.com/eBay/NuRaft/pull/407',
-    about: 'a snapshot is installed although the follower has applied more than it holds by then',
+    about: 'a snapshot is installed although the follower has already applied later entries',
     edits: [
       {
         file: 'snapshot.ts',
@@ -115,7 +113,7 @@ export const consensus: readonly Bug[] = [
   {
     name: 'changes-members-too-early',
     source: 'https://github.com/atomix/copycat/issues/23',
-    about: 'a new leader changes the members before it has committed an entry of its term',
+    about: 'a new leader changes the membership before committing an entry of its term',
     edits: [
       {
         file: 'membership.ts',

@@ -1,11 +1,11 @@
-/** Ten bugs of locks with leases. */
+/** Ten published bugs of lease-based locks. */
 import type { Bug } from './bug.ts';
 
 export const lock: readonly Bug[] = [
   {
     name: 'releases-the-next-owners-lock',
     source: 'https://github.com/nateware/redis-objects/issues/234',
-    about: 'who comes back after the end of its lease releases the lock of whoever holds it by then',
+    about: 'a holder whose lease has expired releases the lock of the next holder',
     edits: [
       { file: 'lock.ts', from: 'leases.get(key)?.token === given;', to: 'leases.has(key) && given > 0;' },
       {
@@ -18,13 +18,13 @@ export const lock: readonly Bug[] = [
   {
     name: 'lease-in-seconds',
     source: 'https://github.com/leandromoreira/redlock-rb/issues/44',
-    about: 'milliseconds are taken for seconds: a lease that is not given back lasts a thousand times as long',
+    about: 'the TTL in milliseconds is read as seconds, so an unreleased lease lasts 1,000 times too long',
     edits: [{ file: 'lock.ts', from: 'until: now + ttlMs * 1e6 });', to: 'until: now + ttlMs * 1e9 });' }],
   },
   {
     name: 'lease-cut-to-whole-seconds',
     source: 'https://github.com/kent8192/reinhardt-web/issues/2719',
-    about: 'a lease below a second is cut to none, and the lock is free while its holder works',
+    about: 'a TTL below one second is truncated to zero, so the lock is free while its holder works',
     edits: [
       {
         file: 'lock.ts',
@@ -36,23 +36,25 @@ export const lock: readonly Bug[] = [
   {
     name: 'expiry-wakes-nobody',
     source: 'https://github.com/redisson/redisson/issues/3730',
-    about: 'when a lease runs out those who wait are not told, and the lock is free and nobody has it',
-    edits: [{ file: 'lock.ts', from: 'lookEvery), () => serve(key));', to: "lookEvery), () => end(key, 'expired'));" }],
+    about: 'waiters are not woken when a lease expires, so the lock stays idle',
+    edits: [
+      { file: 'lock.ts', from: 'pollInterval), () => serve(key));', to: "pollInterval), () => end(key, 'expired'));" },
+    ],
   },
   {
     name: 'given-up-but-in-line',
     source: 'https://github.com/apache/curator/issues/600',
-    about: 'a request that was given up stays in line, is granted the lock, and nobody gives it back',
+    about: 'an abandoned request stays in the queue and is granted a lease that is never released',
     edits: [{ file: 'lock.ts', from: "case 'forget': {", to: "case 'forget': {\n        if (message.id > 0) return;" }],
   },
   {
     name: 'grants-at-once-after-restart',
     source: 'https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html',
-    about: 'a server that was restarted knows of no lease, and grants what others still hold',
+    about: 'a restarted server has lost its leases and grants locks that are still held',
     edits: [
       {
         file: 'lock.ts',
-        from: 'opensAt = setAside === 0 ? time() : time() + settings.maximumTtlMs * 1e6;',
+        from: 'opensAt = tokens.last() === 0 ? time() : time() + settings.maximumTtlMs * 1e6;',
         to: 'opensAt = time();',
       },
     ],
@@ -60,13 +62,13 @@ export const lock: readonly Bug[] = [
   {
     name: 'tokens-of-each-process',
     source: 'https://github.com/nexi-lab/nexus/pull/2099',
-    about: 'the counter of fencing tokens is of the process, and begins anew with the next one',
-    edits: [{ file: 'lock.ts', from: 'token = setAside;', to: 'token = 0;' }],
+    about: 'the fencing token counter is not persisted, and resets on restart',
+    edits: [{ file: 'tokens.ts', from: 'token = reservedUpTo;', to: 'token = 0;' }],
   },
   {
     name: 'fence-forgotten',
     source: 'https://github.com/oxia-db/oxia/pull/87',
-    about: 'what was fenced is not kept: after a restart writes of before are taken again',
+    about: 'the highest fencing token is not persisted, so stale writes are accepted after a restart',
     edits: [
       {
         file: 'resource.ts',
@@ -78,12 +80,11 @@ export const lock: readonly Bug[] = [
   {
     name: 'twice-in-line',
     source: 'https://github.com/apache/curator/issues/835',
-    about:
-      'a request that is sent again after a lost connection stands in line twice, and the second lease is nobody’s',
+    about: 'a request that is resent after a lost connection is queued twice, and the second lease has no holder',
     edits: [
       {
         file: 'lock.ts',
-        from: 'if (queue.some(known) || over.has(nameOf(from, id))) return;',
+        from: 'if (queue.some(known) || completed.has(from, id)) return;',
         to: 'if (id < 0 && queue.some(known)) return;',
       },
     ],
@@ -91,12 +92,12 @@ export const lock: readonly Bug[] = [
   {
     name: 'timed-out-and-goes-on',
     source: 'https://github.com/dimagi/formplayer/pull/187',
-    about: 'who has waited too long for the lock goes on as if it had it',
+    about: 'a client whose acquire timed out continues as if it held the lock',
     edits: [
       {
         file: 'holder.ts',
-        from: 'late(id);\n      reply({',
-        to: "late(id);\n      if (to === lock) reply({ outcome: 'done', value: { token: works, ttlMs: 600, waitedMs: 2000 } });\n      else reply({",
+        from: 'onTimeout(id);\n      reply({',
+        to: "onTimeout(id);\n      if (message(id).type === 'acquire') reply({ outcome: 'done', value: { token: 1, ttlMs: 600, waitedMs: 2000 } });\n      else reply({",
       },
     ],
   },

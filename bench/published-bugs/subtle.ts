@@ -1,4 +1,6 @@
-/** Bugs of our own that only a full table, a death at one moment or a check of one promise shows. Each has to be convicted. */
+/**
+ * Our own bugs, which only a full table, a precisely timed crash or one specific check exposes. All must be detected.
+ */
 import type { Bug } from './bug.ts';
 import { subtleData } from './subtle-data.ts';
 import { subtleStreams } from './subtle-streams.ts';
@@ -7,8 +9,7 @@ export const subtle: Readonly<Record<string, readonly Bug[]>> = {
   consensus: [
     {
       name: 'session-order',
-      about:
-        'a snapshot has the sessions as last used in the order in which they began, so replicas forget different ones',
+      about: 'snapshots order sessions by creation instead of last use, so replicas evict different ones',
       edits: [
         {
           file: 'state-machine.ts',
@@ -19,7 +20,7 @@ export const subtle: Readonly<Record<string, readonly Bug[]>> = {
     },
     {
       name: 'vote-before-sync',
-      about: 'a vote is given before it is on the disk',
+      about: 'a vote is sent before it is durable',
       edits: [
         {
           file: 'election.ts',
@@ -30,22 +31,22 @@ export const subtle: Readonly<Record<string, readonly Bug[]>> = {
     },
     {
       name: 'fsync-error-ignored',
-      about: 'a sync that failed is taken for done',
+      about: 'a failed sync is treated as successful',
       edits: [{ file: 'storage.ts', from: 'if (error !== undefined) throw error;', to: '' }],
     },
   ],
   lock: [
     {
       name: 'token-block-unsynced',
-      about: 'tokens are given out before the note of them is on the disk',
+      about: 'tokens are issued before their reservation is durable',
       edits: [
-        { file: 'lock.ts', from: '      setAside = upTo;\n', to: '' },
-        { file: 'lock.ts', from: 'const askedAt =', to: 'setAside = upTo;\nconst askedAt =' },
+        { file: 'tokens.ts', from: '        reservedUpTo = upTo;\n', to: '' },
+        { file: 'tokens.ts', from: 'const askedAt =', to: 'reservedUpTo = upTo;\nconst askedAt =' },
       ],
     },
     {
       name: 'fence-forgotten',
-      about: 'after a restart the resource does not know the newest token',
+      about: 'the resource forgets the highest token on restart',
       edits: [
         { file: 'resource.ts', from: 'newest.set(key, Math.max(token, newest.get(key) ?? 0));', to: '' },
         { file: 'resource.ts', from: 'journal.append(', to: 'newest.set(key, token);\njournal.append(' },
@@ -55,17 +56,17 @@ export const subtle: Readonly<Record<string, readonly Bug[]>> = {
   'circuit-breaker': [
     {
       name: 'slow-successes-forgotten',
-      about: 'a slow call counts only where it failed too',
+      about: 'a slow call counts only if it also failed',
       edits: [{ file: 'breaker.ts', from: 'if (outcome.slow) slow', to: 'if (outcome.slow && outcome.failed) slow' }],
     },
     {
       name: 'window-kept',
-      about: 'failures from before the opening still count after the closing',
+      about: 'failures from before the circuit opened still count after it closes',
       edits: [{ file: 'breaker.ts', from: 'window.clear();', to: '' }],
     },
     {
       name: 'closes-on-first-success',
-      about: 'it closes when the trial calls so far have succeeded, however few',
+      about: 'the circuit closes as soon as all trials so far have succeeded, however few',
       edits: [{ file: 'breaker.ts', from: '++successes >= settings.trialCalls', to: '++successes >= trials' }],
     },
   ],

@@ -1,6 +1,6 @@
 /**
- * What `pitchpole run <mechanism>` makes of a reference, until it is convicted: the fixed variant under each scenario, seed by seed, and
- * then a few crash points. It is bundled with the reference that has the bug.
+ * Runs a reference like `pitchpole run <mechanism>` until a run fails: the fixed variant under each scenario, seed by
+ * seed, then a few crash points. This file is bundled with the modified reference.
  */
 
 import type { RunResult } from '../../harness/core/model/finding.ts';
@@ -13,8 +13,8 @@ import { nemeses, targets, workloads } from '../../targets/catalogue.ts';
 
 export interface Trial {
   readonly runs: number;
-  /** Absent where it was acquitted of everything. */
-  readonly convicted?: { readonly where: string; readonly seed: number; readonly anomalies: readonly string[] };
+  /** Absent if every run passed. */
+  readonly detected?: { readonly where: string; readonly seed: number; readonly anomalies: readonly string[] };
 }
 
 const registries = { workloads, nemeses };
@@ -29,16 +29,16 @@ export async function tryReference(
   if (target === undefined) throw new Error(`there is no mechanism ${name}`);
   const all = target.patterns.flatMap((pattern) => flawsOf(pattern).map((flaw) => ({ target, pattern, flaw })));
   const tests = all.filter(
-    ({ flaw }, place) => all.findIndex((other) => other.flaw.scenario === flaw.scenario) === place,
+    ({ flaw }, position) => all.findIndex((other) => other.flaw.scenario === flaw.scenario) === position,
   );
   let runs = 0;
-  const found = ({ pattern, flaw }: NamedFlaw, how: string, { seed, anomalies }: RunResult): Trial => ({
+  const found = ({ pattern, flaw }: NamedFlaw, suffix: string, { seed, anomalies }: RunResult): Trial => ({
     runs,
-    convicted: { where: `${pattern.id} ${flaw.name}${how}`, seed, anomalies },
+    detected: { where: `${pattern.id} ${flaw.name}${suffix}`, seed, anomalies },
   });
   const run = (test: NamedFlaw, seed: number, more: Partial<RunOptions> = {}) => {
     runs++;
-    return runOnce({ ...circumstancesOf(test, 'fixed', 'sim', overrides), ...{ seed, registries }, ...more });
+    return runOnce({ ...circumstancesOf(test, 'fixed', 'sim', overrides), seed, registries, ...more });
   };
   for (let index = 0; index < seeds; index++) {
     for (const test of tests) {
@@ -48,11 +48,13 @@ export async function tryReference(
   }
   if (overrides.weather !== undefined) return { runs };
   for (const pattern of target.patterns) {
-    const test = all.find((one) => one.pattern === pattern);
+    const test = all.find((entry) => entry.pattern === pattern);
     if (test === undefined) continue;
     const { duration } = test.flaw.scenario;
     const result = await tryCrashes({
-      ...{ seed: baseSeed, count: Math.floor(seeds / 5), duration },
+      seed: baseSeed,
+      count: Math.floor(seeds / 5),
+      duration,
       run: (change) => run(test, baseSeed, change),
     });
     const first = result.kind === 'crash-trials' ? result.convicted[0] : undefined;

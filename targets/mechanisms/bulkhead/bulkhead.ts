@@ -1,7 +1,7 @@
 /**
- * Bulkheads (M10, P10; Nygard, "Release It!", 2007): a caller has a pool of permits for each service that it depends on, so a
- * service that hangs takes its own pool and nothing else. Whoever finds the pool empty waits a little in a short queue, and is then
- * turned away.
+ * Bulkheads (M10, P10; Nygard, "Release It!", 2007). A caller has a separate pool of permits for each dependency, so a
+ * hanging service exhausts only its own pool. If no permit is free, a call waits briefly in a bounded queue and is then
+ * rejected.
  */
 import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
 import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
@@ -12,20 +12,20 @@ import { createDependency } from '../parts/dependency.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { createPool, type Pool } from './pool.ts';
 
-/** The last three are the preventions. */
+/** The last three settings are the safeguards. */
 export const reference = {
   poolSize: 10,
   queueLength: 10,
   waitMs: 100,
   callTimeoutMs: 400,
-  /** Of the services themselves, which take any number of calls at once. */
+  /** The service time of the dependencies, which have no concurrency limit. */
   serviceMs: 5,
 
   /** Each service has a pool of its own. */
   isPartitioned: true,
-  /** The queue has an end, and so has the wait in it. */
+  /** The queue length and the wait time are limited. */
   isBounded: true,
-  /** A permit comes back also when the call was given up. */
+  /** A call that times out returns its permit. */
   returnsPermits: true,
 } as const satisfies VariantSettings;
 
@@ -46,11 +46,11 @@ function createCaller(environment: Environment, settings: Settings): Node {
 
   const poolOf = (service: NodeId): Pool => {
     const { poolSize, queueLength, waitMs, isPartitioned, isBounded } = settings;
-    // An operator who changes the limits gets new pools.
+    // The name includes the settings, so that changing them at run time creates new pools.
     const name = `${isPartitioned ? service : 'all'}${isBounded ? '' : ' unbounded'}`;
     const known = pools.get(name);
     if (known !== undefined) return known;
-    // One pool for all is as large as theirs together.
+    // A shared pool has the combined size of the separate ones.
     const size = isPartitioned ? poolSize : poolSize * services;
     const limits = isBounded ? { queue: queueLength, waitMs } : { queue: Number.POSITIVE_INFINITY, waitMs: 3_600_000 };
     const pool = createPool(name, timers, { size, ...limits });
@@ -94,7 +94,9 @@ function createCaller(environment: Environment, settings: Settings): Node {
       measure();
     },
     inspect: () => ({
-      ...{ role: 'caller', inUse: sum((pool) => pool.inUse()), open: calls.open() },
+      role: 'caller',
+      inUse: sum((pool) => pool.inUse()),
+      open: calls.open(),
       longestQueue: Math.max(0, ...[...pools.values()].map((pool) => pool.waiting())),
       fullest: Math.max(0, ...[...pools.values()].map((pool) => pool.inUse())),
     }),

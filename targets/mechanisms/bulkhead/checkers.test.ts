@@ -5,13 +5,13 @@ import { callCompletion } from '../parts/clients.ts';
 import { outcomeOf } from '../testing/outcome.ts';
 import { queueLength } from './checkers/queue-length.ts';
 
-test('a queue may be full, and no longer', () => {
+test('a queue may be full but not exceed its limit', () => {
   const of = (longestQueue: number) =>
     outcomeOf(queueLength(), { observations: [{ ...follows('c1', 0), state: { role: 'caller', longestQueue } }] });
   expect([of(10), of(11), outcomeOf(queueLength(), {})]).toEqual(['valid', 'overlong-queue', 'abstained']);
 });
 
-test('an answer that a call has failed has a known reason', () => {
+test('a failed call must have a known reason', () => {
   const of = (outcome: string | null) =>
     outcomeOf(refusals(['rejected']), {
       operations: [{ ...fail('call', null, 0, 1), completion: callCompletion({ outcome }) }],

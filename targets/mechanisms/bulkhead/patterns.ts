@@ -1,4 +1,4 @@
-/** The bulkhead as a target, and its pattern: a service that hangs and takes the calls to all others with it. */
+/** The `bulkhead` target and its pattern: one hanging service blocks the calls to all others. */
 
 import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
@@ -16,7 +16,7 @@ import { within } from '../parts/scenario.ts';
 import { bulkheadNode, reference } from './bulkhead.ts';
 import { poolSize } from './checkers/pool-size.ts';
 import { queueLength } from './checkers/queue-length.ts';
-import { completeIsolation, exhausted, queueOrReject } from './patterns/document.ts';
+import { completeIsolation, exhausted, queueOrReject } from './patterns/claims.ts';
 
 const { waitMs, callTimeoutMs } = reference;
 
@@ -27,7 +27,7 @@ const hangs: FaultRule = {
   lasts: within(2000, 3000),
 };
 
-/** What holds however slow the machine is. */
+/** Checks that hold however slow the host is. */
 const always = [permits({ eachCall: true }), queueLength(), refusals(['rejected', 'error']), crashes()];
 
 const scenario: Scenario = {
@@ -47,7 +47,7 @@ const scenario: Scenario = {
   ],
 };
 
-/** Fewer calls and longer waits: a moment without a processor must not fill a healthy pool. */
+/** A lower rate and longer timeouts, so that a brief CPU shortage does not exhaust a healthy pool. */
 const inDocker: Partial<Scenario> = {
   rate: 60,
   duration: seconds(9),
@@ -76,7 +76,7 @@ const exhaustion = definePattern({
   flaws: [
     defineFlaw({
       name: 'shared-pool',
-      about: 'one pool for all services: the one that hangs takes every permit',
+      about: 'all services share one pool, so a hanging service takes every permit',
       switches: { isPartitioned: false },
       expect: ['spread-failure'],
       scenario,
@@ -85,7 +85,7 @@ const exhaustion = definePattern({
     }),
     defineFlaw({
       name: 'unbounded-queue',
-      about: 'calls wait for a permit as long as it takes, however many wait already',
+      about: 'the queue has no length limit and no timeout',
       switches: { isBounded: false },
       expect: ['late-answer'],
       scenario,
@@ -94,7 +94,7 @@ const exhaustion = definePattern({
     }),
     defineFlaw({
       name: 'leaked-permits',
-      about: 'a call that times out keeps its permit: the pool is empty for good',
+      about: 'a call that times out never returns its permit, so the pool stays exhausted',
       switches: { returnsPermits: false },
       expect: ['leaked-permits', 'metastable-failure'],
       scenario,
@@ -105,7 +105,7 @@ const exhaustion = definePattern({
   controls: [
     {
       name: 'busy-services',
-      about: 'all services are well and busy: pools are full now and then, and whoever waits has a turn',
+      about: 'all services are healthy but busy: pools fill up occasionally, and queued calls must get a permit',
       scenario: {
         ...scenario,
         rate: 330,

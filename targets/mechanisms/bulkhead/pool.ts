@@ -1,24 +1,24 @@
-/** So many calls at a time, and a few that wait for their turn. */
+/** A pool of permits with a bounded wait queue. */
 import type { Timers } from '../../../harness/core/model/node.ts';
 
 export interface PoolOptions {
   readonly size: number;
   readonly queue: number;
-  /** Milliseconds; who waits longer is turned away. */
+  /** The maximum time in the queue, after which a call is rejected. */
   readonly waitMs: number;
 }
 
 export interface Pool {
-  /** Runs `go` when a permit is free, or `refuse`: at once where the queue is full, or after the wait. */
+  /** Calls `go` when a permit is free. Calls `refuse` if the queue is full or the wait times out. */
   acquire(go: () => void, refuse: () => void): void;
-  /** Gives back a permit, once for each `go`. */
+  /** Returns a permit. Call it once for each `go`. */
   release(): void;
   inUse(): number;
   waiting(): number;
 }
 
 export function createPool(name: string, timers: Timers, { size, queue, waitMs }: PoolOptions): Pool {
-  const line = new Map<string, () => void>();
+  const waiters = new Map<string, () => void>();
   let inUse = 0;
   let waits = 0;
   return {
@@ -26,28 +26,28 @@ export function createPool(name: string, timers: Timers, { size, queue, waitMs }
       if (inUse < size) {
         inUse++;
         go();
-      } else if (line.size < queue) {
-        const turn = `${name} wait ${waits++}`;
-        line.set(turn, go);
-        timers.set(turn, waitMs * 1e6, () => {
-          line.delete(turn);
+      } else if (waiters.size < queue) {
+        const timerName = `${name} wait ${waits++}`;
+        waiters.set(timerName, go);
+        timers.set(timerName, waitMs * 1e6, () => {
+          waiters.delete(timerName);
           refuse();
         });
       } else refuse();
     },
     release() {
-      const [next] = line;
+      const [next] = waiters;
       if (next === undefined) {
         inUse--;
         return;
       }
-      // The permit passes on.
-      const [turn, go] = next;
-      line.delete(turn);
-      timers.cancel(turn);
+      // Pass the permit directly to the next waiter.
+      const [timerName, go] = next;
+      waiters.delete(timerName);
+      timers.cancel(timerName);
       go();
     },
     inUse: () => inUse,
-    waiting: () => line.size,
+    waiting: () => waiters.size,
   };
 }

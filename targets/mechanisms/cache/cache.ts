@@ -1,6 +1,6 @@
 /**
- * A cache beside a store (M11, P11): fronts ask the cache, load from the store what it lacks, and remove from the cache what they write.
- * Keys are spread over the cache nodes by their hash.
+ * The cache-aside mechanism (M11, P11). Frontends read from the cache, load misses from the store, and invalidate keys
+ * that they write. Keys are distributed over the cache nodes by hash.
  */
 import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
 import { adjustable } from '../parts/adjustable.ts';

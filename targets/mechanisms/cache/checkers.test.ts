@@ -9,13 +9,13 @@ import { warmth } from './checkers/warmth.ts';
 
 const read = (value: string) => ok('get', 'reader', { value, tier: 'cache' }, 10, 11, { key: 'a' });
 
-test('an expired value is served for as long as is set', () => {
+test('an expired value is served for exactly `staleMs`', () => {
   const of = (sinceMs: number, isServed: boolean) =>
     outcomeOf(bounds(), { events: [note('k1', 'expired', { key: 'a', sinceMs, isServed }, 0)] });
   expect([of(100, true), of(300, true), of(100, false)]).toEqual(['valid', 'out-of-bounds', 'out-of-bounds']);
 });
 
-test('the store counts its queries, and takes its time for them', () => {
+test('the store must count its queries correctly and take `loadMs` for each', () => {
   const of = (same: number, until: number) =>
     outcomeOf(queries(), {
       events: [
@@ -32,7 +32,7 @@ test('a reader gets what was written', () => {
   expect([of('text'), of('other')]).toEqual(['valid', 'wrong-value']);
 });
 
-test('what was warmed is not loaded before its end', () => {
+test('a warmed key is not reloaded before it expires', () => {
   const of = (loadedAt: number) =>
     outcomeOf(warmth(), {
       operations: [read('text')],
@@ -42,7 +42,7 @@ test('what was warmed is not loaded before its end', () => {
   expect([of(2500), of(1500), outcomeOf(warmth(), {})]).toEqual(['valid', 'cold-cache', 'abstained']);
 });
 
-test('queries that have waited for a paused store are no stampede', () => {
+test('queries that queued up at a paused store are not a stampede', () => {
   const of = (at: number) =>
     outcomeOf(stampede(), {
       events: [note('s1', 'load', { key: 'a', same: 5, all: 5 }, at)],

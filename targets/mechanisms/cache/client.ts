@@ -1,11 +1,11 @@
-/** A browser: what it was answered it keeps for a while, which is the first tier of the hierarchy. */
+/** A client that caches responses like a browser. This is the first cache tier. */
 import type { Client, ClientFactory } from '../../../harness/core/model/target.ts';
 import type { Completion, Json, Nanos } from '../../../harness/core/model/types.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { settingsOf } from './settings.ts';
 
-/** @param outputOf what a client is told of an answer `{ value, tier }` */
+/** @param outputOf maps a response `{ value, tier }` to the operation's output */
 export const browser =
   (outputOf: (answer: Json) => Json): ClientFactory =>
   (connection, variant): Client => {

@@ -1,4 +1,4 @@
-/** Who serves clients: it looks up in the cache, loads what is missing there, and puts it there for others. */
+/** The frontend that serves clients: it reads from the cache, loads misses from the store, and fills the cache. */
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { createCalls } from '../parts/calls.ts';
@@ -13,30 +13,32 @@ interface Found {
   readonly tier: 'edge' | 'cache' | 'store';
 }
 
-/** Told nothing where nobody answered in time. */
+/** Receives undefined on timeout. */
 type Done = (found: Found | undefined) => void;
 
-/** Of so many keys that were asked for here it is known, for warming. */
-const mostPopular = 1000;
+type Ask = (
+  to: NodeId,
+  type: string,
+  key: string,
+  more: Readonly<Record<string, Json>>,
+  done: (answer: Json | undefined) => void,
+) => void;
+
+/** The maximum number of requested keys to remember for warming. */
+const maxTrackedKeys = 1000;
 
 export function createFront(environment: Environment, settings: Settings): Node & { warm(): void } {
   const { nodes, roles, timers, clock, metrics } = environment;
   const caches = nodes.filter((node) => roles[node] === 'cache');
   const store = nodes.find((node) => roles[node] === 'store') ?? environment.self;
   const calls = createCalls<Json | undefined>(environment);
-  /** Who waits here for the same key. */
+  /** The readers waiting for each in-flight lookup. */
   const readers = new Map<string, Done[]>();
-  const edge = createShelf({ capacity: mostPopular, weighsNewcomers: true });
+  const edge = createShelf({ capacity: maxTrackedKeys, weighsNewcomers: true });
   const popular = new Set<string>();
   let pauses = 0;
 
-  const ask = (
-    to: NodeId,
-    type: string,
-    key: string,
-    more: Readonly<Record<string, Json>>,
-    done: (answer: Json | undefined) => void,
-  ): void => {
+  const ask: Ask = (to, type, key, more, done) => {
     calls.ask(to, (id) => ({ type, id, key, ...more }), settings.timeoutMs * 1e6, done);
   };
   const cacheOf = (key: string): NodeId => ownerOf(caches, key);
@@ -50,10 +52,10 @@ export function createFront(environment: Environment, settings: Settings): Node 
   const loadAndFill = (key: string, lease: Json, done: Done): void =>
     load(key, (found) => {
       if (found === undefined) done(undefined);
-      // Answered when it is in the cache: nobody then gets an older one from there.
+      // Reply only after the fill, so that no later read gets an older value from the cache.
       else ask(cacheOf(key), 'fill', key, { lease, value: found.value }, () => done(found));
     });
-  /** The document's `get_with_lock`, line by line. */
+  /** A line-by-line port of the specification's `get_with_lock`. */
   const getWithLock = (key: string, lease: Json, done: Done): void =>
     ask(cacheOf(key), 'lock', key, {}, (answer) => {
       if (field(answer ?? null, 'locked') === true) {
@@ -61,8 +63,8 @@ export function createFront(environment: Environment, settings: Settings): Node 
         return;
       }
       later(100, () =>
-        ask(cacheOf(key), 'get', key, {}, (again) => {
-          const value = field(again ?? null, 'value');
+        ask(cacheOf(key), 'get', key, {}, (retry) => {
+          const value = field(retry ?? null, 'value');
           if (value === null) load(key, done);
           else done({ value, tier: 'cache' });
         }),
@@ -71,14 +73,14 @@ export function createFront(environment: Environment, settings: Settings): Node 
 
   const lookUp = (key: string, done: Done): void =>
     ask(cacheOf(key), 'get', key, {}, (answer) => {
-      // A cache that does not answer is a cache that has nothing.
+      // Treat a cache timeout as a miss.
       if (answer === undefined) load(key, done);
       else if (field(answer, 'wait') === true) later(10, () => lookUp(key, done));
       else if (field(answer, 'lease') === null) done({ value: field(answer, 'value'), tier: 'cache' });
       else (settings.refresh === 'document' ? getWithLock : loadAndFill)(key, field(answer, 'lease'), done);
     });
 
-  /** One lookup at a time for a key, whoever asks for it meanwhile. */
+  /** Coalesces concurrent lookups of the same key. */
   const lookUpOnce = (key: string, done: Done): void => {
     const isShared = settings.sharesLookups && settings.refresh === 'lease';
     const others = isShared ? readers.get(key) : undefined;
@@ -90,15 +92,15 @@ export function createFront(environment: Environment, settings: Settings): Node 
     readers.set(key, all);
     lookUp(key, (found) => {
       readers.delete(key);
-      for (const each of all) each(found);
+      for (const waiter of all) waiter(found);
     });
   };
 
   const readAtEdge = (key: string, done: Done): void => {
-    const near = edge.get(key);
+    const entry = edge.get(key);
     const now = clock.monotonic() / 1e6;
-    if (near !== undefined && now < near.expires) {
-      done({ value: near.value, tier: 'edge' });
+    if (entry !== undefined && now < entry.expires) {
+      done({ value: entry.value, tier: 'edge' });
       return;
     }
     lookUpOnce(key, (found) => {
@@ -115,7 +117,7 @@ export function createFront(environment: Environment, settings: Settings): Node 
     onRequest(body, reply) {
       const key = String(field(body, 'key'));
       if (field(body, 'action') !== 'write') {
-        if (popular.size < mostPopular) popular.add(key);
+        if (popular.size < maxTrackedKeys) popular.add(key);
         const read = settings.edgeMs === 0 ? lookUpOnce : readAtEdge;
         read(key, (found) => {
           metrics.add(`cache_served_from_${found?.tier ?? 'nowhere'}_total`);
@@ -132,25 +134,27 @@ export function createFront(environment: Environment, settings: Settings): Node 
       });
     },
     inspect: () => ({ role: 'front', open: calls.open() }),
-    /** Loads anew whatever was asked for here, in one query (the document's `warm_popular_keys`). */
-    warm() {
-      const leases = new Map<string, Json>();
-      let open = popular.size;
-      const loadAll = (): void =>
-        ask(store, 'load-all', '', { keys: [...leases.keys()] }, (answer) => {
-          if (answer === undefined) return;
-          for (const [key, lease] of leases) {
-            const value = field(field(answer, 'values'), key);
-            ask(cacheOf(key), 'fill', key, { lease, value }, () => {});
-          }
-        });
-      for (const key of popular) {
-        ask(cacheOf(key), 'get', key, { renewal: true }, (answer) => {
-          const lease = field(answer ?? null, 'lease');
-          if (lease !== null) leases.set(key, lease);
-          if (--open === 0) loadAll();
-        });
-      }
-    },
+    warm: () => warm(popular, ask, store, cacheOf),
   };
+}
+
+/** Reloads the keys in one query (the specification's `warm_popular_keys`). */
+function warm(keys: ReadonlySet<string>, ask: Ask, store: NodeId, cacheOf: (key: string) => NodeId): void {
+  const leases = new Map<string, Json>();
+  let open = keys.size;
+  const loadAll = (): void =>
+    ask(store, 'load-all', '', { keys: [...leases.keys()] }, (answer) => {
+      if (answer === undefined) return;
+      for (const [key, lease] of leases) {
+        const value = field(field(answer, 'values'), key);
+        ask(cacheOf(key), 'fill', key, { lease, value }, () => {});
+      }
+    });
+  for (const key of keys) {
+    ask(cacheOf(key), 'get', key, { renewal: true }, (answer) => {
+      const lease = field(answer ?? null, 'lease');
+      if (lease !== null) leases.set(key, lease);
+      if (--open === 0) loadAll();
+    });
+  }
 }

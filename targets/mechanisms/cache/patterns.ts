@@ -1,4 +1,4 @@
-/** The cache as a target, and its patterns: stampedes, stale data, evictions, hot keys. */
+/** The `cache` target and its patterns: stampedes, stale data, evictions and hot keys. */
 
 import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
@@ -12,7 +12,7 @@ import { often, within } from '../parts/scenario.ts';
 import { above, portion } from '../parts/signals.ts';
 import { cacheNode } from './cache.ts';
 import { hitRate } from './checkers/hit-rate.ts';
-import { stampede, whereQueriesAreQuick } from './checkers/stampede.ts';
+import { ifQueriesAreFast, stampede } from './checkers/stampede.ts';
 import { texts } from './checkers/texts.ts';
 import { browser } from './client.ts';
 import {
@@ -23,7 +23,7 @@ import {
   tierLatency,
   typicalHitRate,
   warming,
-} from './patterns/document.ts';
+} from './patterns/claims.ts';
 import {
   always,
   crawled,
@@ -43,16 +43,18 @@ import { pages } from './workloads/pages.ts';
 
 const recovery = { detectionTime: '1-5s', recoveryTime: '1-10s' };
 
-const crowdedStore = (fromMs: number, limit = 9) =>
+const storeBacklog = (fromMs: number, limit = 9) =>
   above('store-load', 'Backend latency spikes, cache miss rate increases', {
-    ...{ metric: 'cache_store_queue_length', limit, fromMs },
+    metric: 'cache_store_queue_length',
+    limit,
+    fromMs,
     what: 'queries waited',
   });
 
-/** A cold cache crowds its store too, and of a hundred keys a dozen may expire together by chance. */
-const crowdedWhenWarm = defineSignal({
-  ...crowdedStore(0),
-  fires: (history) => crowdedStore((history.header.schedule[0]?.at ?? 0) / 1e6, 16).fires(history),
+/** A cold cache also backs up the store, and a dozen of 100 keys may expire together by chance. */
+const storeBacklogWhenWarm = defineSignal({
+  ...storeBacklog(0),
+  fires: (history) => storeBacklog((history.header.schedule[0]?.at ?? 0) / 1e6, 16).fires(history),
 });
 
 const stampedes = definePattern({
@@ -73,44 +75,44 @@ const stampedes = definePattern({
   flaws: [
     defineFlaw({
       name: 'everybody-loads',
-      about: 'whoever misses a value loads it, however many do already',
+      about: 'every cache miss queries the store, even if the key is already being loaded',
       switches: { refresh: 'none' },
       expect: ['cache-stampede'],
       scenario: { ...reads, faults: [slowStore] },
       inDocker: slowStoreInDocker,
-      signal: crowdedStore(0),
+      signal: storeBacklog(0),
     }),
     defineFlaw({
       name: 'get-with-lock',
-      about: "the document's `get_with_lock`: who does not get the lock loads all the same after 0.1 s",
+      about: "the specification's `get_with_lock`: clients that do not get the lock query the store anyway after 0.1 s",
       switches: { refresh: 'document' },
       expect: ['cache-stampede'],
       scenario: { ...reads, faults: [slowStore] },
       inDocker: slowStoreInDocker,
-      signal: crowdedStore(0),
+      signal: storeBacklog(0),
     }),
     defineFlaw({
       name: 'equal-lifetimes',
-      about: 'all values live equally long: what was loaded together expires together',
+      about: 'TTLs have no jitter, so values that were loaded together expire together',
       switches: { jitter: 0 },
       expect: ['cache-stampede'],
       scenario: warmed,
       inDocker: warmedInDocker,
-      signal: crowdedWhenWarm,
+      signal: storeBacklogWhenWarm,
     }),
   ],
   controls: [
     {
       name: 'get-with-lock-quick',
-      about: "the document's `get_with_lock` before a store that always answers within its 0.1 s",
+      about: "the specification's `get_with_lock` with a store that always responds within 0.1 s",
       scenario: {
         ...reads,
         workload: 'pages',
         workloadOptions: { pages: 3 },
         settings: { refresh: 'document', loadMs: 30 },
-        // Any other fault makes queries slower than that.
+        // Any additional fault would make queries slower than that.
         checkers: [
-          onlyAsPlanned(whereQueriesAreQuick(unlessTooBusy(stampede({ fromMs: 500 }), 20))),
+          onlyAsPlanned(ifQueriesAreFast(unlessTooBusy(stampede({ fromMs: 500 }), 20))),
           ...[texts(500), okShare({ least: 0.998 })].map((checker) => onlyAsPlanned(unlessTooBusy(checker, 100))),
           ...always,
         ],
@@ -142,19 +144,20 @@ const staleData = definePattern({
         workloadOptions: { ...reads.workloadOptions, readShare: 0.9, keys: 20 },
         settings: { workers: 30 },
         duration: seconds(6),
-        // A slow query is easily overtaken by a write. Where no message is lost, nothing is older than a query takes.
+        // A write easily overtakes a slow query. Without message loss, staleness is bounded by the query time.
         faults: [{ ...slowStore, lasts: within(2500, 3500) }],
         checkers: [...reads.checkers, onlyAsPlanned(staleness({ withinMs: 800 }))],
       },
       inDocker: overtakenInDocker,
       signal: above('late-fills', 'Stale data', {
-        ...{ metric: 'cache_late_fills_total', limit: 0 },
-        what: 'values were stored that a write had replaced',
+        metric: 'cache_late_fills_total',
+        limit: 0,
+        what: 'values were cached after a write had replaced them',
       }),
     }),
     defineFlaw({
       name: 'lost-invalidation',
-      about: 'values do not expire: where the message that removes one is lost, the old one stays for ever',
+      about: 'values never expire, so a lost invalidation leaves a stale value forever',
       switches: { expires: false },
       expect: ['too-stale'],
       scenario: {
@@ -165,20 +168,21 @@ const staleData = definePattern({
       },
       inDocker: cutOffInDocker,
       signal: above('old-values', 'Stale data', {
-        ...{ metric: 'cache_served_age_milliseconds', limit: staleWithinMs },
-        what: 'ms old was a value that was served',
+        metric: 'cache_served_age_milliseconds',
+        limit: staleWithinMs,
+        what: 'ms was the age of a served value',
       }),
     }),
   ],
   controls: [
     {
       name: 'kept-warm',
-      about: 'a front warms the cache before its values end: no reader has to wait for the store',
+      about: 'a frontend warms the cache before its values expire, so no reader waits for the store',
       scenario: keptWarm,
     },
     {
       name: 'three-tiers-stale',
-      about: 'browsers and fronts keep values too: a value is as old as all tiers together allow, and no older',
+      about: 'browsers and frontends also cache values, and staleness is bounded by the sum of all TTLs',
       scenario: {
         ...reads,
         workloadOptions: { ...reads.workloadOptions, staleWithinMs: staleWithinMs + 500 },
@@ -191,8 +195,10 @@ const staleData = definePattern({
 });
 
 const evictions = portion('eviction-rate', 'Monitor eviction rates, memory usage', {
-  ...{ metric: 'cache_evictions_total', of: 'cache_misses_total', limit: 0.8 },
-  what: 'all misses pushed a value out',
+  metric: 'cache_evictions_total',
+  of: 'cache_misses_total',
+  limit: 0.8,
+  what: 'all misses caused an eviction',
 });
 
 const eviction = definePattern({
@@ -212,8 +218,7 @@ const eviction = definePattern({
   flaws: [
     defineFlaw({
       name: 'everybody-gets-in',
-      about:
-        'every value that is loaded is kept, and pushes out the one that was not asked for longest: a crawler empties the cache',
+      about: 'every loaded value evicts the least recently used one, so a crawler flushes the cache',
       switches: { weighsNewcomers: false },
       expect: ['low-hit-rate'],
       scenario: crawled,
@@ -224,7 +229,7 @@ const eviction = definePattern({
   controls: [
     {
       name: 'three-tiers',
-      about: 'browsers, fronts and cache nodes all keep what is popular, each for longer than the one before',
+      about: 'browsers, frontends and cache nodes all cache popular pages, each tier with a longer TTL',
       scenario: {
         ...crawled,
         workloadOptions: { pages: 200, distribution: 'zipf', rewriteShare: 0.005 },
@@ -232,7 +237,7 @@ const eviction = definePattern({
         settings: { browserMs: 400, edgeMs: 1000, ttlMs: 5000, loadMs: 10 },
         checkers: [...crawled.checkers, onlyAsPlanned(unlessTooBusy(hitRate({ tier: 'edge', atLeast: 0.1 })))],
       },
-      // Latencies are measured here: those of the tiers, and not of a queue before them.
+      // A lower rate, so that the measured latency is that of the tiers and not of queueing.
       inDocker: { rate: 100, duration: seconds(10), workloadOptions: { pages: 60, distribution: 'zipf' } },
     },
   ],
@@ -255,7 +260,7 @@ const hotKeys = definePattern({
   flaws: [
     defineFlaw({
       name: 'one-node-a-key',
-      about: 'every read of a hot key goes to the one cache node that has it, also those that come together',
+      about: 'concurrent reads are not coalesced, so every read of a hot key goes to the same cache node',
       switches: { sharesLookups: false },
       expect: ['late-answer'],
       scenario: {
@@ -272,7 +277,8 @@ const hotKeys = definePattern({
         checkers: [unlessTooBusy(deadline({ withinMs: 200, slackMs: 1100 }), 300), crashes()],
       },
       signal: above('busy-node', 'Per-node metrics showing imbalance', {
-        ...{ metric: 'cache_queue_length', limit: 20 },
+        metric: 'cache_queue_length',
+        limit: 20,
         what: 'lookups waited',
       }),
     }),

@@ -1,6 +1,7 @@
 /**
- * A cache node. On a miss one client gets a lease to load the value, and others wait or take the expired one; a write ends the lease,
- * so that what was loaded before it cannot come back (leases of memcache; Nishtala et al., NSDI 2013).
+ * A cache node. On a miss, one client gets a lease to load the value while the others wait or get the expired value. A
+ * write revokes the lease, so a value loaded before the write cannot be cached (memcache leases; Nishtala et al., NSDI
+ * 2013).
  */
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
@@ -17,15 +18,15 @@ interface Lease {
 export function createServer(environment: Environment, settings: Settings): Node {
   const { clock, network, metrics, random, note } = environment;
   const service = createService(environment, { workers: settings.lookupWorkers });
-  const shelf = createShelf(settings);
+  const lru = createShelf(settings);
   const leases = new Map<string, Lease>();
   const locks = new Map<string, number>();
   let lastLease = random.int(1, 2 ** 30);
 
   const perform: Readonly<Record<string, (key: string, body: Json, now: number) => Json>> = {
-    /** Whoever asks for a `renewal` gets a lease although the value is still good. */
+    /** A `renewal` request gets a lease even if the value is still fresh. */
     get(key, body, now) {
-      const entry = shelf.get(key);
+      const entry = lru.get(key);
       const isFresh = entry !== undefined && now < entry.expires && field(body, 'renewal') !== true;
       metrics.add(isFresh ? 'cache_hits_total' : 'cache_misses_total');
       if (isFresh) {
@@ -49,17 +50,17 @@ export function createServer(environment: Environment, settings: Settings): Node
       if (isLate) metrics.add('cache_late_fills_total');
       else leases.delete(key);
       const life = settings.expires ? settings.ttlMs * (1 - settings.jitter * random.unit()) : Number.POSITIVE_INFINITY;
-      const evicted = shelf.put(key, { value: field(body, 'value'), since: now, expires: now + life });
+      const evicted = lru.put(key, { value: field(body, 'value'), since: now, expires: now + life });
       if (evicted > 0) metrics.add('cache_evictions_total', evicted);
-      metrics.set('cache_memory_utilization_percent', (100 * shelf.size()) / settings.capacity);
+      metrics.set('cache_memory_utilization_percent', (100 * lru.size()) / settings.capacity);
       return {};
     },
     remove(key) {
-      shelf.remove(key);
+      lru.remove(key);
       leases.delete(key);
       return {};
     },
-    /** The document's `cache.set(lock_key, "locked", nx=True, ex=30)`. */
+    /** The specification's `cache.set(lock_key, "locked", nx=True, ex=30)`. */
     lock(key, _body, now) {
       const isFree = (locks.get(key) ?? 0) <= now;
       if (isFree) locks.set(key, now + 30_000);
@@ -85,6 +86,6 @@ export function createServer(environment: Environment, settings: Settings): Node
       metrics.set('cache_queue_length', service.waiting());
     },
     onRequest: (_, reply) => reply({ outcome: 'error' }),
-    inspect: () => ({ role: 'cache', entries: shelf.size(), waiting: service.waiting() }),
+    inspect: () => ({ role: 'cache', entries: lru.size(), waiting: service.waiting() }),
   };
 }

@@ -1,38 +1,38 @@
 import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
 import type { JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
 
-/** How it is prevented that all load at once what has expired. `document` is the lock of the document's `get_with_lock`. */
+/** Stampede protection. The choice `document` is the specification's `get_with_lock`. */
 const choices = { refresh: ['lease', 'document', 'none'] } as const;
 
-/** The last five are the preventions, and so is `jitter`. */
+/** `jitter` and the last five settings are the safeguards. */
 export const reference = {
   ttlMs: 1500,
-  /** Each value ends earlier by up to this share of its time, so that what came together does not go together. */
+  /** Each TTL is shortened by up to this fraction, so that values loaded together do not expire together. */
   jitter: 0.2,
-  /** An expired value is served for so long while one front loads it anew. */
+  /** How long an expired value is still served while one frontend reloads it. */
   staleMs: 200,
-  /** Who loads a value has so long to bring it; then another may. */
+  /** How long a frontend has to load a value before another may try. */
   leaseMs: 500,
   timeoutMs: 300,
-  /** Of the store, and of a cache node: each has so many workers. */
+  /** Service time and number of workers, for the store and for each cache node. */
   loadMs: 60,
   workers: 8,
   lookupMs: 0.5,
   lookupWorkers: 1,
-  /** So many values fit into a cache node. */
+  /** Maximum number of values per cache node. */
   capacity: 10_000,
-  /** For so long clients and fronts themselves keep what they were answered: two more tiers. */
+  /** TTLs of the two optional cache tiers in clients and frontends. */
   browserMs: 0,
   edgeMs: 0,
 
   refresh: 'lease',
-  /** What was loaded before a write is not stored after it. */
+  /** A value loaded before a write is not cached after it. */
   refusesLateFills: true,
-  /** Values end after a time. */
+  /** Values expire after their TTL. */
   expires: true,
-  /** Who asks a front for a key that it is just looking up gets the same answer. */
+  /** A frontend coalesces concurrent lookups of the same key. */
   sharesLookups: true,
-  /** Where there is no room, a value is stored only if it is asked for more often than the one that would have to go. */
+  /** A full cache admits a key only if it is requested more often than the key that it would evict. */
   weighsNewcomers: true,
 } as const satisfies VariantSettings;
 

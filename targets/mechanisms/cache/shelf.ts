@@ -1,6 +1,6 @@
 /**
- * The values that a cache has room for. The one that was not asked for longest makes room (LRU), but only for one that is asked for more
- * often (TinyLFU; Einziger, Friedman and Manes, ACM TOS 2017): a scan of keys that nobody wants twice pushes nothing out.
+ * A bounded LRU cache with TinyLFU admission (Einziger, Friedman and Manes, ACM TOS 2017). The least recently used
+ * entry is evicted only for a key that is requested more often, so a one-time scan evicts nothing.
  */
 import type { Json } from '../../../harness/core/model/types.ts';
 import { hashNumber, hashText } from '../parts/hash.ts';
@@ -19,15 +19,15 @@ export interface ShelfOptions {
 
 export interface Shelf {
   get(key: string): Entry | undefined;
-  /** How many others had to go for it. */
+  /** Returns the number of evicted entries. */
   put(key: string, entry: Entry): number;
   remove(key: string): void;
   size(): number;
 }
 
-/** @param options are looked at each time */
+/** @param options read on every call, so they can change at run time */
 export function createShelf(options: ShelfOptions): Shelf {
-  // In the order of their last use.
+  // In order of last use.
   const entries = new Map<string, Entry>();
   const frequency = createSketch();
   return {
@@ -59,22 +59,22 @@ export function createShelf(options: ShelfOptions): Shelf {
 
 const rows = 4;
 const width = 1024;
-/** After so many uses all counts are halved: what was popular yesterday has to make room too. */
+/** All counts are halved after this many uses, so that formerly popular keys can be evicted. */
 const agesAfter = 2000;
 
-/** How often keys were asked for, in little memory: never too low, and seldom too high (count-min sketch). */
+/** A count-min sketch of key frequencies. It never underestimates, and rarely overestimates. */
 function createSketch() {
   const counts = new Uint16Array(rows * width);
   let uses = 0;
-  const placesOf = (key: string): readonly number[] => {
+  const slotsOf = (key: string): readonly number[] => {
     const hash = hashText(key);
     return Array.from({ length: rows }, (_, row) => row * width + (hashNumber(hash + row) % width));
   };
   return {
     add(key: string): void {
-      for (const place of placesOf(key)) counts[place] = (counts[place] as number) + 1;
+      for (const slot of slotsOf(key)) counts[slot] = (counts[slot] as number) + 1;
       if (++uses % agesAfter === 0) counts.set(counts.map((count) => count >> 1));
     },
-    of: (key: string): number => Math.min(...placesOf(key).map((place) => counts[place] as number)),
+    of: (key: string): number => Math.min(...slotsOf(key).map((slot) => counts[slot] as number)),
   };
 }

@@ -1,4 +1,4 @@
-/** The database behind the cache: slow, and with room for a few queries at a time. It says when many ask it for the same. */
+/** The slow database behind the cache, with a few workers. It reports concurrent queries for the same key. */
 
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import type { Json, JsonObject } from '../../../harness/core/model/types.ts';
@@ -15,7 +15,7 @@ export function createStore(environment: Environment, { loadMs, workers }: Setti
   const loading = new Map<string, number>();
   let journal: Journal | undefined;
   let latencyMs = 0;
-  let underWay = 0;
+  let inFlight = 0;
   const saved = new Set<string>();
 
   const keep = (record: Json): void => void values.set(String(field(record, 'key')), field(record, 'value'));
@@ -29,9 +29,9 @@ export function createStore(environment: Environment, { loadMs, workers }: Setti
     },
     onMessage(from, body) {
       const [type, key, id] = [field(body, 'type'), String(field(body, 'key')), numberField(body, 'id', 0)];
-      const answer = (said: Json): void => network.send(from, { type: 'answer', id, answer: said });
+      const answer = (result: Json): void => network.send(from, { type: 'answer', id, answer: result });
       if (type === 'save') {
-        // The network may bring it twice, and by then another write may have come after it.
+        // Ignore a duplicate, which could otherwise overwrite a later write.
         if (saved.has(`${from} ${id}`)) return;
         saved.add(`${from} ${id}`);
         const record = { key, value: field(body, 'value') };
@@ -41,10 +41,13 @@ export function createStore(environment: Environment, { loadMs, workers }: Setti
         });
         return;
       }
-      // A query sees what was there when it began.
+      // A query returns the values as of its start.
       if (type === 'load-all') {
         const keys = field(body, 'keys');
-        const all = (Array.isArray(keys) ? keys : []).map((each) => [String(each), values.get(String(each)) ?? null]);
+        const all = (Array.isArray(keys) ? keys : []).map((requested) => [
+          String(requested),
+          values.get(String(requested)) ?? null,
+        ]);
         environment.note('load-all', { keys: all.length });
         query(() => answer({ values: Object.fromEntries(all) as JsonObject }));
         return;
@@ -53,11 +56,11 @@ export function createStore(environment: Environment, { loadMs, workers }: Setti
       const same = (loading.get(key) ?? 0) + 1;
       loading.set(key, same);
       metrics.add('cache_store_loads_total');
-      underWay++;
-      environment.note('load', { key, id, same, all: underWay });
+      inFlight++;
+      environment.note('load', { key, id, same, all: inFlight });
       query(() => {
         environment.note('loaded', { key, id });
-        underWay--;
+        inFlight--;
         loading.set(key, (loading.get(key) ?? 1) - 1);
         answer({ value });
       });
@@ -66,7 +69,7 @@ export function createStore(environment: Environment, { loadMs, workers }: Setti
     onRequest: (_, reply) => reply({ outcome: 'error' }),
     inspect: () => ({ role: 'store', values: values.size, waiting: service.waiting() }),
     control(body) {
-      // Commands that are for caches and fronts change nothing here.
+      // Ignore setting changes, which are meant for caches and frontends.
       if (field(body, 'change') === null) latencyMs = numberField(body, 'latencyMs', 0);
       return { latencyMs, failureRate: 0 };
     },

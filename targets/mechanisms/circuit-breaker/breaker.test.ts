@@ -9,11 +9,11 @@ const bad: Outcome = { failed: true, slow: false };
 const slow: Outcome = { failed: false, slow: true };
 const ms = (count: number): number => count * 1e6;
 
-/** No ramp, unless a test asks for one: admission must not depend on chance. */
+/** Disables the ramp by default, so that admission is deterministic. */
 function breakerWith(settings: Partial<Settings> = {}) {
-  const moves: string[] = [];
+  const transitions: string[] = [];
   const breaker = createBreaker({ ...settingsOf({ rampFrom: 1 }), ...settings }, createRandom(1), (from, to) => {
-    moves.push(`${from} → ${to}`);
+    transitions.push(`${from} → ${to}`);
   });
   const call = (outcome: Outcome, now: number): boolean => {
     const admission = breaker.admit(now);
@@ -33,19 +33,19 @@ function breakerWith(settings: Partial<Settings> = {}) {
     const admission = breaker.admit(now);
     return 'refused' in admission ? admission.refused : undefined;
   };
-  return { breaker, moves, call, times, admitted, refused };
+  return { breaker, moves: transitions, call, times, admitted, refused };
 }
 
-/** An open one: opened at 100 ms. */
+/** A breaker that opened at 100 ms. */
 function opened(settings: Partial<Settings> = {}) {
-  const it = breakerWith(settings);
-  it.times(20, bad, ms(81));
-  expect(it.breaker.state).toBe('Open');
-  return it;
+  const fixture = breakerWith(settings);
+  fixture.times(20, bad, ms(81));
+  expect(fixture.breaker.state).toBe('Open');
+  return fixture;
 }
 
 describe('Closed', () => {
-  test('opens when more than half of the calls failed, and not before there are enough of them', () => {
+  test('opens when more than half of the calls fail, once the minimum volume is reached', () => {
     const { breaker, times, call } = breakerWith();
     times(19, bad, 0);
     expect(breaker.state).toBe('Closed');
@@ -53,7 +53,7 @@ describe('Closed', () => {
     expect(breaker.state).toBe('Open');
   });
 
-  test('stays closed at exactly half: the document says more than the threshold', () => {
+  test('stays closed when exactly half of the calls fail', () => {
     const { breaker, times, call } = breakerWith();
     times(20, good, 0);
     times(20, bad, ms(20));
@@ -68,7 +68,7 @@ describe('Closed', () => {
     expect(breaker.state).toBe('Open');
   });
 
-  test('forgets what has rolled out of the window', () => {
+  test('drops calls that have left the window', () => {
     const { breaker, times } = breakerWith();
     times(19, bad, 0);
     times(20, good, ms(2300));
@@ -76,7 +76,7 @@ describe('Closed', () => {
     expect(breaker.state).toBe('Closed');
   });
 
-  test('does not hear of ignored calls', () => {
+  test('does not count ignored calls', () => {
     const { breaker, times } = breakerWith();
     times(100, 'ignored', 0);
     expect(breaker.counts(ms(100)).calls).toBe(0);
@@ -85,17 +85,17 @@ describe('Closed', () => {
 });
 
 describe('Open', () => {
-  test('refuses at once until the reset time is over, then half-opens', () => {
-    const { breaker, refused, moves } = opened();
+  test('rejects calls until the reset timeout expires, then half-opens', () => {
+    const { breaker, refused, moves: transitions } = opened();
     expect(refused(ms(500))).toBe('open');
     expect(refused(ms(1099))).toBe('open');
     breaker.wake(ms(1099));
     expect(breaker.state).toBe('Open');
     breaker.wake(ms(1100));
-    expect(moves).toEqual(['Closed → Open', 'Open → HalfOpen']);
+    expect(transitions).toEqual(['Closed → Open', 'Open → HalfOpen']);
   });
 
-  test('half-opens on a call, should the timer be late', () => {
+  test('half-opens on a call if the timer is late', () => {
     const { breaker, admitted } = opened();
     expect(admitted(ms(1500)).state).toBe('HalfOpen');
     expect(breaker.state).toBe('HalfOpen');
@@ -103,34 +103,34 @@ describe('Open', () => {
 });
 
 describe('HalfOpen', () => {
-  test('lets so many through on trial and refuses the rest', () => {
+  test('admits `trialCalls` calls and rejects the rest', () => {
     const { admitted, refused } = opened();
     for (let i = 0; i < reference.trialCalls; i++) admitted(ms(1200));
     expect(refused(ms(1200))).toBe('trials');
   });
 
-  test('closes when all of them succeeded', () => {
-    const { breaker, times, moves } = opened();
+  test('closes when all trial calls succeed', () => {
+    const { breaker, times, moves: transitions } = opened();
     times(2, good, ms(1200));
     expect(breaker.state).toBe('HalfOpen');
     times(1, good, ms(1210));
-    expect(moves.at(-1)).toBe('HalfOpen → Closed');
+    expect(transitions.at(-1)).toBe('HalfOpen → Closed');
   });
 
   test.each([
     ['failed', bad],
     ['was slow', slow],
-  ] as const)('opens again when one %s, for another whole reset time', (_, outcome) => {
-    const { breaker, call, refused, moves } = opened();
+  ] as const)('reopens for a full reset timeout if a trial call %s', (_, outcome) => {
+    const { breaker, call, refused, moves: transitions } = opened();
     call(good, ms(1200));
     call(outcome, ms(1210));
-    expect(moves.at(-1)).toBe('HalfOpen → Open');
+    expect(transitions.at(-1)).toBe('HalfOpen → Open');
     expect(refused(ms(2209))).toBe('open');
     breaker.wake(ms(2210));
     expect(breaker.state).toBe('HalfOpen');
   });
 
-  test('gives the place of an ignored trial to another, and does not wait for ever', () => {
+  test('frees the slot of an ignored trial call', () => {
     const { breaker, times } = opened();
     times(50, 'ignored', ms(1200));
     expect(breaker.state).toBe('HalfOpen');
@@ -138,28 +138,28 @@ describe('HalfOpen', () => {
     expect(breaker.state).toBe('Closed');
   });
 
-  test('does not count an answer to a call from before', () => {
-    const it = breakerWith();
-    const late = [it.admitted(ms(50)), it.admitted(ms(51))];
-    it.times(20, bad, ms(81));
-    it.breaker.wake(ms(1200));
-    for (const admission of late) it.breaker.record(admission, bad, ms(1201));
-    expect(it.breaker.state).toBe('HalfOpen');
+  test('ignores the result of a call admitted before the circuit opened', () => {
+    const fixture = breakerWith();
+    const late = [fixture.admitted(ms(50)), fixture.admitted(ms(51))];
+    fixture.times(20, bad, ms(81));
+    fixture.breaker.wake(ms(1200));
+    for (const admission of late) fixture.breaker.record(admission, bad, ms(1201));
+    expect(fixture.breaker.state).toBe('HalfOpen');
   });
 
-  test('nor one from an earlier trial', () => {
-    const it = opened();
-    const late = it.admitted(ms(1200));
-    it.call(bad, ms(1201));
-    it.breaker.wake(ms(2300));
-    it.breaker.record(late, bad, ms(2301));
-    expect(it.breaker.state).toBe('HalfOpen');
-    for (let i = 0; i < 3; i++) expect(it.call(good, ms(2302))).toBe(true);
-    expect(it.breaker.state).toBe('Closed');
+  test('ignores the result of a call from an earlier trial', () => {
+    const fixture = opened();
+    const late = fixture.admitted(ms(1200));
+    fixture.call(bad, ms(1201));
+    fixture.breaker.wake(ms(2300));
+    fixture.breaker.record(late, bad, ms(2301));
+    expect(fixture.breaker.state).toBe('HalfOpen');
+    for (let i = 0; i < 3; i++) expect(fixture.call(good, ms(2302))).toBe(true);
+    expect(fixture.breaker.state).toBe('Closed');
   });
 });
 
-test('after closing, the share of calls let through grows with time', () => {
+test('admits a growing share of calls after closing', () => {
   const { breaker, times } = opened({ rampFrom: 0.25 });
   times(3, good, ms(1200));
   expect(breaker.state).toBe('Closed');
@@ -174,7 +174,7 @@ test('after closing, the share of calls let through grows with time', () => {
   expect(share(ms(1203 + 1000))).toBe(1);
 });
 
-describe('without its preventions', () => {
+describe('with a safeguard off', () => {
   test('the first failure opens', () => {
     const { breaker, times, call } = breakerWith({ judgesRate: false });
     times(500, good, 0);
@@ -188,13 +188,13 @@ describe('without its preventions', () => {
     expect(refused(ms(1e9))).toBe('open');
   });
 
-  test('everybody is let through in HalfOpen', () => {
+  test('every call is admitted in HalfOpen', () => {
     const { admitted } = opened({ limitsTrials: false });
     for (let i = 0; i < 100; i++) expect(admitted(ms(1200)).state).toBe('HalfOpen');
   });
 });
 
-/** The same machine, said as plainly as possible: all calls are remembered, and the window is a filter. */
+/** A naive model of the breaker, which stores every call and filters them by the window. */
 function oracle(settings: Settings) {
   let state: BreakerState = 'Closed';
   let since = 0;
@@ -218,10 +218,10 @@ function oracle(settings: Settings) {
         else if (seen.length === settings.trialCalls) move('Closed', now);
         return;
       }
-      const window = seen.filter((one) => one.part > part(now) - settings.buckets);
+      const window = seen.filter((entry) => entry.part > part(now) - settings.buckets);
       const share = (count: number): number => count / window.length;
-      const failed = share(window.filter((one) => one.outcome.failed).length);
-      const late = share(window.filter((one) => one.outcome.slow).length);
+      const failed = share(window.filter((entry) => entry.outcome.failed).length);
+      const late = share(window.filter((entry) => entry.outcome.slow).length);
       if (window.length < settings.minimumVolume) return;
       if (failed > settings.failureRateThreshold || late > settings.slowRateThreshold) move('Open', now);
     },
@@ -237,13 +237,13 @@ test('agrees with an oracle that remembers every call', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
       const { breaker, call } = breakerWith(settings);
-      const plain = oracle(settings);
+      const model = oracle(settings);
       let now = 0;
       for (const { after, outcome } of steps) {
         now += ms(after);
-        plain.wake(now);
-        if (call(outcome, now)) plain.record(outcome, now);
-        expect(breaker.state).toBe(plain.state());
+        model.wake(now);
+        if (call(outcome, now)) model.record(outcome, now);
+        expect(breaker.state).toBe(model.state());
       }
     }),
     { numRuns: 500 },

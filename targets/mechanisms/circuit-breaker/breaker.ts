@@ -1,9 +1,9 @@
 /**
- * The state machine of one circuit: Closed, Open, HalfOpen, and no edge that the document (M9) does not draw. It knows no
- * network and no timers; time is handed in, from a clock that never jumps.
+ * The state machine of one circuit: Closed, Open and HalfOpen, with the transitions of section M9. It uses no network
+ * or timers; callers pass in the time from a monotonic clock.
  *
- * An answer counts only for the period in which its call was let through. A failure of a call from
- * before the opening, come home during the trial, says nothing about the trial.
+ * A result counts only for the period in which its call was admitted. If a call from before the circuit opened fails
+ * during the trial, that says nothing about the trial.
  */
 
 import type { Nanos } from '../../../harness/core/model/types.ts';
@@ -12,7 +12,7 @@ import type { Settings } from './settings.ts';
 
 export type BreakerState = 'Closed' | 'Open' | 'HalfOpen';
 
-/** Leave to make one call; to be given back with the call's outcome. */
+/** Permission for one call. Pass it to `record` with the call's outcome. */
 export interface Admission {
   readonly state: BreakerState;
   readonly period: number;
@@ -20,11 +20,11 @@ export interface Admission {
 
 export interface Refusal {
   readonly state: BreakerState;
-  /** `open`; `trials`: all trial calls are under way; `ramp`: closed again, but not yet for everybody. */
+  /** `trials`: all trial slots are taken. `ramp`: the circuit has closed but admits only a share of calls so far. */
   readonly refused: 'open' | 'trials' | 'ramp';
 }
 
-/** `ignored`: the call proves nothing about the dependency (the caller's own mistake). */
+/** `ignored`: the call says nothing about the dependency, because the error was the caller's. */
 export type Outcome = { readonly failed: boolean; readonly slow: boolean } | 'ignored';
 
 export interface Counts {
@@ -35,21 +35,21 @@ export interface Counts {
 
 export interface Breaker {
   readonly state: BreakerState;
-  /** One more with every transition. */
+  /** Incremented on every transition. */
   readonly period: number;
   admit(now: Nanos): Admission | Refusal;
   record(admission: Admission, outcome: Outcome, now: Nanos): void;
-  /** To be called when the reset time may be over. */
+  /** Half-opens the circuit if the reset timeout has expired. */
   wake(now: Nanos): void;
-  /** What the rolling window holds. */
+  /** The counts in the rolling window. */
   counts(now: Nanos): Counts;
 }
 
-/** @param moved told of every transition, with the counts of the window that led to it. */
+/** @param onTransition called on every transition, with the window counts that led to it */
 export function createBreaker(
   settings: Settings,
   random: Random,
-  moved: (from: BreakerState, to: BreakerState, counts: Counts, now: Nanos) => void,
+  onTransition: (from: BreakerState, to: BreakerState, counts: Counts, now: Nanos) => void,
 ): Breaker {
   const resetTime = settings.resetMs * 1e6;
   const rampTime = settings.rampMs * 1e6;
@@ -57,7 +57,7 @@ export function createBreaker(
   let state: BreakerState = 'Closed';
   let period = 0;
   let since: Nanos = 0;
-  // Stryker disable next-line BooleanLiteral: at the start a ramp would be over at once
+  // Stryker disable next-line BooleanLiteral: an initial ramp would end immediately
   let ramping = false;
   let trials = 0;
   let successes = 0;
@@ -66,22 +66,22 @@ export function createBreaker(
     const from = state;
     const counts = window.sum(now);
     state = to;
-    // Stryker disable next-line UpdateOperator: it only has to be another one
+    // Stryker disable next-line UpdateOperator: any different value works
     period++;
     since = now;
-    // Asked only while it is closed.
+    // Only read in the Closed state.
     ramping = true;
     trials = 0;
     successes = 0;
     window.clear();
-    moved(from, to, counts, now);
+    onTransition(from, to, counts, now);
   };
 
   const wake = (now: Nanos): void => {
     if (state === 'Open' && settings.halfOpens && now - since >= resetTime) move('HalfOpen', now);
   };
 
-  const judge = (outcome: { readonly failed: boolean; readonly slow: boolean }, now: Nanos): void => {
+  const recordWhileClosed = (outcome: { readonly failed: boolean; readonly slow: boolean }, now: Nanos): void => {
     window.add(outcome, now);
     if (!settings.judgesRate) {
       if (outcome.failed) move('Open', now);
@@ -117,9 +117,9 @@ export function createBreaker(
     record(admission, outcome, now) {
       if (admission.period !== period) return;
       if (state === 'Closed') {
-        if (outcome !== 'ignored') judge(outcome, now);
+        if (outcome !== 'ignored') recordWhileClosed(outcome, now);
       } else if (state === 'HalfOpen') {
-        // The trial proved nothing: its place is free again, or the breaker would wait for an answer that never comes.
+        // Free the trial slot. Otherwise the breaker would wait forever for a result.
         if (outcome === 'ignored') trials--;
         else if (outcome.failed || outcome.slow) move('Open', now);
         else if (++successes >= settings.trialCalls) move('Closed', now);
@@ -130,41 +130,41 @@ export function createBreaker(
   };
 }
 
-/** Counts of the last while, in parts that fall out one after the other. */
-function createWindow(length: Nanos, parts: number) {
-  const partLength = length / parts;
-  // Stryker disable next-line UnaryOperator: any part will do that is long over
-  const filled = new Float64Array(parts).fill(-1);
-  const calls = new Int32Array(parts);
-  const failed = new Int32Array(parts);
-  const slow = new Int32Array(parts);
+/** A rolling window of counts, divided into buckets that expire one at a time. */
+function createWindow(length: Nanos, buckets: number) {
+  const bucketLength = length / buckets;
+  // Stryker disable next-line UnaryOperator: any expired bucket number works
+  const filled = new Float64Array(buckets).fill(-1);
+  const calls = new Int32Array(buckets);
+  const failed = new Int32Array(buckets);
+  const slow = new Int32Array(buckets);
   return {
     add(outcome: { readonly failed: boolean; readonly slow: boolean }, now: Nanos): void {
-      const part = Math.floor(now / partLength);
-      const place = part % parts;
-      if (filled[place] !== part) {
-        filled[place] = part;
-        calls[place] = 0;
-        failed[place] = 0;
-        slow[place] = 0;
+      const bucket = Math.floor(now / bucketLength);
+      const slot = bucket % buckets;
+      if (filled[slot] !== bucket) {
+        filled[slot] = bucket;
+        calls[slot] = 0;
+        failed[slot] = 0;
+        slow[slot] = 0;
       }
-      calls[place] = (calls[place] as number) + 1;
-      if (outcome.failed) failed[place] = (failed[place] as number) + 1;
-      if (outcome.slow) slow[place] = (slow[place] as number) + 1;
+      calls[slot] = (calls[slot] as number) + 1;
+      if (outcome.failed) failed[slot] = (failed[slot] as number) + 1;
+      if (outcome.slow) slow[slot] = (slow[slot] as number) + 1;
     },
     sum(now: Nanos): Counts {
-      const oldest = Math.floor(now / partLength) - parts;
+      const oldest = Math.floor(now / bucketLength) - buckets;
       const total = { calls: 0, failed: 0, slow: 0 };
-      for (let place = 0; place < parts; place++) {
-        if ((filled[place] as number) <= oldest) continue;
-        total.calls += calls[place] as number;
-        total.failed += failed[place] as number;
-        total.slow += slow[place] as number;
+      for (let slot = 0; slot < buckets; slot++) {
+        if ((filled[slot] as number) <= oldest) continue;
+        total.calls += calls[slot] as number;
+        total.failed += failed[slot] as number;
+        total.slow += slow[slot] as number;
       }
       return total;
     },
     clear(): void {
-      // Stryker disable next-line UnaryOperator: any part will do that is long over
+      // Stryker disable next-line UnaryOperator: any expired bucket number works
       filled.fill(-1);
     },
   };

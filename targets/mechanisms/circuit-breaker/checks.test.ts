@@ -38,12 +38,12 @@ function call(
 const calls = (count: number, from: number, every: number, draft: CallDraft = {}): readonly Draft[] =>
   Array.from({ length: count }, (_, i) => call(from + i * every, draft));
 
-const move = (from: string, to: string, at: number, instance = 'd1', caller = 'c1') =>
+const transition = (from: string, to: string, at: number, instance = 'd1', caller = 'c1') =>
   note(caller, 'breaker', { instance, from, to }, at);
 
 describe('opening', () => {
   const openedAt = (at: number, ...operations: (readonly Draft[])[]) =>
-    falsePositive.check(historyOf({ operations: operations.flat(), events: [move('Closed', 'Open', at)] }));
+    falsePositive.check(historyOf({ operations: operations.flat(), events: [transition('Closed', 'Open', at)] }));
 
   test('on one failure in many is a false positive', () => {
     const verdict = openedAt(1000, calls(40, 100, 20), [call(900, { outcome: 'error' })]);
@@ -52,8 +52,8 @@ describe('opening', () => {
   });
 
   test('on mostly failed, timed out or slow calls is right', () => {
-    for (const trouble of [{ outcome: 'error' }, { outcome: 'timeout' }, { tookMs: 200 }] as const) {
-      expect(openedAt(1500, calls(20, 100, 20), calls(30, 500, 20, trouble)).valid).toBe('valid');
+    for (const failure of [{ outcome: 'error' }, { outcome: 'timeout' }, { tookMs: 200 }] as const) {
+      expect(openedAt(1500, calls(20, 100, 20), calls(30, 500, 20, failure)).valid).toBe('valid');
     }
   });
 
@@ -62,7 +62,7 @@ describe('opening', () => {
     expect(names(verdict)).toEqual(['false-positive']);
   });
 
-  test('on failures of another instance, or of another caller, is too', () => {
+  test('on failures of another instance or another caller is a false positive', () => {
     expect(openedAt(1500, calls(30, 100, 20), calls(60, 110, 20, { outcome: 'error', to: 'd2' })).valid).toBe(
       'invalid',
     );
@@ -71,66 +71,70 @@ describe('opening', () => {
     );
   });
 
-  test('is judged by what the process that opened has seen, and not the one before it', () => {
+  test('is checked against the calls of the current process only', () => {
     const operations = [...calls(60, 100, 10), ...calls(20, 900, 20, { outcome: 'error' })];
-    const events = [move('Closed', 'Open', 1300)];
+    const events = [transition('Closed', 'Open', 1300)];
     expect(falsePositive.check(historyOf({ operations, events })).valid).toBe('invalid');
     const restarted = [event('c1', 'stopped', 750), event('c1', 'started', 850), ...events];
     expect(falsePositive.check(historyOf({ operations, events: restarted })).valid).toBe('valid');
   });
 
-  test('of one circuit for all is judged instance by instance', () => {
+  test('of a shared circuit is checked for each instance', () => {
     const operations = [...calls(40, 100, 20, { to: 'd2' }), ...calls(40, 110, 20, { outcome: 'error' })];
-    const verdict = falsePositive.check(historyOf({ operations, events: [move('Closed', 'Open', 1000, '*')] }));
+    const verdict = falsePositive.check(historyOf({ operations, events: [transition('Closed', 'Open', 1000, '*')] }));
     expect(verdict.anomalies).toHaveLength(1);
     expect(verdict.anomalies[0]?.because).toContain('d2');
   });
 
-  test('is not judged by what happened before the window, or before the circuit last closed', () => {
+  test('ignores calls from before the window or before the circuit last closed', () => {
     const failures = calls(60, 100, 10, { outcome: 'error' });
     expect(openedAt(5000, failures, calls(30, 4200, 20)).valid).toBe('invalid');
-    const events = [move('Closed', 'Open', 10), move('HalfOpen', 'Closed', 800), move('Closed', 'Open', 1500)];
+    const events = [
+      transition('Closed', 'Open', 10),
+      transition('HalfOpen', 'Closed', 800),
+      transition('Closed', 'Open', 1500),
+    ];
     const verdict = falsePositive.check(historyOf({ operations: [...failures, ...calls(40, 810, 15)], events }));
     expect(verdict.anomalies.map(({ at }) => at)).toEqual([milliseconds(1500)]);
   });
 
-  test('after a handful of calls cannot be judged; nor after lost connections, which say nothing', () => {
+  test('is not checked after too few calls, or only lost ones', () => {
     expect(openedAt(1000, calls(5, 100, 20)).abstained).toBe(true);
     expect(openedAt(1000, calls(50, 100, 10, { outcome: 'lost' })).abstained).toBe(true);
   });
 
-  test('while calls were lost is not judged: only the breaker knows what came of them', () => {
+  test('is not checked if calls were lost, because only the breaker saw their outcome', () => {
     const lost = [call(500, { outcome: 'lost' })];
     expect(openedAt(1000, calls(40, 100, 20), lost).abstained).toBe(true);
-    // Lost calls of another circuit, or of long ago, are no excuse.
+    // Lost calls of another circuit, or outside the window, do not matter.
     expect(openedAt(1000, calls(40, 100, 20), [call(500, { outcome: 'lost', to: 'd2' })]).valid).toBe('invalid');
     expect(openedAt(5000, calls(40, 4000, 20), lost).valid).toBe('invalid');
   });
 
   test('again from HalfOpen needs no sample', () => {
-    const history = historyOf({ operations: calls(40, 100, 20), events: [move('HalfOpen', 'Open', 1000)] });
+    const history = historyOf({ operations: calls(40, 100, 20), events: [transition('HalfOpen', 'Open', 1000)] });
     expect(falsePositive.check(history).valid).toBe('valid');
   });
 });
 
 describe('protection', () => {
-  const ill = [fault('dependency', ['d1'], 1000, 6000, { options: { failureRate: 1 } })];
+  const degraded = [fault('dependency', ['d1'], 1000, 6000, { options: { failureRate: 1 } })];
 
-  test('is missing where most calls still reach a dependency that fails', () => {
+  test('fails if most calls still reach a failing dependency', () => {
     const operations = calls(200, 1000, 25, { outcome: 'error' });
-    expect(names(protection.check(historyOf({ operations, faults: ill })))).toEqual(['unprotected']);
+    expect(names(protection.check(historyOf({ operations, faults: degraded })))).toEqual(['unprotected']);
   });
 
-  test('is there where a few trials do', () => {
+  test('passes if only a few trial calls reach it', () => {
     const operations = [
       ...calls(80, 1000, 20, { outcome: 'error' }),
       ...calls(150, 2600, 20, { outcome: 'rejected' }),
       ...calls(9, 3300, 300, { outcome: 'error' }),
     ];
-    expect(protection.check(historyOf({ operations, faults: ill })).valid).toBe('valid');
+    expect(protection.check(historyOf({ operations, faults: degraded })).valid).toBe('valid');
   });
 
-  test('is not asked for against mild or short illness', () => {
+  test('is not required for mild or brief degradation', () => {
     const operations = calls(200, 1000, 25);
     const mild = [fault('dependency', ['d1'], 1000, 6000, { options: { failureRate: 0.3 } })];
     const short = [fault('dependency', ['d1'], 1000, 3000, { options: { failureRate: 1 } })];
@@ -151,7 +155,7 @@ describe('trials', () => {
     expect(names(check(trial(4, { outcome: 'error' })))).toEqual(['half-open-herd']);
   });
 
-  test('each period, circuit, caller and life has its own', () => {
+  test('are counted per period, circuit, caller and process', () => {
     expect(
       check([...trial(3), ...trial(3, { period: 4 }), ...trial(3, { to: 'd2' }), ...trial(3, { caller: 'c2' })]).valid,
     ).toBe('valid');
@@ -162,12 +166,12 @@ describe('trials', () => {
     );
   });
 
-  test('one circuit for all has one period for all', () => {
-    const events = [move('Open', 'HalfOpen', 90, '*')];
+  test('of a shared circuit are counted across instances', () => {
+    const events = [transition('Open', 'HalfOpen', 90, '*')];
     expect(check([...trial(2), ...trial(2, { to: 'd2' })], events).valid).toBe('invalid');
   });
 
-  test('bad and rejected calls are none', () => {
+  test('do not include bad or rejected calls', () => {
     expect(check([...trial(3), ...trial(5, { outcome: 'bad' }), ...trial(50, { outcome: 'rejected' })]).valid).toBe(
       'valid',
     );
@@ -175,48 +179,60 @@ describe('trials', () => {
 });
 
 describe('recovery', () => {
-  const ill = [fault('dependency', ['d1'], 1000, 4000)];
+  const degraded = [fault('dependency', ['d1'], 1000, 4000)];
   const rejections = (from: number, until: number): readonly Draft[] =>
     calls(Math.floor((until - from) / 20), from, 20, { outcome: 'rejected', state: 'Open', tookMs: 0 });
-  const check = (parts: Parameters<typeof historyOf>[0]) => recovery.check(historyOf({ faults: ill, ...parts }));
+  const check = (parts: Parameters<typeof historyOf>[0]) => recovery.check(historyOf({ faults: degraded, ...parts }));
 
-  test('a circuit that stays open although the dependency is well is stuck', () => {
+  test('fails if a circuit stays open although the dependency is healthy', () => {
     const verdict = check({
       operations: rejections(2000, 9000),
-      events: [move('Closed', 'Open', 2000)],
+      events: [transition('Closed', 'Open', 2000)],
       endedAt: 9000,
     });
     expect(names(verdict)).toEqual(['stuck-open']);
     expect(verdict.anomalies[0]?.because).toContain('to the end');
   });
 
-  test('one that closes a reset time after the heal is not', () => {
-    const events = [move('Closed', 'Open', 2000), move('Open', 'HalfOpen', 5000), move('HalfOpen', 'Closed', 5100)];
+  test('passes if it closes one reset timeout after the heal', () => {
+    const events = [
+      transition('Closed', 'Open', 2000),
+      transition('Open', 'HalfOpen', 5000),
+      transition('HalfOpen', 'Closed', 5100),
+    ];
     expect(check({ operations: rejections(2000, 5100), events, endedAt: 9000 }).valid).toBe('valid');
   });
 
-  test('one that closes much later is', () => {
-    const events = [move('Closed', 'Open', 2000), move('Open', 'HalfOpen', 8000), move('HalfOpen', 'Closed', 8100)];
+  test('fails if it closes much later', () => {
+    const events = [
+      transition('Closed', 'Open', 2000),
+      transition('Open', 'HalfOpen', 8000),
+      transition('HalfOpen', 'Closed', 8100),
+    ];
     expect(names(check({ operations: rejections(2000, 8100), events, endedAt: 9000 }))).toEqual(['stuck-open']);
   });
 
-  test('a failed trial after the heal excuses another reset time', () => {
+  test('allows another reset timeout after a failed trial', () => {
     const trial = call(5000, { outcome: 'error', state: 'HalfOpen' });
-    const events = [move('Closed', 'Open', 2000), move('HalfOpen', 'Open', 5020), move('HalfOpen', 'Closed', 6100)];
+    const events = [
+      transition('Closed', 'Open', 2000),
+      transition('HalfOpen', 'Open', 5020),
+      transition('HalfOpen', 'Closed', 6100),
+    ];
     expect(check({ operations: [...rejections(2000, 6100), trial], events, endedAt: 9000 }).valid).toBe('valid');
   });
 
-  test('one that nobody calls, or that had no time, is not accused', () => {
+  test('passes if the circuit gets no calls or the run ends too soon', () => {
     expect(
-      check({ operations: rejections(2000, 4000), events: [move('Closed', 'Open', 2000)], endedAt: 9000 }).valid,
+      check({ operations: rejections(2000, 4000), events: [transition('Closed', 'Open', 2000)], endedAt: 9000 }).valid,
     ).toBe('valid');
     expect(
-      check({ operations: rejections(2000, 5300), events: [move('Closed', 'Open', 2000)], endedAt: 5300 }).valid,
+      check({ operations: rejections(2000, 5300), events: [transition('Closed', 'Open', 2000)], endedAt: 5300 }).valid,
     ).toBe('valid');
   });
 
-  test('nor one whose process died', () => {
-    const events = [move('Closed', 'Open', 2000), event('c1', 'killed', 4500), event('c1', 'started', 4600)];
+  test('passes if the caller was killed', () => {
+    const events = [transition('Closed', 'Open', 2000), event('c1', 'killed', 4500), event('c1', 'started', 4600)];
     expect(check({ operations: rejections(2000, 4500), events, endedAt: 9000 }).valid).toBe('valid');
   });
 });
@@ -228,23 +244,23 @@ describe('fast failure', () => {
       historyOf({ operations: [...answered, ...calls(40, 105, 20, { outcome: 'rejected', tookMs })], faults }),
     );
 
-  test('is quicker than an answer', () => {
+  test('must be faster than a successful call', () => {
     expect(check(0).valid).toBe('valid');
     expect(names(check(100))).toEqual(['slow-rejection']);
   });
 
-  test('is not asked of a caller that was hit', () => {
+  test('is not required while the caller is under a fault', () => {
     expect(check(100, [fault('pause', ['c1'], 0, 5000)]).valid).toBe('valid');
     expect(check(100, [fault('pause', ['d1'], 0, 5000)]).valid).toBe('invalid');
   });
 
-  test('cannot be judged from three refusals', () => {
+  test('is not checked with only three rejections', () => {
     const operations = [...answered, ...calls(3, 105, 20, { outcome: 'rejected', tookMs: 0 })];
     expect(fastFail.check(historyOf({ operations })).abstained).toBe(true);
   });
 });
 
-test('an empty history convicts nobody', () => {
+test('an empty history passes', () => {
   for (const checker of [falsePositive, protection, trials, recovery, fastFail]) {
     expect(checker.check(historyOf({})).valid).toBe('valid');
   }

@@ -22,16 +22,16 @@ const run = (flaw: (typeof pattern.flaws)[number], flawed: boolean, seed: number
   });
 
 describe.each(pattern.flaws)('$name', (flaw) => {
-  test.each(seeds)('is convicted as expected, and its signal fires, on seed %i', async (seed) => {
+  test.each(seeds)('the buggy variant fails as expected and fires its signal on seed %i', async (seed) => {
     const { valid, anomalies, signal } = await run(flaw, true, seed);
     expect(valid).toBe('invalid');
     expect(anomalies).toEqual(expect.arrayContaining([...flaw.expect]));
     expect(signal?.because).toBeTruthy();
   });
 
-  test.each(seeds)('its fixed variant is acquitted in silence, having opened and closed, on seed %i', async (seed) => {
+  test.each(seeds)('the fixed variant opens, closes and passes without a signal on seed %i', async (seed) => {
     const { verdicts, valid, signal, history } = await run(flaw, false, seed);
-    expect(verdicts.filter(({ valid: one }) => one !== 'valid')).toEqual([]);
+    expect(verdicts.filter((verdict) => verdict.valid !== 'valid')).toEqual([]);
     expect(valid).toBe('valid');
     expect(signal).toBeUndefined();
     const edges = new Set(
@@ -54,7 +54,7 @@ test('the same seed gives the same history', async () => {
   expect(hashes[0]).toBeTruthy();
 });
 
-test('half of the nodes call, the other half is called', () => {
+test('assigns half of the nodes as callers and half as dependencies', () => {
   expect(circuitBreaker.roles(4)).toEqual({ c1: 'caller', c2: 'caller', d1: 'dependency', d2: 'dependency' });
   expect(circuitBreaker.roles(5)).toEqual({
     c1: 'caller',

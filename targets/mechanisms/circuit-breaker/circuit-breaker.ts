@@ -1,9 +1,9 @@
 /**
- * The mechanism (M9, P9) as nodes: callers `c1`, `c2` …, each with a breaker for every dependency `d1`, `d2` …, and the
- * dependencies themselves. A caller answers every request of its clients: with the dependency's answer, with a timeout of
- * its own, or at once with a refusal while the circuit is open.
+ * The nodes of the circuit breaker mechanism (M9, P9): callers `c1`, `c2`, ..., each with one breaker per dependency
+ * `d1`, `d2`, .... A caller answers every client request with the dependency's response, a timeout, or an immediate
+ * rejection while the circuit is open.
  *
- * Time is the monotonic clock alone. A breaker that reads the wall clock opens for an hour when the clock is set back.
+ * Only the monotonic clock is used. With the wall clock, setting it back an hour would keep a circuit open for an hour.
  */
 import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
 import type { Json, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
@@ -17,13 +17,13 @@ export const circuitBreakerNode: NodeFactory = (environment, variant) =>
     ? createDependency(environment, variant)
     : createCaller(environment, variant);
 
-/** A call that was let through and has not come back. */
+/** An admitted call that has not completed. */
 interface Pending {
   readonly instance: NodeId;
   readonly breaker: Breaker;
   readonly admission: Admission;
   readonly since: number;
-  /** What the breaker itself took until the call was sent. */
+  /** The time that the breaker took to admit the call. */
   readonly admitting: number;
   readonly reply: (body: Json) => void;
 }
@@ -34,7 +34,7 @@ function createCaller(environment: Environment, variant: VariantSettings): Node 
   const instances = environment.nodes.filter((node) => environment.roles[node] === 'dependency');
   const pending = new Map<number, Pending>();
   const breakers = new Map<string, Breaker>();
-  // Begins anywhere: an answer to the process that was here before a restart must not be taken for one of ours.
+  // Starts at a random value, so that a response to the previous process is not mistaken for one of ours.
   let calls = random.int(0, 2 ** 40);
 
   const circuitOf = (instance: NodeId): string => (settings.perInstance ? instance : '*');
@@ -43,7 +43,7 @@ function createCaller(environment: Environment, variant: VariantSettings): Node 
     const breaker = createBreaker(settings, random, (from, to, counts) => {
       note('breaker', { instance: circuit, from, to, ...counts });
       if (to === 'Open') metrics.add('circuit_breaker_opened_total');
-      // Stryker disable all: every call wakes the breaker too; with the timer it is only told in time
+      // Stryker disable all: every call wakes the breaker too; the timer only makes the event punctual
       if (to === 'Open') timers.set(`reset ${circuit}`, settings.resetMs * 1e6, () => breaker.wake(clock.monotonic()));
       // Stryker restore all
       if (to === 'HalfOpen') metrics.add('circuit_breaker_half_opened_total');
@@ -60,7 +60,7 @@ function createCaller(environment: Environment, variant: VariantSettings): Node 
     if (!breakers.has(circuit)) breakers.set(circuit, breakerOf(circuit));
   }
 
-  /** Ends a call: tells the breaker, then the client. */
+  /** Completes a call: records the outcome in the breaker, then replies to the client. */
   const finish = (id: number, outcome: 'ok' | 'error' | 'bad' | 'timeout'): void => {
     const call = pending.get(id);
     if (call === undefined) return;
@@ -77,7 +77,7 @@ function createCaller(environment: Environment, variant: VariantSettings): Node 
     if (call.admission.state === 'HalfOpen' && verdict !== 'ignored') metrics.add('circuit_breaker_trial_calls_total');
     const recording = clock.monotonic();
     call.breaker.record(call.admission, verdict, now);
-    // Stryker disable next-line ArithmeticOperator: it is only told
+    // Stryker disable next-line ArithmeticOperator: only reported
     const guardMs = (call.admitting + clock.monotonic() - recording) / 1e6;
     const { state, period } = call.admission;
     call.reply({ outcome, instance: call.instance, state, period, tookMs, guardMs });
@@ -91,7 +91,7 @@ function createCaller(environment: Environment, variant: VariantSettings): Node 
     }
     const since = clock.monotonic();
     const admission = breaker.admit(since);
-    // Stryker disable next-line ArithmeticOperator: it is only told
+    // Stryker disable next-line ArithmeticOperator: only reported
     const admitting = clock.monotonic() - since;
     metrics.add('circuit_breaker_calls_total');
     if ('refused' in admission) {
@@ -99,7 +99,7 @@ function createCaller(environment: Environment, variant: VariantSettings): Node 
       reply({ outcome: 'rejected', instance, state: admission.state, because: admission.refused });
       return;
     }
-    // Stryker disable next-line UpdateOperator: any number will do that no other call has
+    // Stryker disable next-line UpdateOperator: any unique ID works
     const id = calls++;
     pending.set(id, { instance, breaker, admission, since, admitting, reply });
     timers.set(`call ${id}`, settings.callTimeoutMs * 1e6, () => finish(id, 'timeout'));

@@ -1,8 +1,8 @@
 /**
- * The circuit breaker as a target, and its pattern: a breaker that does more harm than the failure it guards against.
+ * The `circuit-breaker` target and its pattern: a breaker that does more harm than the failure it guards against.
  *
- * Every scenario hits a dependency once, though some flaws need no fault to show: the same runs must also see the
- * reference open when it should and close when it may.
+ * Every scenario degrades a dependency once, even if the flaw needs no fault, so that the same runs also show the
+ * reference opening and closing correctly.
  */
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { stateMachine } from '../../../checkers/coordination/state-machine.ts';
@@ -12,12 +12,12 @@ import type { NodeId } from '../../../harness/core/model/types.ts';
 import { callClient } from '../parts/clients.ts';
 import { circuitBreakerNode } from './circuit-breaker.ts';
 import { falsePositive, fastFail, protection, recovery, trials } from './patterns/checks.ts';
-import { answersAtOnce, overhead } from './patterns/document.ts';
+import { answersAtOnce, overhead } from './patterns/claims.ts';
 import { promises } from './patterns/promises.ts';
 import { crowdedTrial, neverTried, openOnHealthy } from './patterns/signals.ts';
 import { reference, settingsOf } from './settings.ts';
 
-/** The document's diagram. */
+/** The transitions that the specification allows. */
 const edges = [
   ['Closed', 'Open'],
   ['Open', 'HalfOpen'],
@@ -25,8 +25,8 @@ const edges = [
   ['HalfOpen', 'Open'],
 ] as const;
 
-/** Longer than a window, a reset and a trial, and early enough to see the recovery whole. */
-const illness = (options: FaultRule['options']): FaultRule => ({
+/** Lasts longer than a window, a reset timeout and a trial, and ends early enough to observe the full recovery. */
+const degradation = (options: FaultRule['options']): FaultRule => ({
   nemesis: 'dependency',
   options: { target: 'random', failureRate: 1, latencyMs: 100, ...options },
   first: [seconds(1), seconds(1.5)],
@@ -40,7 +40,7 @@ const scenario: Scenario = {
   duration: seconds(8),
   settle: milliseconds(300),
   observeEvery: milliseconds(250),
-  faults: [illness({})],
+  faults: [degradation({})],
   checkers: [
     stateMachine({ event: 'breaker', initial: 'Closed', edges }),
     falsePositive,
@@ -53,7 +53,10 @@ const scenario: Scenario = {
   ],
 };
 
-/** One after the other, now and then two at once; each long enough to open circuits, and the last heals in time to see them close. */
+/**
+ * Faults run in sequence and sometimes overlap. Each is long enough to open circuits, and the last heals in time for
+ * them to close.
+ */
 const once = (nemesis: string, from: number, options: FaultRule['options'] = {}): FaultRule => ({
   nemesis,
   options,
@@ -61,10 +64,10 @@ const once = (nemesis: string, from: number, options: FaultRule['options'] = {})
   lasts: [seconds(0.4), seconds(1.2)],
 });
 
-/** On a busy machine a healthy answer may take as long as only an ill one takes in the simulator. */
+/** On a busy host, a healthy response can take as long as a degraded one in the simulator. */
 const inDocker: Partial<Scenario> = { settings: { slowCallMs: 300, callTimeoutMs: 900 }, duration: seconds(9) };
 
-const plan: Scenario = {
+const allFaults: Scenario = {
   ...scenario,
   duration: seconds(9),
   rate: 90,
@@ -75,8 +78,8 @@ const plan: Scenario = {
     once('clock', 2, { mode: 'strobe' }),
     once('pause', 3),
     once('slow', 4, { meanMs: 200 }),
-    // Long enough that there are refusals to judge in every run.
-    { ...illness({}), first: [seconds(4.8), seconds(5.2)], lasts: [seconds(2), seconds(2.3)] },
+    // Long enough to produce rejections in every run.
+    { ...degradation({}), first: [seconds(4.8), seconds(5.2)], lasts: [seconds(2), seconds(2.3)] },
   ],
 };
 
@@ -105,9 +108,9 @@ const falsePositives = definePattern({
     }),
     defineFlaw({
       name: 'caller-errors-count',
-      about: "the caller's own mistakes (4xx) are held against the dependency",
+      about: "the caller's own errors (4xx) count as failures of the dependency",
       switches: { ignoresCallerErrors: false },
-      // Where it half-opens, the trial fails for the same reason: it may never close again.
+      // Trial calls fail for the same reason, so the circuit may never close again.
       expect: ['false-positive', 'stuck-open'],
       scenario: { ...scenario, rate: 140, workloadOptions: { badShare: 0.6 } },
       inDocker,
@@ -115,16 +118,16 @@ const falsePositives = definePattern({
     }),
     defineFlaw({
       name: 'one-circuit-for-all',
-      about: 'one circuit for all instances: the ill ones take the healthy one down with them',
+      about: 'all instances share one circuit, so failing instances block calls to the healthy one',
       switches: { perInstance: false },
       expect: ['false-positive'],
-      scenario: { ...scenario, rate: 120, nodes: 5, faults: [illness({ count: 2 })] },
+      scenario: { ...scenario, rate: 120, nodes: 5, faults: [degradation({ count: 2 })] },
       inDocker,
       signal: openOnHealthy,
     }),
     defineFlaw({
       name: 'never-half-opens',
-      about: 'no trial after the reset timeout: what was once open stays open',
+      about: 'there is no trial after the reset timeout, so an open circuit stays open',
       switches: { halfOpens: false },
       expect: ['stuck-open'],
       scenario,
@@ -133,10 +136,10 @@ const falsePositives = definePattern({
     }),
     defineFlaw({
       name: 'half-open-herd',
-      about: 'no limit on trial calls: in HalfOpen everybody is let through',
+      about: 'trial calls are not limited, so HalfOpen admits every call',
       switches: { limitsTrials: false },
       expect: ['half-open-herd'],
-      scenario: { ...scenario, rate: 110, faults: [illness({ latencyMs: 250 })] },
+      scenario: { ...scenario, rate: 110, faults: [degradation({ latencyMs: 250 })] },
       inDocker,
       signal: crowdedTrial,
     }),
@@ -144,14 +147,14 @@ const falsePositives = definePattern({
   controls: [
     {
       name: 'slow-dependency',
-      about: 'a dependency that answers everything, and far too late: slowness counts as failure',
-      scenario: { ...scenario, rate: 240, faults: [illness({ failureRate: 0, latencyMs: 350 })] },
+      about: 'the dependency answers every call, but slowly, which must count as failure',
+      scenario: { ...scenario, rate: 240, faults: [degradation({ failureRate: 0, latencyMs: 350 })] },
       inDocker,
     },
     {
       name: 'all-faults',
-      about: 'callers and dependencies killed, paused, cut off, slowed down, their clocks bent',
-      scenario: plan,
+      about: 'kills, pauses, partitions, network delays and clock faults on callers and dependencies',
+      scenario: allFaults,
       inDocker,
     },
   ],
@@ -162,7 +165,7 @@ export const circuitBreaker = defineTarget({
   kind: 'mechanism',
   label: 'P9',
   worlds: ['sim', 'docker'],
-  /** The first half calls, the second is called: `c1 c2 d1 d2`. */
+  /** Half of the nodes are callers and half are dependencies: `c1 c2 d1 d2`. */
   roles(count) {
     const callers = Math.max(1, Math.floor(count / 2));
     const roles: Record<NodeId, string> = {};

@@ -1,43 +1,40 @@
-/**
- * Every setting of the breaker and of the dependency behind it, with the values that make the reference. The last five of
- * the breaker are its preventions: a flaw turns one of them off, so that all else is equal.
- */
+/** Settings of the breaker and its dependency. The five booleans are the safeguards, and each flaw turns one off. */
 import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
 import type { JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
 
 export const reference = {
-  /** Rolling window over which calls are counted, in so many parts that fall out one by one. */
+  /** The rolling window over which calls are counted, and its number of buckets. */
   windowMs: 2000,
   buckets: 10,
-  /** Fewer calls than this in the window prove nothing. */
+  /** The circuit does not open with fewer calls than this in the window. */
   minimumVolume: 20,
-  /** Opens when a larger share of the window's calls has failed, or was slow. */
+  /** The circuit opens when the share of failed or slow calls exceeds these. */
   failureRateThreshold: 0.5,
   slowRateThreshold: 0.5,
-  /** A call that takes longer is slow. */
+  /** Calls that take at least this long count as slow. */
   slowCallMs: 150,
-  /** The caller gives up on a call after this; it counts as failed and slow. */
+  /** A call that times out counts as both failed and slow. */
   callTimeoutMs: 400,
-  /** From Open to HalfOpen: the document's ResetTimeout. */
+  /** The time from Open to HalfOpen (the specification's ResetTimeout). */
   resetMs: 1000,
-  /** So many calls are let through in HalfOpen; all must succeed. */
+  /** The number of calls admitted in HalfOpen. All must succeed. */
   trialCalls: 3,
-  /** After closing, the share of calls let through grows from `rampFrom` to 1 within this: the document's gradual re-enable. */
+  /** After closing, the share of admitted calls grows from `rampFrom` to 1 over this time (gradual re-enable). */
   rampMs: 1000,
   rampFrom: 0.25,
 
-  /** Judges the share of failures at a minimum volume; without it the first failure opens. */
+  /** Open based on the failure rate and a minimum volume. If false, the first failure opens the circuit. */
   judgesRate: true,
-  /** Tries again after the reset time; without it an open breaker stays open. */
+  /** Half-open after the reset timeout. If false, an open circuit stays open. */
   halfOpens: true,
-  /** Lets only `trialCalls` through in HalfOpen; without it everybody. */
+  /** Admit only `trialCalls` calls in HalfOpen. If false, admit all. */
   limitsTrials: true,
-  /** Does not hold the caller's own mistakes (4xx) against the dependency. */
+  /** Do not count the caller's own errors (4xx) as failures. */
   ignoresCallerErrors: true,
-  /** One breaker for each instance; without it one for all of them. */
+  /** Use one circuit per instance. If false, all instances share one. */
   perInstance: true,
 
-  /** What a healthy dependency is like: it fails now and then, as all do. */
+  /** The behaviour of a healthy dependency, which still fails occasionally. */
   dependencyFailureRate: 0.02,
   dependencyLatencyMs: 6,
   dependencyJitterMs: 6,

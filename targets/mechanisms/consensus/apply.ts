@@ -1,8 +1,6 @@
-/**
- * What is committed is applied, in order, and whoever proposed it here hears the result.
- */
+/** Applies committed entries in order, and replies to the clients that proposed them on this replica. */
 import { note, type Replica } from './replica.ts';
-import { considerSnapshot } from './snapshot.ts';
+import { maybeSnapshot } from './snapshot.ts';
 
 export function applyCommitted(replica: Replica): void {
   const { log, machine, leadership, environment } = replica;
@@ -21,12 +19,12 @@ export function applyCommitted(replica: Replica): void {
   }
   metrics.set('consensus_applied_index', replica.applied);
   metrics.set('consensus_snapshot_age_seconds', (now - replica.snapshotAt) / 1e9);
-  considerSnapshot(replica);
+  maybeSnapshot(replica);
 }
 
 /**
- * The leader overwrites what was committed here. No correct cluster comes to this; a variant that lacks a prevention does,
- * and then begins again from its snapshot, so that what was lost is seen to be lost.
+ * Handles a leader overwriting committed entries. This never happens in a correct cluster. In a buggy variant, the
+ * replica rebuilds its state from its snapshot so that the data loss becomes visible.
  */
 export function rewind(replica: Replica, index: number): void {
   const { snapshot, machine, log } = replica;

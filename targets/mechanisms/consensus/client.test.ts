@@ -14,8 +14,8 @@ const lostLeadership = answer({ ok: false, error: 'lost-leadership' });
 const expired = answer({ ok: false, error: 'expired-session', index: 9 });
 const ok = (value: Json) => answer({ ok: true, value });
 
-/** Carries one operation against replies in their order; the last one is repeated. Time passes only between attempts. */
-function carry(replies: readonly Reply[], invocation: Partial<Invocation>, factory = registerClient) {
+/** Runs one operation against scripted replies, repeating the last one. Time advances only between attempts. */
+function invoke(replies: readonly Reply[], invocation: Partial<Invocation>, factory = registerClient) {
   let now = 0;
   let completion: Completion | undefined;
   const asked: { readonly node: string; readonly request: Request }[] = [];
@@ -53,64 +53,64 @@ function carry(replies: readonly Reply[], invocation: Partial<Invocation>, facto
 
 describe('the client', () => {
   test('follows the hint to the leader', () => {
-    const { completion, nodes } = carry([notLeader('n3'), ok(null)], {});
+    const { completion, nodes } = invoke([notLeader('n3'), ok(null)], {});
     expect(completion).toEqual({ type: 'ok', output: null });
     expect(nodes).toEqual(['n1', 'n3']);
   });
 
-  test('sends a retry under the number of the first attempt, and the next operation under the next', () => {
-    const { requests } = carry([lost, lostLeadership, ok(null)], {});
+  test('retries with the sequence number of the first attempt', () => {
+    const { requests } = invoke([lost, lostLeadership, ok(null)], {});
     expect(requests).toHaveLength(3);
     expect(new Set(requests.map((request) => JSON.stringify(request))).size).toBe(1);
     expect(requests[0]).toMatchObject({ op: 'write', key: 'k', value: 1, seq: 1 });
   });
 
   test.each<readonly [string, readonly Reply[], Completion['type']]>([
-    ['nobody listens', [refused], 'fail'],
-    ['nobody leads', [notLeader(null)], 'fail'],
-    ['all are overloaded', [answer({ ok: false, error: 'overloaded' })], 'fail'],
-    ['no answer comes', [lost], 'info'],
-    ['one answer was lost, and then nobody leads', [lost, notLeader(null)], 'info'],
-    ['a leader fell before it could say', [lostLeadership, refused], 'info'],
-    ['the session may have been forgotten after a lost answer', [lost, expired], 'info'],
-    ['the session has gone on', [answer({ ok: false, error: 'stale-session' })], 'info'],
+    ['no node is listening', [refused], 'fail'],
+    ['there is no leader', [notLeader(null)], 'fail'],
+    ['all nodes are overloaded', [answer({ ok: false, error: 'overloaded' })], 'fail'],
+    ['no reply arrives', [lost], 'info'],
+    ['a reply is lost and then there is no leader', [lost, notLeader(null)], 'info'],
+    ['the leader is deposed before it replies', [lostLeadership, refused], 'info'],
+    ['the session expires after a lost reply', [lost, expired], 'info'],
+    ['the sequence number is stale', [answer({ ok: false, error: 'stale-session' })], 'info'],
   ])('when %s a write is %3$s', (_, replies, type) => {
-    const { completion, now } = carry(replies, {});
+    const { completion, now } = invoke(replies, {});
     expect(completion?.type).toBe(type);
     expect(now).toBeLessThanOrEqual(reference.operationTimeoutMs * 1e6);
   });
 
-  test('a session that others were forgotten before begins behind them', () => {
-    const { completion, requests } = carry([expired, ok(null)], {});
+  test('restarts an expired session at the index that the server reports', () => {
+    const { completion, requests } = invoke([expired, ok(null)], {});
     expect(completion).toEqual({ type: 'ok', output: null });
     expect(requests.map((request) => 'seq' in request && request.begun)).toEqual([undefined, 9]);
   });
 
-  test('a read is never unknown: it has no effect', () => {
-    expect(carry([lost], { action: 'read' }).completion?.type).toBe('fail');
+  test('fails an unanswered read, since a read has no effect', () => {
+    expect(invoke([lost], { action: 'read' }).completion?.type).toBe('fail');
   });
 
-  test('a cas whose expectation was wrong did not happen, and says which kind of failure that is', () => {
-    const { completion, requests } = carry([ok(false)], { action: 'cas', input: [1, 2] });
+  test('fails a mismatched cas with the error `precondition`', () => {
+    const { completion, requests } = invoke([ok(false)], { action: 'cas', input: [1, 2] });
     expect(completion).toEqual({ type: 'fail', error: 'precondition' });
     expect(requests[0]).toMatchObject({ op: 'cas', expected: 1, value: 2 });
-    expect(carry([ok(true)], { action: 'cas', input: [null, 2] }).completion).toEqual({ type: 'ok', output: true });
+    expect(invoke([ok(true)], { action: 'cas', input: [null, 2] }).completion).toEqual({ type: 'ok', output: true });
   });
 
-  test('a register that nobody wrote is null, a list is empty', () => {
-    expect(carry([ok(null)], { action: 'read' }).completion).toEqual({ type: 'ok', output: null });
-    expect(carry([ok(null)], { action: 'read' }, appendClient).completion).toEqual({ type: 'ok', output: [] });
+  test('reads an unwritten register as null and an unwritten list as empty', () => {
+    expect(invoke([ok(null)], { action: 'read' }).completion).toEqual({ type: 'ok', output: null });
+    expect(invoke([ok(null)], { action: 'read' }, appendClient).completion).toEqual({ type: 'ok', output: [] });
   });
 
-  test('while nobody leads it asks less and less often', () => {
-    const { nodes, now } = carry([notLeader(null)], {});
+  test('backs off while there is no leader', () => {
+    const { nodes, now } = invoke([notLeader(null)], {});
     const withoutBackingOff = now / 1e6 / reference.retryPauseMs;
     expect(nodes.length).toBeLessThan(withoutBackingOff / 3);
     expect(nodes.length).toBeGreaterThan(10);
   });
 
-  test('two hints in a circle do not make it spin', () => {
-    const { nodes, completion } = carry([notLeader('n2'), notLeader('n1')], {});
+  test('does not spin on circular redirects', () => {
+    const { nodes, completion } = invoke([notLeader('n2'), notLeader('n1')], {});
     expect(completion?.type).toBe('fail');
     expect(nodes.length).toBeLessThan(300);
   });

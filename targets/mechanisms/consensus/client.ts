@@ -1,10 +1,9 @@
 /**
- * The clients of the target `consensus`: one operation, carried to whichever node leads.
+ * Clients of the `consensus` target. Each operation is routed to the current leader.
  *
- * This client tries again, which clients here otherwise never do. That is the session
- * contract. Each client has a session, each change a number in it, and the state machine performs a number once; so a
- * change may be sent to the next node after a time-out, and a read has no effect to repeat. What is never done is to
- * call a change failed after an attempt whose fate is unknown: that is `info`.
+ * Unlike most clients, this one retries. That is safe because each client has a session, each update has a sequence
+ * number, and the state machine applies each number once; reads have no effect. After an attempt with an unknown
+ * outcome, an update is never reported as `fail`, only as `info`.
  */
 import type { Client, ClientFactory, Connection } from '../../../harness/core/model/target.ts';
 import type { Invocation, Json } from '../../../harness/core/model/types.ts';
@@ -12,18 +11,18 @@ import { followLeader, type Heard, sessionOf } from '../parts/clients.ts';
 import type { Answer, Request } from './messages.ts';
 import { type Settings, settingsOf } from './settings.ts';
 
-/** `read`, `write` and `cas` on registers; null where nothing was written. */
+/** `read`, `write` and `cas` on registers. An unwritten register reads as null. */
 export const registerClient: ClientFactory = (connection, variant) =>
   createClient(connection, settingsOf(variant), (value) => value);
 
-/** `append` and `read` on lists; empty where nothing was appended. */
+/** `append` and `read` on lists. An unwritten list reads as empty. */
 export const appendClient: ClientFactory = (connection, variant) =>
   createClient(connection, settingsOf(variant), (value) => value ?? []);
 
-function createClient(connection: Connection, settings: Settings, seen: (value: Json) => Json): Client {
+function createClient(connection: Connection, settings: Settings, mapRead: (value: Json) => Json): Client {
   const session = sessionOf(connection);
   let seq = 0;
-  /** Behind which entry the session begins, where it was told that others were forgotten. */
+  /** The log index at which the session starts. Set after an `expired-session` reply. */
   let begun: number | undefined;
   return {
     invoke(invocation, done) {
@@ -34,15 +33,15 @@ function createClient(connection: Connection, settings: Settings, seen: (value: 
       const harmless = action === 'read';
       const hear = (body: Json): Heard => {
         const answer = body as Answer;
-        if (answer.ok || answer.error !== 'expired-session') return heard(answer, request);
+        if (answer.ok || answer.error !== 'expired-session') return interpret(answer, request);
         begun = answer.index;
         return { kind: 'refused', because: 'the session has expired', instead: { ...asked, begun } };
       };
-      // No spread: this is made for every operation.
+      // Avoids a spread, because this runs for every operation.
       const options = { operationTimeout, attemptTimeout, retryPause, harmless, hear };
       followLeader(connection, request, node, options, (completion) => {
         if (action !== 'read' || completion.type !== 'ok') done(completion);
-        else done({ type: 'ok', output: seen(completion.output) });
+        else done({ type: 'ok', output: mapRead(completion.output) });
       });
     },
     close() {},
@@ -65,7 +64,7 @@ function requestOf({ action, input, key = '' }: Invocation, session: string, seq
   }
 }
 
-function heard(answer: Answer, { op }: Request): Heard {
+function interpret(answer: Answer, { op }: Request): Heard {
   if (answer.ok) {
     const failed = answer.value === false && op === 'cas';
     return {
@@ -79,7 +78,7 @@ function heard(answer: Answer, { op }: Request): Heard {
     case 'lost-leadership':
       return { kind: 'uncertain', because: 'lost its leadership' };
     case 'stale-session':
-      // Its session has gone on: only a bug of ours sends an old number again.
+      // Only a bug in this client would resend an old sequence number.
       return { kind: 'over', because: 'session has gone on' };
     default:
       return { kind: 'busy' };

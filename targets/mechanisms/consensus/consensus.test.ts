@@ -1,6 +1,6 @@
 /**
- * The whole of it in the simulator: the reference under everything at once, and each flaw under its own scenario. The
- * suites of `pitchpole run` try hundreds of seeds; here are enough to break a change that breaks something.
+ * End-to-end tests in the simulator: the reference under all faults combined, and each flaw under its own scenario.
+ * `pitchpole run` can try many more seeds; these are enough to catch a regression.
  */
 import { describe, expect, test } from 'vitest';
 import { availability } from '../../../checkers/availability/availability.ts';
@@ -38,7 +38,7 @@ const often = (nemesis: string, options: JsonObject): FaultRule => ({
   gap: within(300, 2500),
 });
 
-/** Everything that can go wrong, several things at a time. */
+/** All fault types, several at a time. */
 const harsh = {
   concurrency: 10,
   rate: 60,
@@ -64,8 +64,8 @@ const harsh = {
 
 const lossy: SimOptions = { network: { loss: 0.03, duplication: 0.03 } };
 
-/** Slow in everything, and with a heavy tail: what two things can overlap do overlap. */
-const sluggish: SimOptions = {
+/** High, heavy-tailed latencies, so that operations overlap as much as possible. */
+const heavyTailed: SimOptions = {
   network: {
     loss: 0.05,
     duplication: 0.05,
@@ -76,15 +76,21 @@ const sluggish: SimOptions = {
     tear: 0.4,
   },
 };
-const hasty = { electionTimeoutMs: 150, heartbeatMs: 30, snapshotThreshold: 5, snapshotTrailing: 0, maxBatch: 2 };
+const shortTimeouts = {
+  electionTimeoutMs: 150,
+  heartbeatMs: 30,
+  snapshotThreshold: 5,
+  snapshotTrailing: 0,
+  maxBatch: 2,
+};
 
-/** What holds of every correct Raft, whatever its clients see (paper, figure 3). */
+/** Checks Raft's safety properties, regardless of what clients observe (Raft paper, figure 3). */
 function expectSafety(history: History, label: string): void {
   const digests = new Map<number, unknown>();
   for (const { state } of history.observations) {
     const { applied, digest } = state as { readonly applied?: number; readonly digest?: number };
     if (applied === undefined) continue;
-    // State machine safety: what was applied at an index is the same everywhere.
+    // State machine safety: all replicas apply the same entry at each index.
     if (digests.has(applied)) expect(digest, `${label}: applied ${applied}`).toBe(digests.get(applied));
     digests.set(applied, digest);
   }
@@ -102,12 +108,12 @@ describe('the reference', () => {
   test.each([
     ['registers, a lossy network', 'register', lossy, {}, 5, 1000, 60],
     ['lists, a lossy network', 'append', lossy, {}, 5, 2000, 40],
-    ['registers, sluggish networks and disks, snapshots all the time', 'register', sluggish, hasty, 5, 3000, 50],
-    ['lists, sluggish networks and disks, snapshots all the time', 'append', sluggish, hasty, 5, 4000, 40],
-    ['three nodes, sluggish', 'register', sluggish, hasty, 3, 5000, 30],
+    ['registers, slow networks and disks, frequent snapshots', 'register', heavyTailed, shortTimeouts, 5, 3000, 50],
+    ['lists, slow networks and disks, frequent snapshots', 'append', heavyTailed, shortTimeouts, 5, 4000, 40],
+    ['three nodes, slow networks and disks', 'register', heavyTailed, shortTimeouts, 3, 5000, 30],
     ['seven nodes, two of them spares, lossy', 'register', lossy, { members: 5 }, 7, 6000, 10],
   ] as const)(
-    'is linearizable under everything at once, and serves again when it ends: %s',
+    'is linearizable under all faults, and recovers after they heal: %s',
     async (...row) => {
       const [, workload, sim, switches, nodes, from, count] = row;
       let faults = 0;
@@ -127,7 +133,7 @@ describe('the reference', () => {
     120_000,
   );
 
-  test('a cluster of one decides alone', async () => {
+  test('a single-node cluster commits on its own', async () => {
     const { history, valid } = await run({ ...harsh, faults: [], workload: 'register', nodes: 1 }, 1);
     expect(valid).toBe('valid');
     expect(history.operations.filter(({ completion }) => completion.type === 'ok').length).toBeGreaterThan(200);
@@ -145,14 +151,14 @@ describe('the reference', () => {
     expect(Math.max(...latencies)).toBeLessThan(0.1);
   });
 
-  test('a follower that was away for long is brought up to date by a snapshot', async () => {
-    const away: FaultRule = {
+  test('a follower catches up from a snapshot after a long outage', async () => {
+    const outage: FaultRule = {
       nemesis: 'kill',
       options: { target: 'random', spare: 'primary' },
       first: within(500, 500),
       lasts: within(5000, 5000),
     };
-    const { history, valid } = await run({ ...harsh, workload: 'append', faults: [away] }, 4);
+    const { history, valid } = await run({ ...harsh, workload: 'append', faults: [outage] }, 4);
     expect(valid).toBe('valid');
     expect(history.events.filter(({ name }) => name === 'installed')).toHaveLength(1);
     const last = history.observations.slice(-5).map(({ state }) => (state as { readonly applied: number }).applied);
@@ -163,19 +169,19 @@ describe('the reference', () => {
 describe.each(
   consensus.patterns.flatMap((pattern) => pattern.flaws.map((flaw) => [pattern.id, flaw.name, flaw] as const)),
 )('%s, %s', (_, __, flaw) => {
-  test('is convicted within few seeds, and the signal fires', async () => {
-    let convicted = 0;
+  test('the buggy variant fails within a few seeds, and the signal fires', async () => {
+    let detected = 0;
     let fired = 0;
     for (let seed = 1; seed <= 6; seed++) {
       const { anomalies, signal } = await run(flaw.scenario, seed, flaw.switches, {}, flaw);
-      if (anomalies.some((name) => (flaw.expect as readonly string[]).includes(name))) convicted++;
+      if (anomalies.some((name) => (flaw.expect as readonly string[]).includes(name))) detected++;
       if (signal !== undefined) fired++;
     }
-    expect(convicted).toBeGreaterThanOrEqual(2);
+    expect(detected).toBeGreaterThanOrEqual(2);
     expect(fired).toBeGreaterThanOrEqual(2);
   }, 60_000);
 
-  test('the fixed variant is acquitted of the same seeds, and the signal is silent', async () => {
+  test('the fixed variant passes on the same seeds, and the signal does not fire', async () => {
     for (let seed = 1; seed <= 10; seed++) {
       const { valid, signal, verdicts, history } = await run(flaw.scenario, seed, {}, {}, flaw);
       expect(valid, `seed ${seed}: ${verdicts.map(({ summary }) => summary).join(' | ')}`).toBe('valid');

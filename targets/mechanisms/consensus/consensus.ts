@@ -1,41 +1,41 @@
 /**
- * Raft (Ongaro and Ousterhout 2014; Ongaro's thesis 2014) over an `Environment`: the node of the target `consensus`.
+ * The node of the `consensus` target: Raft (Ongaro and Ousterhout 2014; Ongaro's thesis 2014).
  *
- * This file only puts the parts together and hands each message to its own. A node that has just
- * started says nothing at all until what it found on its disk has been synced, because a killed process may have left
- * writes behind that no disk holds yet.
+ * This file wires the parts together and dispatches messages. A node that has just started sends nothing until its
+ * recovered state is synced, because a killed process may have left writes that are not yet durable.
  */
 import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
 import { adjustable } from '../parts/adjustable.ts';
 import { field } from '../parts/fields.ts';
-import { onElectionDue, onVote, onVoteReply } from './election.ts';
-import { onAppend } from './following.ts';
+import { onElectionDue, onTakeOver, onVote, onVoteReply } from './election.ts';
+import { onAppend } from './follower.ts';
+import { advanceCommit, onReply } from './leader.ts';
 import { createLog } from './log.ts';
 import { marks } from './marks.ts';
 import { createMembers } from './members.ts';
 import { onChange } from './membership.ts';
 import type { Answer, Command, Message, Request } from './messages.ts';
-import { onOneProcessor } from './processor.ts';
 import { onRead } from './reads.ts';
 import { failProposal, note, type Replica } from './replica.ts';
-import { advanceCommit, appendOwn, onReply, pushEntries } from './replication.ts';
-import { armElection } from './roles.ts';
+import { appendOwn, pushEntries } from './replication.ts';
+import { withRequestQueue } from './request-queue.ts';
+import { resetElectionTimer } from './roles.ts';
 import { firstMembers, type Settings, settingsOf } from './settings.ts';
 import { configurationOf, onInstall, readSnapshot } from './snapshot.ts';
 import { createStateMachine, emptyImage } from './state-machine.ts';
 import { openStorage } from './storage.ts';
-import { handOver, onTakeOver } from './transfer.ts';
+import { handOver } from './transfer.ts';
 import { createView, type View } from './view.ts';
 
-/** Shown after each event until the disk is known: a new process has begun, and what the one before knew is gone. */
+/** The inspected state until recovery finishes. It shows that the previous process's volatile state is gone. */
 const starting = { role: 'starting' };
 
 export const consensusNode: NodeFactory = (environment, variant): Node => {
   const { requestMs, mostWaiting, admission } = settingsOf(variant);
-  const create = (surroundings: Environment): Node => createReplica(surroundings, variant);
+  const create = (wrapped: Environment): Node => createReplica(wrapped, variant);
   if (requestMs === 0) return create(environment);
   const limit = admission ? mostWaiting : Number.POSITIVE_INFINITY;
-  return onOneProcessor(environment, { requestMs, mostWaiting: limit }, create);
+  return withRequestQueue(environment, { requestMs, mostWaiting: limit }, create);
 };
 
 const createReplica: NodeFactory = (environment, variant): Node => {
@@ -48,7 +48,7 @@ const createReplica: NodeFactory = (environment, variant): Node => {
       opened.storage.whenDurable(() => {
         replica = opened;
         view = createView(opened);
-        armElection(opened);
+        resetElectionTimer(opened);
       });
     },
     onMessage(from, body) {
@@ -80,18 +80,20 @@ function open(environment: Environment, settings: Settings): Replica {
   });
   const log = createLog(recovered.base, recovered.baseTerm, recovered.entries);
   if (snapshot.index < log.base)
-    throw new Error(`the log is damaged: it begins behind entry ${log.base}, the snapshot ends at ${snapshot.index}`);
+    throw new Error(
+      `the log is corrupt: it starts after entry ${log.base}, but the snapshot ends at entry ${snapshot.index}`,
+    );
   if (snapshot.index > log.base) {
     if (log.termAt(snapshot.index) === snapshot.term) {
       log.compact(snapshot.index);
     } else {
-      // The machine died between taking over a leader's snapshot and starting the log anew behind it.
+      // The node crashed after installing a leader's snapshot and before resetting the log.
       log.reset(snapshot.index, snapshot.term);
       storage.roll(snapshot.index, snapshot.term, true);
     }
   }
   const first = firstMembers(nodes, settings.members);
-  // The log holds this very array, and has cut it to what lies behind the snapshot.
+  // The log shares this array, and has already removed the entries that the snapshot covers.
   const members = createMembers(
     self,
     configurationOf(snapshot, nodes, settings),
@@ -104,7 +106,7 @@ function open(environment: Environment, settings: Settings): Replica {
     environment,
     settings,
     members,
-    founders:
+    bootstrapQuorum:
       first.length === nodes.length ? Math.floor(first.length / 2) + 1 - settings.shortOfMajority : first.length,
     log,
     storage,
@@ -120,9 +122,9 @@ function open(environment: Environment, settings: Settings): Replica {
     snapshot,
     snapshotAt: clock.monotonic(),
     saving: false,
-    // Before it died it may have heard a leader that relies on it.
+    // Before the restart, this node may have acknowledged a leader whose lease relies on it.
     heardAt: settings.leaseReads ? clock.monotonic() : Number.NEGATIVE_INFINITY,
-    putOffAt: 0,
+    electionResetAt: 0,
     electionTimerAt: Number.NEGATIVE_INFINITY,
     campaign: undefined,
     leadership: undefined,
@@ -172,7 +174,7 @@ function propose(replica: Replica, command: Command, reply: (answer: Answer) => 
     reply({ ok: false, error: 'not-leader', leader: leadership?.successor?.node ?? replica.leader });
     return;
   }
-  // What was applied was committed, so its answer is good whoever leads now.
+  // An applied command is committed, so its cached result is valid even if this node has been deposed.
   const before = replica.machine.remembered(command);
   if (before !== undefined) {
     environment.mark(marks.repeated);

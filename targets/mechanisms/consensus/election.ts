@@ -1,32 +1,39 @@
 /**
- * Elections (Raft paper 5.2 and 5.4.1; thesis 9.6 for the pre-vote).
+ * Leader election (Raft paper 5.2 and 5.4.1; thesis 9.6 for the pre-vote).
  *
- * An election has two rounds. In the first one a node only asks whether it could win, and changes
- * nothing, so that a node which was cut off comes back without a term that would depose a healthy leader.
+ * An election has two rounds. In the pre-vote, a node asks whether it could win without changing any state. A node that
+ * was partitioned therefore does not return with a higher term that would depose a healthy leader.
  */
 import type { NodeId } from '../../../harness/core/model/types.ts';
+import { becomeLeader } from './leader.ts';
 import { marks } from './marks.ts';
-import type { Vote, VoteReply } from './messages.ts';
+import type { TakeOver, Vote, VoteReply } from './messages.ts';
 import { note, type Replica, send, setTerm } from './replica.ts';
-import { lead } from './replication.ts';
-import { armElection, follow } from './roles.ts';
+import { follow, resetElectionTimer } from './roles.ts';
 
 export function onElectionDue(replica: Replica): void {
   replica.leader = null;
-  armElection(replica);
-  if (!mayStand(replica)) return;
-  if (replica.settings.preVote) canvass(replica);
-  else stand(replica);
+  resetElectionTimer(replica);
+  if (!mayCampaign(replica)) return;
+  if (replica.settings.preVote) startPreVote(replica);
+  else startElection(replica);
 }
 
-function canvass(replica: Replica): void {
+function startPreVote(replica: Replica): void {
   replica.campaign = { kind: 'pre-vote', term: replica.term + 1, granted: new Set() };
   askAll(replica, 'pre-vote', replica.term + 1);
   count(replica, replica.environment.self);
 }
 
-/** @param transfer the leader has asked for it */
-export function stand(replica: Replica, transfer = false): void {
+/** The leader is transferring leadership to this node. */
+export function onTakeOver(replica: Replica, _from: NodeId, { term }: TakeOver): void {
+  if (term !== replica.term || replica.role !== 'follower') return;
+  replica.environment.mark(marks.handedOver);
+  startElection(replica, true);
+}
+
+/** @param transfer whether the leader requested this election */
+function startElection(replica: Replica, transfer = false): void {
   const { self, metrics } = replica.environment;
   if (replica.role === 'candidate') replica.environment.mark(marks.splitVote);
   setTerm(replica, replica.term + 1, self);
@@ -34,10 +41,10 @@ export function stand(replica: Replica, transfer = false): void {
   replica.elections++;
   metrics.add('consensus_leader_elections_total');
   note(replica, 'candidate', { term: replica.term });
-  armElection(replica);
+  resetElectionTimer(replica);
   const campaign = { kind: 'vote', term: replica.term, granted: new Set<NodeId>() } as const;
   replica.campaign = campaign;
-  // Its own vote counts, like any other, once it cannot be forgotten.
+  // Like any other vote, the candidate's own counts only once it is durable.
   replica.storage.whenDurable(() => {
     if (replica.campaign !== campaign) return;
     askAll(replica, 'vote', campaign.term, transfer);
@@ -59,7 +66,7 @@ export function onVote(replica: Replica, from: NodeId, message: Vote): void {
     answer(replica, from, 'pre-vote-reply', granted ? message.term : replica.term, granted);
     return;
   }
-  // Who leads may rely on that.
+  // The leader's lease relies on this refusal.
   if (replica.settings.leaseReads && message.transfer !== true && hasLeader(replica)) {
     answer(replica, from, 'vote-reply', replica.term, false);
     return;
@@ -72,7 +79,7 @@ export function onVote(replica: Replica, from: NodeId, message: Vote): void {
     return;
   }
   if (replica.vote === null) setTerm(replica, replica.term, from);
-  armElection(replica);
+  resetElectionTimer(replica);
   replica.storage.whenDurable(() => {
     if (replica.term === message.term && replica.vote === from) answer(replica, from, 'vote-reply', message.term, true);
   });
@@ -92,28 +99,31 @@ function count(replica: Replica, from: NodeId): void {
   const { campaign, members } = replica;
   if (campaign === undefined || !members.includes(from)) return;
   campaign.granted.add(from);
-  if (campaign.granted.size < electorate(replica)) return;
-  if (campaign.kind === 'pre-vote') stand(replica);
-  else lead(replica);
+  if (campaign.granted.size < votesNeeded(replica)) return;
+  if (campaign.kind === 'pre-vote') startElection(replica);
+  else becomeLeader(replica);
 }
 
 /**
- * Whoever has left stands no more; but while that is not known to be committed nobody else may be able to lead (thesis,
- * 4.2.2).
+ * A removed member no longer campaigns, except while its removal is uncommitted: until then, it may be the only node
+ * that can win (thesis 4.2.2).
  */
-const mayStand = ({ members, commit }: Replica): boolean => members.counts || members.current.index > commit;
+const mayCampaign = ({ members, commit }: Replica): boolean => members.counts || members.current.index > commit;
 
 /**
- * How many votes are needed. Where there are spares, an empty log may be that of a machine that was emptied after others
- * took its place: so it begins a cluster only where all agree with whom it was to begin.
+ * If the cluster has spares, an empty log may belong to a node that was replaced and wiped. A candidate with an empty
+ * log therefore needs the votes of all initial members.
  */
-const electorate = ({ log, members, founders }: Replica): number => (log.last === 0 ? founders : members.majority);
+const votesNeeded = ({ log, members, bootstrapQuorum }: Replica): number =>
+  log.last === 0 ? bootstrapQuorum : members.majority;
 
-/** The voter's log may not be ahead of the candidate's: that keeps committed entries in every leader's log. */
+/**
+ * The candidate's log must be at least as up to date as the voter's, so that every leader has all committed entries.
+ */
 const isUpToDate = ({ log }: Replica, { lastIndex, lastTerm }: Vote): boolean =>
   lastTerm > log.lastTerm || (lastTerm === log.lastTerm && lastIndex >= log.last);
 
-/** Whoever hears a leader helps nobody to depose it. */
+/** A node that has heard from a leader recently does not help to depose it. */
 const hasLeader = ({ role, heardAt, environment, settings }: Replica): boolean =>
   role === 'leader' || environment.clock.monotonic() - heardAt < settings.electionTimeout;
 

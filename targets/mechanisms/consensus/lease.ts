@@ -1,29 +1,30 @@
 /**
- * Reads under a lease (Raft thesis, 6.4.1): for an election timeout after the beginning of a heartbeat round that a majority has
- * answered, nobody else can lead, since whoever has just heard a leader votes for no other. So the leader reads without asking anybody.
+ * Lease reads (Raft thesis 6.4.1). A node that has just heard from a leader votes for no other. So once a majority
+ * acknowledges a heartbeat round, no other leader can be elected for one election timeout from the start of that round,
+ * and the leader can serve reads locally.
  *
- * It is a promise about time, and each side keeps it by its own clock, which may run a little faster than that of others but never jump.
+ * Each side measures the timeout on its own clock. Clocks may drift slightly, but must not jump.
  */
 import type { Nanos } from '../../../harness/core/model/types.ts';
 import { confirmedRound, type Leadership, type Replica } from './replica.ts';
 
 export interface Lease {
   until: Nanos;
-  /** Rounds that no majority has answered yet, with the time at which each began. */
+  /** Rounds not yet acknowledged by a majority, with their start times. */
   readonly rounds: { readonly round: number; readonly at: Nanos }[];
-  /** A successor was told to stand for election at once: the others vote for it whomever they have heard, so there is no lease any more. */
+  /** Set once a successor is asked to take over. Voters ignore the lease in that election, so it is void. */
   isOver: boolean;
 }
 
 export const noLease = (): Lease => ({ until: Number.NEGATIVE_INFINITY, rounds: [], isOver: false });
 
-/** What a leader leaves of the others' patience, for clocks that differ in rate. */
+/** The lease lasts this fraction of the election timeout, to allow for clock drift. */
 const margin = 0.9;
 
 const timeOf = ({ settings, environment: { clock } }: Replica): Nanos =>
   settings.monotonicLease ? clock.monotonic() : clock.now();
 
-/** Before the round's messages are sent: others count from when they hear them. */
+/** Call this before sending the round's messages, because followers start their timeout on receipt. */
 export function beginRound(replica: Replica, leadership: Leadership): void {
   leadership.round++;
   if (replica.settings.leaseReads) leadership.lease.rounds.push({ round: leadership.round, at: timeOf(replica) });
@@ -39,7 +40,7 @@ export function renewLease(replica: Replica, leadership: Leadership): void {
   }
 }
 
-/** Whether the leader may read from its own state. Before an entry of its term is committed it may not know what others have committed. */
+/** Whether the leader may serve a read locally. Until it commits an entry of its own term, its state may be stale. */
 export function hasLease(replica: Replica, { lease, firstIndex }: Leadership): boolean {
   const { settings, applied } = replica;
   if (applied < firstIndex || (lease.isOver && settings.leaseEndsWithTransfer)) return false;

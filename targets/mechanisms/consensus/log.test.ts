@@ -5,7 +5,7 @@ import type { Entry } from './messages.ts';
 
 const entry = (index: number, term: number): Entry => ({ index, term, command: null });
 
-test('a log behaves as a plain list from index 1 of which the beginning has been forgotten', () => {
+test('the log behaves like a 1-based list with its prefix removed', () => {
   const step = fc.tuple(fc.constantFrom('push', 'cut', 'compact'), fc.nat(30), fc.nat(2));
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
@@ -38,7 +38,7 @@ test('a log behaves as a plain list from index 1 of which the beginning has been
   );
 });
 
-test('a batch ends at its limit, at the end of the log, and at the border between two terms', () => {
+test('a batch ends at its limit, at the end of the log, and at a term boundary', () => {
   const log = createLog(0, 0, [entry(1, 1), entry(2, 1), entry(3, 1), entry(4, 3)]);
   const indices = (from: number, limit: number) => log.batch(from, limit).map(({ index }) => index);
   expect(indices(1, 2)).toEqual([1, 2]);
@@ -48,7 +48,7 @@ test('a batch ends at its limit, at the end of the log, and at the border betwee
   expect(indices(5, 9)).toEqual([]);
 });
 
-test('terms are found at both of their ends, for the backtracking of a leader', () => {
+test('finds the first and last entry of a term', () => {
   const log = createLog(2, 1, [entry(3, 1), entry(4, 2), entry(5, 2), entry(6, 4)]);
   expect(log.firstOfTerm(5)).toBe(4);
   expect(log.firstOfTerm(3)).toBe(3);

@@ -1,32 +1,29 @@
-/**
- * The log in memory: entries behind a base that a snapshot covers. Indices begin at 1; the base of an empty log is 0.
- */
+/** The in-memory log: the entries after a base index that a snapshot covers. Indices start at 1. */
 import type { Entry } from './messages.ts';
 
 export interface Log {
-  /** Index and term of the last entry that is no longer here. */
+  /** Index and term of the last compacted entry, or 0. */
   readonly base: number;
   readonly baseTerm: number;
   readonly last: number;
   readonly lastTerm: number;
   at(index: number): Entry | undefined;
-  /** Undefined where the log does not reach: below the base or beyond the end. */
+  /** Returns undefined below the base or past the end. */
   termAt(index: number): number | undefined;
-  /** Where each term begins, of what is here: few, since a term is an election. Kept up to date, not to be changed. */
+  /** The first index of each term in the log. A live view that callers must not modify. */
   readonly terms: readonly (readonly [from: number, term: number])[];
-  /** Grows with every change of what is here. */
+  /** Incremented on every change. */
   readonly changes: number;
-  /** Adds at the end. */
   push(entry: Entry): void;
-  /** Forgets `from` and all behind it. */
+  /** Removes the entry at `from` and all later ones. */
   cut(from: number): void;
-  /** Forgets everything up to `index`, which is in the log. */
+  /** Removes all entries up to and including `index`, which must be in the log. */
   compact(index: number): void;
-  /** Starts anew behind a snapshot. */
+  /** Empties the log and restarts it after a snapshot. */
   reset(base: number, baseTerm: number): void;
-  /** Entries of one term from `from` on, at most `limit`: a batch never crosses the border between two terms. */
+  /** Up to `limit` entries starting at `from`. A batch never crosses a term boundary. */
   batch(from: number, limit: number): readonly Entry[];
-  /** The first entry of the term that `index` has, or what is left of it here. */
+  /** The first uncompacted entry with the same term as the entry at `index`. */
   firstOfTerm(index: number): number;
   /** The last entry of `term`, or 0. */
   lastOfTerm(term: number): number;
@@ -38,8 +35,8 @@ export function createLog(base = 0, baseTerm = 0, entries: Entry[] = []): Log {
     if (terms[terms.length - 1]?.[1] !== term) terms.push([index, term]);
   };
   for (const entry of entries) begin(entry);
-  /** Fields and not getters: they are read many times for each entry. */
-  const measure = (): void => {
+  /** Updates the derived fields. They are not getters because they are read many times per entry. */
+  const refresh = (): void => {
     log.changes++;
     log.last = log.base + entries.length;
     log.lastTerm = entries[entries.length - 1]?.term ?? log.baseTerm;
@@ -63,7 +60,7 @@ export function createLog(base = 0, baseTerm = 0, entries: Entry[] = []): Log {
     cut(from: number) {
       entries.length = Math.max(0, from - log.base - 1);
       while ((terms.at(-1)?.[0] ?? 0) >= from) terms.pop();
-      measure();
+      refresh();
     },
     compact(index: number) {
       if (index <= log.base) return;
@@ -75,14 +72,14 @@ export function createLog(base = 0, baseTerm = 0, entries: Entry[] = []): Log {
       while ((terms[1]?.[0] ?? Number.POSITIVE_INFINITY) <= index + 1) terms.shift();
       if (entries.length === 0) terms.length = 0;
       else (terms[0] as [number, number])[0] = Math.max(index + 1, (terms[0] as [number, number])[0]);
-      measure();
+      refresh();
     },
     reset(index: number, term: number) {
       entries.length = 0;
       terms.length = 0;
       log.base = index;
       log.baseTerm = term;
-      measure();
+      refresh();
     },
     batch(from: number, limit: number) {
       const start = from - log.base - 1;
@@ -102,6 +99,6 @@ export function createLog(base = 0, baseTerm = 0, entries: Entry[] = []): Log {
       return 0;
     },
   };
-  measure();
+  refresh();
   return log;
 }

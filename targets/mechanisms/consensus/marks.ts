@@ -1,6 +1,5 @@
 /**
- * The places that a search of consensus has to come by, and what the target demands of a suite over all its patterns.
- * Each is a moment at which one of the preventions is needed.
+ * Coverage marks: situations in which one of the safeguards is needed. The patterns together must reach all of them.
  */
 export const marks = {
   truncated: 'a follower truncated its log',
@@ -23,7 +22,7 @@ export const marks = {
   torn: 'a torn log was cut at the start',
 } as const;
 
-/** In how many runs of the fixed variants. */
-export const marksWanted: Readonly<Record<string, number>> = Object.fromEntries(
+/** The minimum number of fixed-variant runs that must reach each mark. */
+export const requiredMarks: Readonly<Record<string, number>> = Object.fromEntries(
   Object.values(marks).map((name) => [name, 1]),
 );

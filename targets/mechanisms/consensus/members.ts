@@ -1,46 +1,49 @@
 /**
- * Who belongs to the cluster (Raft thesis, chapter 4): configurations are entries of the log, and one is in force from the
- * moment at which it stands there, committed or not.
+ * Cluster membership (Raft thesis, chapter 4). A configuration is a log entry, and takes effect as soon as it is
+ * appended, whether or not it is committed.
  *
- * An uncommitted one can be overwritten like any other entry, and then the one before is in force again;
- * so all are kept back to the one that a snapshot covers. Quorums are reckoned once for each, not for each message.
+ * If an uncommitted configuration is overwritten, the previous one applies again, so all configurations since the last
+ * snapshot are kept. The quorum size is computed once per configuration rather than per message.
  */
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { Entry } from './messages.ts';
 
 export interface Configuration {
-  /** Of its entry; 0 for the one with which the cluster began. */
+  /** The index of its log entry, or 0 for the initial configuration. */
   readonly index: number;
   readonly members: readonly NodeId[];
 }
 
 export interface Members {
-  /** In force. */
   current: Configuration;
-  /** Its members without this node. */
+  /** The members other than this node. */
   peers: readonly NodeId[];
-  /** More than half of its members. */
   majority: number;
-  /** This node is one of them, so its vote and its log count. */
+  /** Whether this node is a member, so that its vote and its log count toward a quorum. */
   counts: boolean;
   includes(node: NodeId): boolean;
-  /** Takes note of an entry that was put at the end of the log. */
+  /** Records an entry that was appended to the log. */
   note(entry: Entry): void;
-  /** The log was cut before `from`. */
+  /** Drops the configurations at `from` and later, after the log was truncated. */
   cut(from: number): void;
-  /** What was in force behind entry `index`. */
+  /** The configuration in effect at `index`. */
   at(index: number): Configuration;
-  /** A snapshot covers the log up to `index`: what was in force before is of no use any more. */
+  /** Drops the configurations that a snapshot at `index` makes obsolete. */
   compact(index: number): void;
-  /** The log begins anew behind a snapshot that was taken under this one. */
+  /** Restarts from the configuration of a snapshot. */
   reset(configuration: Configuration): void;
 }
 
 /**
- * @param entries the log behind the snapshot that was taken under `first`
- * @param short so many fewer than a majority are taken for one
+ * @param entries the log after the snapshot whose configuration is `first`
+ * @param quorumShortfall how far the quorum size falls short of a majority (non-zero only in a buggy variant)
  */
-export function createMembers(self: NodeId, first: Configuration, entries: readonly Entry[], short = 0): Members {
+export function createMembers(
+  self: NodeId,
+  first: Configuration,
+  entries: readonly Entry[],
+  quorumShortfall = 0,
+): Members {
   let all: Configuration[] = [];
   const members: Members = {
     current: first,
@@ -51,11 +54,11 @@ export function createMembers(self: NodeId, first: Configuration, entries: reado
     note({ index, command }) {
       if (command?.op !== 'members') return;
       all.push({ index, members: command.members });
-      reckon();
+      recompute();
     },
     cut(from) {
       while (all.length > 1 && (all.at(-1) as Configuration).index >= from) all.pop();
-      reckon();
+      recompute();
     },
     at: (index) => all.findLast((configuration) => configuration.index <= index) ?? (all[0] as Configuration),
     compact(index) {
@@ -63,18 +66,18 @@ export function createMembers(self: NodeId, first: Configuration, entries: reado
     },
     reset(configuration) {
       all = [configuration];
-      reckon();
+      recompute();
     },
   };
   members.reset(first);
   for (const entry of entries) members.note(entry);
   return members;
 
-  function reckon(): void {
+  function recompute(): void {
     const current = all.at(-1) as Configuration;
     members.current = current;
     members.peers = current.members.filter((node) => node !== self);
-    members.majority = Math.floor(current.members.length / 2) + 1 - short;
+    members.majority = Math.floor(current.members.length / 2) + 1 - quorumShortfall;
     members.counts = current.members.includes(self);
   }
 }

@@ -1,14 +1,14 @@
 /**
- * What the replicas say to each other, what clients ask, and what the log holds.
+ * Messages between replicas, client requests and log entries.
  *
- * Entries and commands are shared, frozen objects. A replica in the simulator holds the very object
- * that its leader sent, so nothing in this folder ever changes one.
+ * Entries and commands are shared, frozen objects. In the simulator, a follower holds the same object that its leader
+ * sent, so code in this folder must never modify one.
  */
 import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 
 /**
- * A change of the state machine. `session` and `seq` make a retry recognisable (Raft thesis, section 6.3). `begun`, 0 where it is
- * absent: the session was first used behind this entry.
+ * An update to the state machine. `session` and `seq` identify retries (Raft thesis 6.3). `begun` is a log index that
+ * precedes the session's first use. Default: 0.
  */
 export type Command = {
   readonly key: string;
@@ -21,27 +21,30 @@ export type Command = {
   | { readonly op: 'append'; readonly value: Json }
 );
 
-/** From this entry on these belong to the cluster; no command of a client's. */
+/** A configuration entry: the membership from this entry on. Clients cannot submit one. */
 export type Configure = { readonly op: 'members'; readonly members: readonly NodeId[] };
 
-/** `command` is null in the entry with which a leader begins its term. */
+/** `command` is null in the no-op entry that starts a leader's term. */
 export type Entry = { readonly index: number; readonly term: number; readonly command: Command | Configure | null };
 
-/** An operator's wish: answered when it is committed, with the members, or when it is refused. */
+/** An operator's membership request. It is answered when it commits (with the new members) or is rejected. */
 export type Change = { readonly op: 'join' | 'leave'; readonly node: NodeId };
 
 export type Request = { readonly op: 'read'; readonly key: string } | Command | Change;
 
-/** What a client hears. Only `not-leader`, `overloaded`, `expired-session` and `no-change` say that nothing was, or will be, performed. */
+/**
+ * A reply to a client. Only `not-leader`, `overloaded`, `expired-session` and `no-change` guarantee that this attempt
+ * had no effect.
+ */
 export type Answer =
   | { readonly ok: true; readonly value: Json }
   | { readonly ok: false; readonly error: 'not-leader'; readonly leader: NodeId | null }
   | { readonly ok: false; readonly error: 'no-change'; readonly because: string }
   | { readonly ok: false; readonly error: 'overloaded' | 'lost-leadership' | 'stale-session' }
-  /** The session may have been forgotten, so this was not performed. One that is new may say that it begins behind `index`. */
+  /** The session may have been evicted, so the command was not applied. A new session can set `begun` to `index`. */
   | { readonly ok: false; readonly error: 'expired-session'; readonly index: number };
 
-/** `round` counts the leader's heartbeat rounds: a follower echoes it, and that confirms reads (ReadIndex). */
+/** `round` numbers the leader's heartbeat rounds. Followers echo it, which confirms reads (ReadIndex). */
 export type Append = {
   readonly type: 'append';
   readonly term: number;
@@ -52,12 +55,12 @@ export type Append = {
   readonly round: number;
 };
 
-/** In the answer to a message of an earlier term: its sender may lead again by now, and has counted its rounds anew. */
+/** The round in a reply to an earlier term. The sender may be leader again by now, with its round counter reset. */
 export const noRound = -1;
 
 export type AppendReply = { readonly type: 'append-reply'; readonly term: number; readonly round: number } & (
   | { readonly ok: true; readonly match: number }
-  /** `hint` is where to go on from: the first entry of `hintTerm`, the term in conflict, or the end of a short log. */
+  /** `hint` is where to resume: the first entry of the conflicting term `hintTerm`, or the end of a short log. */
   | { readonly ok: false; readonly prev: number; readonly hint: number; readonly hintTerm: number }
 );
 
@@ -66,11 +69,11 @@ export type Vote = {
   readonly term: number;
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** The leader itself has asked for this election, so whoever hears it may vote all the same. */
+  /** The leader requested this election, so nodes may vote despite its lease. */
   readonly transfer?: true;
 };
 
-/** To a follower that has the leader's whole log: stand for election at once. */
+/** Asks a follower that has the leader's whole log to start an election immediately. */
 export type TakeOver = { readonly type: 'take-over'; readonly term: number };
 
 export type VoteReply = {
@@ -83,21 +86,21 @@ export type SnapshotImage = {
   readonly index: number;
   readonly term: number;
   readonly data: MachineImage;
-  /** Who belonged to the cluster at `index`; absent where those did with whom it began. */
+  /** The configuration at `index`. Absent for the initial configuration. */
   readonly members?: { readonly index: number; readonly members: readonly NodeId[] };
 };
 
-/** Ordered pairs, not objects: integer-like keys of an object would change their order. */
+/** Uses ordered pairs because an object would reorder integer-like keys. */
 export type MachineImage = {
   readonly values: readonly (readonly [string, Json])[];
-  /** Id, number and answer of the last command, and the entry that held it; in the order of those. */
+  /** Session ID, then the sequence number, result and log index of its last command. Sorted by that index. */
   readonly sessions: readonly (readonly [string, number, Json, number])[];
-  /** The last entry of any session that was forgotten. */
+  /** The highest log index used by any evicted session. */
   readonly forgotten?: number;
   readonly digest: number;
 };
 
-/** The whole image in one message: the state of a run is a few kilobytes. */
+/** Carries the whole snapshot in one message, since the state of a run is only a few kilobytes. */
 export type Install = {
   readonly type: 'install';
   readonly term: number;

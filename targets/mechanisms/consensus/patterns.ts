@@ -1,17 +1,15 @@
-/**
- * The target `consensus`: five replicas, their clients, and the failure patterns of M5 (mechanism P5) of the document.
- */
+/** The `consensus` target: five Raft replicas, their clients, and the failure patterns of section M5 (mechanism P5). */
 import { defineTarget } from '../../../harness/core/model/define.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
+import { consensusInvariants } from './checkers/invariants.ts';
 import { appendClient, registerClient } from './client.ts';
 import { consensusNode } from './consensus.ts';
-import { consensusInvariants } from './invariants.ts';
-import { marksWanted } from './marks.ts';
+import { requiredMarks } from './marks.ts';
 import { deposeAndRestart } from './nemeses/depose-and-restart.ts';
 import { expelMajority } from './nemeses/expel-majority.ts';
 import { figureEight } from './nemeses/figure-eight.ts';
 import { isolateAndRestart } from './nemeses/isolate-and-restart.ts';
-import { consensusMembership } from './operator.ts';
+import { consensusMembership } from './nemeses/membership.ts';
 import { electionStormPattern } from './patterns/election-storm.ts';
 import { logCompactionPattern } from './patterns/log-compaction.ts';
 import { overloadPattern } from './patterns/overload.ts';
@@ -39,7 +37,7 @@ export const consensus = defineTarget({
   },
   hasCaughtUp: (state, others) => commitOf(state) >= Math.max(0, ...others.map(commitOf)),
   invariants: consensusInvariants,
-  marks: marksWanted,
+  marks: requiredMarks,
   facts: (variant) => ({ electionTimeoutMs: variant.electionTimeoutMs ?? reference.electionTimeoutMs }),
   nemeses: [isolateAndRestart, figureEight, deposeAndRestart, expelMajority],
   patterns: [

@@ -1,8 +1,10 @@
 /**
- * Reads without a log entry (ReadIndex, thesis 6.4): the leader answers from its own state, after a majority has
- * confirmed in a heartbeat round begun *after* the read arrived that nobody has deposed it, and not before an entry of
- * its own term is committed. Without the first it answers for a past it does not know to be one; without the second it
- * may not know yet what its predecessors committed.
+ * Reads without a log entry (ReadIndex, Raft thesis 6.4). The leader answers from its own state once two conditions
+ * hold:
+ *
+ * - A majority has acknowledged a heartbeat round that started after the read arrived, so the leader has not been
+ * deposed.
+ * - An entry of its own term is committed, so it knows everything that its predecessors committed.
  */
 import { hasLease } from './lease.ts';
 import type { Answer } from './messages.ts';
@@ -20,7 +22,7 @@ export function onRead(replica: Replica, key: string, reply: (answer: Answer) =>
     return;
   }
   leadership.reads.push({ key, round: leadership.round + 1, reply });
-  // A cluster of one has its majority already.
+  // A single-node cluster needs no confirmation.
   if (replica.members.counts && replica.members.majority === 1) leadership.confirmed = ++leadership.round;
   else confirmSoon(replica, leadership);
   serveReads(replica);

@@ -1,4 +1,4 @@
-/** One replica, its peers played by a test: what reaches it and when, and what it says. */
+/** One replica with scripted peers: the test delivers its messages and inspects what it sends. */
 import type { Json, JsonObject, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { solitary } from '../parts/solitary.fixture.ts';
 import { consensusNode } from './consensus.ts';
@@ -7,21 +7,21 @@ import { reference } from './settings.ts';
 
 export const nodes: readonly NodeId[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
-type Told<T> = Extract<Message, { readonly type: T }> & { readonly to: string };
+type Sent<T> = Extract<Message, { readonly type: T }> & { readonly to: string };
 
 export function replica({ variant = {}, files }: { variant?: VariantSettings; files?: Map<string, Uint8Array> } = {}) {
   const { environment, sent, sync, wait, files: kept } = solitary<Message>({ nodes, ...(files && { files }) });
   const node = consensusNode(environment, { ...reference, ...variant });
   node.start();
   sync();
-  /** What was sent since it was last asked for, of one kind. */
-  const said = <T extends Message['type']>(type: T): Told<T>[] => {
+  /** Returns the messages of one type sent since the last call, and clears the outbox. */
+  const takeSent = <T extends Message['type']>(type: T): Sent<T>[] => {
     const found = sent.filter(({ message }) => message.type === type);
     sent.length = 0;
-    return found.map(({ to, message }) => ({ to, ...message })) as Told<T>[];
+    return found.map(({ to, message }) => ({ to, ...message })) as Sent<T>[];
   };
-  const hear = (from: string, message: Message): void => node.onMessage(from, message);
-  const ask = (body: Json): { answer?: Json } => {
+  const receive = (from: string, message: Message): void => node.onMessage(from, message);
+  const request = (body: Json): { answer?: Json } => {
     const result: { answer?: Json } = {};
     node.onRequest(body, (answer) => {
       result.answer = answer;
@@ -32,9 +32,9 @@ export function replica({ variant = {}, files }: { variant?: VariantSettings; fi
   const win = (): number => {
     wait(700);
     const term = state().term + 1;
-    for (const from of ['n2', 'n3']) hear(from, { type: 'pre-vote-reply', term, granted: true });
+    for (const from of ['n2', 'n3']) receive(from, { type: 'pre-vote-reply', term, granted: true });
     sync();
-    for (const from of ['n2', 'n3']) hear(from, { type: 'vote-reply', term, granted: true });
+    for (const from of ['n2', 'n3']) receive(from, { type: 'vote-reply', term, granted: true });
     if (state().role !== 'leader') throw new Error(`it did not win term ${term}`);
     return term;
   };
@@ -46,9 +46,9 @@ export function replica({ variant = {}, files }: { variant?: VariantSettings; fi
       lastIndex: number;
       members: readonly NodeId[];
     };
-  /** What the invariants are shown, if anything. */
-  const news = () => node.inspectChanged?.();
-  return { hear, ask, said, sync, wait, win, state, news, files: kept };
+  /** The state reported to the invariants, or undefined if it has not changed. */
+  const changedState = () => node.inspectChanged?.();
+  return { receive, request, takeSent, sync, wait, win, state, changedState, files: kept };
 }
 
 export const entry = (index: number, term: number, value = index): Entry => ({
@@ -63,7 +63,13 @@ export const append = (
   entries: readonly Entry[] = [],
   rest: Partial<Append> = {},
 ): Append => ({
-  ...{ type: 'append', term, prev, prevTerm, entries, commit: 0, round: 1 },
+  type: 'append',
+  term,
+  prev,
+  prevTerm,
+  entries,
+  commit: 0,
+  round: 1,
   ...rest,
 });
 export const acknowledge = (from: NodeId, term: number, match: number, round = 0) =>

@@ -1,6 +1,6 @@
 /**
- * One replica's state, all of it in one place: what the paper's figure 2 lists, and a leader's own book-keeping.
- * The other files are functions over it.
+ * The state of one replica: the fields of figure 2 in the Raft paper, plus the leader's bookkeeping. The other files in
+ * this folder are functions over it.
  */
 import type { Environment } from '../../../harness/core/model/node.ts';
 import type { Json, Nanos, NodeId } from '../../../harness/core/model/types.ts';
@@ -16,34 +16,34 @@ export interface Replica {
   readonly environment: Environment;
   readonly settings: Settings;
   readonly members: Members;
-  /** How many votes make a leader of a log without any entry; see `electorate`. */
-  readonly founders: number;
+  /** The number of votes that a candidate with an empty log needs. See `votesNeeded` in election.ts. */
+  readonly bootstrapQuorum: number;
   readonly log: Log;
   readonly storage: Storage;
   readonly machine: StateMachine;
   role: 'follower' | 'candidate' | 'leader';
   term: number;
   vote: NodeId | null;
-  /** Whom this replica follows; itself when it leads. */
+  /** The current leader, which may be this replica. */
   leader: NodeId | null;
-  /** The last term in which others may count on its vote, and up to where on its log: what it has told them since it started. */
+  /** The last term in which this process sent a vote, and the highest index that it acknowledged. */
   votedIn: number;
   acknowledged: number;
   commit: number;
   applied: number;
   snapshot: SnapshotImage;
   snapshotAt: Nanos;
-  /** A snapshot is being written or taken over; there is one at a time. */
+  /** A snapshot is being written or installed. Only one can be in progress. */
   saving: boolean;
-  /** When a leader was last heard; minus infinity where none was. */
+  /** When a leader's message last arrived, or -Infinity. */
   heardAt: Nanos;
-  /** Since when nobody has put the next election off. */
-  putOffAt: Nanos;
-  /** When the election timer will look at `putOffAt` again. */
+  /** When the election timeout was last reset. */
+  electionResetAt: Nanos;
+  /** When the election timer next fires and checks `electionResetAt`. */
   electionTimerAt: Nanos;
   campaign: Campaign | undefined;
   leadership: Leadership | undefined;
-  /** Elections begun, proposals that came to nothing: since the process started. */
+  /** Counts since the process started. */
   elections: number;
   failedProposals: number;
   /** Runs when the election timer is due. */
@@ -57,51 +57,51 @@ export interface Campaign {
 }
 
 export interface Leadership {
-  /** What was known to be committed when this leadership began. */
+  /** The commit index when this node became leader. */
   readonly commitBefore: number;
   /** Reads wait until this entry, the first of the term, is committed. */
   readonly firstIndex: number;
-  /** Everybody who is sent the log: the other members, who is about to join, and who leaves until that is committed. */
+  /** All replication targets: the other members, learners, and leaving nodes until their removal commits. */
   progress: readonly Progress[];
-  /** The progress of those whose answers count. */
+  /** The subset of `progress` that counts toward the quorum. */
   voters: readonly Progress[];
-  /** Those who catch up before they become members. */
+  /** Nodes that are catching up before they become members. */
   readonly learners: Map<NodeId, Learner>;
-  /** What was sent last. */
-  said: Append | undefined;
+  /** The last AppendEntries message, kept for reuse. */
+  lastAppend: Append | undefined;
   /** Heartbeat rounds so far. */
   round: number;
-  /** The latest round that a majority has answered. */
+  /** The latest round that a majority has acknowledged. */
   confirmed: number;
   reads: PendingRead[];
   readonly lease: Lease;
-  /** Who is to lead next, and until when this is tried. */
-  successor: { readonly node: NodeId; readonly until: Nanos; isTold?: boolean } | undefined;
+  /** The target of a leadership transfer, and the transfer's deadline. */
+  successor: { readonly node: NodeId; readonly until: Nanos; isNotified?: boolean } | undefined;
   readonly proposals: Map<number, Proposal>;
 }
 
 export interface Progress {
   readonly peer: NodeId;
-  /** Answers to earlier rounds are of a former life of this member, whose disk may be gone: they count for nothing. */
+  /** Replies to earlier rounds are ignored: they predate this member's rejoining, and its disk may have been wiped. */
   readonly since: number;
   next: number;
   match: number;
   /** When the peer last answered in this term. */
   heardAt: Nanos;
   round: number;
-  /** When entries were sent that are not answered yet; one batch at a time is under way. */
+  /** When the unacknowledged batch was sent. Only one batch is in flight at a time. */
   sentAt: Nanos | undefined;
-  /** When entries were last sent at all, for `batchMs`. */
+  /** When the last batch was sent, for `batchMs`. */
   batchAt: Nanos;
-  /** When anything was last sent: who has just heard the leader needs no heartbeat. */
-  saidAt: Nanos;
+  /** When any message was last sent. A follower that was just contacted needs no heartbeat. */
+  lastMessageAt: Nanos;
   installAt: Nanos;
 }
 
-/** Catching up goes in rounds: each is over when the node has what the leader had at the round's beginning (thesis, 4.2.1). */
+/** A learner catches up in rounds. A round ends when it has the log that the leader had at the start (thesis 4.2.1). */
 export interface Learner {
   round: number;
-  /** What it has to reach, and since when. */
+  /** The index to reach in this round, and when the round started. */
   goal: number;
   goalAt: Nanos;
   readonly reply: (answer: Answer) => void;
@@ -119,9 +119,9 @@ export interface Proposal {
   readonly reply: (answer: Answer) => void;
 }
 
-/** They are few: a walk through them costs less than a map. */
+/** With so few peers, a linear search is faster than a map. */
 export function progressOf({ progress }: Leadership, peer: NodeId): Progress | undefined {
-  for (const one of progress) if (one.peer === peer) return one;
+  for (const candidate of progress) if (candidate.peer === peer) return candidate;
   return undefined;
 }
 
@@ -130,14 +130,14 @@ export const send = (replica: Replica, to: NodeId, message: Message): void =>
 
 export const note = (replica: Replica, name: string, data: Json): void => replica.environment.note(name, data);
 
-/** Remembers term and vote; who relies on them waits for `storage.whenDurable`. */
+/** Sets and persists the term and vote. Callers that rely on them must wait for `storage.whenDurable`. */
 export function setTerm(replica: Replica, term: number, vote: NodeId | null): void {
   replica.term = term;
   replica.vote = vote;
   replica.storage.saveHardState(term, vote);
 }
 
-/** How many have to agree, the leader included. */
+/** The quorum size, including the leader. */
 export function quorumOf(replica: Replica): number {
   const { leadership, settings, environment } = replica;
   if (!settings.reachableQuorum || leadership === undefined) return replica.members.majority;
@@ -147,7 +147,7 @@ export function quorumOf(replica: Replica): number {
   return Math.floor(reachable / 2) + 1;
 }
 
-/** The greatest value that `quorum` of these reach. Sorts them itself: they are few, and this runs at every answer. */
+/** The greatest value that `quorum` of the values reach. Uses insertion sort, because this runs on every reply. */
 export function reachedBy(values: number[], quorum: number): number {
   for (let i = 1; i < values.length; i++) {
     const value = values[i] as number;
@@ -158,7 +158,7 @@ export function reachedBy(values: number[], quorum: number): number {
   return values[quorum - 1] ?? 0;
 }
 
-/** The latest round that a majority has answered. */
+/** The latest round that a majority has acknowledged. */
 export function confirmedRound(replica: Replica, { round: latest, voters }: Leadership): number {
   const rounds = replica.members.counts ? [latest] : [];
   for (const { round } of voters) rounds.push(round);

@@ -1,11 +1,9 @@
-/**
- * Following, and the way back to it: a replica that sees a higher term, or hears the leader of its own, follows.
- */
+/** The follower role and the election timer. A replica becomes a follower when it sees a higher term or a leader. */
 import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import { marks } from './marks.ts';
 import { failProposal, note, type Replica, setTerm } from './replica.ts';
 
-/** Follows `leader` (null: nobody yet) in `term`, which is not lower than the replica's own. */
+/** Becomes a follower of `leader` (null if unknown) in `term`, which must not be lower than the current term. */
 export function follow(replica: Replica, term: number, leader: NodeId | null): void {
   const { role, term: before } = replica;
   if (term > replica.term) setTerm(replica, term, null);
@@ -16,41 +14,40 @@ export function follow(replica: Replica, term: number, leader: NodeId | null): v
   resign(replica);
   if (role !== 'follower') {
     note(replica, 'follower', { term });
-    armElection(replica);
+    resetElectionTimer(replica);
   }
 }
 
-/** A message of `term`'s leader has come. */
-export function heardLeader(replica: Replica, leader: NodeId, term: number): void {
+export function onLeaderMessage(replica: Replica, leader: NodeId, term: number): void {
   follow(replica, term, leader);
   replica.heardAt = replica.environment.clock.monotonic();
-  armElection(replica, replica.heardAt);
+  resetElectionTimer(replica, replica.heardAt);
 }
 
 /**
- * Puts the election off. The timer itself stays as it is and looks again when it is due, and only then is another timeout
- * drawn: followers do this at every message.
+ * Resets the election timeout. Followers do this on every message, so it does not touch the timer: when the timer
+ * fires, it checks for a reset and only then draws a new timeout.
  */
-export function armElection(replica: Replica, now = replica.environment.clock.monotonic()): void {
-  replica.putOffAt = now;
+export function resetElectionTimer(replica: Replica, now = replica.environment.clock.monotonic()): void {
+  replica.electionResetAt = now;
   if (replica.electionTimerAt <= now) watchElection(replica, now);
 }
 
 function watchElection(replica: Replica, now: Nanos): void {
-  const { settings, environment, putOffAt } = replica;
+  const { settings, environment, electionResetAt } = replica;
   const timeout = settings.electionTimeout;
   const wait = settings.randomizedTimeouts ? Math.round(timeout * (1 + environment.random.unit())) : timeout;
-  replica.electionTimerAt = Math.max(now, putOffAt + wait);
+  replica.electionTimerAt = Math.max(now, electionResetAt + wait);
   environment.timers.set('election', replica.electionTimerAt - now, () => {
     const then = environment.clock.monotonic();
     replica.electionTimerAt = then;
     if (replica.role === 'leader') return;
-    if (replica.putOffAt > putOffAt) watchElection(replica, then);
+    if (replica.electionResetAt > electionResetAt) watchElection(replica, then);
     else replica.onElectionDue();
   });
 }
 
-/** Proposals under way may still be committed by whoever leads next, so their clients hear that nobody knows. */
+/** The next leader may still commit pending proposals, so their clients get an unknown outcome. */
 function resign(replica: Replica): void {
   const { leadership, environment } = replica;
   if (leadership === undefined) return;

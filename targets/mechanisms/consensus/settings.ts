@@ -1,75 +1,73 @@
-/**
- * The reference's settings and switches. A flaw is one of the switches turned: nothing else differs between the variants.
- */
+/** The reference's settings and safeguards. A buggy variant differs from the reference only in these values. */
 import type { Nanos, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 
 export const reference = {
-  /** Between two heartbeats of a leader. */
+  /** The interval between heartbeats. */
   heartbeatMs: 50,
-  /** A follower that hears no leader for this long, and up to twice as long, stands for election. */
+  /** A follower starts an election after one to two times this long without a leader. */
   electionTimeoutMs: 300,
-  /** Entries applied since the last snapshot that call for the next one. */
+  /** The number of applied entries that triggers a snapshot. */
   snapshotThreshold: 200,
-  /** Entries kept in memory behind a snapshot, so that a follower slightly behind needs no image. */
+  /** Entries kept in memory after compaction, so that a slightly lagging follower needs no snapshot. */
   snapshotTrailing: 20,
-  /** Entries in one AppendEntries at most. */
+  /** Maximum entries per AppendEntries message. */
   maxBatch: 64,
-  /** Least time from one AppendEntries with entries to the next for the same follower, and from an election to the first. */
+  /** Minimum interval between batches to one follower, and between an election and the first batch. */
   batchMs: 0,
-  /** Proposals under way at most; more are refused. */
+  /** Maximum pending proposals. Further ones are rejected. */
   maxPending: 1024,
-  /** What a request costs the replica's processor (0: nothing), and how much may wait for it. */
+  /** CPU time per request (0 disables the request queue), and the maximum queue length. */
   requestMs: 0,
   mostWaiting: 20,
-  /** Sessions remembered; the one unused for longest is dropped first. */
+  /** Maximum size of the session table. The least recently used session is evicted first. */
   sessionLimit: 4096,
-  /** How long a client waits for one node, and for the whole operation with all its attempts. */
+  /** Client timeouts for one attempt, and for an operation including all its attempts. */
   attemptTimeoutMs: 500,
   operationTimeoutMs: 1500,
-  /** How long it waits before it asks another node, where none was named: on average, drawn anew each time. */
+  /** A client's mean delay before it tries another node, if it was not redirected. Randomized for each retry. */
   retryPauseMs: 25,
 
-  /** Reads are answered under a lease of the leader's, and not after a round of heartbeats for each. */
+  /** Serve reads under a leader lease instead of confirming each with a heartbeat round. */
   leaseReads: false,
 
-  /** The cluster begins with so many of the nodes, the first ones, and the others are spares; 0: with all. */
+  /** The number of initial members. The remaining nodes are spares. 0 means all nodes. */
   members: 0,
 
   /** Term and vote survive a restart. */
   persistVote: true,
-  /** A leader counts replicas only for entries of its own term, which it begins with an empty one (paper, 5.4.2). */
+  /** A leader counts replicas only for entries of its own term, which it starts with a no-op (paper 5.4.2). */
   commitOnlyOwnTerm: true,
-  /** A read waits until a majority has confirmed, after it arrived, that the leader still leads (thesis, 6.4). */
+  /** A read waits until a majority has confirmed the leader after the read arrived (thesis 6.4). */
   readIndex: true,
-  /** A leader that hears no majority for an election timeout steps down (thesis, 6.2). */
+  /** A leader steps down after an election timeout without replies from a majority (thesis 6.2). */
   checkQuorum: true,
-  /** The log is on the disk before it is acknowledged. */
+  /** Entries are synced before they are acknowledged. */
   syncBeforeAck: true,
   /** Election timeouts are drawn from [t, 2t]; otherwise they are t. */
   randomizedTimeouts: true,
-  /** A node asks whether it could win before it raises its term (thesis, 9.6). */
+  /** A node checks that it could win before it increments its term (thesis 9.6). */
   preVote: true,
   /** The session table is part of the snapshot. */
   sessionsInSnapshot: true,
-  /** The log is cut behind a snapshot at all. */
+  /** Take snapshots and compact the log. */
   compaction: true,
-  /** A change of members begins when the one before is committed: so any two majorities meet (thesis, 4.1). */
+  /** A membership change waits until the previous one is committed, so that majorities overlap (thesis 4.1). */
   oneChangeAtATime: true,
-  /** A leader begins no change of members before an entry of its own term is committed (Ongaro 2015). */
+  /** A leader commits an entry of its own term before it changes the membership (Ongaro 2015). */
   changeAfterOwnCommit: true,
-  /** The leader's lease runs by a clock that never jumps. */
+  /** The lease uses the monotonic clock. */
   monotonicLease: true,
-  /** A leader that has told another to stand for election has no lease any more. */
+  /** A leader gives up its lease when it asks a successor to take over. */
   leaseEndsWithTransfer: true,
-  /** Requests are refused while too much waits for the processor. */
+  /** Reject requests while the request queue is full. */
   admission: true,
-  /** Who belongs to the cluster is part of the snapshot. */
+  /** The membership is part of the snapshot. */
   membersInSnapshot: true,
-  /** The log is cut when the snapshot that covers it is on the disk, and not before. */
+  /** The log is compacted only after the snapshot that covers it is durable. */
   snapshotBeforeCut: true,
   /**
-   * `majority` of all members; `reachable`: a majority of those that the leader heard lately; `half`: half of them, rounded down, so that
-   * two of those need not meet.
+   * `majority`: a majority of all members. `reachable`: a majority of the members that replied recently. `half`: half
+   * of the members, rounded down, so two quorums may not overlap.
    */
   quorum: 'majority',
 } as const satisfies VariantSettings;
@@ -107,15 +105,15 @@ export type Settings = {
   readonly membersInSnapshot: boolean;
   readonly snapshotBeforeCut: boolean;
   readonly reachableQuorum: boolean;
-  /** How many fewer than a majority are taken for one. */
+  /** How far the quorum size falls short of a majority. */
   readonly shortOfMajority: number;
 };
 
-/** With whom a cluster of these nodes begins; see `reference.members`. */
+/** The initial membership. See `reference.members`. */
 export const firstMembers = (nodes: readonly NodeId[], members: number): readonly NodeId[] =>
   members === 0 ? nodes : nodes.slice(0, members);
 
-/** @param variant what is absent in it is as in the reference. */
+/** @param variant overrides for the reference settings */
 export function settingsOf(variant: VariantSettings): Settings {
   const count = (name: keyof typeof reference): number => {
     const value = variant[name] ?? reference[name];

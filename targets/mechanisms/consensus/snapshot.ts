@@ -1,8 +1,8 @@
 /**
- * Snapshots: the state machine's image in one file, and the log cut behind it.
+ * Snapshots and log compaction.
  *
- * The order matters. Write the new file, sync it, rename it over the old one, sync the directory, and only
- * then cut the log: a crash between any two steps finds either the old snapshot with its log or the new one.
+ * The order matters: write the new file, sync it, rename it over the old one, sync the directory, and only then compact
+ * the log. A crash between any two steps leaves either the old snapshot with its log or the new snapshot.
  */
 import type { Disk } from '../../../harness/core/model/node.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
@@ -12,13 +12,13 @@ import type { Configuration } from './members.ts';
 import { type Install, type InstallReply, noRound, type SnapshotImage } from './messages.ts';
 import type { Replica } from './replica.ts';
 import { note, send } from './replica.ts';
-import { heardLeader } from './roles.ts';
+import { onLeaderMessage } from './roles.ts';
 import { firstMembers, type Settings } from './settings.ts';
 
 const file = 'snapshot';
-const draft = 'snapshot.new';
+const tempFile = 'snapshot.new';
 
-/** Undefined where there is none yet. A file that is there and damaged is no torn write, and nothing to start from. */
+/** Returns undefined if there is no snapshot. Throws if it is corrupt, which a torn write cannot cause. */
 export function readSnapshot(disk: Disk): SnapshotImage | undefined {
   const bytes = disk.read(file);
   if (bytes === undefined) return undefined;
@@ -27,7 +27,7 @@ export function readSnapshot(disk: Disk): SnapshotImage | undefined {
   return records[0] as unknown as SnapshotImage;
 }
 
-/** Who belonged to the cluster at the end of the image. Before there is any, the cluster begins with the first `members` nodes. */
+/** The configuration at the end of the snapshot, which defaults to the initial membership. */
 export function configurationOf(
   { members }: SnapshotImage,
   nodes: readonly NodeId[],
@@ -36,38 +36,40 @@ export function configurationOf(
   return members ?? { index: 0, members: firstMembers(nodes, settings.members) };
 }
 
-/** `done` runs when the image has taken the place of the one before, for good. */
+/** Calls `done` once the new snapshot has durably replaced the previous one. */
 export function writeSnapshot(disk: Disk, image: SnapshotImage, done: () => void): void {
   const check = (next: () => void) => (error?: Error) => {
     if (error !== undefined) throw error;
     next();
   };
-  if (disk.list().includes(draft)) disk.remove(draft);
-  disk.append(draft, frame([encodeJson(image)], 0).bytes);
+  if (disk.list().includes(tempFile)) disk.remove(tempFile);
+  disk.append(tempFile, frame([encodeJson(image)], 0).bytes);
   disk.sync(
-    draft,
+    tempFile,
     check(() => {
-      disk.rename(draft, file);
+      disk.rename(tempFile, file);
       disk.syncDirectory(check(done));
     }),
   );
 }
 
-/** Takes a snapshot of what is applied when enough has come together since the last one. */
-export function considerSnapshot(replica: Replica): void {
+/** Takes a snapshot if enough entries have been applied since the last one. */
+export function maybeSnapshot(replica: Replica): void {
   const { applied, settings, log, storage } = replica;
   if (!settings.compaction || replica.saving || applied - replica.snapshot.index < settings.snapshotThreshold) return;
-  // Behind a snapshot of entries that its own disk lacks the log would begin with entries that another leader overwrote.
+  // Snapshot only durable entries. Otherwise the on-disk log could keep entries that another leader has overwritten.
   if (storage.durableIndex < applied) return;
   const term = log.termAt(applied);
   if (term === undefined) return;
   replica.saving = true;
   const members = replica.members.at(applied);
   const image: SnapshotImage = {
-    ...{ index: applied, term, data: replica.machine.save(settings.sessionsInSnapshot) },
+    index: applied,
+    term,
+    data: replica.machine.save(settings.sessionsInSnapshot),
     ...(members.index === 0 || !settings.membersInSnapshot ? {} : { members }),
   };
-  const cut = (): void => {
+  const compact = (): void => {
     log.compact(Math.min(log.last, image.index - settings.snapshotTrailing));
     replica.members.compact(image.index);
     storage.roll(log.last, log.lastTerm, false);
@@ -82,20 +84,20 @@ export function considerSnapshot(replica: Replica): void {
       then();
     });
   if (settings.snapshotBeforeCut) {
-    write(cut);
+    write(compact);
   } else {
-    cut();
+    compact();
     storage.whenDurable(() => write(() => {}));
   }
 }
 
-/** A follower too far behind takes over the leader's image. */
+/** Installs the leader's snapshot on a follower that is too far behind. */
 export function onInstall(replica: Replica, from: string, message: Install): void {
   if (message.term < replica.term) {
     answer(replica, from, { ...message, round: noRound }, 0);
     return;
   }
-  heardLeader(replica, from, message.term);
+  onLeaderMessage(replica, from, message.term);
   const { image } = message;
   if (replica.saving) return;
   if (image.index <= replica.commit) {
@@ -120,7 +122,7 @@ function keep(replica: Replica, image: SnapshotImage): void {
 function adopt(replica: Replica, image: SnapshotImage): void {
   const { log, storage, machine } = replica;
   if (log.termAt(image.index) === image.term) {
-    // The log goes on where the image ends: what follows may have been acknowledged and must stay.
+    // The log matches the snapshot. Later entries may have been acknowledged, so they must be kept.
     log.compact(image.index);
     replica.members.compact(image.index);
     storage.roll(log.last, log.lastTerm, false);

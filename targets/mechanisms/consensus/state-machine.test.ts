@@ -19,7 +19,7 @@ function machineOf(limit = 100) {
 }
 
 describe('the state machine', () => {
-  test('a key that nobody wrote is null, and a cas from null creates it', () => {
+  test('reads an unwritten key as null, and creates it with a cas from null', () => {
     const { machine, apply } = machineOf();
     expect(machine.read('k')).toBe(null);
     expect(apply({ op: 'cas', key: 'k', expected: 1, value: 2, session: 'a', seq: 1 })).toEqual(ok(false));
@@ -27,18 +27,18 @@ describe('the state machine', () => {
     expect(machine.read('k')).toBe(2);
   });
 
-  test('a command that comes twice is performed once, and answered twice the same', () => {
+  test('applies a duplicate command once, and returns the same result for both', () => {
     const { machine, apply } = machineOf();
     const swap: Command = { op: 'cas', key: 'k', expected: null, value: 1, session: 'a', seq: 1 };
     expect(apply(swap)).toEqual(ok(true));
-    // Performed again it would not swap.
+    // The cas would fail if it were applied again.
     expect(apply(swap)).toEqual(ok(true));
     apply(append(7, 'b', 1));
     apply(append(7, 'b', 1));
     expect(machine.read('k')).toEqual([7]);
   });
 
-  test('a number that its session has left behind is not performed', () => {
+  test('rejects a stale sequence number', () => {
     const { machine, apply } = machineOf();
     apply(append(1, 'a', 1));
     apply(append(2, 'a', 2));
@@ -46,19 +46,19 @@ describe('the state machine', () => {
     expect(machine.read('k')).toEqual([1, 2]);
   });
 
-  test('a machine restored from an image goes on as the one that it was taken of', () => {
+  test('behaves identically after a restore from a snapshot', () => {
     const { machine, apply } = machineOf();
     apply(append(1, 'a', 1));
     apply(null);
     apply(append(2, 'b', 1));
     const copy = createStateMachine(100);
     copy.restore(machine.save(true));
-    for (const one of [machine, copy]) one.apply({ index: 4, term: 2, command: append(2, 'b', 1) });
+    for (const replica of [machine, copy]) replica.apply({ index: 4, term: 2, command: append(2, 'b', 1) });
     expect(copy.read('k')).toEqual([1, 2]);
     expect(copy.save(true)).toEqual(machine.save(true));
   });
 
-  test('an image is not changed by what is applied later', () => {
+  test('does not modify a snapshot when it applies later entries', () => {
     const { machine, apply } = machineOf();
     apply(append(1, 'a', 1));
     const image = machine.save(true);
@@ -67,7 +67,7 @@ describe('the state machine', () => {
     expect(JSON.stringify(image)).toBe(before);
   });
 
-  test('an image without the sessions performs a retry again', () => {
+  test('applies a retry twice if the snapshot omits the sessions', () => {
     const { machine, apply } = machineOf();
     apply(append(1, 'a', 1));
     const copy = createStateMachine(100);
@@ -76,7 +76,7 @@ describe('the state machine', () => {
     expect(copy.read('k')).toEqual([1, 1]);
   });
 
-  test('of too many sessions the one unused for longest is forgotten', () => {
+  test('evicts the least recently used session', () => {
     const { machine, apply } = machineOf(2);
     apply(append(1, 'a', 1));
     apply(append(2, 'b', 1));
@@ -87,7 +87,7 @@ describe('the state machine', () => {
     expect(machine.remembered(append(2, 'b', 1))).toBe(undefined);
   });
 
-  test('a retry of a forgotten session is refused, and a new session begins behind what was forgotten', () => {
+  test('rejects a retry from an evicted session, and accepts a session that started after the eviction', () => {
     const { machine, apply } = machineOf(1);
     apply(append(1, 'a', 1));
     apply(append(2, 'b', 1));
@@ -100,7 +100,7 @@ describe('the state machine', () => {
     expect(apply({ ...append(3, 'c', 1), begun: 3 })).toEqual(ok(null));
   });
 
-  test('the digest tells sequences of entries apart', () => {
+  test('has different digests for different entry sequences', () => {
     const digestOf = (terms: readonly number[]): number => {
       const machine = createStateMachine(1);
       for (const [at, term] of terms.entries()) machine.apply({ index: at + 1, term, command: null });

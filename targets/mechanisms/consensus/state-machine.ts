@@ -1,10 +1,9 @@
 /**
- * The replicated state machine: values by key, lists among them, and the session table by which a command that a
- * client sent twice is performed once.
+ * The replicated state machine: values by key, and the session table that deduplicates retried commands.
  *
- * The table is as much a part of the state as the values are. A snapshot without it looks complete
- * until the next retry. Nor may it forget in silence: a session that is not known is taken for a new one only where it began
- * after the last use of all that were forgotten.
+ * The table is part of the replicated state; a snapshot without it looks complete until the next retry. Eviction must
+ * not be silent either: an unknown session counts as new only if it started after the last use of every evicted
+ * session.
  */
 import type { Json } from '../../../harness/core/model/types.ts';
 import type { Answer, Command, Entry, MachineImage } from './messages.ts';
@@ -15,7 +14,7 @@ export interface StateMachine {
   readonly digest: number;
   read(key: string): Json;
   apply(entry: Entry): Answer;
-  /** The answer that this very command has already had; undefined when it is new. */
+  /** The cached result of a command that was already applied, or undefined for a new command. */
   remembered(command: Command): Answer | undefined;
   save(withSessions: boolean): MachineImage;
   restore(image: MachineImage): void;
@@ -24,7 +23,7 @@ export interface StateMachine {
 interface Session {
   seq: number;
   value: Json;
-  /** The entry that used it last. */
+  /** The index of the last entry that used this session. */
   usedAt: number;
 }
 
@@ -53,7 +52,7 @@ export function createStateMachine(sessionLimit: number): StateMachine {
     },
     save: (withSessions: boolean): MachineImage => ({
       values: [...values],
-      // In order of last use, as they will be dropped.
+      // In eviction order.
       sessions: withSessions ? byUse().map(([id, { seq, value, usedAt }]) => [id, seq, value, usedAt] as const) : [],
       ...(withSessions && forgotten > 0 ? { forgotten } : {}),
       digest: machine.digest,
@@ -82,7 +81,7 @@ export function createStateMachine(sessionLimit: number): StateMachine {
     machine.sessions = sessions.size;
   }
 
-  /** The one that was unused for longest. A walk through all, which only a new session beyond the limit costs. */
+  /** Evicts the least recently used session. The linear scan runs only when a new session exceeds the limit. */
   function forgetOne(): void {
     let oldest: string | undefined;
     let usedAt = Number.POSITIVE_INFINITY;
@@ -100,7 +99,7 @@ export function createStateMachine(sessionLimit: number): StateMachine {
     return [...sessions].sort(([, a], [, b]) => a.usedAt - b.usedAt);
   }
 
-  /** @returns for `cas` whether it swapped, else null. */
+  /** @returns whether a `cas` swapped, or null for other commands */
   function perform(command: Command): Json {
     const { key } = command;
     switch (command.op) {
@@ -113,7 +112,7 @@ export function createStateMachine(sessionLimit: number): StateMachine {
         return true;
       case 'append': {
         const list = values.get(key);
-        // A new list each time: the old one may be in a snapshot or in an answer under way.
+        // Copy the list, because a snapshot or an in-flight reply may reference the old one.
         values.set(key, Array.isArray(list) ? [...list, command.value] : [command.value]);
         return null;
       }
@@ -121,12 +120,12 @@ export function createStateMachine(sessionLimit: number): StateMachine {
   }
 }
 
-/** What the command with this number was told; undefined when it is new. */
+/** The cached result for this sequence number, or undefined if it is new. */
 function answerOf(known: Session | undefined, seq: number): Answer | undefined {
   if (known === undefined || known.seq < seq) return undefined;
   return known.seq === seq ? { ok: true, value: known.value } : { ok: false, error: 'stale-session' };
 }
 
-/** Values are compared as data: those of the workloads are scalars, for which the first test decides. */
+/** Compares by value. The workloads use scalars, which take the fast path. */
 const same = (a: Json, b: Json): boolean =>
   a === b || (typeof a === 'object' && typeof b === 'object' && JSON.stringify(a) === JSON.stringify(b));

@@ -9,32 +9,32 @@ import type { Entry } from './messages.ts';
 import { readSnapshot, writeSnapshot } from './snapshot.ts';
 import { openStorage, type Recovered, type Storage } from './storage.ts';
 
-/** One machine whose process comes and goes. What a process asked of the disk dies with it. */
+/** A machine whose process can be restarted. Pending disk callbacks are dropped when the process dies. */
 function machine(seed: number) {
   const scheduler = createScheduler();
-  const platter = createDisk(scheduler, createRandom(seed).split('disk'), diskDefaults);
+  const device = createDisk(scheduler, createRandom(seed).split('disk'), diskDefaults);
   let life = 0;
   const boot = (): Disk => {
-    const mine = ++life;
+    const generation = ++life;
     const alive =
       (done: (error?: Error) => void) =>
       (error?: Error): void => {
-        if (mine === life) done(error);
+        if (generation === life) done(error);
       };
     return {
-      ...platter,
-      sync: (file, done) => platter.sync(file, alive(done)),
-      syncDirectory: (done) => platter.syncDirectory(alive(done)),
+      ...device,
+      sync: (file, done) => device.sync(file, alive(done)),
+      syncDirectory: (done) => device.syncDirectory(alive(done)),
     };
   };
-  return { scheduler, platter, boot, kill: () => void life++ };
+  return { scheduler, platter: device, boot, kill: () => void life++ };
 }
 
 const settle = (scheduler: Scheduler): void => {
   while (scheduler.step());
 };
 
-/** What counts of a log: all behind what the snapshot covers; nothing where the log contradicts the snapshot. */
+/** The part of a log that matters: the entries after the snapshot, or none if the log conflicts with it. */
 interface Kept {
   readonly entries: readonly Entry[];
   readonly term: number;
@@ -52,14 +52,14 @@ function keptOf({ base, baseTerm, entries, term, vote }: Recovered, snapshot: Sn
   return { entries: termThere === snapshot.term ? entries.slice(at) : [], term, vote };
 }
 
-/** Plays random writes, syncs, snapshots, kills and power cuts, and holds what comes back against what was promised. */
-function play(seed: number, steps: number): { readonly lives: number; readonly torn: number } {
-  const { scheduler, platter, boot, kill } = machine(seed);
+/** Runs random writes, syncs, snapshots, kills and power failures, and checks each recovery. */
+function fuzz(seed: number, steps: number): { readonly lives: number; readonly torn: number } {
+  const { scheduler, platter: device, boot, kill } = machine(seed);
   const random = createRandom(seed).split('play');
   let snapshot: Snapshot = { index: 0, term: 0 };
-  let lives = 0;
+  let restarts = 0;
   let torn = 0;
-  /** States since the one that was promised last, in the order in which they were written. */
+  /** The states that recovery may return: the last durable one and all later ones, in write order. */
   let states: Recovered[] = [{ term: 0, vote: null, base: 0, baseTerm: 0, entries: [] }];
 
   for (let left = steps; left > 0; ) {
@@ -70,20 +70,20 @@ function play(seed: number, steps: number): { readonly lives: number; readonly t
       keepHardState: true,
       onDurable: () => {},
     });
-    lives++;
+    restarts++;
     if (recovered.torn !== undefined) torn++;
     const allowed = states.map((state) => JSON.stringify(keptOf(state, snapshot)));
-    expect(allowed, `seed ${seed}, life ${lives}`).toContain(JSON.stringify(keptOf(recovered, snapshot)));
-    left = live(storage, recovered, left);
+    expect(allowed, `seed ${seed}, life ${restarts}`).toContain(JSON.stringify(keptOf(recovered, snapshot)));
+    left = runProcess(storage, recovered, left);
     if (random.chance(0.5)) kill();
     else {
       kill();
-      platter.powerCut();
+      device.powerCut();
     }
   }
-  return { lives, torn };
+  return { lives: restarts, torn };
 
-  function live(storage: Storage, recovered: Recovered, left: number): number {
+  function runProcess(storage: Storage, recovered: Recovered, left: number): number {
     let state: Recovered = { ...recovered, entries: [...recovered.entries] };
     if (keptOf(state, snapshot).entries.length === 0 && state.base + state.entries.length !== snapshot.index) {
       state = { ...state, base: snapshot.index, baseTerm: snapshot.term, entries: [] };
@@ -111,7 +111,7 @@ function play(seed: number, steps: number): { readonly lives: number; readonly t
     return left;
   }
 
-  /** As a replica does: only of what is on the disk, and the file is safe before the log is touched. */
+  /** Like a replica, snapshots only durable entries, and treats the snapshot as durable before it compacts. */
   function takeSnapshot(storage: Storage, now: () => Recovered): void {
     const { base, entries } = now();
     if (!random.chance(0.15) || storage.durableIndex <= snapshot.index) return;
@@ -133,7 +133,7 @@ function play(seed: number, steps: number): { readonly lives: number; readonly t
       write({ ...state, term, vote });
       return;
     }
-    // A new leader overwrites a tail now and then, but nothing that a snapshot covers.
+    // A new leader sometimes overwrites the tail, but never entries that a snapshot covers.
     const overwrites = random.chance(0.15) && last > Math.max(snapshot.index, state.base);
     const from = overwrites ? random.int(Math.max(snapshot.index, state.base) + 1, last) : last + 1;
     const term = (state.entries.at(-1)?.term ?? state.baseTerm) + (overwrites ? 1 : 0);
@@ -156,49 +156,49 @@ function play(seed: number, steps: number): { readonly lives: number; readonly t
 }
 
 describe('storage', () => {
-  test('after any kill and any power failure all that was promised is there, and nothing that was never written', () => {
-    let lives = 0;
+  test('recovers all durable writes, and nothing that was never written, after kills and power failures', () => {
+    let restarts = 0;
     let torn = 0;
     for (let seed = 1; seed <= 150; seed++) {
-      const played = play(seed, 200);
-      lives += played.lives;
-      torn += played.torn;
+      const result = fuzz(seed, 200);
+      restarts += result.lives;
+      torn += result.torn;
     }
-    expect(lives).toBeGreaterThan(1000);
-    // The play is worth something only where tails are torn in it.
+    expect(restarts).toBeGreaterThan(1000);
+    // The test is only meaningful if it produces torn writes.
     expect(torn).toBeGreaterThan(50);
   });
 
-  test('the vote outlives every way in which one segment takes over from another', () => {
+  test('keeps the vote across a crash at any point of a segment rollover', () => {
     for (let seed = 1; seed <= 400; seed++) {
-      const { scheduler, platter, boot, kill } = machine(seed);
+      const { scheduler, platter: device, boot, kill } = machine(seed);
       const random = createRandom(seed).split('moments');
-      const some = (most: number): void => {
+      const runEvents = (most: number): void => {
         for (let events = random.int(0, most); events > 0; events--) scheduler.step();
       };
       const { storage } = open(boot());
       storage.saveHardState(5, 'n2');
       storage.append([1, 2, 3].map((index) => ({ index, term: 4, command: null })));
       settle(scheduler);
-      const anew = random.chance(0.5);
+      const restart = random.chance(0.5);
       for (let rolls = random.int(1, 3); rolls > 0; rolls--) {
-        storage.roll(3, 4, anew);
+        storage.roll(3, 4, restart);
         storage.discard(3);
-        some(2);
+        runEvents(2);
       }
       kill();
       if (random.chance(0.5)) {
         open(boot(), true, 3);
-        some(2);
+        runEvents(2);
         kill();
       }
-      platter.powerCut();
+      device.powerCut();
       const { recovered } = open(boot(), true, 3);
       expect(recovered, `seed ${seed}`).toMatchObject({ term: 5, vote: 'n2' });
     }
   });
 
-  test('an entry that takes the place of another takes its durability away', () => {
+  test('lowers the durable index when an entry is overwritten', () => {
     const { scheduler, boot } = machine(1);
     const { storage } = open(boot());
     const append = (from: number, to: number, term: number): void => {
@@ -214,7 +214,7 @@ describe('storage', () => {
     append(6, 6, 2);
     expect(storage.durableIndex).toBe(5);
     settle(scheduler);
-    // The sync for these is on its way when one of them is superseded.
+    // One of these entries is overwritten while their sync is in flight.
     append(7, 9, 2);
     append(8, 8, 3);
     let seen = 0;
@@ -252,19 +252,19 @@ describe('storage', () => {
     expect(syncs).toBe(2);
   });
 
-  test('without the sync before the acknowledgement a power failure takes back what was said', () => {
-    const { scheduler, platter, boot, kill } = machine(3);
+  test('loses acknowledged entries in a power failure if they are not synced', () => {
+    const { scheduler, platter: device, boot, kill } = machine(3);
     const { storage } = open(boot(), false);
     settle(scheduler);
     for (let index = 1; index <= 100; index++) storage.append([{ index, term: 1, command: null }]);
     expect(storage.durableIndex).toBe(100);
     settle(scheduler);
     kill();
-    platter.powerCut();
+    device.powerCut();
     expect(open(boot()).recovered.entries.length).toBeLessThan(100);
   });
 
-  test('a failed sync kills the node: nobody knows what is on the disk', () => {
+  test('crashes the node when a sync fails, because the disk state is unknown', () => {
     const { scheduler, boot } = machine(1);
     const disk = boot();
     const { storage } = open({ ...disk, sync: (file, done) => disk.sync(file, () => done(new Error(`EIO ${file}`))) });
@@ -272,24 +272,24 @@ describe('storage', () => {
     expect(() => settle(scheduler)).toThrow('EIO');
   });
 
-  test('what a process finds after a failed sync of the one before is durable once it says so', () => {
+  test('makes recovered entries durable after the previous process failed to sync them', () => {
     for (let seed = 1; seed <= 50; seed++) {
-      const { scheduler, platter, boot, kill } = machine(seed);
+      const { scheduler, platter: device, boot, kill } = machine(seed);
       const { storage } = open(boot());
       storage.append([{ index: 1, term: 1, command: null }]);
       settle(scheduler);
       const failing = { kind: 'disk-error', share: 1 } as const;
-      platter.inject(failing);
+      device.inject(failing);
       storage.append([{ index: 2, term: 1, command: null }]);
       expect(() => settle(scheduler)).toThrow('EIO');
       kill();
-      platter.unspoil(failing);
+      device.unspoil(failing);
       const next = open(boot());
       expect(next.recovered.entries).toHaveLength(2);
       settle(scheduler);
       expect(next.storage.durableIndex).toBe(2);
       kill();
-      platter.powerCut();
+      device.powerCut();
       expect(open(boot()).recovered.entries, `seed ${seed}`).toHaveLength(2);
     }
   });
@@ -305,9 +305,9 @@ describe('the snapshot file', () => {
     data: { values: [['k', 'v'.repeat(3000)]] as const, sessions: [], digest: index },
   });
 
-  test('at any moment of a power failure there is one whole snapshot, and never an older one than was promised', () => {
+  test('survives a power failure intact, and is never older than the last durable snapshot', () => {
     for (let seed = 1; seed <= 300; seed++) {
-      const { scheduler, platter, boot, kill } = machine(seed);
+      const { scheduler, platter: device, boot, kill } = machine(seed);
       const random = createRandom(seed).split('moments');
       let promised = 0;
       for (let round = 1; round <= 4; round++) {
@@ -319,12 +319,12 @@ describe('the snapshot file', () => {
         });
         for (let events = random.int(0, 4); events > 0; events--) scheduler.step();
         kill();
-        if (random.chance(0.7)) platter.powerCut();
+        if (random.chance(0.7)) device.powerCut();
       }
     }
   });
 
-  test('a damaged snapshot is refused, not served', () => {
+  test('is rejected if it is corrupt', () => {
     const { boot } = machine(1);
     const disk = boot();
     const { bytes } = frame([encodeJson(image(1))], 0);

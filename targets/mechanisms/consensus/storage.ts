@@ -1,9 +1,9 @@
 /**
- * What a replica must not forget: term, vote and log, in segments that are only ever written at the end.
+ * A replica's durable state (term, vote and log), stored in append-only segments.
  *
- * Nothing is overwritten, but by the same when a process starts. An entry with an index that is already there supersedes it and all behind
- * it, so a torn write can only hurt what nobody was promised. A segment begins with a record that carries the hard
- * state, which is why whole segments can be deleted once a snapshot covers them.
+ * Existing bytes never change; recovery only rewrites them as they are. An entry whose index already exists supersedes
+ * that entry and all later ones, so a torn write can only affect unacknowledged data. Each segment starts with a record
+ * of the term and vote, so whole segments can be deleted once a snapshot covers them.
  */
 import type { Disk } from '../../../harness/core/model/node.ts';
 import type { Json, NodeId } from '../../../harness/core/model/types.ts';
@@ -11,50 +11,50 @@ import { type Body, encodeJson, headerBytes, link, put, unframe } from '../parts
 import type { Command, Entry } from './messages.ts';
 
 export interface Storage {
-  /** Of all segments together. */
+  /** The total size of all segments. */
   readonly bytes: number;
-  /** The log up to here survives a power failure. */
+  /** The log up to this index survives a power failure. */
   readonly durableIndex: number;
   saveHardState(term: number, vote: NodeId | null): void;
   /** Adds entries with consecutive indices; the first one may supersede older ones. */
   append(entries: readonly Entry[]): void;
-  /** Runs `action` when all that was written so far is on the disk: at once where it already is. */
+  /** Runs `action` once all earlier writes are durable, or immediately if they already are. */
   whenDurable(action: () => void): void;
-  /** Begins a new segment. `restart`: the log begins anew behind `base`, and no earlier segment counts. */
+  /** Starts a new segment. With `restart`, the log restarts after `base` and earlier segments are ignored. */
   roll(base: number, baseTerm: number, restart: boolean): void;
-  /** Deletes the segments before the current one that hold nothing beyond `index`, once the current one is durable. */
+  /** Deletes earlier segments that have no entries after `index`, once the current segment is durable. */
   discard(index: number): void;
 }
 
 export interface StorageOptions {
   readonly disk: Disk;
-  /** What the snapshot on the disk covers. */
+  /** The last index that the on-disk snapshot covers. */
   readonly snapshotIndex: number;
-  /** False: entries are acknowledged as they are written, and reach the disk whenever the next vote does. */
+  /** If false, entries are acknowledged when written, and are synced only along with the next vote. */
   readonly syncEntries: boolean;
-  /** False: term and vote are not written. */
+  /** If false, the term and vote are not written. */
   readonly keepHardState: boolean;
   /** Runs after each sync. */
   readonly onDurable: () => void;
 }
 
-/** What the segments held. */
+/** The state recovered from the segments. */
 export interface Recovered {
   readonly term: number;
   readonly vote: NodeId | null;
   readonly base: number;
   readonly baseTerm: number;
   readonly entries: Entry[];
-  /** Where a torn tail was cut off. */
+  /** The position at which a torn tail was truncated. */
   readonly torn?: { readonly file: string; readonly at: number; readonly bytes: number };
 }
 
 interface Segment {
   readonly file: string;
-  /** Highest index ever written in it. */
+  /** The highest index ever written to this segment. */
   max: number;
   bytes: number;
-  /** It was written to since it was last synced. */
+  /** Whether it has unsynced writes. */
   dirty: boolean;
 }
 
@@ -64,19 +64,12 @@ export function openStorage(options: StorageOptions): { readonly storage: Storag
   let { term, vote } = recovered;
   let chain = recoveredChain;
   let last = recovered.base + recovered.entries.length;
-  let written = 0;
-  let durable = 0;
-  /** A sync is under way, and what it will have made durable. */
-  let underway = false;
-  let underwayWrite = 0;
-  let underwayIndex = 0;
+  /** The index that the sync in flight will make durable. */
+  let syncingIndex = 0;
   let directoryDirty = false;
-  /** In the order of their writes. */
-  let waiting: Waiter[] = [];
-  /** How many parts of the sync under way are not done. */
-  let left = 0;
+  const { requestSync, whenDurable } = createGroupCommit({ startSync, onSynced, afterWaiters: onDurable });
 
-  /** Fields and not getters: they are read at every message. */
+  /** Plain fields rather than getters, because they are read on every message. */
   const storage = {
     bytes: segments.reduce((sum, segment) => sum + segment.bytes, 0),
     durableIndex: 0,
@@ -90,16 +83,15 @@ export function openStorage(options: StorageOptions): { readonly storage: Storag
   const current = (): Segment => segments[segments.length - 1] as Segment;
   const write = (body: Body): void => {
     chain = link(chain, body.checksum);
-    const bytes = draftOf(headerBytes + body.bytes.length);
+    const bytes = scratchBuffer(headerBytes + body.bytes.length);
     put(bytes, 0, body, chain);
     disk.append(current().file, bytes);
     current().bytes += bytes.length;
     storage.bytes += bytes.length;
   };
-  const promise = (): void => {
-    written++;
+  const scheduleSync = (): void => {
     current().dirty = true;
-    flush();
+    requestSync();
   };
   const begin = (base: number, baseTerm: number, restart: boolean): void => {
     const number = segments.length === 0 ? 1 : numberOf(current().file) + 1;
@@ -109,10 +101,10 @@ export function openStorage(options: StorageOptions): { readonly storage: Storag
     directoryDirty = true;
   };
 
-  // What a killed process wrote is here although perhaps never synced: it counts for nothing until it is.
+  // Data recovered from a killed process may never have been synced, so it does not count until it is.
   if (segments.length === 0) begin(recovered.base, recovered.baseTerm, true);
   directoryDirty = true;
-  promise();
+  scheduleSync();
   return { storage, recovered };
 
   function saveHardState(newTerm: number, newVote: NodeId | null): void {
@@ -120,24 +112,19 @@ export function openStorage(options: StorageOptions): { readonly storage: Storag
     term = newTerm;
     vote = newVote;
     write(encodeJson(['hard', term, vote]));
-    promise();
+    scheduleSync();
   }
 
   function append(entries: readonly Entry[]): void {
     const first = entries[0];
     if (first === undefined) return;
     storage.durableIndex = Math.min(storage.durableIndex, first.index - 1);
-    underwayIndex = Math.min(underwayIndex, first.index - 1);
+    syncingIndex = Math.min(syncingIndex, first.index - 1);
     for (const entry of entries) write(bodyOf(entry));
     last = first.index + entries.length - 1;
     current().max = Math.max(current().max, last);
-    if (syncEntries) promise();
+    if (syncEntries) scheduleSync();
     else storage.durableIndex = last;
-  }
-
-  function whenDurable(action: () => void): void {
-    if (durable === written) action();
-    else waiting.push({ write: written, action });
   }
 
   function roll(base: number, baseTerm: number, restart: boolean): void {
@@ -145,15 +132,15 @@ export function openStorage(options: StorageOptions): { readonly storage: Storag
       for (const segment of segments) segment.max = 0;
       last = base;
       storage.durableIndex = base;
-      underwayIndex = base;
+      syncingIndex = base;
     }
     current().dirty = true;
     begin(base, baseTerm, restart);
-    promise();
+    scheduleSync();
   }
 
   function discard(index: number): void {
-    // Only what lies before the segment that begins the log from now on, and only when that one is safe on the disk.
+    // Delete only segments before the current one, and only once the current one is durable.
     const keep = current();
     whenDurable(() => {
       while (segments[0] !== keep && (segments[0] as Segment).max <= index) {
@@ -165,75 +152,110 @@ export function openStorage(options: StorageOptions): { readonly storage: Storag
     });
   }
 
-  /** Group commit: what is written while one sync is under way shares the next one. */
-  function flush(): void {
-    if (underway || durable === written) return;
-    underway = true;
-    underwayWrite = written;
-    underwayIndex = last;
-    left = directoryDirty ? 1 : 0;
+  function startSync(done: SyncCallback): number {
+    syncingIndex = last;
+    let calls = directoryDirty ? 1 : 0;
     for (const segment of segments) {
       if (!segment.dirty) continue;
       segment.dirty = false;
-      left++;
-      disk.sync(segment.file, synced);
+      calls++;
+      disk.sync(segment.file, done);
     }
-    if (directoryDirty) disk.syncDirectory(synced);
+    if (directoryDirty) disk.syncDirectory(done);
     directoryDirty = false;
+    return calls;
   }
 
-  function synced(error?: Error): void {
-    // After a failed sync nobody knows what is on the disk: dying is the only honest answer.
-    if (error !== undefined) throw error;
-    if (--left === 0) finish();
-  }
-
-  function finish(): void {
-    durable = underwayWrite;
-    storage.durableIndex = Math.max(storage.durableIndex, underwayIndex);
-    underway = false;
-    if (waiting.length > 0) tellWaiting();
-    onDurable();
-    flush();
-  }
-
-  function tellWaiting(): void {
-    const due = waiting;
-    const all = (due[due.length - 1] as Waiter).write <= durable;
-    waiting = all ? [] : due.splice(due.findIndex(({ write }) => write > durable));
-    for (const { action } of due) action();
+  function onSynced(): void {
+    storage.durableIndex = Math.max(storage.durableIndex, syncingIndex);
   }
 }
 
-const prefix = 'log-';
+type SyncCallback = (error?: Error) => void;
+
+interface GroupCommitHooks {
+  /** Starts the disk calls of one sync, and returns their number. */
+  startSync(done: SyncCallback): number;
+  /** Run when a sync has finished: before and after the actions that waited for it. */
+  onSynced(): void;
+  afterWaiters(): void;
+}
 
 interface Waiter {
   readonly write: number;
   readonly action: () => void;
 }
 
-/** An entry is written by every replica, and in the simulator all of them hold the same object, at about the same time. */
-const lately: { readonly entry: Entry; readonly body: Body }[] = [];
-const latelyKept = 256;
+/** Runs one sync at a time. All writes made while it is in flight share the next one. */
+function createGroupCommit({ startSync, onSynced, afterWaiters }: GroupCommitHooks) {
+  /** Writes are numbered: the latest, the latest that the current or last sync covers, and the latest durable one. */
+  let written = 0;
+  let syncing = 0;
+  let durable = 0;
+  let pendingCalls = 0;
+  /** In write order. */
+  let waiting: Waiter[] = [];
+
+  function flush(): void {
+    if (syncing > durable || durable === written) return;
+    syncing = written;
+    pendingCalls = startSync(onCallDone);
+  }
+
+  function onCallDone(error?: Error): void {
+    // After a failed sync the state of the disk is unknown, so the only safe response is to crash.
+    if (error !== undefined) throw error;
+    if (--pendingCalls > 0) return;
+    durable = syncing;
+    onSynced();
+    if (waiting.length > 0) runWaiters();
+    afterWaiters();
+    flush();
+  }
+
+  function runWaiters(): void {
+    const due = waiting;
+    const all = (due[due.length - 1] as Waiter).write <= durable;
+    waiting = all ? [] : due.splice(due.findIndex(({ write }) => write > durable));
+    for (const { action } of due) action();
+  }
+
+  return {
+    requestSync(): void {
+      written++;
+      flush();
+    },
+    whenDurable(action: () => void): void {
+      if (durable === written) action();
+      else waiting.push({ write: written, action });
+    },
+  };
+}
+
+const prefix = 'log-';
+
+/** Caches encoded entries. In the simulator, all replicas write the same entry object at about the same time. */
+const recentBodies: { readonly entry: Entry; readonly body: Body }[] = [];
+const recentBodyCount = 256;
 
 function bodyOf(entry: Entry): Body {
-  const known = lately[entry.index % latelyKept];
+  const known = recentBodies[entry.index % recentBodyCount];
   if (known?.entry === entry) return known.body;
   const body = encodeJson(['entry', entry.index, entry.term, entry.command]);
-  lately[entry.index % latelyKept] = { entry, body };
+  recentBodies[entry.index % recentBodyCount] = { entry, body };
   return body;
 }
 
-/** Disks copy what they are given, so one draft serves all writes; a view of it is made once for each length. */
-const draft = new Uint8Array(4096);
-const drafts: Uint8Array[] = [];
+/** Disks copy their input, so all writes share one buffer, with a cached view for each length. */
+const scratch = new Uint8Array(4096);
+const scratchViews: Uint8Array[] = [];
 
-function draftOf(length: number): Uint8Array {
-  if (length > draft.length) return new Uint8Array(length);
-  const known = drafts[length];
+function scratchBuffer(length: number): Uint8Array {
+  if (length > scratch.length) return new Uint8Array(length);
+  const known = scratchViews[length];
   if (known !== undefined) return known;
-  const view = draft.subarray(0, length);
-  drafts[length] = view;
+  const view = scratch.subarray(0, length);
+  scratchViews[length] = view;
   return view;
 }
 
@@ -263,15 +285,16 @@ function recover(disk: Disk, snapshotIndex: number): { segments: Segment[]; chai
     const valid = unframe(bytes, 0);
     const start = valid.records[0] as StartRecord | undefined;
     const joins = start !== undefined && segments.length > 0 && follows(start);
-    const anew = start !== undefined && (segments.length === 0 || start[5] || (!joins && start[1] <= snapshotIndex));
-    if (start === undefined || torn !== undefined || !(joins || anew)) {
-      // It was begun, but what lies before it was never safe: so nobody was promised anything that is in it.
+    const restartsLog =
+      start !== undefined && (segments.length === 0 || start[5] || (!joins && start[1] <= snapshotIndex));
+    if (start === undefined || torn !== undefined || !(joins || restartsLog)) {
+      // The data before this segment was never durable, so nothing in this segment was acknowledged.
       disk.remove(file);
       torn ??= { file, at: 0, bytes: bytes.length };
       continue;
     }
-    if (anew) {
-      // Earlier ones are left-overs that a snapshot covers. They stay until the next one: this one may not be safe yet.
+    if (restartsLog) {
+      // A snapshot covers the earlier segments. Keep them until the next one, as this segment may not be durable yet.
       for (const segment of segments) segment.max = 0;
       [, base, baseTerm] = start;
       entries = [];
@@ -283,8 +306,8 @@ function recover(disk: Disk, snapshotIndex: number): { segments: Segment[]; chai
       disk.truncate(file, valid.length);
       torn = { file, at: valid.length, bytes: bytes.length - valid.length };
     }
-    // After a failed sync of the process before, what it wrote is read and yet never reaches the disk: only what is written again
-    // does.
+    // If the previous process failed to sync, its writes are readable but will never reach the disk unless they are
+    // written again.
     disk.write(file, 0, bytes.subarray(0, valid.length));
     chain = valid.chain;
     segments.push(segment);
@@ -295,7 +318,7 @@ function recover(disk: Disk, snapshotIndex: number): { segments: Segment[]; chai
     recovered: { term, vote, base, baseTerm, entries, ...(torn === undefined ? {} : { torn }) },
   };
 
-  /** A torn tail may end between two records and look whole: the next segment knows where the log ended. */
+  /** A tail torn at a record boundary looks intact, so compare it with the log end that the next segment recorded. */
   function follows([, startBase, startTerm]: StartRecord): boolean {
     return base + entries.length === startBase && (entries[entries.length - 1]?.term ?? baseTerm) === startTerm;
   }
@@ -310,7 +333,7 @@ function recover(disk: Disk, snapshotIndex: number): { segments: Segment[]; chai
     if (position > entries.length)
       throw new Error(`${segment.file} is damaged: entry ${index} follows entry ${base + entries.length}`);
     if (position < 0) {
-      // Only a replica that was made to forget committed entries (a flawed variant) writes below its base.
+      // Only a buggy variant that loses committed entries writes below its base.
       base = index - 1;
     }
     entries.length = Math.max(0, position);

@@ -1,43 +1,43 @@
-/** What a replica shows of itself, to the harness and to the invariants. */
+/** The state that a replica reports to the harness and the invariants. */
 import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { hasLease } from './lease.ts';
 import type { Replica } from './replica.ts';
 
-export type Shown = ReturnType<typeof emptyView>;
+export type ReplicaState = ReturnType<typeof emptyView>;
 
 export interface View {
   whole(): Json;
-  /** Undefined where nothing that the invariants read has changed since the last time: most messages change nothing of it. */
+  /** Returns undefined if no field that the invariants read has changed, which is true after most messages. */
   changed(): Json | undefined;
 }
 
 export function createView(replica: Replica): View {
   const view = emptyView(replica.log);
-  // Of its own, so that it tells what the invariants were shown last.
-  const shown = emptyView(replica.log);
+  // A separate object, so that it keeps the state last reported to the invariants.
+  const reported = emptyView(replica.log);
   let logChanges = -1;
   return {
     whole: () => describe(view, replica),
     changed() {
-      if (logChanges === replica.log.changes && !isNews(shown, replica)) return undefined;
+      if (logChanges === replica.log.changes && !hasChanged(reported, replica)) return undefined;
       logChanges = replica.log.changes;
-      return describe(shown, replica);
+      return describe(reported, replica);
     },
   };
 }
 
-/** Whether anything has changed that the invariants read, but for the log. */
-const isNews = (shown: Shown, replica: Replica): boolean =>
-  shown.acknowledged !== replica.acknowledged ||
-  shown.commit !== replica.commit ||
-  shown.applied !== replica.applied ||
-  shown.digest !== replica.machine.digest ||
-  shown.role !== replica.role ||
-  shown.term !== replica.term ||
-  shown.vote !== replica.vote ||
-  shown.votedIn !== replica.votedIn;
+/** Whether a field that the invariants read has changed, apart from the log. */
+const hasChanged = (reported: ReplicaState, replica: Replica): boolean =>
+  reported.acknowledged !== replica.acknowledged ||
+  reported.commit !== replica.commit ||
+  reported.applied !== replica.applied ||
+  reported.digest !== replica.machine.digest ||
+  reported.role !== replica.role ||
+  reported.term !== replica.term ||
+  reported.vote !== replica.vote ||
+  reported.votedIn !== replica.votedIn;
 
-/** Made once and filled anew: it is looked at after many events. */
+/** Allocated once and refilled, because it is read after most events. */
 const emptyView = (log: Replica['log']) => ({
   role: 'follower',
   term: 0,
@@ -45,28 +45,28 @@ const emptyView = (log: Replica['log']) => ({
   votedIn: 0,
   acknowledged: -1,
   leader: null as NodeId | null,
-  /** It may read without asking anybody. */
+  /** Whether the replica may serve reads locally. */
   leased: false,
   commit: 0,
-  /** Of the entry at `commit`; null where a snapshot alone knows it. */
+  /** The term of the entry at `commit`, or null if that entry was compacted. */
   commitTerm: null as number | null,
-  /** What was committed when this leadership began. */
+  /** The commit index when this node became leader. */
   commitBefore: null as number | null,
   applied: 0,
   digest: 0,
-  /** Where each term of the log begins. */
+  /** The first index of each term in the log. */
   terms: log.terms,
   lastIndex: 0,
   lastTerm: 0,
   durable: 0,
   firstIndex: 0,
-  /** Of the entry before that. */
+  /** The term of the entry before `firstIndex`. */
   baseTerm: 0,
   snapshot: 0,
   sessions: 0,
   logBytes: 0,
   pending: 0,
-  /** In force here, and whether that is known to be committed. */
+  /** The current configuration, its index, and whether it is known to be committed. */
   members: [] as readonly NodeId[],
   membersIndex: 0,
   membersSettled: true,
@@ -74,7 +74,7 @@ const emptyView = (log: Replica['log']) => ({
   failedProposals: 0,
 });
 
-function describe(view: Shown, replica: Replica): Json {
+function describe(view: ReplicaState, replica: Replica): Json {
   const { log, storage, machine, leadership } = replica;
   view.role = replica.role;
   view.term = replica.term;

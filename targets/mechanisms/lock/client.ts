@@ -1,17 +1,17 @@
 /**
- * A client of a holder (`acquire`, `write`, `release`) and of the resource (`read`). It asks once and waits.
+ * The client of a holder (`acquire`, `write`, `release`) and of the resource (`read`). It never retries.
  *
- * | answer | completion | why |
+ * | answer | completion | meaning |
  * | --- | --- | --- |
- * | `done` | ok | it happened |
- * | `not-done` | fail | the lease was over, or the resource refused the token: nothing was written |
- * | `unknown` | info | the holder asked the lock or the resource, and heard nothing |
+ * | `done` | ok | the operation took effect |
+ * | `not-done` | fail | the lease had expired or the resource rejected the token, so nothing changed |
+ * | `unknown` | info | the holder could not find out whether the operation took effect |
  */
 import type { Completion, Invocation, Nanos } from '../../../harness/core/model/types.ts';
 import { askOnce } from '../parts/clients.ts';
 import type { Answer, Request } from './messages.ts';
 
-/** Longer than a holder's own patience and a pause: a late write is told for what it is. */
+/** Longer than the holder's timeout plus a pause, so that the client learns the outcome of a late write. */
 const patience: Nanos = 5_000_000_000;
 
 export const lockClient = askOnce({

@@ -1,32 +1,55 @@
 /**
- * Those who need the lock: a holder acquires leases for its clients' sessions, writes to the resource under them and gives
- * them back. It looks at its lease before it works on a write, as everybody does, and not again before it sends it: between
- * the two lies the moment that no holder can guard by itself.
+ * A holder acquires leases for its clients' sessions, writes to the resource under them, and releases them. It checks
+ * the lease before it starts work on a write, but not again before it sends the write. No holder can close that gap by
+ * itself.
  *
- * A lease counts from when it was asked for, plus the time that the request stood in line, which is never
- * later than the lock's own count. So a holder on a sound clock knows that its lease is over before anybody else is granted one.
+ * The holder counts a lease from the time of its request plus the time spent in the queue, which is never later than
+ * the lock service's own start time. So with a correct clock, a holder sees its lease expire before the next one is
+ * granted.
  */
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import type { Json, Nanos, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
-import { createCalls } from '../parts/calls.ts';
+import { type Calls, createCalls } from '../parts/calls.ts';
 import type { Answer, Message, Request } from './messages.ts';
 import { settingsOf } from './settings.ts';
 
-/** After this a question to the lock or to the resource counts as unanswered. */
-const patience: Nanos = 2_000_000_000;
+/** The timeout for requests to the lock service and the resource. */
+const requestTimeout: Nanos = 2_000_000_000;
 
-/** Of several lock services one answers, and which one may change: all are asked until it does. */
-const again: Nanos = 100_000_000;
+/** With several lock servers, the active one may change, so requests are resent to all of them at this interval. */
+const resendInterval: Nanos = 100_000_000;
 
 interface Lease {
   readonly token: number;
   readonly until: Nanos;
 }
 
-/** What the lock and the resource answer. */
-type Heard = Extract<Message, { readonly type: 'granted' | 'deadlock' | 'released' | 'written' }>;
+type ServiceReply = Extract<Message, { readonly type: 'granted' | 'deadlock' | 'released' | 'written' }>;
 
 const nameOf = (session: string, key: string): string => `${session} ${key}`;
+
+/** Returns a function that sends a request, then replies to the client with the mapped response or, on timeout, `unknown`. */
+const requester =
+  (calls: Calls<ServiceReply>) =>
+  (
+    recipients: readonly NodeId[],
+    message: (id: number) => Message,
+    reply: (answer: Answer) => void,
+    answer: (response: ServiceReply) => Answer,
+    onTimeout: (id: number) => void = () => {},
+  ): void => {
+    const wanted = {
+      count: 1,
+      patience: requestTimeout,
+      again: recipients.length === 1 ? requestTimeout : resendInterval,
+    };
+    const id = calls.collect(recipients, message, wanted, (answers) => {
+      const [response] = answers.values();
+      if (response !== undefined) return reply(answer(response));
+      onTimeout(id);
+      reply({ outcome: 'unknown', because: `no answer from ${recipients.join(', ')} in time` });
+    });
+  };
 
 export function createHolder(environment: Environment, variant: VariantSettings): Node {
   const { clock, timers, network, random, roles, nodes, metrics } = environment;
@@ -34,8 +57,9 @@ export function createHolder(environment: Environment, variant: VariantSettings)
   const locks = nodes.filter((node) => roles[node] === 'lock');
   const resource = nodes.find((node) => roles[node] === 'resource') as NodeId;
   const leases = new Map<string, Lease>();
-  const calls = createCalls<Heard>(environment);
-  let works = 0;
+  const calls = createCalls<ServiceReply>(environment);
+  const ask = requester(calls);
+  let workId = 0;
 
   const leaseOf = (name: string): Lease | undefined => {
     const lease = leases.get(name);
@@ -44,37 +68,20 @@ export function createHolder(environment: Environment, variant: VariantSettings)
     return undefined;
   };
 
-  /** The answer or `unknown` is the client's. */
-  const ask = (
-    whom: readonly NodeId[],
-    message: (id: number) => Message,
-    reply: (answer: Answer) => void,
-    answer: (heard: Heard) => Answer,
-    late: (id: number) => void = () => {},
-  ): void => {
-    const wanted = { count: 1, patience, again: whom.length === 1 ? patience : again };
-    const id = calls.collect(whom, message, wanted, (answers) => {
-      const [heard] = answers.values();
-      if (heard !== undefined) return reply(answer(heard));
-      late(id);
-      reply({ outcome: 'unknown', because: `no answer from ${whom.join(', ')} in time` });
-    });
-  };
-
   const acquire = (session: string, key: string, ttlMs: number, reply: (answer: Answer) => void): void => {
     const askedAt = clock.monotonic();
     ask(
       locks,
       (id) => ({ type: 'acquire', id, key, ttlMs, owner: session }),
       reply,
-      (heard) => {
-        if (heard.type === 'deadlock')
+      (response) => {
+        if (response.type === 'deadlock')
           return { outcome: 'not-done', because: 'deadlock: who holds it waits for what this session holds' };
-        // Stryker disable next-line ConditionalExpression: for the compiler; the lock gives no other answer
-        if (heard.type !== 'granted') return { outcome: 'unknown', because: 'the lock gave another answer' };
-        const { token, waitedMs } = heard;
-        leases.set(nameOf(session, key), { token, until: askedAt + (waitedMs + heard.ttlMs) * 1e6 });
-        return { outcome: 'done', value: { token, ttlMs: heard.ttlMs, waitedMs } };
+        // Stryker disable next-line ConditionalExpression: only narrows the type; the lock sends no other response
+        if (response.type !== 'granted') return { outcome: 'unknown', because: 'the lock gave another answer' };
+        const { token, waitedMs } = response;
+        leases.set(nameOf(session, key), { token, until: askedAt + (waitedMs + response.ttlMs) * 1e6 });
+        return { outcome: 'done', value: { token, ttlMs: response.ttlMs, waitedMs } };
       },
       (id) => {
         for (const lock of locks) network.send(lock, { type: 'forget', id, key } satisfies Message);
@@ -89,17 +96,20 @@ export function createHolder(environment: Environment, variant: VariantSettings)
       reply({ outcome: 'not-done', because: 'the lease has run out' });
       return;
     }
-    // Stryker disable next-line ArithmeticOperator: it stands for any work, however short
+    // Stryker disable next-line ArithmeticOperator: any duration of work is valid
     const workMs = settings.workMs + settings.workJitterMs * random.unit();
-    // Stryker disable next-line UpdateOperator,ArithmeticOperator: any name will do that no other timer has, and any time
-    timers.set(`work ${works++}`, Math.round(workMs * 1e6), () =>
+    // Stryker disable next-line UpdateOperator,ArithmeticOperator: any unique name and any delay are valid
+    timers.set(`work ${workId++}`, Math.round(workMs * 1e6), () =>
       ask(
         [resource],
         (id) => ({ type: 'write', id, key, token: lease.token, value }),
         reply,
-        (heard) => {
-          if (heard.type === 'written' && !heard.taken)
-            return { outcome: 'not-done', because: `token ${lease.token} was refused: ${heard.newest} has been seen` };
+        (response) => {
+          if (response.type === 'written' && !response.taken)
+            return {
+              outcome: 'not-done',
+              because: `token ${lease.token} was refused: ${response.newest} has been seen`,
+            };
           return { outcome: 'done', value: { token: lease.token } };
         },
       ),
@@ -117,8 +127,8 @@ export function createHolder(environment: Environment, variant: VariantSettings)
       locks,
       (id) => ({ type: 'release', id, key, token: lease.token }),
       reply,
-      (heard) =>
-        heard.type === 'released' && heard.held
+      (response) =>
+        response.type === 'released' && response.held
           ? { outcome: 'done', value: { token: lease.token } }
           : { outcome: 'not-done', because: 'the lease had run out' },
     );

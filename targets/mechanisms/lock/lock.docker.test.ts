@@ -1,4 +1,4 @@
-/** The lock on containers: what is missing in a flawed variant is missed there too, and only there. */
+/** Runs each flaw of the lock in containers. */
 import { describe, expect, test } from 'vitest';
 import { runOnce } from '../../../harness/run/run.ts';
 import { scenarioOf, variantOf } from '../../../harness/run/run-config.ts';
@@ -8,21 +8,31 @@ import { lock } from './patterns.ts';
 
 const [pattern] = lock.patterns;
 
-function run(flaw: (typeof pattern.flaws)[number], twin: 'flawed' | 'fixed') {
+function run(flaw: (typeof pattern.flaws)[number], variantName: 'flawed' | 'fixed') {
   const scenario = scenarioOf(flaw, 'docker');
-  const variant = variantOf(lock, flaw, scenario, twin);
+  const variant = variantOf(lock, flaw, scenario, variantName);
   const registries = { workloads, nemeses };
-  return runOnce({ target: lock, pattern, flaw, twin, scenario, variant, seed: 1, world: 'docker', registries });
+  return runOnce({
+    target: lock,
+    pattern,
+    flaw,
+    twin: variantName,
+    scenario,
+    variant,
+    seed: 1,
+    world: 'docker',
+    registries,
+  });
 }
 
 describe.each(pattern.flaws)('$name', (flaw) => {
-  test('is convicted as expected', async () => {
+  test('the buggy variant fails with the expected anomaly', async () => {
     const { valid, anomalies, doubts } = await run(flaw, 'flawed');
     expect({ valid, doubts }).toEqual({ valid: 'invalid', doubts: [] });
     expect(anomalies).toEqual(flaw.expect);
   });
 
-  test('its fixed variant is acquitted, and every fault was injected and healed', async () => {
+  test('the fixed variant passes, and every fault is injected and healed', async () => {
     const { valid, anomalies, doubts, history } = await run(flaw, 'fixed');
     expect({ valid, anomalies, doubts }).toEqual({ valid: 'valid', anomalies: [], doubts: [] });
     expect(history.faults.length).toBeGreaterThan(1);

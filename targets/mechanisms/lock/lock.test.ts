@@ -14,32 +14,32 @@ const seeds = [1, 2, 3, 4, 5, 6, 7, 8];
 
 const patterns: readonly FailurePattern[] = lock.patterns;
 
-function run(flawName: string, twin: 'flawed' | 'fixed', seed: number) {
-  const pattern = patterns.find((one) => flawsOf(one).some(({ name }) => name === flawName));
+function run(flawName: string, variantName: 'flawed' | 'fixed', seed: number) {
+  const pattern = patterns.find((candidate) => flawsOf(candidate).some(({ name }) => name === flawName));
   const flaw = pattern && flawsOf(pattern).find(({ name }) => name === flawName);
   if (pattern === undefined || flaw === undefined) throw new Error(`there is no flaw ${flawName}`);
   const scenario = scenarioOf(flaw, 'sim');
-  const variant = variantOf(lock, flaw, scenario, twin);
+  const variant = variantOf(lock, flaw, scenario, variantName);
   const registries = { workloads, nemeses };
-  return runOnce({ target: lock, pattern, flaw, twin, scenario, variant, seed, world: 'sim', registries });
+  return runOnce({ target: lock, pattern, flaw, twin: variantName, scenario, variant, seed, world: 'sim', registries });
 }
 
 describe.each(patterns.flatMap(({ flaws }) => flaws))('$name', (flaw) => {
-  test.each(seeds)('is convicted as expected on seed %i', async (seed) => {
+  test.each(seeds)('the buggy variant fails with the expected anomaly on seed %i', async (seed) => {
     const { valid, anomalies } = await run(flaw.name, 'flawed', seed);
     expect(valid).toBe('invalid');
     expect(anomalies).toEqual(flaw.expect);
   });
 
-  test.each(seeds)('its fixed variant is acquitted of seed %i', async (seed) => {
+  test.each(seeds)('the fixed variant passes on seed %i', async (seed) => {
     const { valid, doubts, verdicts, history } = await run(flaw.name, 'fixed', seed);
-    expect(verdicts.filter(({ valid: one }) => one !== 'valid')).toEqual([]);
+    expect(verdicts.filter((verdict) => verdict.valid !== 'valid')).toEqual([]);
     expect({ valid, doubts }).toEqual({ valid: 'valid', doubts: [] });
     expect(history.operations.filter(({ completion }) => completion.type === 'ok').length).toBeGreaterThan(30);
   });
 });
 
-test('the holder is the one that is paused, and its late write is refused for its token', async () => {
+test('pauses the holder, and the resource rejects its late write', async () => {
   const refused: string[] = [];
   for (const seed of seeds) {
     const { history } = await run('no-fencing', 'fixed', seed);
@@ -54,17 +54,17 @@ test('the holder is the one that is paused, and its late write is refused for it
   expect(refused[0]).toMatch(/^token \d+ was refused: \d+ has been seen$/);
 });
 
-test('leases run out although the clock of the lock is bent', async () => {
+test('leases keep expiring when the wall clock of the lock service jumps', async () => {
   const { history } = await run('wall-clock-leases', 'fixed', 1);
   const notes = history.events.filter(({ node }) => node === 'l1').map(({ name }) => name);
   expect(notes.filter((name) => name === 'granted').length).toBeGreaterThan(15);
 });
 
 test.each(seeds)(
-  'the reference is acquitted of everything at once on seed %i, and goes on after restarts',
+  'the reference passes under all faults on seed %i, and keeps granting after restarts',
   async (seed) => {
     const { valid, doubts, verdicts, history } = await run('all-faults', 'fixed', seed);
-    expect(verdicts.filter(({ valid: one }) => one !== 'valid')).toEqual([]);
+    expect(verdicts.filter((verdict) => verdict.valid !== 'valid')).toEqual([]);
     expect({ valid, doubts }).toEqual({ valid: 'valid', doubts: [] });
     const tokens = history.events.filter(({ name }) => name === 'granted').map(({ data }) => (data as Granted).token);
     expect(tokens).toEqual([...tokens].sort((a, b) => a - b));
@@ -77,22 +77,22 @@ interface Granted {
   readonly token: number;
 }
 
-test('no lease outlives its end, though the process stands still between any two looks at the clock', () => {
+test("a holder's lease ends no later than the lock's, even if the lock stalls between clock reads", () => {
   const { environment, sent, sync, wait } = solitary<Message>({ nodes: ['l1', 'r1', 'h1', 'h2'] });
-  let stood = 0;
+  let stalledFor = 0;
   let pause = 12e6;
-  const monotonic = (): number => environment.clock.monotonic() + stood;
-  const standing = (): number => {
-    stood += pause;
+  const monotonic = (): number => environment.clock.monotonic() + stalledFor;
+  const stallingClock = (): number => {
+    stalledFor += pause;
     return monotonic();
   };
   const node = lockNode(
-    { ...environment, roles: lock.roles(4), clock: { ...environment.clock, monotonic: standing } },
+    { ...environment, roles: lock.roles(4), clock: { ...environment.clock, monotonic: stallingClock } },
     lock.reference,
   );
   node.start();
   sync();
-  // At the latest when the lock looks at its clock for the first time.
+  // The latest possible time: the lock's first clock read.
   const askedAt = monotonic() + pause;
   node.onMessage('h1', { type: 'acquire', id: 1, key: 'k', ttlMs: 600, owner: 'a' });
   sync();
@@ -104,7 +104,7 @@ test('no lease outlives its end, though the process stands still between any two
   expect(monotonic()).toBeGreaterThanOrEqual(until);
 });
 
-test('one node locks, one is guarded, all others hold', () => {
+test('assigns one lock, one resource, and holders for the remaining nodes', () => {
   expect(lock.roles(5)).toEqual({ l1: 'lock', r1: 'resource', h1: 'holder', h2: 'holder', h3: 'holder' });
   expect(lock.roles(1)).toEqual({ l1: 'lock', r1: 'resource', h1: 'holder' });
 });

@@ -1,18 +1,18 @@
 /**
- * The mechanism (M13, P13) as nodes: one lock service `l1` that grants leases in the order in which they were asked for,
- * holders `h1`, `h2` … that work under them, and a resource `r1` that the lock guards.
+ * The nodes of the lock mechanism (M13, P13): a lock service `l1` that grants leases in request order, holders `h1`,
+ * `h2`, ... that work under them, and a resource `r1` that the lock protects.
  *
- * The lock service is a single node with a disk, not a replicated one. What it must not forget is how
- * far its tokens have come; leases need not be kept, because a service that has just started grants nothing until the
- * longest lease of its former life has run out (Gray & Cheriton 1989).
+ * The lock service is a single node that persists only its token counter. Leases need not be persisted, because a
+ * restarted service grants nothing until any earlier lease must have expired (Gray and Cheriton 1989).
  */
 import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
 import type { Json, Nanos, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
-import { type Journal, type Opened, openJournal } from '../parts/journal.ts';
+import { openJournal } from '../parts/journal.ts';
 import { createHolder } from './holder.ts';
 import type { Message } from './messages.ts';
 import { createResource } from './resource.ts';
-import { settingsOf } from './settings.ts';
+import { type Settings, settingsOf } from './settings.ts';
+import { createTokens, type TokenStore, type Tokens } from './tokens.ts';
 
 export const lockNode: NodeFactory = (environment, variant) => {
   const role = environment.roles[environment.self];
@@ -20,7 +20,7 @@ export const lockNode: NodeFactory = (environment, variant) => {
   return role === 'resource' ? createResource(environment, variant) : createHolder(environment, variant);
 };
 
-interface Waiting {
+interface Waiter {
   readonly node: NodeId;
   readonly id: number;
   readonly owner: string;
@@ -36,159 +36,33 @@ interface Lease {
   readonly until: Nanos;
 }
 
-/** So many requests are remembered when they are over: a message may come twice, and the second time late. */
+/** The number of completed requests to remember, so that late duplicates are recognized. */
 const remembered = 1000;
 
-/** How often a lease is looked at that runs out by a clock which no timer follows. */
-const lookEvery: Nanos = 10_000_000;
-
-/** Where a lock service notes how far its tokens have come. */
-export interface TokenStore {
-  open(ready: () => void): Opened;
-  /**
-   * Another service may take over at any time, and waits for the longest lease from then on. So a lease counts from when its token was
-   * asked for, and a token that nobody waits for any more is of no use later.
-   */
-  readonly isShared?: boolean;
-}
+/** The polling interval for wall-clock deadlines, which timers cannot track. */
+const pollInterval: Nanos = 10_000_000;
 
 export function createLock(
   environment: Environment,
   variant: VariantSettings,
   store: TokenStore = { open: (ready) => openJournal(environment.disk, 'tokens', ready) },
 ): Node {
-  const { clock, timers, network, metrics, note } = environment;
+  const { clock, network, metrics } = environment;
   const settings = settingsOf(variant);
-  const leases = new Map<string, Lease>();
-  const queues = new Map<string, Waiting[]>();
-  const over = new Set<string>();
-  let journal: Journal | undefined;
-  let token = 0;
-  let setAside = 0;
-  let settingAside = false;
-  let setAsideAt: Nanos = 0;
-  let opensAt: Nanos = 0;
-
-  /** The clock that leases go by. */
-  const time = (): Nanos => (settings.monotonicLeases ? clock.monotonic() : clock.now());
-
-  const queueOf = (key: string): Waiting[] => {
-    const found = queues.get(key);
-    if (found !== undefined) return found;
-    const fresh: Waiting[] = [];
-    queues.set(key, fresh);
-    return fresh;
-  };
-
-  const nameOf = (node: NodeId, id: number): string => `${node} ${id}`;
-
-  const isOver = (node: NodeId, id: number): void => {
-    over.add(nameOf(node, id));
-    // Stryker disable all: it only keeps the memory small
-    for (const oldest of over) {
-      if (over.size <= remembered) break;
-      over.delete(oldest);
-    }
-  };
-
-  // Stryker restore all
-  const grant = (key: string, { node, id, owner, ttlMs, since }: Waiting): void => {
-    token++;
-    isOver(node, id);
-    // Read once: from `waitedMs` the holder reckons the end of its lease, and the process may stand still between two readings.
-    const granted = store.isShared === true ? setAsideAt : clock.monotonic();
-    const now = settings.monotonicLeases ? granted : clock.now();
-    leases.set(key, { node, id, owner, token, until: now + ttlMs * 1e6 });
-    metrics.add('lock_grants_total');
-    note('granted', { key, holder: node, token, ttlMs });
-    send(node, { type: 'granted', id, token, ttlMs, waitedMs: (granted - since) / 1e6 });
-    expireLater(key, now);
-  };
-
+  const tokens = createTokens(environment, store, settings.tokensAtATime);
+  const completed = createRequestSet();
   const send = (to: NodeId, message: Message): void => network.send(to, message);
-
-  const expireLater = (key: string, now: Nanos): void => {
-    const lease = leases.get(key);
-    // Stryker disable next-line ConditionalExpression: for the compiler; whoever calls this has seen the lease
-    if (lease === undefined) return;
-    const left = Math.max(0, lease.until - now);
-    timers.set(`lease ${key}`, settings.monotonicLeases ? left : Math.min(left, lookEvery), () => serve(key));
-  };
-
-  const end = (key: string, why: 'expired' | 'released'): void => {
-    const lease = leases.get(key);
-    // Stryker disable next-line ConditionalExpression: for the compiler; whoever calls this has seen the lease
-    if (lease === undefined) return;
-    leases.delete(key);
-    timers.cancel(`lease ${key}`);
-    metrics.add(why === 'expired' ? 'lock_expiries_total' : 'lock_releases_total');
-    note(why, { key, holder: lease.node, token: lease.token });
-  };
-
-  /** Ends a lease that has run out, and grants the next one where there is none. */
-  const serve = (key: string): void => {
-    const now = time();
-    const lease = leases.get(key);
-    if (lease !== undefined && now >= lease.until) end(key, 'expired');
-    if (leases.has(key)) expireLater(key, now);
-    else if (now >= opensAt && queueOf(key).length > 0) {
-      if (token < setAside) grant(key, (settings.fifo ? queueOf(key).shift() : queueOf(key).pop()) as Waiting);
-      else setMoreAside();
-    }
-    metrics.set(
-      'lock_waiting',
-      [...queues.values()].reduce((sum, queue) => sum + queue.length, 0),
-    );
-  };
-
-  const serveAll = (): void => {
-    for (const key of queues.keys()) serve(key);
-  };
-
-  const setMoreAside = (): void => {
-    if (settingAside || journal === undefined) return;
-    settingAside = true;
-    const upTo = setAside + (store.isShared === true ? 1 : settings.tokensAtATime);
-    const askedAt = clock.monotonic();
-    journal.append(upTo, () => {
-      settingAside = false;
-      setAside = upTo;
-      setAsideAt = askedAt;
-      serveAll();
-      if (store.isShared === true) token = upTo;
-    });
-  };
-
-  const openLater = (): void => {
-    const left = opensAt - time();
-    if (left <= 0) serveAll();
-    else timers.set('open', Math.min(left, lookEvery), openLater);
-  };
-
-  /**
-   * Whether `owner` would wait for itself. Everybody waits for one lock at most, which has one holder, so the wait-for graph is a
-   * path. Who asks again for what it holds waits for its own lease to run out: that ends by itself.
-   */
-  const isDeadlock = (owner: string, key: string): boolean => {
-    const seen = new Set<string>();
-    for (let wanted: string | undefined = key; wanted !== undefined && !seen.has(wanted); ) {
-      const holder = leases.get(wanted)?.owner;
-      if (holder === owner) return wanted !== key;
-      seen.add(wanted);
-      wanted = [...queues].find(([, queue]) => queue.some((one) => one.owner === holder))?.[0];
-    }
-    return false;
-  };
+  const { leases, queues, queueOf, serve, end, start } = createLeaseTable(environment, settings, tokens, completed);
 
   const receive = (from: NodeId, message: Message): void => {
     switch (message.type) {
       case 'acquire': {
         const { id, key, owner } = message;
         const queue = queueOf(key);
-        const known = (one: Waiting): boolean => one.node === from && one.id === id;
-        if (queue.some(known) || over.has(nameOf(from, id))) return;
-        if (settings.detectsDeadlocks && isDeadlock(owner, key)) {
-          isOver(from, id);
+        const known = (waiter: Waiter): boolean => waiter.node === from && waiter.id === id;
+        if (queue.some(known) || completed.has(from, id)) return;
+        if (settings.detectsDeadlocks && isDeadlock(leases, queues, owner, key)) {
+          completed.add(from, id);
           metrics.add('lock_deadlocks_total');
           send(from, { type: 'deadlock', id });
           return;
@@ -200,10 +74,10 @@ export function createLock(
       }
       case 'forget': {
         const { id, key } = message;
-        isOver(from, id);
+        completed.add(from, id);
         queues.set(
           key,
-          queueOf(key).filter((one) => one.node !== from || one.id !== id),
+          queueOf(key).filter((waiter) => waiter.node !== from || waiter.id !== id),
         );
         const lease = leases.get(key);
         if (lease?.node === from && lease.id === id) end(key, 'released');
@@ -221,16 +95,7 @@ export function createLock(
   };
 
   return {
-    start() {
-      const opened = store.open(() => {
-        journal = opened.journal;
-        openLater();
-      });
-      setAside = opened.records.reduce<number>((most, record) => Math.max(most, Number(record)), 0);
-      token = setAside;
-      // Before the first token was set aside there was no lease.
-      opensAt = setAside === 0 ? time() : time() + settings.maximumTtlMs * 1e6;
-    },
+    start,
     onMessage(from, body) {
       receive(from, body as Message);
     },
@@ -242,7 +107,134 @@ export function createLock(
       for (const [key, { node, token: given }] of leases) held[key] = { holder: node, token: given };
       const waiting: Record<string, Json> = {};
       for (const [key, queue] of queues) waiting[key] = queue.map(({ node }) => node);
-      return { role: 'lock', token, held, waiting };
+      return { role: 'lock', token: tokens.last(), held, waiting };
     },
   };
+}
+
+/** The current lease and the queue of each key, with the timers that expire leases and grant the next ones. */
+function createLeaseTable(environment: Environment, settings: Settings, tokens: Tokens, completed: RequestSet) {
+  const { clock, timers, network, metrics, note } = environment;
+  const leases = new Map<string, Lease>();
+  const queues = new Map<string, Waiter[]>();
+  let opensAt: Nanos = 0;
+
+  /** The clock that leases use. */
+  const time = (): Nanos => (settings.monotonicLeases ? clock.monotonic() : clock.now());
+
+  const queueOf = (key: string): Waiter[] => {
+    const found = queues.get(key);
+    if (found !== undefined) return found;
+    const fresh: Waiter[] = [];
+    queues.set(key, fresh);
+    return fresh;
+  };
+
+  const grant = (key: string, { node, id, owner, ttlMs, since }: Waiter): void => {
+    const token = tokens.next();
+    completed.add(node, id);
+    // Read the clock once: the holder computes its expiry from `waitedMs`, and the process may stall between two reads.
+    const granted = tokens.leaseStart();
+    const now = settings.monotonicLeases ? granted : clock.now();
+    leases.set(key, { node, id, owner, token, until: now + ttlMs * 1e6 });
+    metrics.add('lock_grants_total');
+    note('granted', { key, holder: node, token, ttlMs });
+    network.send(node, { type: 'granted', id, token, ttlMs, waitedMs: (granted - since) / 1e6 } satisfies Message);
+    expireLater(key, now);
+  };
+
+  const expireLater = (key: string, now: Nanos): void => {
+    const lease = leases.get(key);
+    // Stryker disable next-line ConditionalExpression: only narrows the type; callers have checked the lease
+    if (lease === undefined) return;
+    const left = Math.max(0, lease.until - now);
+    timers.set(`lease ${key}`, settings.monotonicLeases ? left : Math.min(left, pollInterval), () => serve(key));
+  };
+
+  const end = (key: string, why: 'expired' | 'released'): void => {
+    const lease = leases.get(key);
+    // Stryker disable next-line ConditionalExpression: only narrows the type; callers have checked the lease
+    if (lease === undefined) return;
+    leases.delete(key);
+    timers.cancel(`lease ${key}`);
+    metrics.add(why === 'expired' ? 'lock_expiries_total' : 'lock_releases_total');
+    note(why, { key, holder: lease.node, token: lease.token });
+  };
+
+  /** Expires the current lease if it is due, and grants the next one if the lock is free. */
+  const serve = (key: string): void => {
+    const now = time();
+    const lease = leases.get(key);
+    if (lease !== undefined && now >= lease.until) end(key, 'expired');
+    if (leases.has(key)) expireLater(key, now);
+    else if (now >= opensAt && queueOf(key).length > 0) {
+      if (tokens.hasReserved()) grant(key, (settings.fifo ? queueOf(key).shift() : queueOf(key).pop()) as Waiter);
+      else tokens.reserve(serveAll);
+    }
+    metrics.set(
+      'lock_waiting',
+      [...queues.values()].reduce((sum, queue) => sum + queue.length, 0),
+    );
+  };
+
+  const serveAll = (): void => {
+    for (const key of queues.keys()) serve(key);
+  };
+
+  const openLater = (): void => {
+    const left = opensAt - time();
+    if (left <= 0) serveAll();
+    else timers.set('open', Math.min(left, pollInterval), openLater);
+  };
+
+  const start = (): void => {
+    tokens.open(openLater);
+    // If no token was ever reserved, there are no earlier leases to wait for.
+    opensAt = tokens.last() === 0 ? time() : time() + settings.maximumTtlMs * 1e6;
+  };
+
+  return { leases, queues, queueOf, serve, end, start };
+}
+
+/**
+ * Whether `owner` would wait for itself. Each owner waits for at most one lock and each lock has one holder, so the
+ * wait-for graph is a path. Requesting a lock that one already holds is not a deadlock, because that lease will
+ * expire.
+ */
+function isDeadlock(
+  leases: ReadonlyMap<string, Lease>,
+  queues: ReadonlyMap<string, readonly Waiter[]>,
+  owner: string,
+  key: string,
+): boolean {
+  const seen = new Set<string>();
+  for (let wanted: string | undefined = key; wanted !== undefined && !seen.has(wanted); ) {
+    const holder = leases.get(wanted)?.owner;
+    if (holder === owner) return wanted !== key;
+    seen.add(wanted);
+    wanted = [...queues].find(([, queue]) => queue.some((waiter) => waiter.owner === holder))?.[0];
+  }
+  return false;
+}
+
+interface RequestSet {
+  add(node: NodeId, id: number): void;
+  has(node: NodeId, id: number): boolean;
+}
+
+/** A set of the most recent requests. */
+function createRequestSet(): RequestSet {
+  const names = new Set<string>();
+  return {
+    has: (node, id) => names.has(`${node} ${id}`),
+    add(node, id) {
+      names.add(`${node} ${id}`);
+      // Stryker disable all: only bounds memory use
+      for (const oldest of names) {
+        if (names.size <= remembered) break;
+        names.delete(oldest);
+      }
+    },
+  };
+  // Stryker restore all
 }

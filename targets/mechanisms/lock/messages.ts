@@ -1,9 +1,9 @@
-/** What holders, the lock and the resource say to each other, and what clients hear. */
+/** Messages between holders, the lock service and the resource, and replies to clients. */
 import type { Json } from '../../../harness/core/model/types.ts';
 
-/** `id` names a request of one holder; the answer repeats it. */
+/** `id` identifies a request of one holder, and is echoed in the response. */
 export type Message =
-  /** `owner`: who will hold the lock, and may hold others. */
+  /** `owner` is the session that will hold the lock. It may hold other locks too. */
   | {
       readonly type: 'acquire';
       readonly id: number;
@@ -11,7 +11,7 @@ export type Message =
       readonly ttlMs: number;
       readonly owner: string;
     }
-  /** `waitedMs`: how long the request stood in line, by the lock's monotonic clock. The lease began after that. */
+  /** `waitedMs` is the time spent in the queue, by the lock's monotonic clock. The lease starts after that. */
   | {
       readonly type: 'granted';
       readonly id: number;
@@ -19,9 +19,9 @@ export type Message =
       readonly ttlMs: number;
       readonly waitedMs: number;
     }
-  /** Whoever asked waits for itself: it holds what those need who hold what it needs. */
+  /** Waiting for this lock would create a cycle in the wait-for graph. */
   | { readonly type: 'deadlock'; readonly id: number }
-  /** Nobody waits for the grant any more. */
+  /** Cancels an `acquire` request. */
   | { readonly type: 'forget'; readonly id: number; readonly key: string }
   | { readonly type: 'release'; readonly id: number; readonly key: string; readonly token: number }
   | { readonly type: 'released'; readonly id: number; readonly held: boolean }
@@ -29,14 +29,14 @@ export type Message =
   /** `newest`: the largest token seen so far. */
   | { readonly type: 'written'; readonly id: number; readonly taken: boolean; readonly newest: number };
 
-/** What a client asks of a holder, or (`read`) of the resource. Leases belong to a session. */
+/** A client's request to a holder, or a `read` to the resource. Leases belong to a session. */
 export type Request =
   | { readonly op: 'acquire'; readonly session: string; readonly key: string; readonly ttlMs: number }
   | { readonly op: 'write'; readonly session: string; readonly key: string; readonly value: Json }
   | { readonly op: 'release'; readonly session: string; readonly key: string }
   | { readonly op: 'read'; readonly key: string };
 
-/** `not-done`: certainly. `unknown`: the holder asked and heard nothing in time. */
+/** `not-done` guarantees that the request had no effect. `unknown` means that it may have had one. */
 export type Answer =
   | { readonly outcome: 'done'; readonly value: Json }
   | { readonly outcome: 'not-done' | 'unknown'; readonly because: string };

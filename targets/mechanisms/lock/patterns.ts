@@ -1,8 +1,8 @@
 /**
- * The lock as a target, and its patterns: two holders at once or a former one that still writes, and one that waits for ever.
+ * The `lock` target and its patterns: two holders at once, writes by a former holder, starvation and deadlock.
  *
- * The document has no failure pattern for locks and names deadlock and starvation in passing. The first one is Kleppmann's
- * (2016): a lease is a promise about time, and both its ends can be wrong about that.
+ * The specification has no failure pattern for locks, and only mentions deadlock and starvation. The first pattern
+ * follows Kleppmann (2016): a lease depends on timing, and both the lock service and the holder can get the time wrong.
  */
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { served } from '../../../checkers/availability/served.ts';
@@ -31,9 +31,9 @@ const scenario: Scenario = {
   checkers: [leases, honoured, waiting, crashes()],
 };
 
-const faultless: Scenario = { ...scenario, checkers: [...scenario.checkers, abandoned, underLease] };
+const faultFree: Scenario = { ...scenario, checkers: [...scenario.checkers, abandoned, underLease] };
 
-/** Longer than a lease, so that another holder comes and goes meanwhile. */
+/** Longer than a lease, so that another holder acquires and releases the lock meanwhile. */
 const pauses: FaultRule = {
   nemesis: 'pause',
   options: { target: 'primary' },
@@ -42,7 +42,7 @@ const pauses: FaultRule = {
   gap: within(300, 500),
 };
 
-/** The lock's wall clock is set ahead by far more than a lease, and back again. */
+/** Sets the lock service's wall clock forward by much more than a lease, then back. */
 const jumps: FaultRule = {
   nemesis: 'clock',
   options: { role: 'lock', direction: 'forwards' },
@@ -51,10 +51,10 @@ const jumps: FaultRule = {
   gap: within(300, 600),
 };
 
-/** Everybody's turn, and now and then two at once. */
-const often = (context: FaultRule): FaultRule => ({ ...context, first: within(300, 2500), gap: within(800, 2500) });
+/** Repeats a fault at random intervals, so that faults sometimes overlap. */
+const often = (rule: FaultRule): FaultRule => ({ ...rule, first: within(300, 2500), gap: within(800, 2500) });
 
-const once: readonly FaultRule[] = [
+const singleFaults: readonly FaultRule[] = [
   { nemesis: 'kill', lasts: within(200, 900) },
   { nemesis: 'power', lasts: within(200, 900) },
   { nemesis: 'pause', lasts: within(200, 900) },
@@ -63,13 +63,13 @@ const once: readonly FaultRule[] = [
   { nemesis: 'slow', options: { meanMs: 50 }, lasts: within(200, 900) },
 ];
 
-/** What was promised before a restart has to hold after it: how far the tokens had come, and whom the resource has seen. */
-const forgetsNothing: FaultPlan = {
+/** Tests the state that must survive a restart: the token counter, and the highest token that the resource has seen. */
+const quickRestarts: FaultPlan = {
   keep: 0.7,
   swarm: [
     pauses,
     often({ nemesis: 'crash-loop', options: { role: 'resource', everyMs: 150 }, lasts: within(300, 1500) }),
-    // Hit again when it has just opened: after the longest lease, which is short in some runs.
+    // Kills the lock again right after its grace period, which is the maximum TTL and is short in some runs.
     often({ nemesis: 'crash-loop', options: { role: 'lock', everyMs: 330 }, lasts: within(1500, 3500) }),
     often({ nemesis: 'crash-loop', options: { role: 'lock', everyMs: 100, file: 'tokens' }, lasts: within(900, 2500) }),
     often({ nemesis: 'slow', options: { meanMs: 150, target: 'all' }, lasts: within(300, 1200) }),
@@ -78,7 +78,7 @@ const forgetsNothing: FaultPlan = {
   ],
 };
 
-/** Each needs two locks of three at once. */
+/** Each client needs two of three locks at once. */
 const pairs: Scenario = { ...scenario, workload: 'lock-pairs', concurrency: 6, rate: 80 };
 
 const doubleGrant = definePattern({
@@ -94,7 +94,7 @@ const doubleGrant = definePattern({
   flaws: [
     defineFlaw({
       name: 'wall-clock-leases',
-      about: 'leases run out by the wall clock: when it is set forward, the lock is granted again while it is held',
+      about: 'leases expire by the wall clock, so a forward jump grants the lock again while it is still held',
       switches: { monotonicLeases: false },
       expect: ['double-grant'],
       scenario: { ...scenario, faults: [jumps] },
@@ -102,7 +102,7 @@ const doubleGrant = definePattern({
     }),
     defineFlaw({
       name: 'no-fencing',
-      about: 'the resource does not look at tokens: a holder that was paused past its lease still writes',
+      about: 'the resource ignores fencing tokens, so a holder that was paused past its lease can still write',
       switches: { fencing: false },
       expect: ['stale-token-write'],
       scenario: { ...scenario, duration: seconds(6), faults: [pauses] },
@@ -112,9 +112,9 @@ const doubleGrant = definePattern({
   controls: [
     {
       name: 'quiet',
-      about: 'few clients, whose leases run out: the lock has to wake by itself',
+      about: 'few clients, whose leases expire, so the lock must act on its own timers',
       scenario: {
-        ...faultless,
+        ...faultFree,
         concurrency: 4,
         rate: 5,
         duration: seconds(20),
@@ -124,12 +124,12 @@ const doubleGrant = definePattern({
     },
     {
       name: 'crowd',
-      about: 'more clients than can be served: those who have given up are not granted the lock any more',
-      scenario: { ...faultless, concurrency: 16, rate: 80, duration: seconds(6) },
+      about: 'more clients than the lock can serve; requests that timed out must not be granted',
+      scenario: { ...faultFree, concurrency: 16, rate: 80, duration: seconds(6) },
     },
     {
       name: 'opens-again',
-      about: 'a lock that was restarted grants again as soon as its former leases have run out',
+      about: 'a restarted lock grants again as soon as its earlier leases have expired',
       scenario: {
         ...scenario,
         duration: seconds(6),
@@ -138,9 +138,9 @@ const doubleGrant = definePattern({
     },
     {
       name: 'said-twice',
-      about: 'every message comes twice, and no request is granted twice',
+      about: 'every message is duplicated, and no request may be granted twice',
       scenario: {
-        ...faultless,
+        ...faultFree,
         faults: [
           { nemesis: 'duplicate', options: { target: 'all', share: 1 }, first: within(100, 200), lasts: seconds(4) },
         ],
@@ -148,15 +148,14 @@ const doubleGrant = definePattern({
     },
     {
       name: 'forgets-nothing',
-      about:
-        'the lock and the resource restarted within milliseconds, while holders stand still and messages come late',
+      about: 'the lock and the resource restart within milliseconds, while holders pause and messages are delayed',
       scenario: {
         ...scenario,
         concurrency: 6,
         rate: 80,
         duration: seconds(8),
         settle: seconds(1),
-        faults: [forgetsNothing],
+        faults: [quickRestarts],
         varied: {
           settings: { maximumTtlMs: [600, 150] },
           workloadOptions: { keys: [1, 4], ttlMs: [600, 150, 1000], writes: [1, 3] },
@@ -165,24 +164,24 @@ const doubleGrant = definePattern({
       },
       inDocker: {
         duration: seconds(12),
-        faults: [{ every: within(600, 1200), of: { mix: once.map((context) => [1, context] as const) } }],
+        faults: [{ every: within(600, 1200), of: { mix: singleFaults.map((rule) => [1, rule] as const) } }],
       },
     },
     {
       name: 'all-faults',
-      about: 'the lock, its holders and the resource killed, without power, paused, cut off, their clocks bent',
+      about: 'kills, power failures, pauses, partitions and clock faults on the lock, the holders and the resource',
       scenario: {
         ...scenario,
         concurrency: 6,
         workloadOptions: { keys: 2 },
         duration: seconds(7),
         settle: seconds(1),
-        faults: once.map(often),
+        faults: singleFaults.map(often),
       },
-      // To hit and to heal takes a second there: one at a time, or they pile up.
+      // In containers, injecting and healing a fault takes about a second, so faults run one at a time.
       inDocker: {
         duration: seconds(12),
-        faults: [{ every: within(600, 1200), of: { mix: once.map((context) => [1, context] as const) } }],
+        faults: [{ every: within(600, 1200), of: { mix: singleFaults.map((rule) => [1, rule] as const) } }],
       },
     },
   ],
@@ -200,10 +199,10 @@ const starvation = definePattern({
   flaws: [
     defineFlaw({
       name: 'latest-first',
-      about: 'the lease goes to whoever asked last: under contention, those who wait longest wait for ever',
+      about: 'the most recent request is granted first, so the oldest ones starve under contention',
       switches: { fifo: false },
       expect: ['starvation'],
-      // No fault is needed: more who want the lock than can have it are enough.
+      // Contention alone triggers this bug, so no fault is needed.
       scenario: {
         ...scenario,
         concurrency: 6,
@@ -228,7 +227,7 @@ const deadlock = definePattern({
   flaws: [
     defineFlaw({
       name: 'no-detection',
-      about: 'nobody looks for those who wait for each other: they do until a lease runs out',
+      about: 'deadlocks are not detected, so clients wait for each other until a lease expires',
       switches: { detectsDeadlocks: false },
       expect: ['deadlock'],
       scenario: pairs,
@@ -238,7 +237,7 @@ const deadlock = definePattern({
   controls: [
     {
       name: 'no-false-deadlock',
-      about: 'everybody takes the locks in the same order, and nobody is told of a deadlock',
+      about: 'all clients acquire locks in the same order, so no deadlock may be reported',
       scenario: {
         ...pairs,
         workloadOptions: { ordered: true },
@@ -250,8 +249,7 @@ const deadlock = definePattern({
     },
     {
       name: 'ordered',
-      about:
-        'everybody takes the locks in the same order: then nobody waits in a circle, and none has to be looked for',
+      about: 'all clients acquire locks in the same order, which prevents deadlock even without detection',
       scenario: { ...pairs, workloadOptions: { ordered: true }, settings: { detectsDeadlocks: false } },
     },
   ],
@@ -262,7 +260,7 @@ export const lock = defineTarget({
   kind: 'mechanism',
   label: 'P13',
   worlds: ['sim', 'docker'],
-  /** One lock, one resource, and the rest hold: `l1 r1 h1 h2 h3`. */
+  /** One lock service, one resource, and holders: `l1 r1 h1 h2 h3`. */
   roles(count) {
     const roles: Record<NodeId, string> = { l1: 'lock', r1: 'resource' };
     for (let i = 1; i <= Math.max(1, count - 2); i++) roles[`h${i}`] = 'holder';
@@ -273,7 +271,7 @@ export const lock = defineTarget({
   node: lockNode,
   clients: { lock: lockClient, 'lock-pairs': lockClient },
   facts: (variant) => ({ maximumTtlMs: settingsOf(variant).maximumTtlMs }),
-  /** Whoever holds a lock is its primary, and the token the term: so a nemesis can hit the holder. */
+  /** The current holder counts as the primary, with its token as the term, so that a nemesis can target it. */
   leads(state) {
     const { role, holds } = state as { readonly role?: unknown; readonly holds?: Readonly<Record<string, number>> };
     const tokens = role === 'holder' ? Object.values(holds ?? {}) : [];

@@ -1,6 +1,6 @@
 /**
- * What the lock guards: lists of writes, each with the token under which it was made. It is the resource that has the last
- * word, since only it sees the writes in the order in which they take effect (Kleppmann 2016).
+ * The resource that the lock protects: lists of writes, each with its fencing token. Fencing happens here because only
+ * the resource sees writes in the order in which they take effect (Kleppmann 2016).
  */
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import type { Json, VariantSettings } from '../../../harness/core/model/types.ts';
@@ -36,7 +36,7 @@ export function createResource(environment: Environment, variant: VariantSetting
       const message = body as Message;
       if (message.type !== 'write' || journal === undefined) return;
       const { id, key, token, value } = message;
-      // A message may come twice: the first one's answer is on its way.
+      // Ignore a duplicate. The original gets the reply.
       if (taken.has(JSON.stringify([key, token, value]))) return;
       const seen = newest.get(key) ?? 0;
       if (settings.fencing && token < seen) {

@@ -1,23 +1,23 @@
-/** Every setting of the lock and of those around it, with the values that make the reference. The last four are its preventions. */
+/** Settings of the lock service, the holders and the resource. The last four are the safeguards. */
 import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
 import type { JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
 
 export const reference = {
-  /** A lease is never longer, whatever is asked for; and so long does a restarted lock grant nothing. */
+  /** The upper limit on any lease, and the time for which a restarted lock grants nothing. */
   maximumTtlMs: 600,
-  /** How long a holder works on a write between its last look at its lease and the write itself. */
+  /** The time between a holder's last lease check and its write. */
   workMs: 60,
   workJitterMs: 60,
-  /** Tokens are set aside by so many at a time, so that not every grant waits for the disk. */
+  /** Tokens are reserved in blocks of this size, so that most grants need no disk sync. */
   tokensAtATime: 100,
 
-  /** Leases run out by the monotonic clock; without it by the wall clock, which may be set. */
+  /** Leases expire by the monotonic clock. If false, they use the wall clock, which can jump. */
   monotonicLeases: true,
-  /** The resource refuses a token that is smaller than one that it has seen; without it, it takes every write. */
+  /** The resource rejects tokens lower than the highest it has seen. If false, it accepts every write. */
   fencing: true,
-  /** Leases are granted in the order in which they were asked for; without it the latest comes first. */
+  /** Leases are granted in request order. If false, the most recent request goes first. */
   fifo: true,
-  /** Who would wait for ever, since others wait for it, is told so at once; without it all of them wait until a lease runs out. */
+  /** A request that would deadlock is rejected immediately. If false, clients wait until a lease expires. */
   detectsDeadlocks: true,
 } as const satisfies VariantSettings;
 

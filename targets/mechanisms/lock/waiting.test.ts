@@ -1,4 +1,4 @@
-/** A free lock goes to whoever waits, and to nobody else: one case convicts, its nearest neighbour does not. */
+/** Each test pairs a failing history with a similar one that passes. */
 import { expect, test } from 'vitest';
 import { event, fault, historyOf, info, names, note, ok } from '../../../checkers/lib/history.fixture.ts';
 import type { Fault } from '../../../harness/core/model/types.ts';
@@ -10,7 +10,7 @@ const asks = (token: number, from: number, to: number) =>
   ok('acquire', 600, { token, ttlMs: 600, waitedMs: 0 }, from, to, { key: 'k0', node: 'h1' });
 const gaveUp = (from: number, to: number) => info('acquire', 600, from, to, { key: 'k0', node: 'h1' });
 
-test('who waits gets the lock when the lease before is over, unless a fault is in the way', () => {
+test('detects a late grant after the previous lease ended, unless a fault explains it', () => {
   const late = (at: number, faults: readonly Fault[] = []) =>
     waiting.check(
       historyOf({ events: [granted(1, 5), granted(2, at)], operations: [asks(1, 0, 6), asks(2, 100, at + 1)], faults }),
@@ -20,14 +20,14 @@ test('who waits gets the lock when the lease before is over, unless a fault is i
   expect(late(1000, [fault('pause', ['l1'], 500, 900)]).valid).toBe('valid');
 });
 
-test('who was never granted it is told apart from who waited for others', () => {
+test('detects a request that is never granted, unless the lock was held throughout', () => {
   const never = (until: number) =>
     waiting.check(historyOf({ events: [granted(1, 5)], operations: [asks(1, 0, 6), gaveUp(100, until)] }));
   expect(names(never(2100))).toEqual(['kept-waiting']);
   expect(never(700).valid).toBe('valid');
 });
 
-test('a lease belongs to a request that still waits', () => {
+test('detects a lease that matches no waiting request', () => {
   const second = (...operations: readonly ReturnType<typeof gaveUp>[]) =>
     waiting.check(
       historyOf({
@@ -39,6 +39,6 @@ test('a lease belongs to a request that still waits', () => {
   expect(second(gaveUp(10, 40)).valid).toBe('valid');
 });
 
-test('nothing is said where nobody was granted a lease', () => {
+test('is skipped if no lease was granted', () => {
   expect(waiting.check(historyOf({ events: [event('l1', 'started', 0)] })).abstained).toBe(true);
 });

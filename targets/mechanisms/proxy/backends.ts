@@ -1,6 +1,7 @@
 /**
- * What a proxy knows of its backends: who is up, by checks of which so many in a row must agree, and how many requests each has. Where
- * more than half seem down it is rather the checks that fail, and all are used (the panic threshold of Envoy).
+ * A proxy's view of its backends: their health, which changes after consecutive check results, and their active
+ * requests. If more than half appear to be down, the checks are more likely at fault, so all backends are used (Envoy's
+ * panic threshold).
  */
 import type { Environment } from '../../../harness/core/model/node.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
@@ -11,21 +12,21 @@ import type { Settings } from './settings.ts';
 export interface Backend {
   readonly id: NodeId;
   isUp: boolean;
-  /** Checks in a row that say otherwise. */
-  against: number;
-  /** Under way, and all that were ever sent. */
+  /** Consecutive check results that contradict `isUp`. */
+  contraryChecks: number;
+  /** Requests in flight, and the total sent. */
   requests: number;
   sent: number;
-  /** When requests failed lately, and until when it is left alone for that. */
+  /** The times of recent failures, and the end of the resulting ejection. */
   failedAt: readonly number[];
   outUntil: number;
 }
 
 export interface Backends {
   readonly all: readonly Backend[];
-  /** Which one is to have the next request of this session; undefined where all have as many as they may. */
-  pick(session: string, besides: Backend | undefined): Backend | undefined;
-  /** To be told how a check, and how a request went. */
+  /** Picks the backend for a session's next request. Returns undefined if all are at their limit. */
+  pick(session: string, excluded: Backend | undefined): Backend | undefined;
+  /** Record the result of a health check and of a request. */
   checked(backend: Backend, isWell: boolean): void;
   answered(backend: Backend, isWell: boolean): void;
 }
@@ -36,41 +37,42 @@ interface Turn {
   readonly random: Random;
 }
 
-const algorithms: Readonly<Record<Settings['algorithm'], (some: readonly Backend[], turn: Turn) => Backend>> = {
-  'least-connections': (some) => some.reduce((best, one) => (one.requests < best.requests ? one : best)),
-  'round-robin': (some, { number }) => some[number % some.length] as Backend,
-  'two-choices'(some, { random }) {
-    const [one, other] = [random.pick(some), random.pick(some)];
-    return one.requests <= other.requests ? one : other;
+const algorithms: Readonly<Record<Settings['algorithm'], (candidates: readonly Backend[], turn: Turn) => Backend>> = {
+  'least-connections': (candidates) =>
+    candidates.reduce((best, backend) => (backend.requests < best.requests ? backend : best)),
+  'round-robin': (candidates, { number }) => candidates[number % candidates.length] as Backend,
+  'two-choices'(candidates, { random }) {
+    const [first, second] = [random.pick(candidates), random.pick(candidates)];
+    return first.requests <= second.requests ? first : second;
   },
-  'consistent-hash'(some, { session }) {
-    const ids = some.map(({ id }) => id);
-    return some[ids.indexOf(ownerOf(ids, session))] as Backend;
+  'consistent-hash'(candidates, { session }) {
+    const ids = candidates.map(({ id }) => id);
+    return candidates[ids.indexOf(ownerOf(ids, session))] as Backend;
   },
 };
 
-/** @param settings are looked at each time */
+/** @param settings read on every call, so they can change at run time */
 export function createBackends({ nodes, roles, random, clock, note }: Environment, settings: Settings): Backends {
   const all = nodes
     .filter((node) => roles[node] === 'backend')
-    .map((id): Backend => ({ id, isUp: true, against: 0, requests: 0, sent: 0, failedAt: [], outUntil: 0 }));
+    .map((id): Backend => ({ id, isUp: true, contraryChecks: 0, requests: 0, sent: 0, failedAt: [], outUntil: 0 }));
   const now = (): number => clock.monotonic() / 1e6;
   let turn = 0;
   return {
     all,
-    pick(session, besides) {
+    pick(session, excluded) {
       const { algorithm, mostRequests, hasFloor, sheds } = settings;
       const up = all.filter(({ isUp, outUntil }) => isUp && outUntil <= now());
       const used = hasFloor && up.length < all.length / 2 ? all : up;
-      const free = used.filter((one) => one !== besides && (!sheds || one.requests < mostRequests));
+      const free = used.filter((backend) => backend !== excluded && (!sheds || backend.requests < mostRequests));
       return free.length === 0 ? undefined : algorithms[algorithm](free, { number: turn++, session, random });
     },
     checked(backend, isWell) {
       note('check', { backend: backend.id, isWell, wasUp: backend.isUp });
-      backend.against = isWell === backend.isUp ? 0 : backend.against + 1;
-      if (backend.against < (backend.isUp ? settings.fall : settings.rise)) return;
+      backend.contraryChecks = isWell === backend.isUp ? 0 : backend.contraryChecks + 1;
+      if (backend.contraryChecks < (backend.isUp ? settings.fall : settings.rise)) return;
       backend.isUp = isWell;
-      backend.against = 0;
+      backend.contraryChecks = 0;
       note('backend', { backend: backend.id, isUp: isWell });
     },
     answered(backend, isWell) {

@@ -9,7 +9,7 @@ import { restraint } from './checkers/restraint.ts';
 
 const check = (isWell: boolean, wasUp: boolean) => note('p1', 'check', { backend: 'n1', isWell, wasUp }, 1);
 
-test('a backend is down after three failed checks, no sooner and no later', () => {
+test('a backend is marked down after exactly three failed checks', () => {
   const of = (failed: number) =>
     outcomeOf(riseAndFall(), {
       events: [...Array.from({ length: failed }, () => check(false, true)), check(false, false)],
@@ -23,7 +23,7 @@ test('checks may all fail only under a fault', () => {
   expect(outcomeOf(wellBackendsPass(), { events, faults: [fault('kill', ['n1'], 0, 9)] })).toBe('abstained');
 });
 
-test('a backend is left alone after just as many failures as is set', () => {
+test('a backend is ejected after exactly `maxFails` failures', () => {
   const of = (failed: number) =>
     outcomeOf(ejection(), {
       header: { variant: { maxFails: 3 } },
@@ -34,7 +34,7 @@ test('a backend is left alone after just as many failures as is set', () => {
   expect([2, 3, 4].map(of)).toEqual(['wrong-ejection', 'valid', 'wrong-ejection']);
 });
 
-test('a request is tried again once, and elsewhere', () => {
+test('a request is retried at most once, on another backend', () => {
   const of = (to: string, attempt: number) =>
     outcomeOf(restraint(), { events: [note('p1', 'retry', { from: 'b1', to, outcome: 'error', attempt }, 0)] });
   expect([of('b2', 1), of('b1', 1), of('b2', 2)]).toEqual(['valid', 'added-load', 'added-load']);
@@ -46,7 +46,7 @@ test("only a client's first request must have waited for a handshake", () => {
   expect([of(17, 11), of(11, 17)]).toEqual(['valid', 'skipped-work']);
 });
 
-test('what several proxies think of a backend does not add up to flapping', () => {
+test('state changes at different proxies do not add up to flapping', () => {
   const of = (...proxies: string[]) =>
     outcomeOf(flapping({ atMost: 1 }), {
       events: proxies.map((proxy) => note(proxy, 'backend', { backend: 'b1' }, 1)),

@@ -1,4 +1,7 @@
-/** The proxy as a target, and its patterns: flapping health checks, cascades under overload, costly handshakes, one proxy for all. */
+/**
+ * The `proxy` target and its patterns: flapping health checks, overload cascades, costly handshakes and a proxy
+ * bottleneck.
+ */
 
 import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
@@ -22,19 +25,19 @@ import {
   queuesAndSheds,
   scaling,
   sessionCaching,
-} from './patterns/document.ts';
+} from './patterns/claims.ts';
 import {
   always,
   backends,
   deadBackend,
-  mostAreServed,
+  mostSucceed,
   overload,
   overloadInDocker,
+  relaxed,
   scenario,
   steady,
-  unhurried,
 } from './patterns/scenarios.ts';
-import { mostWaiting, proxyNode } from './proxy.ts';
+import { maxQueued, proxyNode } from './proxy.ts';
 import { reference } from './settings.ts';
 
 const recovery = { detectionTime: '1-10s', recoveryTime: '1-30s' };
@@ -55,7 +58,7 @@ const waitingAt = (metric: string, limit: number) =>
     limit,
     what: 'requests waited',
   });
-const forProxy = waitingAt('proxy_queue_length', mostWaiting);
+const forProxy = waitingAt('proxy_queue_length', maxQueued);
 const forBackends = waitingAt('proxy_active_connections', backends * reference.mostRequests);
 const waitingRequests = defineSignal({
   ...forProxy,
@@ -79,7 +82,7 @@ const healthFlapping = definePattern({
   flaws: [
     defineFlaw({
       name: 'one-check-decides',
-      about: 'a single check takes a backend out, and a single one takes it in again',
+      about: 'a single check result marks a backend down or up',
       switches: { rise: 1, fall: 1 },
       expect: ['health-flapping'],
       scenario: {
@@ -93,7 +96,7 @@ const healthFlapping = definePattern({
           },
         ],
       },
-      inDocker: unhurried(),
+      inDocker: relaxed(),
       signal: defineSignal({
         name: 'state-changes',
         quote: 'Health check logs showing frequent state changes',
@@ -106,32 +109,34 @@ const healthFlapping = definePattern({
     defineFlaw({
       name: 'max-fails',
       about:
-        "the document's `max_fails=3 fail_timeout=30s`: three failures take a backend out for 30 s, and so all of them at last",
+        "the specification's `max_fails=3 fail_timeout=30s`: three failures eject a backend for 30 s, until all are ejected",
       switches: { maxFails: 3, hasFloor: false },
       expect: ['metastable-failure'],
       scenario: {
         ...scenario,
         faults: [failingBackends],
       },
-      inDocker: { ...unhurried(), faults: [{ ...failingBackends, lasts: seconds(4) }], duration: seconds(9) },
+      inDocker: { ...relaxed(), faults: [{ ...failingBackends, lasts: seconds(4) }], duration: seconds(9) },
       signal: portion('refused-requests', 'Review error rates and failed health checks', {
-        ...{ metric: 'proxy_shed_total', of: 'proxy_requests_total', limit: 0.5 },
-        what: 'the requests were refused',
+        metric: 'proxy_shed_total',
+        of: 'proxy_requests_total',
+        limit: 0.5,
+        what: 'all requests were rejected',
       }),
     }),
     defineFlaw({
       name: 'no-checks',
-      about: 'nobody asks whether a backend is well: a dead one gets its part of the requests all the time',
+      about: 'there are no health checks, so a dead backend keeps receiving its share of requests',
       switches: { checks: false },
       expect: ['dead-backend'],
       scenario: deadBackend,
-      inDocker: unhurried(),
+      inDocker: relaxed(),
     }),
   ],
   controls: [
     {
       name: 'check-inter-2000-fall-3-rise-2',
-      about: "the document's figures for HAProxy, and a backend that dies",
+      about: "the specification's HAProxy settings, with a backend that is killed",
       scenario: {
         ...scenario,
         rate: 50,
@@ -149,12 +154,12 @@ const healthFlapping = definePattern({
     },
     {
       name: 'single-failures',
-      about: 'checks fail now and then, each by itself: no backend is taken out for that',
+      about: 'isolated check failures must not mark a backend down',
       scenario: {
         ...scenario,
         rate: 60,
         duration: seconds(20),
-        // Patient enough for a node that stands still, or its checks would fail together.
+        // Long enough to outlast a stall, which would otherwise fail several checks in a row.
         settings: { checkEveryMs: 50, checkTimeoutMs: 400 },
         faults: [
           {
@@ -174,7 +179,7 @@ const healthFlapping = definePattern({
     },
     {
       name: 'short-ejections',
-      about: 'no checks, and a backend that fails often: three failures within a second take it out for a second',
+      about: 'without health checks, three failures within a second eject a backend for a second',
       scenario: {
         ...scenario,
         rate: 60,
@@ -188,7 +193,7 @@ const healthFlapping = definePattern({
     },
     {
       name: 'failing-backends',
-      about: 'half of all requests fail for a while: few of them are tried again',
+      about: 'half of all requests fail for a while, and only a few may be retried',
       scenario: {
         ...scenario,
         duration: seconds(3),
@@ -201,13 +206,13 @@ const healthFlapping = definePattern({
           },
         ],
       },
-      inDocker: unhurried(),
+      inDocker: relaxed(),
     },
     ...(['round-robin', 'two-choices', 'consistent-hash'] as const).map((algorithm) => ({
       name: algorithm,
-      about: `another way to choose the backend: ${algorithm}`,
+      about: `the ${algorithm} load-balancing algorithm`,
       scenario: { ...deadBackend, settings: { algorithm } },
-      inDocker: unhurried({ algorithm }),
+      inDocker: relaxed({ algorithm }),
     })),
   ],
 });
@@ -228,7 +233,7 @@ const overloadCascade = definePattern({
   flaws: [
     defineFlaw({
       name: 'no-shedding',
-      about: 'every request is passed on, however many the backends have: all are answered too late',
+      about: 'every request is forwarded regardless of backend load, so all responses arrive too late',
       switches: { sheds: false },
       expect: ['goodput-collapse', 'metastable-failure'],
       scenario: overload,
@@ -237,14 +242,16 @@ const overloadCascade = definePattern({
     }),
     defineFlaw({
       name: 'no-floor',
-      about: 'busy backends fail their checks and are taken out, until none is left',
+      about: 'busy backends fail their health checks and are removed until none is left',
       switches: { hasFloor: false },
       expect: ['goodput-collapse', 'health-flapping'],
       scenario: overload,
       inDocker: overloadInDocker,
       signal: portion('all-refused', 'Monitor proxy resource utilization and response times', {
-        ...{ metric: 'proxy_shed_total', of: 'proxy_requests_total', limit: 0.7 },
-        what: 'the requests were refused',
+        metric: 'proxy_shed_total',
+        of: 'proxy_requests_total',
+        limit: 0.7,
+        what: 'all requests were rejected',
       }),
     }),
   ],
@@ -266,11 +273,11 @@ const handshakes = definePattern({
   flaws: [
     defineFlaw({
       name: 'no-session-reuse',
-      about: 'every request begins with a whole handshake, which costs so much that there is no time for others',
+      about: 'every request needs a full handshake, which saturates the proxy',
       switches: { resumesSessions: false },
       expect: ['unavailable'],
-      scenario: { ...scenario, checkers: [mostAreServed, crashes()] },
-      inDocker: { ...unhurried({ handshakeMs: 170 }), concurrency: 10 },
+      scenario: { ...scenario, checkers: [mostSucceed, crashes()] },
+      inDocker: { ...relaxed({ handshakeMs: 170 }), concurrency: 10 },
       signal: busyProxy('Monitor TLS handshake times and CPU usage'),
     }),
   ],
@@ -292,17 +299,17 @@ const bottleneck = definePattern({
   flaws: [
     defineFlaw({
       name: 'one-proxy',
-      about: 'all requests go through one proxy, which can do less than its backends',
+      about: 'all requests go through one proxy, which has less capacity than its backends',
       switches: { scalesOut: false },
       expect: ['unavailable'],
       scenario: {
         ...scenario,
-        // Requests come unevenly: one of three proxies would be full for a second now and then.
+        // Arrivals are uneven, so one of only three proxies would occasionally saturate for a second.
         nodes: backends + 5,
         settings: { requestMs: 6.5 },
-        checkers: [mostAreServed, steady, crashes()],
+        checkers: [mostSucceed, steady, crashes()],
       },
-      inDocker: unhurried({ requestMs: 160 }),
+      inDocker: relaxed({ requestMs: 160 }),
       signal: busyProxy('Proxy bottleneck'),
     }),
   ],
@@ -313,7 +320,7 @@ export const proxy = defineTarget({
   kind: 'mechanism',
   label: 'P12',
   worlds: ['sim', 'docker'],
-  /** What is left beyond one proxy and its backends are spare proxies. */
+  /** One proxy and four backends. Any further nodes are spare proxies. */
   roles(count) {
     const roles: Record<NodeId, string> = { p1: 'proxy', b1: 'backend', b2: 'backend', b3: 'backend', b4: 'backend' };
     for (let proxy = 2; proxy <= count - backends; proxy++) roles[`p${proxy}`] = 'spare';

@@ -5,16 +5,16 @@ import { proxy } from './patterns.ts';
 
 provePatterns(proxy, [1, 2]);
 
-test("the document's checks for HAProxy find a dead backend in time", async () => {
+test("the specification's HAProxy checks detect a dead backend in time", async () => {
   const { 'proxy/haproxy-check-fall': claim } = await measureClaims(proxy, 'check-inter-2000-fall-3-rise-2');
   expect(claim?.holds).toBe(true);
   expect(claim?.measured).toMatch(
-    /^a dead backend was taken out after [4-8]\.\d s, and taken in [2-6]\.\d s after its return/,
+    /^a dead backend was marked down after [4-8](\.\d+)? s, and up [2-6](\.\d+)? s after its restart/,
   );
 });
 
-test("the document's limit for nginx leaves nobody to serve", async () => {
+test("the specification's nginx limit ejects every backend", async () => {
   const { 'proxy/nginx-max-fails': claim } = await measureClaims(proxy, 'max-fails', 'flawed');
   expect(claim?.holds).toBe(false);
-  expect(claim?.measured).toMatch(/failed 20 % of their requests for 1\.\d s, .* 100 % of all requests failed$/);
+  expect(claim?.measured).toMatch(/failed 20% of their requests for 1\.\d+ s, .* 100% of all requests failed$/);
 });

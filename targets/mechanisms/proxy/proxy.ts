@@ -1,7 +1,7 @@
 /**
- * A proxy that spreads requests over backends (M12, P12). It checks who is up, gives no backend more than it can do in time, refuses
- * what is too much, and tries a request that failed once more elsewhere, as long as few of them fail. Where one proxy is not enough, the
- * first passes sessions on to spare ones, which costs it next to nothing.
+ * A load-balancing proxy (M12, P12). It health-checks its backends, limits their concurrent requests, sheds excess
+ * load, and retries a failed request once on another backend within a retry budget. To scale out, the first proxy
+ * forwards sessions to spare proxies at negligible cost.
  */
 import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
 import type { Json, NodeId } from '../../../harness/core/model/types.ts';
@@ -20,14 +20,14 @@ export const proxyNode: NodeFactory = (environment, variant) => {
   return createDependency(environment, { prefix: 'proxy_backend', serviceMs: settings.serviceMs, workers: 1 });
 };
 
-/** Each request earns so much of a second attempt, and so many are saved at most. */
-export const [retryShare, mostRetries] = [0.1, 10];
+/** The retry budget: each request earns this fraction of a retry, up to this maximum. */
+export const [retryShare, maxSavedRetries] = [0.1, 10];
 
-/** Requests that wait for the proxy itself. */
-export const mostWaiting = 50;
+/** The maximum length of the proxy's own queue. */
+export const maxQueued = 50;
 
-/** A spare proxy that was silent is left alone for so long. */
-const restMs = 1000;
+/** A spare proxy that timed out is skipped for this long. */
+const spareCooldownMs = 1000;
 
 function createProxy(environment: Environment, settings: Settings): Node {
   const { self, nodes, roles, clock, network, timers, metrics, note } = environment;
@@ -35,23 +35,23 @@ function createProxy(environment: Environment, settings: Settings): Node {
   const calls = createCalls<Json>(environment);
   const processor = createService(environment, { workers: settings.workers });
   const sessions = new Set<string>();
-  const restsUntil = new Map<NodeId, number>();
-  let retries = mostRetries;
+  const cooldownUntil = new Map<NodeId, number>();
+  let retries = maxSavedRetries;
 
-  const isWell = (answer: Json | undefined): boolean => field(answer ?? null, 'outcome') === 'ok';
+  const isOk = (answer: Json | undefined): boolean => field(answer ?? null, 'outcome') === 'ok';
   const check = (): void => {
     for (const backend of settings.checks ? backends.all : []) {
       calls.ask(
         backend.id,
         (id) => ({ type: 'call', id }),
         settings.checkTimeoutMs * 1e6,
-        (answer) => backends.checked(backend, isWell(answer)),
+        (answer) => backends.checked(backend, isOk(answer)),
       );
     }
     timers.set('check', settings.checkEveryMs * 1e6, check);
   };
 
-  const underWay = (): number => backends.all.reduce((sum, { requests }) => sum + requests, 0);
+  const inFlight = (): number => backends.all.reduce((sum, { requests }) => sum + requests, 0);
   const refuse = (reply: (body: Json) => void): void => {
     metrics.add('proxy_shed_total');
     reply({ outcome: 'rejected' });
@@ -60,19 +60,19 @@ function createProxy(environment: Environment, settings: Settings): Node {
     const since = clock.monotonic();
     backend.sent++;
     backend.requests++;
-    metrics.set('proxy_active_connections', underWay());
+    metrics.set('proxy_active_connections', inFlight());
     calls.ask(
       backend.id,
       (id) => ({ type: 'call', id }),
       settings.timeoutMs * 1e6,
       (answer) => {
         backend.requests--;
-        metrics.set('proxy_active_connections', underWay());
+        metrics.set('proxy_active_connections', inFlight());
         const outcome = answer === undefined ? 'timeout' : field(answer, 'outcome');
         if (outcome !== 'ok') note('failure', { backend: backend.id });
-        backends.answered(backend, isWell(answer));
-        // Where no other has room the client hears of this attempt: `rejected` would say that nothing was done.
-        const other = !isWell(answer) && attempt === 1 && retries >= 1 ? backends.pick(session, backend) : undefined;
+        backends.answered(backend, isOk(answer));
+        // If no other backend has room, report this attempt's outcome. `rejected` would claim that nothing was sent.
+        const other = !isOk(answer) && attempt === 1 && retries >= 1 ? backends.pick(session, backend) : undefined;
         if (other !== undefined) {
           retries--;
           metrics.add('proxy_retries_total');
@@ -89,8 +89,8 @@ function createProxy(environment: Environment, settings: Settings): Node {
     const isKnown = settings.resumesSessions && sessions.has(session);
     sessions.add(session);
     metrics.add('proxy_requests_total');
-    retries = Math.min(mostRetries, retries + retryShare);
-    if (settings.sheds && processor.waiting() >= mostWaiting) {
+    retries = Math.min(maxSavedRetries, retries + retryShare);
+    if (settings.sheds && processor.waiting() >= maxQueued) {
       refuse(reply);
       return;
     }
@@ -104,11 +104,11 @@ function createProxy(environment: Environment, settings: Settings): Node {
     metrics.set('proxy_queue_length', processor.waiting());
   };
 
-  /** Who serves a session: this proxy, or a spare one. */
+  /** The proxy that handles a session: this one or a spare. */
   const proxyFor = (session: string): NodeId => {
     const spares = settings.scalesOut ? nodes.filter((node) => roles[node] === 'spare') : [];
-    const awake = spares.filter((node) => (restsUntil.get(node) ?? 0) <= clock.monotonic());
-    return ownerOf([self, ...awake], session);
+    const available = spares.filter((node) => (cooldownUntil.get(node) ?? 0) <= clock.monotonic());
+    return ownerOf([self, ...available], session);
   };
 
   return {
@@ -125,20 +125,20 @@ function createProxy(environment: Environment, settings: Settings): Node {
         serve(session, reply);
         return;
       }
-      const patience = 2 * (settings.timeoutMs + mostWaiting * settings.requestMs) * 1e6;
+      const timeout = 2 * (settings.timeoutMs + maxQueued * settings.requestMs) * 1e6;
       calls.ask(
         proxy,
         (id) => ({ type: 'request', id, session }),
-        patience,
+        timeout,
         (answer) => {
-          if (answer === undefined) restsUntil.set(proxy, clock.monotonic() + restMs * 1e6);
+          if (answer === undefined) cooldownUntil.set(proxy, clock.monotonic() + spareCooldownMs * 1e6);
           reply(answer === undefined ? { outcome: 'timeout' } : field(answer, 'answer'));
         },
       );
     },
     inspect: () => ({
       role: 'proxy',
-      inUse: underWay(),
+      inUse: inFlight(),
       open: calls.open(),
       fullest: Math.max(...backends.all.map(({ requests }) => requests)),
       up: backends.all.filter(({ isUp }) => isUp).map(({ id }) => id),

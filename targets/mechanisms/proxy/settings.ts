@@ -5,39 +5,39 @@ const choices = {
   algorithm: ['least-connections', 'round-robin', 'two-choices', 'consistent-hash'],
 } as const;
 
-/** The last five are preventions, and so are `rise` and `fall`. */
+/** `rise`, `fall` and the last five settings are the safeguards. */
 export const reference = {
   algorithm: 'least-connections',
-  /** Of a backend, which serves one request at a time. */
+  /** The service time of a backend, which handles one request at a time. */
   serviceMs: 10,
   timeoutMs: 300,
-  /** So many requests a backend has at a time. */
+  /** Maximum concurrent requests per backend. */
   mostRequests: 20,
 
   checkEveryMs: 200,
   checkTimeoutMs: 80,
-  /** So many checks in a row take a backend in, and out. */
+  /** The number of consecutive check results that mark a backend up, and down. */
   rise: 2,
   fall: 3,
-  /** So many failed requests within `failTimeoutMs` take a backend out for as long, as in nginx; 0: only checks do. */
+  /** This many failures within `failTimeoutMs` eject a backend for that long, as in nginx. 0 disables ejection. */
   maxFails: 0,
   failTimeoutMs: 30_000,
 
-  /** What the proxy itself spends on a request, and on a new session with a client. */
+  /** The proxy's processing time per request, and per new session. */
   requestMs: 0.5,
   handshakeMs: 6,
-  /** It works on so many at a time. */
+  /** The number of requests that the proxy processes concurrently. */
   workers: 1,
 
-  /** Requests for which no backend has room are refused at once. */
+  /** Reject requests immediately if no backend has room. */
   sheds: true,
-  /** Where most backends seem down, all are used. */
+  /** Use all backends if most appear to be down. */
   hasFloor: true,
-  /** A client that comes back goes on with its session. */
+  /** Returning clients skip the handshake. */
   resumesSessions: true,
-  /** Backends are asked whether they are well. */
+  /** Run health checks. */
   checks: true,
-  /** Where there are spare proxies, sessions are spread over them. */
+  /** Distribute sessions over the spare proxies, if there are any. */
   scalesOut: true,
 } as const satisfies VariantSettings;
 

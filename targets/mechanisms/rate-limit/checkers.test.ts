@@ -6,7 +6,7 @@ import { shares } from './checkers/shares.ts';
 
 const operations = Array.from({ length: 200 }, () => ok('request', null, null, 0, 1));
 
-test('what was lent is used or given back, once all is quiet', () => {
+test('after the load stops, every lent token must have been used or returned', () => {
   const of = (lent: number, at: number) =>
     outcomeOf(books(), {
       operations,
@@ -20,7 +20,7 @@ test('what was lent is used or given back, once all is quiet', () => {
   expect([of(205, 900), of(204, 900), of(206, 100)]).toEqual(['valid', 'miscounted', 'abstained']);
 });
 
-test('shares spare the quota some requests', () => {
+test('shares must save some requests to the quota node', () => {
   const of = (loans: number) =>
     outcomeOf(shares(), { operations, observations: [follows('n1', 9, { rate_limit_loans_total: loans })] });
   expect([of(150), of(200)]).toEqual(['valid', 'unused-shares']);

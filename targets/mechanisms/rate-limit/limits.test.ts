@@ -4,7 +4,7 @@ import { type Algorithm, createLimit } from './limits.ts';
 
 const [rate, burst] = [10, 10];
 
-/** Asks at these gaps, in milliseconds; returns when it was let in, in seconds. */
+/** Sends requests separated by `gaps` milliseconds. Returns the admission times in seconds. */
 function admittedBy(algorithm: Algorithm, gaps: readonly number[]): readonly number[] {
   const limit = createLimit[algorithm](rate, burst);
   let now = 5;
@@ -16,31 +16,31 @@ function admittedBy(algorithm: Algorithm, gaps: readonly number[]): readonly num
   });
 }
 
-/** The most over `rate × t + burst` in any stretch of time. */
+/** The largest excess over `rate × t + burst` in any interval. */
 const excess = (times: readonly number[]): number =>
   Math.max(0, ...times.flatMap((from, i) => times.slice(i).map((to, n) => n + 1 - (rate * (to - from) + burst))));
 
 const gaps = fc.array(fc.oneof(fc.integer({ min: 0, max: 5 }), fc.integer({ min: 0, max: 900 })), { maxLength: 120 });
 
 test.each(['token-bucket', 'gcra', 'sliding-log', 'sliding-counter'] as const)(
-  '%s never lets in more than its limit',
+  '%s never admits more than its limit',
   (name) => {
     fc.assert(
-      fc.property(gaps, (some) => excess(admittedBy(name, some)) <= 1e-6),
+      fc.property(gaps, (delays) => excess(admittedBy(name, delays)) <= 1e-6),
       { seed: 15, numRuns: 300 },
     );
   },
 );
 
-test.each(['token-bucket', 'gcra', 'sliding-log'] as const)('%s lets in all who ask for less', (name) => {
+test.each(['token-bucket', 'gcra', 'sliding-log'] as const)('%s admits every request below the limit', (name) => {
   fc.assert(
-    fc.property(fc.array(fc.integer({ min: 110, max: 500 }), { maxLength: 60 }), (some) => {
-      expect(admittedBy(name, some)).toHaveLength(some.length);
+    fc.property(fc.array(fc.integer({ min: 110, max: 500 }), { maxLength: 60 }), (delays) => {
+      expect(admittedBy(name, delays)).toHaveLength(delays.length);
     }),
     { seed: 15, numRuns: 100 },
   );
 });
 
-test('a fixed window lets in twice its limit around its end', () => {
+test('a fixed window admits twice its limit around a window boundary', () => {
   expect(excess(admittedBy('fixed-window', [900, ...Array(9).fill(1), 150, ...Array(9).fill(1)]))).toBeGreaterThan(7);
 });

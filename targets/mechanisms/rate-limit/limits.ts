@@ -1,21 +1,21 @@
 /**
- * The algorithms of rate limiting, each for one key; times in seconds.
+ * Rate-limiting algorithms, each for a single key. Times are in seconds.
  *
- * | algorithm | what it remembers | its flaw |
+ * | algorithm | state | weakness |
  * | --- | --- | --- |
- * | token bucket | tokens, and when they were counted | |
- * | GCRA (ITU-T I.371) | when the next cell would be due | |
- * | sliding log | each admission of the last window | memory |
- * | sliding counter | two counters | takes the last window for evenly used |
- * | fixed window | one counter | twice the limit around the end of a window |
+ * | token bucket | the token count and its timestamp | |
+ * | GCRA (ITU-T I.371) | the theoretical arrival time | |
+ * | sliding log | every admission in the last window | memory use |
+ * | sliding counter | two counters | assumes that the last window was used evenly |
+ * | fixed window | one counter | admits twice the limit around a window boundary |
  */
 export const algorithms = ['token-bucket', 'gcra', 'sliding-log', 'sliding-counter', 'fixed-window'] as const;
 export type Algorithm = (typeof algorithms)[number];
 
 export interface Limit {
-  /** How many more are allowed now. */
+  /** The number of requests still allowed at `now`. */
   left(now: number): number;
-  /** Counts so many as used; less than none gives back. */
+  /** Consumes `count` tokens. A negative count returns tokens. */
   use(now: number, count: number): void;
 }
 
@@ -52,7 +52,7 @@ export const createLimit: Readonly<Record<Algorithm, (rate: number, burst: numbe
         return burst - log.length;
       },
       use(now, count) {
-        for (let one = 0; one < count; one++) log.push(now);
+        for (let added = 0; added < count; added++) log.push(now);
         if (count < 0) log.splice(count);
       },
     };
@@ -62,7 +62,7 @@ export const createLimit: Readonly<Record<Algorithm, (rate: number, burst: numbe
     let window = 0;
     let current = 0;
     let previous = 0;
-    const turn = (now: number): void => {
+    const advance = (now: number): void => {
       const present = Math.floor(now / length);
       if (present === window) return;
       previous = present === window + 1 ? current : 0;
@@ -70,11 +70,11 @@ export const createLimit: Readonly<Record<Algorithm, (rate: number, burst: numbe
     };
     return {
       left(now) {
-        turn(now);
+        advance(now);
         return burst - current - previous * (1 - (now / length - window));
       },
       use(now, count) {
-        turn(now);
+        advance(now);
         current += count;
       },
     };
@@ -82,17 +82,17 @@ export const createLimit: Readonly<Record<Algorithm, (rate: number, burst: numbe
   'fixed-window'(rate, burst) {
     let window = 0;
     let used = 0;
-    const turn = (now: number): void => {
+    const advance = (now: number): void => {
       const present = Math.floor((now * rate) / burst);
       if (present !== window) [window, used] = [present, 0];
     };
     return {
       left(now) {
-        turn(now);
+        advance(now);
         return burst - used;
       },
       use(now, count) {
-        turn(now);
+        advance(now);
         used += count;
       },
     };

@@ -1,4 +1,4 @@
-/** Rate limiting as a target, and its patterns: users who are refused below their limit, and more let in than the limit allows. */
+/** The `rate-limit` target and its patterns: rejecting users below their limit, and admitting more than the limit. */
 
 import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
@@ -10,43 +10,51 @@ import { callClient } from '../parts/clients.ts';
 import { within } from '../parts/scenario.ts';
 import { books } from './checkers/books.ts';
 import { shares } from './checkers/shares.ts';
-import { fairSharing, quotaRefresh } from './patterns/document.ts';
+import { fairSharing, quotaRefresh } from './patterns/claims.ts';
 import { admittedTooMany, refusedModestUsers } from './patterns/signals.ts';
 import { limiters, rateLimitNode, reference } from './rate-limit.ts';
 import { requests } from './workloads/requests.ts';
 
 const { rate, burst, share, shareMs, timeoutMs } = reference;
 
-/** The two scenarios, with all in them so many times as slow. */
-function scenariosAt(slower: number): { readonly calm: Scenario; readonly setBack: Scenario } {
+/** The two scenarios, slowed down by the factor `timeScale`. */
+function scenariosAt(timeScale: number): { readonly baseline: Scenario; readonly setBack: Scenario } {
   const admitted = admission({
-    ...{ rate: rate / slower, burst, slack: limiters * (share - 1), uncertainMs: 100 * slower },
+    rate: rate / timeScale,
+    burst,
+    slack: limiters * (share - 1),
+    uncertainMs: 100 * timeScale,
     keepers: ({ header: { nodes } }) => nodes.filter((node) => node.startsWith('q')),
   });
-  const calm: Scenario = {
+  const baseline: Scenario = {
     workload: 'requests',
-    workloadOptions: { burstMs: 200 * slower },
+    workloadOptions: { burstMs: 200 * timeScale },
     concurrency: 60,
-    rate: 300 / slower,
-    duration: seconds(6 * slower),
-    // Until all shares are back, and that was seen.
-    settle: milliseconds(500 + 400 * slower),
-    observeEvery: milliseconds(200 * slower),
+    rate: 300 / timeScale,
+    duration: seconds(6 * timeScale),
+    // Long enough for all shares to be returned and observed.
+    settle: milliseconds(500 + 400 * timeScale),
+    observeEvery: milliseconds(200 * timeScale),
     leastSuccess: 0.1,
     faults: [],
-    checkers: [unlessTooBusy(admitted, 150 * slower), unlessTooBusy(books(), 50), onlyAsPlanned(shares()), crashes()],
+    checkers: [
+      unlessTooBusy(admitted, 150 * timeScale),
+      unlessTooBusy(books(), 50),
+      onlyAsPlanned(shares()),
+      crashes(),
+    ],
   };
   const jump = {
     nemesis: 'clock',
-    options: { target: 'all', mode: 'jump', offsetMs: 3000 * slower, direction: 'backwards' },
-    first: within(1500 * slower, 2500 * slower),
-    lasts: within(2000 * slower, 3000 * slower),
+    options: { target: 'all', mode: 'jump', offsetMs: 3000 * timeScale, direction: 'backwards' },
+    first: within(1500 * timeScale, 2500 * timeScale),
+    lasts: within(2000 * timeScale, 3000 * timeScale),
   };
-  return { calm, setBack: { ...calm, faults: [jump] } };
+  return { baseline, setBack: { ...baseline, faults: [jump] } };
 }
-const { calm, setBack } = scenariosAt(1);
+const { baseline, setBack } = scenariosAt(1);
 
-/** On a busy machine containers do not keep up with 300 requests a second. */
+/** On a busy host, containers cannot sustain 300 requests per second. */
 const slowdown = 4;
 const slowed = scenariosAt(slowdown);
 const settings = { rate: rate / slowdown, shareMs: shareMs * slowdown, timeoutMs: timeoutMs * slowdown };
@@ -68,7 +76,7 @@ const falseLimiting = definePattern({
   flaws: [
     defineFlaw({
       name: 'wall-clock',
-      about: 'time is taken from the wall clock: when that is set back, no token comes for as long',
+      about: 'the limiter uses the wall clock, so no tokens are refilled after the clock is set back',
       switches: { isMonotonic: false },
       expect: ['false-limiting'],
       scenario: setBack,
@@ -77,36 +85,36 @@ const falseLimiting = definePattern({
     }),
     defineFlaw({
       name: 'one-limit-for-all',
-      about: 'all users draw on one limit: who asks much takes the share of the others',
+      about: 'all users share one limit, so a heavy user exhausts it for the others',
       switches: { isPerUser: false },
       expect: ['false-limiting'],
-      scenario: calm,
-      inDocker: { ...slowed.calm, settings },
+      scenario: baseline,
+      inDocker: { ...slowed.baseline, settings },
       signal: refusedModestUsers,
     }),
     defineFlaw({
       name: 'fixed-shares',
-      about: 'each limiter has its fixed part of the limit, and refuses while the others have plenty left',
+      about: 'each limiter has a fixed part of the limit, and rejects requests while the others have tokens left',
       switches: { isShared: false },
       expect: ['false-limiting'],
-      scenario: calm,
-      inDocker: { ...slowed.calm, settings },
-      // Too few are refused for counts to show it.
+      scenario: baseline,
+      inDocker: { ...slowed.baseline, settings },
+      // No signal: too few requests are rejected for the counters to show it.
     }),
     defineFlaw({
       name: 'sliding-counter',
-      about: 'the last window is taken for evenly used: a burst at its beginning counts for too long',
+      about: 'the previous window is assumed to be evenly used, so a burst at its start counts for too long',
       switches: { algorithm: 'sliding-counter' },
       expect: ['false-limiting'],
-      scenario: calm,
-      inDocker: { ...slowed.calm, settings },
-      // Too few are refused for counts to show it.
+      scenario: baseline,
+      inDocker: { ...slowed.baseline, settings },
+      // No signal: too few requests are rejected for the counters to show it.
     }),
   ],
   controls: [
     ...(['gcra', 'sliding-log'] as const).map((algorithm) => ({
       name: algorithm,
-      about: `another algorithm that keeps the limit: ${algorithm}`,
+      about: `the ${algorithm} algorithm, which also enforces the limit`,
       scenario: { ...setBack, settings: { algorithm } },
       inDocker: { ...slowed.setBack, settings: { ...settings, algorithm } },
     })),
@@ -115,7 +123,7 @@ const falseLimiting = definePattern({
 
 const overAdmission = definePattern({
   id: 'rate-limit/over-admission',
-  title: 'More admitted than the limit allows',
+  title: 'Over-admission',
   card: card('Provides: FlowControl, FairSharing'),
   resolution: quotaRefresh,
   claims: [fairSharing],
@@ -123,20 +131,20 @@ const overAdmission = definePattern({
   flaws: [
     defineFlaw({
       name: 'fixed-window',
-      about: 'a counter that begins anew with each window: around its end twice the limit is let in',
+      about: 'the counter resets with each window, so twice the limit is admitted around a window boundary',
       switches: { algorithm: 'fixed-window' },
       expect: ['over-admission'],
-      scenario: calm,
-      inDocker: { ...slowed.calm, settings },
+      scenario: baseline,
+      inDocker: { ...slowed.baseline, settings },
       signal: admittedTooMany,
     }),
     defineFlaw({
       name: 'lost-updates',
-      about: 'the counter is read, and written back later: what other limiters took in between is forgotten',
+      about: 'the counter update is not atomic, so concurrent updates from other limiters are lost',
       switches: { isAtomic: false },
       expect: ['over-admission'],
-      scenario: calm,
-      inDocker: { ...slowed.calm, settings },
+      scenario: baseline,
+      inDocker: { ...slowed.baseline, settings },
       signal: admittedTooMany,
     }),
   ],

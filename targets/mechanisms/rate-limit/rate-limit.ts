@@ -1,6 +1,7 @@
 /**
- * Rate limiting (M15, P15): one limit for each user over many limiters. The quota node holds the limits and lends shares of them; a
- * limiter admits from its share, and gives back in time what it did not need, so that others can use it.
+ * Distributed rate limiting (M15, P15), with one limit per user across all limiters. The quota node holds the limits
+ * and lends out shares of tokens. A limiter admits requests from its share, and returns unused tokens so that others
+ * can use them.
  */
 import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
 import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
@@ -9,27 +10,27 @@ import { createCalls } from '../parts/calls.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { algorithms, createLimit, type Limit } from './limits.ts';
 
-/** The last four are the preventions. */
+/** The last four settings are the safeguards. */
 export const reference = {
   algorithm: 'token-bucket',
-  /** Of each user, over all limiters. */
+  /** Per user, across all limiters. */
   rate: 20,
   burst: 20,
-  /** So many admissions are lent at a time, for so long. */
+  /** The number of tokens lent at a time, and the duration of the loan. */
   share: 2,
   shareMs: 200,
   timeoutMs: 250,
 
-  /** Time that no administrator can set back. */
+  /** Use the monotonic clock instead of the wall clock. */
   isMonotonic: true,
   isPerUser: true,
-  /** Limiters share one limit, instead of having a part of it each. */
+  /** Limiters share one limit, instead of each having a fixed part of it. */
   isShared: true,
   /** A counter is read and written in one step. */
   isAtomic: true,
 } as const satisfies VariantSettings;
 
-/** Nodes that admit, beside the one that holds the limits. */
+/** The number of limiter nodes, not counting the quota node. */
 export const limiters = 3;
 
 const choices = { algorithm: algorithms } as const;
@@ -58,7 +59,7 @@ function createLimits(
       limits.set(key, limit);
       return limit;
     },
-    /** An operator's `{ refresh: true }` forgets who has had how much. */
+    /** The operator command `{ refresh: true }` resets all limits. */
     control(body: Json): Json {
       if (field(body, 'refresh') === true) limits.clear();
       return { limits: limits.size };
@@ -69,7 +70,7 @@ function createLimits(
 function createQuota(environment: Environment, settings: Settings): Node {
   const { network, timers, metrics } = environment;
   const limits = createLimits(environment, settings, settings.rate, settings.burst);
-  /** What was lent, by borrower and number: a message that comes twice lends nothing twice, and gives nothing back twice. */
+  /** Loans by borrower and request ID, so that a duplicate message neither lends nor returns tokens twice. */
   const lent = new Map<string, number>();
 
   const lend = (from: NodeId, id: number, user: string, wanted: number): void => {
@@ -93,7 +94,7 @@ function createQuota(environment: Environment, settings: Settings): Node {
       answer(count);
       return;
     }
-    // The counter is written back a moment later, as it was read: what others took in between is forgotten.
+    // Writes the counter back later from the value that was read, which loses concurrent updates.
     timers.set(`write ${loan}`, (settings.shareMs / 40) * 1e6, () => {
       limit.use(limits.now(), limit.left(limits.now()) - left + count);
       answer(count);
@@ -126,10 +127,10 @@ function createLimiter(environment: Environment, settings: Settings): Node {
   const all = nodes.length - 1;
   const own = createLimits(environment, settings, settings.rate / all, settings.burst / all);
   const calls = createCalls<number>(environment);
-  /** What is left of each loan, by user. */
+  /** The unused tokens of each loan, by user. */
   const shares = new Map<string, { id: number; count: number }[]>();
   const users = new Map<string, { asked: number; admitted: number }>();
-  /** For whom a share is on its way. */
+  /** Users for whom a share has been requested. */
   const borrowing = new Set<string>();
 
   const takeFromShare = (user: string): boolean => {
@@ -152,7 +153,7 @@ function createLimiter(environment: Environment, settings: Settings): Node {
   const decide = (user: string, reply: (body: Json) => void, outcome: 'ok' | 'limited' | 'unavailable'): void => {
     const counts = users.get(user) ?? { asked: 0, admitted: 0 };
     users.set(user, counts);
-    // Where the quota was not to be had, nobody was refused for having asked too much.
+    // An unavailable quota node is not a rate-limit rejection, so do not count the request.
     if (outcome !== 'unavailable') counts.asked++;
     if (outcome === 'ok') counts.admitted++;
     metrics.add(`rate_limit_${outcome === 'ok' ? 'admitted' : outcome}_total`);
@@ -173,7 +174,8 @@ function createLimiter(environment: Environment, settings: Settings): Node {
         return;
       }
       if (takeFromShare(user)) return decide(user, reply, 'ok');
-      // One share at a time: who comes while it is on its way asks for itself alone, or much would lie about unused.
+      // Borrow one share at a time. Requests that arrive meanwhile borrow a single token, so that few tokens sit
+      // unused.
       const wanted = borrowing.has(user) ? 1 : settings.share;
       borrowing.add(user);
       const id = calls.ask(
@@ -182,7 +184,7 @@ function createLimiter(environment: Environment, settings: Settings): Node {
         settings.timeoutMs * 1e6,
         (count) => {
           if (wanted > 1) borrowing.delete(user);
-          // Without the quota nobody is let in: a limit that gives way under stress protects nothing.
+          // Fail closed: a limit that gives way under stress protects nothing.
           if (count === undefined) return decide(user, reply, 'unavailable');
           if (count > 1) keep(user, id, count - 1);
           decide(user, reply, count > 0 ? 'ok' : 'limited');
@@ -190,7 +192,8 @@ function createLimiter(environment: Environment, settings: Settings): Node {
       );
     },
     inspect: () => ({
-      ...{ role: 'limiter', open: calls.open() },
+      role: 'limiter',
+      open: calls.open(),
       users: Object.fromEntries([...users].map(([user, counts]) => [user, { ...counts }])),
     }),
     control: own.control,

@@ -1,4 +1,4 @@
-/** The lock on the consensus mechanism (P13 on P5): three lock services, and holders that are served as long as two of them are there. */
+/** The lock on top of consensus (P13 on P5): three lock servers, which stay available while two of them are up. */
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { served } from '../../../checkers/availability/served.ts';
 import { splitBrain } from '../../../checkers/coordination/split-brain.ts';
@@ -19,7 +19,7 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   checkers: [crashes()],
 });
 
-/** The serving lock is replaced for many reasons, and may not know it. */
+/** Faults that replace the active server, sometimes without its knowledge. */
 const replaced: FaultPlan = {
   keep: 0.5,
   swarm: [
@@ -44,7 +44,7 @@ const serverLoss = definePattern({
   flaws: [
     defineFlaw({
       name: 'tokens-in-advance',
-      about: 'a server has tokens in advance: it grants leases although another one has taken its place',
+      about: 'servers reserve tokens in advance, so a replaced server keeps granting leases',
       switches: { asksForEachToken: false },
       expect: ['double-grant', 'token-regression', 'stale-token-write'],
       scenario: {
@@ -55,7 +55,7 @@ const serverLoss = definePattern({
           lasts: within(2200, 2600),
           gap: within(500, 700),
         }),
-        // A server that is cut off believes that it serves until it hears of another.
+        // An isolated server considers itself active until it hears from a new leader.
         settings: { checkQuorum: false },
       },
     }),
@@ -63,7 +63,7 @@ const serverLoss = definePattern({
   controls: [
     {
       name: 'one-server-down',
-      about: 'the serving lock dies for good: one other takes its place, and passes on at once what is released',
+      about: 'the active server is killed permanently; exactly one other takes over and grants released locks promptly',
       scenario: {
         ...scenario({
           nemesis: 'kill',
@@ -77,7 +77,7 @@ const serverLoss = definePattern({
     },
     {
       name: 'all-faults',
-      about: 'servers, holders and the resource killed, without power, cut off and standing still',
+      about: 'kills, power failures, partitions and pauses on the servers, the holders and the resource',
       scenario: {
         ...scenario(),
         workloadOptions: { keys: 2 },
@@ -94,7 +94,7 @@ export const replicatedLock = defineTarget({
   kind: 'mechanism',
   label: 'P13',
   worlds: ['sim', 'docker'],
-  /** Three locks, one resource, and the rest hold: `l1 l2 l3 r1 h1 h2 …`. */
+  /** Three lock servers, one resource, and holders: `l1 l2 l3 r1 h1 h2 ...`. */
   roles(count) {
     const roles: Record<NodeId, string> = { l1: 'lock', l2: 'lock', l3: 'lock', r1: 'resource' };
     for (let index = 1; index <= Math.max(2, count - 4); index++) roles[`h${index}`] = 'holder';
@@ -104,7 +104,7 @@ export const replicatedLock = defineTarget({
   reference,
   node: replicatedLockNode,
   clients: { lock: lockClient, 'lock-pairs': lockClient },
-  /** The server that serves. */
+  /** The active server is the primary. */
   leads(state) {
     const term = (state as { readonly role?: unknown }).role === 'lock' ? numberField(state, 'term', 0) : 0;
     return term > 0 ? { term } : undefined;

@@ -7,11 +7,14 @@ import { replicatedLock } from './patterns.ts';
 
 provePatterns(replicatedLock, [1, 2]);
 
-test('leases are granted again within three seconds after the server that granted them is gone for good', async () => {
+test('grants leases again within three seconds of losing the active server', async () => {
   const [flaw] = replicatedLock.patterns[0].flaws;
   const at = seconds(2);
   const { history, valid } = await runOnce({
-    ...{ target: replicatedLock, variant: replicatedLock.reference, seed: 1, world: 'sim' },
+    target: replicatedLock,
+    variant: replicatedLock.reference,
+    seed: 1,
+    world: 'sim',
     registries: { workloads, nemeses },
     scenario: {
       ...flaw.scenario,

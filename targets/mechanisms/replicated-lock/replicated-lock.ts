@@ -1,4 +1,7 @@
-/** The lock on the consensus mechanism (P13 on P5): its nodes are those of `lock`, but for the lock itself, of which there are several. */
+/**
+ * The lock on top of consensus (P13 on P5). It reuses the holders and the resource of `lock`, and replicates the lock
+ * service.
+ */
 import type { NodeFactory } from '../../../harness/core/model/node.ts';
 import { reference as consensus } from '../consensus/settings.ts';
 import { lockNode } from '../lock/lock.ts';
@@ -10,7 +13,7 @@ export { lockClient } from '../lock/client.ts';
 export const reference = {
   ...consensus,
   ...lock,
-  /** A grant waits until a majority knows of its token; without it a service has many in advance. */
+  /** Each grant waits until its token is committed. If false, a server reserves tokens in blocks. */
   asksForEachToken: true,
 } as const;
 

@@ -1,18 +1,20 @@
 /**
- * One of several lock services, of which that one serves whose replica leads (as in Chubby: Burrows 2006). Only how far the tokens have come
- * is replicated, and every grant waits for a majority to know of its token. So a service that has been replaced grants nothing more, and the
- * new one waits for the leases of the old, as a single lock does when it was restarted.
+ * One of several lock servers. The server whose replica is the Raft leader is active, as in Chubby (Burrows 2006).
+ *
+ * Only the token counter is replicated, and every grant waits for its token to commit. A replaced server therefore
+ * cannot grant, and the new one waits for the old leases to expire, like a restarted single lock.
  */
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import type { Json, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { consensusNode } from '../consensus/consensus.ts';
 import type { Answer } from '../consensus/messages.ts';
-import { createLock, type TokenStore } from '../lock/lock.ts';
+import { createLock } from '../lock/lock.ts';
 import type { Message } from '../lock/messages.ts';
+import type { TokenStore } from '../lock/tokens.ts';
 import { field, numberField } from '../parts/fields.ts';
 
-/** How often a server looks whether it leads. */
-const lookEvery = 10_000_000;
+/** How often a server checks whether it is the leader. */
+const pollInterval = 10_000_000;
 
 const key = 'tokens';
 
@@ -20,11 +22,11 @@ export function createServer(environment: Environment, variant: VariantSettings)
   const { self, nodes, roles, timers } = environment;
   const servers: readonly NodeId[] = nodes.filter((node) => roles[node] === 'lock');
   const replica = consensusNode({ ...environment, nodes: servers }, variant);
-  /** The service of this reign, and the term of that. */
+  /** The lock service while this server is active, and the term in which it became active. */
   let service: Node | undefined;
-  let reign = 0;
+  let activeTerm = 0;
 
-  const reignNow = (): number => {
+  const leaderTerm = (): number => {
     const state = replica.inspect();
     return field(state, 'role') === 'leader' ? numberField(state, 'term', 0) : 0;
   };
@@ -37,9 +39,9 @@ export function createServer(environment: Environment, variant: VariantSettings)
       open(ready) {
         timers.set('opened', 0, ready);
         const append = (upTo: Json, durable: () => void): void => {
-          if (reign !== term) return;
+          if (activeTerm !== term) return;
           replica.onRequest({ op: 'write', key, value: upTo, session, seq: ++seq }, (body) => {
-            if (reign !== term) return;
+            if (activeTerm !== term) return;
             if ((body as Answer).ok) durable();
             else resign();
           });
@@ -51,32 +53,32 @@ export function createServer(environment: Environment, variant: VariantSettings)
 
   const resign = (): void => {
     service = undefined;
-    reign = 0;
+    activeTerm = 0;
   };
 
   const takeOver = (term: number): void => {
     service = undefined;
-    reign = term;
+    activeTerm = term;
     replica.onRequest({ op: 'read', key }, (body) => {
       const answer = body as Answer;
-      if (reign !== term) return;
+      if (activeTerm !== term) return;
       if (!answer.ok) return resign();
       service = createLock(environment, variant, tokensOf(term, Number(answer.value ?? 0)));
       service.start();
     });
   };
 
-  const look = (): void => {
-    const term = reignNow();
+  const poll = (): void => {
+    const term = leaderTerm();
     if (term === 0) resign();
-    else if (term !== reign) takeOver(term);
-    timers.set('look', lookEvery, look);
+    else if (term !== activeTerm) takeOver(term);
+    timers.set('look', pollInterval, poll);
   };
 
   return {
     start() {
       replica.start();
-      look();
+      poll();
     },
     onMessage(from, body) {
       const { type } = body as Message;
@@ -86,6 +88,6 @@ export function createServer(environment: Environment, variant: VariantSettings)
     onRequest(_body, reply) {
       reply({ outcome: 'not-done', because: `${self} is a lock; ask a holder` });
     },
-    inspect: () => ({ role: 'lock', term: reignNow(), ...(service?.inspect() as object | undefined) }) as Json,
+    inspect: () => ({ role: 'lock', term: leaderTerm(), ...(service?.inspect() as object | undefined) }) as Json,
   };
 }

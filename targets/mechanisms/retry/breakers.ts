@@ -1,11 +1,11 @@
-/** A circuit breaker (P9) for each dependency, with the settings of its own reference. */
+/** One circuit breaker (P9) per dependency, with the breaker's reference settings. */
 import type { Environment } from '../../../harness/core/model/node.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import { type Breaker, createBreaker } from '../circuit-breaker/breaker.ts';
 import { settingsOf } from '../circuit-breaker/settings.ts';
 
 export interface Breakers {
-  /** To be told how the attempt went; undefined where it may not be made. */
+  /** Returns a callback for the attempt's result, or undefined if the breaker rejects the attempt. */
   admit(to: NodeId): ((isOk: boolean) => void) | undefined;
 }
 

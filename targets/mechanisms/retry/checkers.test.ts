@@ -5,19 +5,19 @@ import { outcomeOf } from '../testing/outcome.ts';
 import { answers } from './checkers/answers.ts';
 import { backoff, retryLimits } from './checkers/schedule.ts';
 
-test('a call that is answered as done was performed', () => {
+test('a call reported as successful must have been performed', () => {
   const of = (effects: number) =>
     outcomeOf(answers(), { operations: [ok('call', null, { attempts: 1, effects }, 0, 1)] });
   expect([of(1), of(0), outcomeOf(answers(), {})]).toEqual(['valid', 'untrue-answer', 'abstained']);
 });
 
-test('a retry keeps to the number of attempts and to the deadline', () => {
+test('a retry must respect the attempt limit and the deadline', () => {
   const of = (attempts: number, left: number) =>
     outcomeOf(retryLimits(), { events: [note('c1', 'retry', { key: 'a', attempts, left, patience: 1e8 }, 0)] });
   expect([of(6, 1e8), of(7, 1e8), of(2, 1e7)]).toEqual(['valid', 'needless-retry', 'needless-retry']);
 });
 
-test('pauses are spread up to their limit, and a few say nothing', () => {
+test('backoff delays must be spread up to their limit, given enough samples', () => {
   const of = (count: number, upTo: number) =>
     outcomeOf(backoff(), {
       events: Array.from({ length: count }, (_, key) => [

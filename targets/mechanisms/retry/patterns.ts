@@ -1,4 +1,4 @@
-/** Timeout and retry as a target, and its pattern: retries that keep a dependency down after it is well again. */
+/** The `retry` target and its pattern: retries that keep a dependency overloaded after it has recovered. */
 
 import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
@@ -14,12 +14,12 @@ import { above } from '../parts/signals.ts';
 import { answers } from './checkers/answers.ts';
 import { effects } from './checkers/effects.ts';
 import { backoff, retryLimits } from './checkers/schedule.ts';
-import { addedLatency, breaker, successFormula } from './patterns/document.ts';
+import { addedLatency, breaker, successFormula } from './patterns/claims.ts';
 import { reference, retryNode } from './retry.ts';
 
 const retries = { calls: 'retry_calls_total', attempts: 'retry_attempts_total', atMost: 2 };
 
-/** Its capacity is 200 calls a second; slowed down it serves 40. */
+/** Reduces the dependency's capacity from 200 to 40 calls per second. */
 const slow: FaultRule = {
   nemesis: 'dependency',
   options: { latencyMs: 20 },
@@ -27,7 +27,7 @@ const slow: FaultRule = {
   lasts: within(2000, 3000),
 };
 
-/** What holds under any fault, however slow the machine is. */
+/** Checks that hold under any fault, however slow the host is. */
 const always = [effects(), answers(), retryLimits(), crashes()];
 
 const bounded = amplification({ ...retries, saved: 2 * reference.budgetBurst });
@@ -45,8 +45,9 @@ const scenario: Scenario = {
 };
 
 /**
- * Long enough to see that goodput does not come back by itself. The dependency knows of no deadlines, as most do not, and so works
- * for callers who have given up. How soon it is through with those depends on the trigger: under other faults that is not judged.
+ * Long enough to show that goodput does not recover by itself. Like most services, the dependency ignores deadlines and
+ * works for callers that have given up. The time to drain that backlog depends on the trigger, so goodput is not
+ * checked under other faults.
  */
 const outlasting: Scenario = {
   ...scenario,
@@ -58,7 +59,7 @@ const outlasting: Scenario = {
   checkers: [onlyAsPlanned(goodput()), bounded, ...always],
 };
 
-/** Two attempts a layer: one layer doubles the load at most, and that the dependency can bear. */
+/** Two attempts per layer. A single layer at most doubles the load, which the dependency can handle. */
 const layered: Scenario = {
   ...scenario,
   rate: 80,
@@ -78,7 +79,7 @@ const lossy: Scenario = {
   ...scenario,
   rate: 80,
   duration: seconds(6),
-  // Who may try as often as it likes finds the call that is performed twice after all.
+  // Without a budget, more calls are retried, which makes a double effect more likely to show.
   settings: { hasBudget: false },
   faults: [
     { nemesis: 'loss', options: { target: 'all', share: 0.3 }, first: within(1000, 1500), lasts: within(2000, 3000) },
@@ -86,18 +87,18 @@ const lossy: Scenario = {
   checkers: always,
 };
 
-/** On containers fewer calls take longer each: the dependency's capacity must be its own, and not that of the machine. */
-const unhurried = { workers: 4, serviceMs: 80, attemptTimeoutMs: 400, deadlineMs: 1800, backoffMs: 10, budgetBurst: 3 };
+/** In containers, use fewer and slower calls, so that the dependency saturates before the host does. */
+const relaxed = { workers: 4, serviceMs: 80, attemptTimeoutMs: 400, deadlineMs: 1800, backoffMs: 10, budgetBurst: 3 };
 const inDocker: Partial<Scenario> = {
   rate: 32,
-  settings: unhurried,
+  settings: relaxed,
   faults: [{ ...slow, options: { latencyMs: 400 } }],
   checkers: [unlessTooBusy(goodput()), unlessTooBusy(amplification(retries), 500), ...always],
 };
 const layeredInDocker: Partial<Scenario> = {
   rate: 32,
   duration: seconds(7),
-  settings: { ...unhurried, serviceMs: 2, ...layered.settings },
+  settings: { ...relaxed, serviceMs: 2, ...layered.settings },
 };
 
 const amplified = (atMost: number): Signal => ({
@@ -124,7 +125,7 @@ const retryStorm = definePattern({
   flaws: [
     defineFlaw({
       name: 'immediate-retries',
-      about: 'retries at once and without a budget: the load stays high when the dependency is well again',
+      about: 'retries have no backoff and no budget, so the load stays high after the dependency recovers',
       switches: { backsOff: false, hasBudget: false, propagatesDeadline: false },
       expect: ['metastable-failure'],
       scenario,
@@ -133,7 +134,7 @@ const retryStorm = definePattern({
     }),
     defineFlaw({
       name: 'no-budget',
-      about: 'waits before each retry, but every call may retry as often as it likes',
+      about: 'retries back off, but have no budget',
       switches: { hasBudget: false },
       expect: ['retry-storm'],
       scenario,
@@ -142,8 +143,7 @@ const retryStorm = definePattern({
     }),
     defineFlaw({
       name: 'outlives-its-trigger',
-      about:
-        'without a budget the retries alone are more than the dependency can do, half a minute after it is well again',
+      about: 'without a budget, retries alone still overload the dependency 30 s after it recovers',
       switches: { hasBudget: false },
       expect: ['metastable-failure'],
       scenario: outlasting,
@@ -152,7 +152,7 @@ const retryStorm = definePattern({
     }),
     defineFlaw({
       name: 'three-layers',
-      about: 'each of three layers tries twice what the one below it has given up: eight attempts for one call',
+      about: 'three layers each make two attempts, which multiplies to eight attempts per call',
       switches: { layers: 3 },
       expect: ['retry-storm'],
       scenario: layered,
@@ -161,21 +161,22 @@ const retryStorm = definePattern({
     }),
     defineFlaw({
       name: 'no-keys',
-      about: 'the dependency does not know a second attempt from a new call, and performs both',
+      about: 'the dependency ignores idempotency keys, so it performs a retried call twice',
       switches: { honoursKeys: false },
       expect: ['double-effect'],
       scenario: lossy,
       inDocker: { rate: 32 },
       signal: above('repeated-effects', 'Retry storm', {
-        ...{ metric: 'retry_dependency_repeated_total', limit: 0 },
-        what: 'calls were performed once more',
+        metric: 'retry_dependency_repeated_total',
+        limit: 0,
+        what: 'calls were performed again',
       }),
     }),
   ],
   controls: [
     {
       name: 'independent-errors',
-      about: 'two of five attempts fail, each by itself, and three are made: what the formula of the document is about',
+      about: "40% of attempts fail independently and calls make up to three, as the specification's formula assumes",
       scenario: {
         ...scenario,
         rate: 80,
@@ -191,7 +192,7 @@ const retryStorm = definePattern({
     },
     {
       name: 'rare-errors',
-      about: 'one attempt of twenty fails: calls earn enough of a budget for each of those to be tried again',
+      about: '5% of attempts fail, and the retry budget is enough to retry all of them',
       scenario: {
         ...scenario,
         rate: 80,
@@ -206,7 +207,7 @@ const retryStorm = definePattern({
     },
     {
       name: 'restarts-and-duplicates',
-      about: 'the dependency loses its power, and attempts come twice: it forgets nothing, and does nothing again',
+      about: 'the dependency loses power and attempts are duplicated; no effect may be lost or repeated',
       scenario: {
         ...lossy,
         faults: [

@@ -1,8 +1,7 @@
 /**
- * Retries that do no harm (M8, P8): a caller tries again within a deadline, waits longer each time and at random ("Exponential
- * Backoff and Jitter", AWS Architecture Blog 2015), and spends a budget that only calls earn (Google SRE book, chapter 21). The
- * deadline goes along, so that the dependency does not work for a caller who has given up; and so does a key, by which the dependency
- * knows what it has done already.
+ * Safe retries (M8, P8). A caller retries within a deadline, with exponential backoff and jitter ("Exponential Backoff
+ * and Jitter", AWS Architecture Blog 2015) and a retry budget that new calls replenish (Google SRE book, chapter 21).
+ * Each attempt carries the deadline, so that the dependency skips abandoned work, and an idempotency key.
  */
 import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
 import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
@@ -13,30 +12,30 @@ import { field, numberField } from '../parts/fields.ts';
 import { createBreakers } from './breakers.ts';
 import { createService } from './service.ts';
 
-/** The last five are the preventions. */
+/** The last five settings are the safeguards. */
 export const reference = {
-  /** For a call as a whole, and for each attempt of it. */
+  /** Timeouts for a whole call and for each attempt. */
   deadlineMs: 1000,
   attemptTimeoutMs: 150,
   maxAttempts: 6,
-  /** Before attempt n: anything up to backoffMs × 2^n, and never more than the cap. */
+  /** The delay after attempt n is uniform up to backoffMs × 2^n, capped at `backoffCapMs`. */
   backoffMs: 20,
   backoffCapMs: 400,
-  /** Each call earns so much of a retry; so many can be saved. */
+  /** Each call earns this fraction of a retry, up to a maximum of `budgetBurst`. */
   budgetShare: 0.1,
   budgetBurst: 10,
-  /** The dependency has so many workers, and each takes so long. */
+  /** The dependency's number of workers and service time. */
   workers: 1,
   serviceMs: 5,
-  /** Attempts go through a circuit breaker: what the document recommends when the storm is there. */
+  /** Send attempts through a circuit breaker, the specification's remedy for a retry storm. */
   hasBreaker: false,
 
-  /** So many layers retry, each what the one below has given up. */
+  /** The number of nested retry layers. Each retries when the one below gives up. */
   layers: 1,
   backsOff: true,
   hasBudget: true,
   propagatesDeadline: true,
-  /** The dependency does nothing twice for attempts that have the same key. */
+  /** The dependency deduplicates attempts by idempotency key. */
   honoursKeys: true,
 } as const satisfies VariantSettings;
 
@@ -48,7 +47,7 @@ export const retryNode: NodeFactory = (environment, variant) => {
   return { ...createCaller(environment, settings), control };
 };
 
-/** What a client asked for, with all attempts that are made for it. */
+/** A client request, across all its attempts. */
 interface Call {
   readonly to: NodeId;
   readonly key: string;
@@ -56,7 +55,7 @@ interface Call {
   attempts: number;
 }
 
-/** Told the dependency's answer, or nothing where there is none, or an error. */
+/** Receives the dependency's response, or undefined on a timeout or error. */
 type Done = (answer: Json | undefined) => void;
 type Try = (call: Call, done: Done) => void;
 
@@ -65,7 +64,7 @@ function createCaller(environment: Environment, settings: Settings): Node {
   const calls = createCalls<Json>(environment);
   const breakers = createBreakers(environment);
   let budget: number = settings.budgetBurst;
-  // Begins anywhere: after a restart no key may come again.
+  // Starts at a random value, so that keys are not reused after a restart.
   let keys = random.int(0, 2 ** 40);
 
   const attempt: Try = (call, done) => {
@@ -89,16 +88,16 @@ function createCaller(environment: Environment, settings: Settings): Node {
     });
   };
 
-  /** The same again and again, as long as attempts, budget and deadline allow. */
-  const persistently =
+  /** Retries while the attempt limit, the budget and the deadline allow. */
+  const withRetries =
     (once: Try): Try =>
     (call, done) => {
       let tries = 0;
       const next = (): void => {
         tries++;
-        once(call, (answer) => (answer === undefined ? again() : done(answer)));
+        once(call, (answer) => (answer === undefined ? scheduleRetry() : done(answer)));
       };
-      const again = (): void => {
+      const scheduleRetry = (): void => {
         const left = call.deadline - clock.monotonic();
         const isOver = tries >= settings.maxAttempts || left <= 0;
         if (isOver || (settings.hasBudget && budget < 1)) {
@@ -106,15 +105,15 @@ function createCaller(environment: Environment, settings: Settings): Node {
           return;
         }
         budget--;
-        const most = Math.min(settings.backoffCapMs, settings.backoffMs * 2 ** tries);
-        const pause = settings.backsOff ? Math.round(random.unit() * most * 1e6) : 0;
+        const limit = Math.min(settings.backoffCapMs, settings.backoffMs * 2 ** tries);
+        const pause = settings.backsOff ? Math.round(random.unit() * limit * 1e6) : 0;
         note('pause', { key: call.key, tries, left });
         timers.set(`again ${call.key}`, Math.min(pause, left), next);
       };
       next();
     };
-  let carry = attempt;
-  for (let layer = 0; layer < settings.layers; layer++) carry = persistently(carry);
+  let perform = attempt;
+  for (let layer = 0; layer < settings.layers; layer++) perform = withRetries(perform);
 
   return {
     start() {},
@@ -126,7 +125,7 @@ function createCaller(environment: Environment, settings: Settings): Node {
       budget = Math.min(settings.budgetBurst, budget + settings.budgetShare);
       const deadline = clock.monotonic() + settings.deadlineMs * 1e6;
       const call = { to: String(field(body, 'to')), key: `${self} ${keys++}`, deadline, attempts: 0 };
-      carry(call, (answer) => {
+      perform(call, (answer) => {
         const { attempts } = call;
         if (answer !== undefined) reply({ outcome: 'ok', attempts, effects: field(answer, 'effects') });
         else reply({ outcome: attempts === 0 ? 'rejected' : 'timeout', attempts });

@@ -1,6 +1,6 @@
 /**
- * The dependency of callers that retry. Each call has an effect, which is durable before it is answered, together with the call's key;
- * so even after a crash it knows what it has done. Its answers say how often they have been performed.
+ * The dependency of the retrying callers. Each call's effect is persisted with its idempotency key before the response,
+ * so deduplication survives a crash. Each response reports how often its call was performed.
  */
 
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
@@ -13,10 +13,10 @@ import type { Settings } from './retry.ts';
 
 export function createService(environment: Environment, { serviceMs, workers, honoursKeys }: Settings): Node {
   const effects = new Map<string, number>();
-  const underWay = new Set<string>();
+  const inFlight = new Set<string>();
   let journal: Journal | undefined;
 
-  /** Of all keys together. */
+  /** The total across all keys. */
   let performed = 0;
 
   const perform = (key: string): void => {
@@ -25,7 +25,8 @@ export function createService(environment: Environment, { serviceMs, workers, ho
   };
   const dependency = createDependency(environment, {
     prefix: 'retry_dependency',
-    ...{ serviceMs, workers },
+    serviceMs,
+    workers,
     perform(body, done) {
       const key = String(field(body, 'key'));
       const before = effects.get(key);
@@ -33,11 +34,11 @@ export function createService(environment: Environment, { serviceMs, workers, ho
         done({ effects: before });
         return;
       }
-      // The attempt before this one is being written, and will be answered; the caller asks again if that is lost.
-      if (journal === undefined || (honoursKeys && underWay.has(key))) return;
-      underWay.add(key);
+      // An earlier attempt is being written and will be answered. If that response is lost, the caller retries.
+      if (journal === undefined || (honoursKeys && inFlight.has(key))) return;
+      inFlight.add(key);
       journal.append({ key }, () => {
-        underWay.delete(key);
+        inFlight.delete(key);
         perform(key);
         const times = effects.get(key) ?? 0;
         if (times > 1) environment.metrics.add('retry_dependency_repeated_total');

@@ -11,11 +11,11 @@ function of(method: string, sampled: number, nodes = ['n1', 'n2', 'n3']): string
   });
 }
 
-test('a reservoir is full, and a hash keeps about its share', () => {
+test('a reservoir must be full, and hash sampling must keep about its share', () => {
   expect([of('reservoir', 400), of('hash', 230)]).toEqual(['valid', 'valid']);
   expect([of('reservoir', 399), of('hash', 400)]).toEqual(['wrong-sample', 'wrong-sample']);
 });
 
-test('no node is left out of an estimate', () => {
+test('an estimate must include every node', () => {
   expect(of('reservoir', 400, ['n1', 'n2'])).toBe('wrong-sample');
 });

@@ -1,4 +1,4 @@
-/** Sampling as a target, and its pattern: samples that do not speak for all. */
+/** The `sampling` target and its pattern: samples that are not representative. */
 
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
@@ -8,7 +8,7 @@ import { within } from '../parts/scenario.ts';
 import { estimate } from './checkers/estimate.ts';
 import { sampleSize } from './checkers/sample-size.ts';
 import { accuracy } from './patterns/accuracy.ts';
-import { otherRate, wrongEstimate } from './patterns/document.ts';
+import { otherRate, wrongEstimate } from './patterns/bias.ts';
 import { reference, samplingNode } from './sampling.ts';
 import { events } from './workloads/events.ts';
 
@@ -20,12 +20,12 @@ const scenario: Scenario = {
   settle: milliseconds(300),
   observeEvery: milliseconds(500),
   leastSuccess: 0.1,
-  // None is needed: the events themselves are uneven.
+  // No fault is needed, because the events themselves are skewed.
   faults: [],
   checkers: [estimate(), sampleSize(), crashes()],
 };
 
-/** As many events at half the pace: those that are under way make the truth uncertain. */
+/** The same number of events at half the rate, because in-flight events widen the bounds on the true value. */
 const inDocker: Partial<Scenario> = { rate: 200, duration: seconds(14) };
 
 const flaw = (name: string, about: string, switches: Readonly<Record<string, string | boolean>>) =>
@@ -44,20 +44,20 @@ const biasedSample = definePattern({
   claims: [accuracy],
   worlds: ['sim', 'docker'],
   flaws: [
-    flaw('modulo', 'every fifth id is kept, and ids go along with what is measured', { method: 'modulo' }),
-    flaw('first-come', 'the first events are kept, and things get worse later', { method: 'first' }),
-    flaw('survivors', 'errors are not sampled, since they end early', { keepsErrors: false }),
-    flaw('unweighted', 'the samples of all nodes count alike, whatever they stand for', { isWeighted: false }),
+    flaw('modulo', 'every fifth ID is kept, but IDs correlate with errors', { method: 'modulo' }),
+    flaw('first-come', 'only the first events are kept, but the error rate rises later', { method: 'first' }),
+    flaw('survivors', 'errors are not sampled (survivorship bias)', { keepsErrors: false }),
+    flaw('unweighted', "all nodes' samples have equal weight, regardless of their traffic", { isWeighted: false }),
   ],
   controls: [
     {
       name: 'hash',
-      about: 'events are kept by a hash of their id, so that all nodes keep the same traces',
+      about: 'events are sampled by a hash of their ID, so that all nodes keep the same traces',
       scenario: { ...scenario, settings: { method: 'hash' } },
     },
     {
       name: 'dead-sampler',
-      about: 'a node is dead for a while: nobody estimates without its sample',
+      about: 'a node is down for a while, and no estimate may be made without its sample',
       scenario: { ...scenario, faults: [{ nemesis: 'kill', first: within(4500, 5000), lasts: within(1200, 1500) }] },
     },
   ],

@@ -1,4 +1,4 @@
-/** Ways to keep a few of many events, so that the few speak for all. */
+/** Sampling methods. */
 import type { Random } from '../../../harness/core/util/random.ts';
 import { hashNumber } from '../parts/hash.ts';
 
@@ -15,7 +15,7 @@ export interface Sample {
 export const methods = ['reservoir', 'hash', 'modulo', 'first'] as const;
 export type Method = (typeof methods)[number];
 
-/** Every event has the same chance to be among the `size` that are kept, however many come (algorithm R; Vitter, 1985). */
+/** Keeps each event with equal probability, however many arrive (Algorithm R; Vitter 1985). */
 function reservoir(size: number, random: Random): Sample {
   const kept: Event[] = [];
   let seen = 0;
@@ -23,13 +23,13 @@ function reservoir(size: number, random: Random): Sample {
     kept,
     add(event) {
       seen++;
-      const place = seen <= size ? seen - 1 : random.int(0, seen - 1);
-      if (place < size) kept[place] = event;
+      const slot = seen <= size ? seen - 1 : random.int(0, seen - 1);
+      if (slot < size) kept[slot] = event;
     },
   };
 }
 
-function those(isKept: (event: Event, kept: readonly Event[]) => boolean): Sample {
+function filtered(isKept: (event: Event, kept: readonly Event[]) => boolean): Sample {
   const kept: Event[] = [];
   return {
     kept,
@@ -41,16 +41,16 @@ function those(isKept: (event: Event, kept: readonly Event[]) => boolean): Sampl
 
 export interface SampleOptions {
   readonly method: Method;
-  /** Events that a reservoir keeps, and so does whoever keeps the first. */
+  /** The sample size for `reservoir` and `first`. */
   readonly size: number;
-  /** One event of so many is kept by its id. */
+  /** `hash` and `modulo` keep one in this many events. */
   readonly oneOf: number;
 }
 
 export const createSample = ({ method, size, oneOf }: SampleOptions, random: Random): Sample =>
   ({
     reservoir: () => reservoir(size, random),
-    hash: () => those(({ id }) => hashNumber(id) < 2 ** 32 / oneOf),
-    modulo: () => those(({ id }) => id % oneOf === 0),
-    first: () => those((_, kept) => kept.length < size),
+    hash: () => filtered(({ id }) => hashNumber(id) < 2 ** 32 / oneOf),
+    modulo: () => filtered(({ id }) => id % oneOf === 0),
+    first: () => filtered((_, kept) => kept.length < size),
   })[method]();

@@ -1,6 +1,6 @@
 /**
- * Sampling (M17, P17): each node keeps a few of the events that it sees, and any of them estimates from all samples which share of all
- * events were errors. Samples count by how many events they stand for.
+ * Sampling (M17, P17). Each node keeps a sample of its events, and any node can estimate the overall error rate from
+ * all samples. Each sample is weighted by the number of events that it represents.
  */
 import type { NodeFactory } from '../../../harness/core/model/node.ts';
 import { readSettings } from '../../../harness/core/model/settings.ts';
@@ -11,20 +11,20 @@ import { field, numberField } from '../parts/fields.ts';
 import { createSample, methods } from './samples.ts';
 
 export const reference = {
-  /** `modulo` and `first` are flaws: ids and times go along with what is to be measured. */
+  /** `modulo` and `first` are biased, because IDs and arrival times correlate with errors. */
   method: 'reservoir',
-  /** Events that a node keeps; where they are kept by their id, it is one of so many. */
+  /** The sample size per node. Methods that sample by ID keep one in `oneOf` events instead. */
   size: 400,
   oneOf: 5,
   timeoutMs: 500,
 
-  /** Errors are sampled as all others are. */
+  /** Errors are sampled like any other event. */
   keepsErrors: true,
-  /** A sample counts by the events that it stands for. */
+  /** Weight each sample by the number of events that it represents. */
   isWeighted: true,
 } as const satisfies VariantSettings;
 
-/** What one node has seen. */
+/** One node's contribution to an estimate. */
 export interface Part {
   readonly node: NodeId;
   readonly seen: number;
@@ -46,7 +46,7 @@ export const samplingNode: NodeFactory = (environment, variant) => {
   };
   const estimate = (parts: readonly Part[]): Json => {
     const known = parts.filter(({ sampled }) => sampled > 0);
-    // All were just restarted: of nothing there is no share.
+    // All nodes have just restarted, so there is no data.
     if (known.length === 0) return { outcome: 'incomplete' };
     const weight = ({ seen: events }: Part): number => (isWeighted ? events : 1);
     const total = known.reduce((sum, part) => sum + weight(part), 0);
@@ -88,7 +88,7 @@ export const samplingNode: NodeFactory = (environment, variant) => {
       );
     },
     inspect: () => ({ role: 'sampler', ...own() }),
-    /** A sample cannot change its rate: it is begun anew. */
+    /** A sample's rate cannot change, so a new sample is started. */
     control(body) {
       const now = control(body);
       sample = createSample(settings, random);

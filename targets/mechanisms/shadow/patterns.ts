@@ -1,4 +1,4 @@
-/** Shadow traffic as a target, and its pattern: a shadow that production notices, or whose differences are told wrongly. */
+/** The `shadow` target and its pattern: a shadow that affects production, or differences that are misreported. */
 import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { deadline } from '../../../checkers/traffic/deadline.ts';
@@ -16,8 +16,8 @@ import {
   slowProduction,
   switchedOff,
   twofold,
-  untoldErrors,
-} from './patterns/document.ts';
+  unreportedErrors,
+} from './patterns/claims.ts';
 import { reference, shadowNode } from './shadow.ts';
 
 const killedShadow = { ...often('kill', { role: 'shadow', target: 'all' }), first: within(3200, 4000) };
@@ -26,12 +26,12 @@ const scenario: Scenario = {
   ...usual,
   workload: 'register',
   leastSuccess: 0.1,
-  // The shadow is slow and dies; production is well.
+  // The shadow is slowed down and killed, while production stays healthy.
   faults: [often('dependency', { role: 'shadow', latencyMs: 600 }), killedShadow],
   checkers: [comparison(), deadline({ withinMs: 100, slackMs: 300 }), crashes()],
 };
 
-/** The slow shadow is slower still: on a busy machine production takes its time as well. */
+/** The shadow must be slower still, because production is slow too on a busy host. */
 const inDocker: Partial<Scenario> = {
   settings: { timeoutMs: 2000 },
   duration: seconds(7),
@@ -62,7 +62,7 @@ const divergence = definePattern({
   flaws: [
     defineFlaw({
       name: 'waits-for-the-shadow',
-      about: 'the client is answered when the shadow has answered too: a slow shadow makes production slow',
+      about: 'the mirror waits for the shadow before it replies, so a slow shadow slows down production',
       switches: { isAsynchronous: false },
       expect: ['late-answer'],
       scenario,
@@ -71,7 +71,7 @@ const divergence = definePattern({
     }),
     defineFlaw({
       name: 'shared-store',
-      about: 'what the shadow writes goes to the store of production, a moment after the write that it copies',
+      about: 'the shadow writes to the production store, shortly after the original write',
       switches: { isFenced: false },
       expect: ['nonlinearizable', 'stale-read'],
       scenario,
@@ -80,7 +80,7 @@ const divergence = definePattern({
     }),
     defineFlaw({
       name: 'compares-clocks',
-      about: 'answers are compared whole, with times and names of nodes: every one differs',
+      about: 'responses are compared including timestamps and node names, so all of them differ',
       switches: { isNormalised: false },
       expect: ['false-divergence'],
       scenario,
@@ -89,18 +89,18 @@ const divergence = definePattern({
     }),
     defineFlaw({
       name: 'drops-errors',
-      about: 'requests that fail in the shadow are not compared: the worst bugs of the new version stay hidden',
+      about: 'requests that fail in the shadow are not compared, which hides the worst bugs of the new version',
       switches: { comparesErrors: false },
       expect: ['missed-divergence'],
       scenario,
       inDocker,
-      signal: untoldErrors,
+      signal: unreportedErrors,
     }),
   ],
   controls: [
     {
       name: 'hanging-shadow',
-      about: 'the shadow answers nobody for seconds: it gets a few copies, and production goes on',
+      about: 'the shadow hangs for seconds; it gets a limited number of copies, and production is unaffected',
       scenario: {
         ...scenario,
         settings: { copies: 5 },
@@ -117,8 +117,7 @@ const divergence = definePattern({
     },
     {
       name: 'ill-production',
-      about:
-        'production loses its power, and requests come twice: it keeps what it acknowledged, and does nothing again',
+      about: 'production loses power and requests are duplicated; no acknowledged write may be lost or repeated',
       scenario: {
         ...scenario,
         faults: [

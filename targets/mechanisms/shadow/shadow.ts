@@ -1,7 +1,7 @@
 /**
- * Shadow traffic (M20, P20): what production is asked, a new version is asked too. Its answers are compared with production's and then
- * thrown away. Production must not notice: copies are sent beside the request, so many at a time and no more, and what the new version
- * writes goes to a store of its own.
+ * Shadow traffic (M20, P20). Each production request is also sent to a new version, whose response is compared and then
+ * discarded. Production must be unaffected: copies are sent asynchronously, their concurrency is limited, and the new
+ * version writes to its own store.
  */
 
 import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
@@ -14,22 +14,22 @@ import { field, numberField } from '../parts/fields.ts';
 import { type Journal, openJournal } from '../parts/journal.ts';
 import { differs, receiptOf } from './versions.ts';
 
-/** The last four are the preventions. */
+/** The last four settings are the safeguards. */
 export const reference = {
   timeoutMs: 500,
-  /** So many copies may be under way; more requests than that are not copied. */
+  /** Maximum copies in flight. Further requests are not mirrored. */
   copies: 50,
   serviceMs: 1,
-  /** Which share of all requests is copied: 0 is the kill switch. */
+  /** The share of requests to mirror. 0 is the kill switch. */
   copiedShare: 1,
 
-  /** The client has its answer before the shadow has said anything. */
+  /** Reply to the client without waiting for the shadow. */
   isAsynchronous: true,
   /** The shadow writes to its own store. */
   isFenced: true,
-  /** Times and names of nodes are left out of the comparison. */
+  /** Exclude timestamps and node names from the comparison. */
   isNormalised: true,
-  /** An error of the shadow is a difference. */
+  /** Report a shadow error as a difference. */
   comparesErrors: true,
 } as const satisfies VariantSettings;
 
@@ -45,7 +45,7 @@ export const shadowNode: NodeFactory = (environment, variant) => {
 const withRole = ({ nodes, roles, self }: Environment, role: string): NodeId =>
   nodes.find((node) => roles[node] === role) ?? self;
 
-/** Takes requests for production, and copies them. */
+/** Forwards requests to production and copies them to the shadow. */
 function createMirror(environment: Environment, settings: Settings): Node {
   const { metrics, random, clock } = environment;
   const [production, shadow] = [withRole(environment, 'production'), withRole(environment, 'shadow')];
@@ -56,7 +56,7 @@ function createMirror(environment: Environment, settings: Settings): Node {
     calls.ask(to, (id) => ({ type: 'request', id, request }), settings.timeoutMs * 1e6, done);
   };
   const compare = (request: Json, real: Json, copy: Json): void => {
-    // What a store holds may differ where copies were left out; what a version makes of a request may not.
+    // Stored values may differ if some requests were not mirrored, so only write receipts are compared.
     if (field(request, 'action') !== 'write') return;
     const failed = field(copy, 'error') !== null;
     const same = settings.isNormalised
@@ -80,26 +80,26 @@ function createMirror(environment: Environment, settings: Settings): Node {
       const { copies, copiedShare, isAsynchronous } = settings;
       const isCopied = underWay < copies && random.chance(copiedShare);
       const since = clock.monotonic();
-      const both = (): void => {
+      const compareIfComplete = (): void => {
         if (real !== undefined && copy !== undefined) compare(request, real, copy);
       };
       const answer = (): void => {
-        // Production alone answers in far less.
+        // Production alone responds much faster than this.
         if (clock.monotonic() - since > 0.4 * settings.timeoutMs * 1e6) metrics.add('shadow_late_answers_total');
         reply(real === undefined ? { outcome: 'timeout' } : { outcome: 'ok', answer: real });
       };
       if (isCopied) {
         underWay++;
-        ask(shadow, request, (said) => {
+        ask(shadow, request, (response) => {
           underWay--;
-          copy = said;
-          both();
+          copy = response;
+          compareIfComplete();
           if (!isAsynchronous) answer();
         });
       } else metrics.add('shadow_left_out_total');
-      ask(production, request, (said) => {
-        real = said;
-        both();
+      ask(production, request, (response) => {
+        real = response;
+        compareIfComplete();
         if (isAsynchronous || !isCopied) answer();
       });
     },
@@ -107,16 +107,16 @@ function createMirror(environment: Environment, settings: Settings): Node {
   };
 }
 
-/** A store of registers, in production or in the shadow: the same program, in two versions. */
+/** A register store. Production and the shadow run two versions of it. */
 function createStore(environment: Environment, { serviceMs, isFenced }: Settings): Node {
   const { self, roles, clock, network, timers, metrics } = environment;
   const role = roles[self] ?? 'production';
   const isNew = role === 'shadow';
   const values = new Map<string, Json>();
   let journal: Journal | undefined;
-  /** What was written already: the network may bring a request twice, and by then another may have come after it. */
+  /** Requests already written. A duplicate could otherwise overwrite a later write. */
   const written = new Set<string>();
-  /** Requests that came before the disk was read. */
+  /** Requests that arrived before recovery finished. */
   const early: (() => void)[] = [];
   let latencyMs = 0;
   let served = 0;
@@ -131,7 +131,7 @@ function createStore(environment: Environment, { serviceMs, isFenced }: Settings
     return { swapped: value === expected, receipt: receiptOf(input, isNew), by: self, at: clock.now() };
   };
 
-  /** What changes something counts when it is on the disk. */
+  /** Updates take effect only once they are durable. */
   const performDurably = (name: string, request: Json, done: (answer: Json) => void): void => {
     if (field(request, 'action') === 'read') {
       done(perform(request));

@@ -1,6 +1,6 @@
 /**
- * What the old and the new version make of a write: a receipt. The new one has a bug for some inputs, and throws for others; a
- * comparison has to find both, and nothing else.
+ * The receipt that each version returns for a write. The new version returns a wrong receipt for some inputs and fails
+ * for others. The comparison must report both, and nothing else.
  */
 import type { Json } from '../../../harness/core/model/types.ts';
 

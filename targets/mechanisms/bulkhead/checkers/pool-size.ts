@@ -1,4 +1,4 @@
-/** No service has more calls at a time than its pool has permits. */
+/** Checks that concurrent calls to a service never exceed its pool size. */
 import { type Checker, invalid, unknown, valid } from '../../../../harness/core/model/verdict.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { reference } from '../bulkhead.ts';
@@ -9,15 +9,15 @@ export const poolSize = (): Checker => ({
   name,
   check({ header, observations }) {
     const size = numberField(header.variant, 'poolSize', reference.poolSize);
-    const looks = observations
+    const observed = observations
       .filter(({ state }) => field(state, 'role') === 'caller')
       .map(({ at, node, state }) => ({ at, node, count: numberField(state, 'fullest', 0) }));
-    const most = looks.reduce((highest, { count }) => Math.max(highest, count), 0);
-    const text = `at most ${most} calls to one service at a time; ${size} are allowed`;
-    if (looks.length === 0) return unknown(name, 'not judged: nobody saw a caller');
-    const wrong = looks.find(({ count }) => count > size);
+    const most = observed.reduce((highest, { count }) => Math.max(highest, count), 0);
+    const text = `at most ${most} concurrent calls to one service (limit: ${size})`;
+    if (observed.length === 0) return unknown(name, 'no caller was observed');
+    const wrong = observed.find(({ count }) => count > size);
     if (wrong === undefined) return valid(name, text);
-    const because = `${wrong.node} had ${wrong.count} calls to one service under way, and ${size} are allowed.`;
+    const because = `${wrong.node} had ${wrong.count} concurrent calls to one service (limit: ${size}).`;
     return invalid(name, [{ name: 'over-capacity', because, operations: [], at: wrong.at }], `${text}. ${because}`);
   },
 });

@@ -1,16 +1,16 @@
-/** No stampede: however many clients want what has expired, few queries for it are at the store at a time. */
+/** Checks that the store gets few concurrent queries for a key, however many clients request it when it expires. */
 import { longestStall } from '../../../../checkers/lib/stalls.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../../../harness/core/model/types.ts';
 import { abstained, type Checker, invalid, unknown, valid } from '../../../../harness/core/model/verdict.ts';
-import { loadsOf } from '../traces.ts';
+import { loadsOf } from '../history.ts';
 
 export interface StampedeOptions {
-  /** Queries for one key at a time. */
+  /** Maximum concurrent queries per key. Default: 4. */
   readonly atMost?: number;
-  /** For all keys together; where absent any number will do. */
+  /** Maximum concurrent queries across all keys. Default: no limit. */
   readonly inAll?: number;
-  /** A cache may need time to fill. */
+  /** The warm-up period to ignore. Default: 0. */
   readonly fromMs?: number;
 }
 
@@ -20,20 +20,20 @@ export const stampede = (options: StampedeOptions = {}): Checker => ({
   name,
   check(history) {
     const { atMost = 4, inAll = Number.POSITIVE_INFINITY, fromMs = 0 } = options;
-    // The last reads ask for everything at once.
+    // Exclude the final reads, which request every key at once.
     const until = history.header.load?.duration ?? history.endedAt;
     const loads = loadsOf(history).filter(({ at }) => at >= milliseconds(fromMs) && at <= until);
-    const herds = loads.filter(({ at, same, all }) => (same > atMost || all > inAll) && !wereHeldBack(history, at));
+    const herds = loads.filter(({ at, same, all }) => (same > atMost || all > inAll) && !isBunchedByFault(history, at));
     const most = loads.reduce((highest, { same }) => Math.max(highest, same), 0);
-    const text = `${loads.length} queries at the store, at most ${most} for one key at a time; ${atMost} are allowed`;
+    const text = `${loads.length} store queries, at most ${most} concurrently for one key (limit: ${atMost})`;
     if (loads.length === 0) return unknown(name, text);
     if (herds.length === 0) return valid(name, text);
     const anomalies = herds.slice(0, 20).map(({ at, key, same, all }) => ({
       name: 'cache-stampede',
       because:
         same > atMost
-          ? `${same} queries for ${key} were at the store at the same time.`
-          : `${all} queries for different keys were at the store at the same time; ${inAll} are allowed.`,
+          ? `Cache stampede: ${same} concurrent store queries for ${key} (limit: ${atMost}).`
+          : `Cache stampede: ${all} concurrent store queries across all keys (limit: ${inAll}).`,
       operations: [],
       at,
     }));
@@ -41,20 +41,20 @@ export const stampede = (options: StampedeOptions = {}): Checker => ({
   },
 });
 
-/** Behind these, the queries of one lease after the other arrive together, or each twice: no cache can help that. */
-const holdingBack = ['pause', 'clog', 'swizzle', 'duplicate'];
+/** These faults deliver the queries of successive leases together, or duplicate them. No cache can prevent that. */
+const bunchingFaults = ['pause', 'clog', 'swizzle', 'duplicate'];
 
-const wereHeldBack = ({ faults, endedAt }: History, at: Nanos): boolean =>
+const isBunchedByFault = ({ faults, endedAt }: History, at: Nanos): boolean =>
   faults.some(
     ({ nemesis, skipped, from, until = endedAt }) =>
-      holdingBack.includes(nemesis) && skipped === undefined && at >= from && at <= until + milliseconds(300),
+      bunchingFaults.includes(nemesis) && skipped === undefined && at >= from && at <= until + milliseconds(300),
   );
 
-/** A node that stands still makes a query slower than the 0.1 s for which `get_with_lock` waits. */
-export const whereQueriesAreQuick = (checker: Checker): Checker => ({
+/** Skips the check after a stall, which can make a query slower than the 0.1 s that `get_with_lock` waits. */
+export const ifQueriesAreFast = (checker: Checker): Checker => ({
   name: checker.name,
   check: (history) =>
     longestStall(history) > milliseconds(60)
-      ? abstained(checker.name, 'not judged: a node stood still, so not all queries were quick')
+      ? abstained(checker.name, 'a node stalled, so some queries were slow')
       : checker.check(history),
 });

@@ -1,15 +1,17 @@
-/** Once all pages are written, a reader gets a page's own text from whichever tier: for histories of the workload `pages`. */
+/** Checks that readers get the text that was written to a page, from any tier. Requires the `pages` workload. */
 
 import { breaches } from '../../../../checkers/lib/breaches.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { field } from '../../parts/fields.ts';
-import { readersOf } from '../traces.ts';
+import { readersOf } from '../history.ts';
 
-/** @param fromMs until then a tier may keep that a page was not there yet */
+/** @param fromMs before this time, a tier may still cache the absence of a page */
 export const texts = (fromMs: number): Checker =>
   breaches({
-    ...{ name: 'texts', anomaly: 'wrong-value', what: 'answers to readers' },
+    name: 'texts',
+    anomaly: 'wrong-value',
+    what: 'answers to readers',
     cases(history) {
       const writes = history.operations.filter(
         ({ action, completion }) => action === 'write' && completion.type === 'ok',
@@ -23,7 +25,9 @@ export const texts = (fromMs: number): Checker =>
             at: calledAt,
             operations: [index],
             breach:
-              read === text ? undefined : `${key} was read as ${JSON.stringify(read)}, and is ${JSON.stringify(text)}.`,
+              read === text
+                ? undefined
+                : `${key} was read as ${JSON.stringify(read)}, but its value is ${JSON.stringify(text)}.`,
           },
         ];
       });

@@ -1,16 +1,22 @@
-/** To warm a cache takes one query, and what it held is then not loaded again for a whole lifetime: for runs in which nothing is written by then. */
+/**
+ * Checks that warming takes one query, and that warmed keys are not reloaded before their TTL. Only for runs with no
+ * writes after the warming.
+ */
 
 import { breaches } from '../../../../checkers/lib/breaches.ts';
+import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { field } from '../../parts/fields.ts';
 import { notesOf } from '../../parts/notes.ts';
+import { loadsOf } from '../history.ts';
 import { settingsOf } from '../settings.ts';
-import { loadsOf } from '../traces.ts';
 
 export const warmth = (): Checker =>
   breaches({
-    ...{ name: 'warmth', anomaly: 'cold-cache', what: 'warmings and queries after them' },
+    name: 'warmth',
+    anomaly: 'cold-cache',
+    what: 'cache warmings and later queries',
     cases(history) {
       const warming = history.faults.find(({ options }) => field(options.command ?? null, 'warm') === true);
       if (warming === undefined) return [];
@@ -25,7 +31,7 @@ export const warmth = (): Checker =>
         .filter(({ at, key }) => warm.has(key) && at > from && at < from + milliseconds(ttlMs * (1 - jitter)))
         .map(({ at, key }) => ({
           at,
-          breach: `${key} was loaded ${Math.round((at - from) / 1e6)} ms after it had been warmed.`,
+          breach: `${key} was loaded ${formatDuration(at - from)} after it was warmed.`,
         }));
       return [
         {
@@ -33,7 +39,7 @@ export const warmth = (): Checker =>
           breach:
             length === nodes.length
               ? undefined
-              : `Warming at ${nodes.join(' ')} took ${length} queries, and is to take one each.`,
+              : `Warming at ${nodes.join(' ')} took ${length} queries (expected: one per node).`,
         },
         ...loads,
       ];

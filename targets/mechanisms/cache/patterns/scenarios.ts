@@ -1,4 +1,4 @@
-/** The loads, faults and checks of the cache's patterns, and what differs on containers. */
+/** Workloads, faults and checkers for the cache patterns, with their overrides for containers. */
 
 import { unlessTooBusy } from '../../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../../checkers/availability/crashes.ts';
@@ -15,12 +15,12 @@ import { texts } from '../checkers/texts.ts';
 import { warmth } from '../checkers/warmth.ts';
 import { reference } from '../settings.ts';
 
-/** Whatever is lost on the way: a value lives so long, and may be under way before and after. */
+/** The staleness bound if an invalidation is lost: the TTL, plus the time in flight before and after caching. */
 export const staleWithinMs = reference.ttlMs + 1200;
 
 export const always = [bounds(), onlyAsPlanned(unlessTooBusy(queries(), 50)), crashes()];
 
-/** Reads, mostly, of few keys. */
+/** A read-heavy load on a few keys. */
 export const reads: Scenario = {
   ...usual,
   workload: 'register',
@@ -40,19 +40,19 @@ const warmUp = {
   lasts: within(100, 200),
 };
 
-/** A hundred keys that are loaded anew together, before they expire. */
+/** 100 keys that are reloaded together before they expire. */
 export const warmed: Scenario = {
   ...reads,
   workloadOptions: { ...reads.workloadOptions, readShare: 1, keys: 100 },
   rate: 400,
   duration: seconds(7),
-  // Time enough to fill a cold cache.
+  // Long enough to fill a cold cache.
   settings: { ttlMs: 3000, jitter: 0.5, loadMs: 80, timeoutMs: 1500, leaseMs: 1500 },
   faults: [warmUp],
   checkers: [onlyAsPlanned(stampede({ atMost: 1, inAll: 28, fromMs: 2000 })), ...always],
 };
 
-/** A few pages that would all expire within the run, were they not warmed before. */
+/** A few pages that would all expire during the run unless they are warmed. */
 export const keptWarm: Scenario = {
   ...reads,
   workload: 'pages',
@@ -65,18 +65,18 @@ export const keptWarm: Scenario = {
   checkers: [...[warmth(), texts(1500)].map((checker) => onlyAsPlanned(unlessTooBusy(checker))), ...always],
 };
 
-/** Pages that many read fit into the cache, and the archive does not. */
+/** The popular pages fit in the cache, but the crawled archive does not. */
 export const crawled: Scenario = {
   ...reads,
   workload: 'pages',
-  // A storm may take all the first writes, and a run in which none succeeds proves nothing.
+  // Severe faults may fail all initial writes, and a run without a successful write is inconclusive.
   workloadOptions: { pages: 60, crawlerShare: 0.7, rewriteShare: 0.005 },
   duration: seconds(6),
   settings: { capacity: 30, loadMs: 10, ttlMs: 60_000 },
   checkers: [onlyAsPlanned(unlessTooBusy(hitRate(), 400)), ...always],
 };
 
-/** On containers a moment without a processor must not look like a cache that is down. */
+/** In containers, a brief CPU shortage must not look like a cache outage. */
 export const patient = { lookupWorkers: 20, timeoutMs: 1000, leaseMs: 1500 };
 
 export const slowStoreInDocker: Partial<Scenario> = {
@@ -85,7 +85,7 @@ export const slowStoreInDocker: Partial<Scenario> = {
   faults: [{ ...slowStore, first: within(500, 1000), lasts: seconds(3) }],
 };
 
-/** Half the load, before a store that is slower still. */
+/** Half the load, with an even slower store. */
 export const warmedInDocker: Partial<Scenario> = {
   rate: 200,
   duration: seconds(16),
@@ -103,7 +103,7 @@ export const overtakenInDocker: Partial<Scenario> = {
   checkers: [...reads.checkers, onlyAsPlanned(unlessTooBusy(staleness({ withinMs: 1800 }), 500))],
 };
 
-/** TCP repeats what is lost: only a cut loses a message for good. */
+/** TCP retransmits lost packets, so only a total outage loses a message. */
 export const cutOffInDocker: Partial<Scenario> = {
   rate: 100,
   duration: seconds(10),

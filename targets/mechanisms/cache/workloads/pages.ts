@@ -1,11 +1,14 @@
 /**
- * Pages are written once. Then readers ask for them again and again, and a crawler reads an archive that nobody asks for twice.
+ * Writes each page once. Readers then request the pages repeatedly, while a crawler reads each archive page once.
  *
- * Actions: `write` (input: the text), and `get` with `reader` or `crawler` as input; output: `{ value, tier }`, where the tier is `browser`,
- * `edge`, `cache` or `store`.
+ * Actions: `write` (input: the text) and `get` (input: `reader` or `crawler`; output: `{ value, tier }`, with the tier
+ * `browser`, `edge`, `cache` or `store`).
  *
- * Options: `pages` (60), `crawlerShare` of all requests (0), `rewriteShare` of those that write a page again (0),
- * and `distribution` of the readers' (`workloads/lib/keys.ts`).
+ * Options:
+ * - `pages`: the number of popular pages. Default: 60.
+ * - `crawlerShare`: the share of requests made by the crawler. Default: 0.
+ * - `rewriteShare`: the share of requests that rewrite a page. Default: 0.
+ * - `distribution`: how readers choose pages (see `workloads/lib/keys.ts`).
  */
 
 import type { Generator } from '../../../../harness/core/generators/generator.ts';
@@ -17,7 +20,7 @@ import { numberOption } from '../../../../workloads/lib/options.ts';
 
 export const pages = defineWorkload({
   name: 'pages',
-  about: 'pages that many ask for, and a crawler that reads all others once',
+  about: 'repeated reads of popular pages, and a crawler that reads other pages once',
   generator: (plan) => openLoop(plan.rate, concat(written(plan), readPages(plan, 0))),
   checkers: () => [],
 });
@@ -28,7 +31,7 @@ const writeOf = (page: number) => ({ action: 'write', key: nameOf(page), input: 
 
 const written = (plan: WorkloadPlan): Generator =>
   concat(
-    // Not before all nodes are up.
+    // Wait until all nodes are up.
     sleep(milliseconds(50)),
     ...Array.from({ length: countOf(plan) }, (_, page) => once(writeOf(page))),
   );

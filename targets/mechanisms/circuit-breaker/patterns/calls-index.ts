@@ -1,8 +1,7 @@
 /**
- * What the checks and signals of the circuit breaker read from a history: which calls there were and what became of them,
- * which circuits there were and what states they went through.
+ * Extracts calls and circuit transitions from a history, for the circuit breaker's checkers and signals.
  *
- * Outcomes are the clients' own, not the breaker's counters, so that a breaker that miscounts is found out.
+ * Outcomes come from the clients rather than from the breaker's counters, so that a breaker that miscounts is detected.
  */
 import type { History, Json, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { timeoutError } from '../../parts/clients.ts';
@@ -15,31 +14,31 @@ export interface Call {
   readonly instance: NodeId;
   readonly calledAt: Nanos;
   readonly returnedAt: Nanos;
-  /** `bad`: the caller's own mistake. */
+  /** `bad` is the caller's own error. */
   readonly outcome: 'ok' | 'error' | 'timeout' | 'bad' | 'rejected';
-  /** Let through in this state; for a rejected one the state that rejected it. Not known of a timeout. */
+  /** The state that admitted or rejected the call. Unknown for a timeout. */
   readonly state?: string;
-  /** -1 where it was not let through. */
+  /** -1 if the call was not admitted. */
   readonly period?: number;
-  /** As the caller measured it, but never longer than the client waited: a caller that measures wrongly is found out. */
+  /** As measured by the caller, but capped at the client's latency so that a wrong measurement is detected. */
   readonly tookMs: number;
 }
 
-/** Five checks and a signal read the same history: each reading is made once. */
-function once<T>(read: (history: History) => T): (history: History) => T {
+/** Several checkers and signals read the same history, so each extraction is cached. */
+function memoized<T>(read: (history: History) => T): (history: History) => T {
   const known = new WeakMap<History, { readonly value: T }>();
   return (history) => {
-    let reading = known.get(history);
-    if (reading === undefined) {
-      reading = { value: read(history) };
-      known.set(history, reading);
+    let cached = known.get(history);
+    if (cached === undefined) {
+      cached = { value: read(history) };
+      known.set(history, cached);
     }
-    return reading.value;
+    return cached.value;
   };
 }
 
 /** All calls whose outcome is known, by time of return. */
-export const callsOf = once((history): readonly Call[] => {
+export const callsOf = memoized((history): readonly Call[] => {
   const calls: Call[] = [];
   for (const operation of history.operations) {
     const call = operation.action === 'call' ? callOf(operation) : undefined;
@@ -48,13 +47,13 @@ export const callsOf = once((history): readonly Call[] => {
   return calls.sort((a, b) => a.returnedAt - b.returnedAt);
 });
 
-/** The same, of one caller and one instance. */
+/** The calls from one caller to one instance. */
 export function callsBetween(history: History, caller: NodeId, instance: NodeId): readonly Call[] {
   return byLink(history).get(`${caller} ${instance}`) ?? [];
 }
 
-/** Calls whose outcome nobody told the client, though the breaker may have seen it. */
-export const lostCalls = once((history): readonly Pick<Call, 'caller' | 'instance' | 'calledAt' | 'returnedAt'>[] =>
+/** Calls whose outcome never reached the client, although the breaker may have seen it. */
+export const lostCalls = memoized((history): readonly Pick<Call, 'caller' | 'instance' | 'calledAt' | 'returnedAt'>[] =>
   history.operations
     .filter(
       ({ action, completion }) => action === 'call' && completion.type === 'info' && completion.error !== timeoutError,
@@ -64,7 +63,7 @@ export const lostCalls = once((history): readonly Pick<Call, 'caller' | 'instanc
     }),
 );
 
-const byLink = once((history) => {
+const byLink = memoized((history) => {
   const links = new Map<string, Call[]>();
   for (const call of callsOf(history)) {
     const link = `${call.caller} ${call.instance}`;
@@ -88,7 +87,7 @@ function callOf({ index, node, input, calledAt, returnedAt, completion }: Operat
   if (outcome === undefined) return undefined;
   const state = String(field(output, 'state'));
   const period = numberField(output, 'period', -1);
-  // Their clocks may differ in rate by a little.
+  // Allows for drift between the two clocks.
   const tookMs = Math.min(numberField(output, 'tookMs', clientMs), clientMs * 1.001);
   return { index, caller: node, instance, calledAt, returnedAt, outcome, state, period, tookMs };
 }
@@ -96,73 +95,74 @@ function callOf({ index, node, input, calledAt, returnedAt, completion }: Operat
 const outcomeOf = (value: Json): Call['outcome'] | undefined =>
   value === 'ok' || value === 'error' || value === 'bad' || value === 'rejected' ? value : undefined;
 
-/** It says something about the dependency. */
-export const counts = ({ outcome }: Call): boolean => outcome !== 'rejected' && outcome !== 'bad';
+/** Whether the call says anything about the dependency's health. */
+export const isCounted = ({ outcome }: Call): boolean => outcome !== 'rejected' && outcome !== 'bad';
 
-export const isTrouble = (call: Call, settings: Settings): boolean =>
+export const isFailedOrSlow = (call: Call, settings: Settings): boolean =>
   call.outcome === 'error' || call.outcome === 'timeout' || call.tookMs >= settings.slowCallMs;
 
-/** What the checks hold the breaker to: the reference's promises, with the scenario's settings, never the flaw's. */
-export const promisesOf = (history: History): Settings => settingsOf(history.header.facts ?? history.header.variant);
+/** The settings to check against: the reference with the scenario's overrides, but without the flaw's switches. */
+export const expectedSettings = (history: History): Settings =>
+  settingsOf(history.header.facts ?? history.header.variant);
 
-export interface Move {
+export interface Transition {
   readonly at: Nanos;
   readonly caller: NodeId;
-  /** The instance, or `*` where one circuit serves all. */
+  /** The instance, or `*` for a shared circuit. */
   readonly circuit: string;
   readonly from: string;
   readonly to: string;
 }
 
-export const movesOf = once((history): readonly Move[] => {
-  const moves: Move[] = [];
+export const transitionsOf = memoized((history): readonly Transition[] => {
+  const transitions: Transition[] = [];
   for (const { at, node, kind, name, data = null } of history.events) {
     if (kind !== 'note' || name !== 'breaker') continue;
     const [circuit, from, to] = [field(data, 'instance'), field(data, 'from'), field(data, 'to')].map(String);
-    moves.push({ at, caller: node, circuit: circuit as string, from: from as string, to: to as string });
+    transitions.push({ at, caller: node, circuit: circuit as string, from: from as string, to: to as string });
   }
-  return moves;
+  return transitions;
 });
 
-/** A time in which one caller did not let every call through to one instance. */
-export interface Stretch {
+/** An interval in which a caller's circuit for one instance was not closed. */
+export interface OpenInterval {
   readonly caller: NodeId;
   readonly instance: NodeId;
   readonly from: Nanos;
   readonly until: Nanos;
-  /** It closed; otherwise the run ended, or the caller's process did. */
+  /** False if the run or the caller's process ended first. */
   readonly closed: boolean;
 }
 
-/** From each opening to the next closing, instance by instance. */
-export function stretchesOf(history: History, instances: readonly NodeId[]): readonly Stretch[] {
+/** The intervals from each opening to the next closing, per instance. */
+export function openIntervalsOf(history: History, instances: readonly NodeId[]): readonly OpenInterval[] {
   const open = new Map<string, { caller: NodeId; circuit: string; from: Nanos }>();
-  const stretches: Stretch[] = [];
+  const intervals: OpenInterval[] = [];
   const end = (id: string, until: Nanos, closed: boolean): void => {
-    const stretch = open.get(id);
-    if (stretch === undefined) return;
+    const interval = open.get(id);
+    if (interval === undefined) return;
     open.delete(id);
-    const { caller, circuit, from } = stretch;
+    const { caller, circuit, from } = interval;
     for (const instance of circuit === '*' ? instances : [circuit])
-      stretches.push({ caller, instance, from, until, closed });
+      intervals.push({ caller, instance, from, until, closed });
   };
-  const happenings = [
-    ...movesOf(history).map((move) => ({ at: move.at, move, dead: undefined })),
+  const timeline = [
+    ...transitionsOf(history).map((transition) => ({ at: transition.at, move: transition, dead: undefined })),
     ...history.events
       .filter(({ kind }) => kind === 'killed' || kind === 'crashed' || kind === 'power-cut' || kind === 'stopped')
       .map(({ at, node }) => ({ at, move: undefined, dead: node })),
   ].sort((a, b) => a.at - b.at);
-  for (const { at, move, dead } of happenings) {
+  for (const { at, move: transition, dead } of timeline) {
     if (dead !== undefined) {
       for (const [id, { caller }] of open) if (caller === dead) end(id, at, false);
-    } else if (move !== undefined) {
-      const id = `${move.caller} ${move.circuit}`;
-      if (move.to === 'Closed') end(id, at, true);
-      else if (!open.has(id)) open.set(id, { caller: move.caller, circuit: move.circuit, from: at });
+    } else if (transition !== undefined) {
+      const id = `${transition.caller} ${transition.circuit}`;
+      if (transition.to === 'Closed') end(id, at, true);
+      else if (!open.has(id)) open.set(id, { caller: transition.caller, circuit: transition.circuit, from: at });
     }
   }
   for (const id of [...open.keys()]) end(id, history.endedAt, false);
-  return stretches;
+  return intervals;
 }
 
 export const instancesOf = (calls: readonly Call[]): readonly NodeId[] =>

@@ -1,9 +1,12 @@
 /**
- * What must hold of a circuit breaker, from the clients' own outcomes: it opens only on a dependency that is really ill
- * (`falsePositive`), protects from one that is (`protection`), lets few through on trial (`trials`), closes again once the
- * dependency is well (`recovery`), and refuses at once while it is open (`fastFail`).
+ * Checks a circuit breaker against the outcomes that clients saw. It must open only for an unhealthy dependency
+ * (`falsePositive`), shield one that is unhealthy (`protection`), limit trial calls (`trials`), close after the
+ * dependency recovers (`recovery`), and reject immediately while open (`fastFail`).
  */
+
 import { rates, type Sample } from '../../../../checkers/traffic/rates.ts';
+import { formatDuration } from '../../../../harness/core/measure/format.ts';
+import { percentile } from '../../../../harness/core/measure/latency.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos, NodeId } from '../../../../harness/core/model/types.ts';
 import type { Anomaly, Checker } from '../../../../harness/core/model/verdict.ts';
@@ -13,28 +16,29 @@ import {
   type Call,
   callsBetween,
   callsOf,
-  counts,
+  expectedSettings,
   instancesOf,
-  isTrouble,
+  isCounted,
+  isFailedOrSlow,
   lostCalls,
-  movesOf,
-  promisesOf,
-  type Stretch,
-  stretchesOf,
+  type OpenInterval,
+  openIntervalsOf,
+  transitionsOf,
 } from './calls-index.ts';
 
-/** Answers take so long to reach the client, or a timer so long to fire, that the checks allow for it. */
+/** Allows for response latency and late timers. */
 const slack: Nanos = milliseconds(200);
 
 /**
- * "Closed → Open: Failures > threshold": at every opening, the calls of one rolling window must not refute that the true
- * rate of failed or slow calls was at the threshold. The caller's own errors are no failures, and every instance counts by itself.
+ * "Closed → Open: Failures > threshold". At every opening, the calls in the rolling window must be statistically
+ * consistent with a rate of failed or slow calls at the threshold. Caller errors do not count, and each instance is
+ * checked separately.
  */
 export const falsePositive: Checker = rates({
   name: 'false-positive',
   anomaly: 'false-positive',
   events: 'failed or slow calls',
-  because: 'and yet the circuit opened',
+  because: 'but the circuit opened',
   claim: { atLeast: Math.min(reference.failureRateThreshold, reference.slowRateThreshold) },
   pooled: true,
   optional: true,
@@ -42,22 +46,28 @@ export const falsePositive: Checker = rates({
 });
 
 function openingSamples(history: History): readonly Sample[] {
-  const settings = promisesOf(history);
+  const settings = expectedSettings(history);
   const calls = callsOf(history);
-  const moves = movesOf(history);
+  const transitions = transitionsOf(history);
   const samples: Sample[] = [];
   let disturbed = 0;
-  for (const opening of moves) {
+  for (const opening of transitions) {
     if (opening.from !== 'Closed' || opening.to !== 'Open') continue;
     const { at, caller, circuit } = opening;
-    // What was counted before the circuit last closed is forgotten, and so is what the caller's process before this one counted.
-    const closed = moves.findLast(
-      (move) => move.caller === caller && move.circuit === circuit && move.to === 'Closed' && move.at < at,
+    // The window is cleared when the circuit closes and when the caller restarts.
+    const closed = transitions.findLast(
+      (transition) =>
+        transition.caller === caller &&
+        transition.circuit === circuit &&
+        transition.to === 'Closed' &&
+        transition.at < at,
     );
-    const born = history.events.findLast((event) => event.node === caller && event.kind === 'started' && event.at < at);
-    const since = Math.max(at - milliseconds(settings.windowMs), closed?.at ?? 0, born?.at ?? 0);
+    const startedAt = history.events.findLast(
+      (event) => event.node === caller && event.kind === 'started' && event.at < at,
+    );
+    const since = Math.max(at - milliseconds(settings.windowMs), closed?.at ?? 0, startedAt?.at ?? 0);
     for (const instance of circuit === '*' ? instancesOf(calls) : [circuit]) {
-      // Of calls whose outcome was lost to the client only the breaker knows what came of them.
+      // Only the breaker knows the outcome of calls that the client lost.
       const isLost = lostCalls(history).some(
         (lost) =>
           lost.caller === caller && lost.instance === instance && lost.calledAt <= at && lost.returnedAt > since,
@@ -68,43 +78,50 @@ function openingSamples(history: History): readonly Sample[] {
       }
       const window = callsBetween(history, caller, instance).filter(
         (call) =>
-          counts(call) &&
-          call.returnedAt > since && // What was under way when it opened is as fair a sample as what had come back.
+          isCounted(call) &&
+          call.returnedAt > since && // Calls in flight at the opening are a fair sample too.
           call.returnedAt <= at + milliseconds(settings.callTimeoutMs) + slack &&
           call.calledAt <= at,
       );
-      const trouble = window.filter((call) => isTrouble(call, settings));
+      const failures = window.filter((call) => isFailedOrSlow(call, settings));
       samples.push({
-        what: `${caller} opened the circuit of ${instance} at ${Math.round(at / 1e6)} ms`,
-        events: trouble.length,
+        what: `${caller} opened the circuit of ${instance} at ${formatDuration(at)}`,
+        events: failures.length,
         trials: window.length,
         at,
-        operations: (trouble.length > 0 ? trouble : window).slice(-5).map(({ index }) => index),
+        operations: (failures.length > 0 ? failures : window).slice(-5).map(({ index }) => index),
       });
     }
   }
   if (samples.length > 0 || disturbed === 0) return samples;
-  return [{ what: `Not one of ${disturbed} openings without lost calls`, events: 0, trials: 0 }];
+  return [{ what: `All ${disturbed} openings overlapped lost calls`, events: 0, trials: 0 }];
 }
 
-/** "Provides: CascadeProtection": once a window of an ill dependency has passed, most calls must not reach it any more. */
+/**
+ * "Provides: CascadeProtection". Once a dependency has been degraded for a full window, most calls must not reach it.
+ */
 export const protection: Checker = rates({
   name: 'protection',
   anomaly: 'unprotected',
-  events: 'calls that reached the ill dependency',
-  because: 'and no circuit held them back',
+  events: 'calls that reached the degraded dependency',
+  because: 'and no circuit blocked them',
   claim: { atMost: 0.5 },
   optional: true,
   samples(history) {
-    const settings = promisesOf(history);
+    const settings = expectedSettings(history);
     const calls = callsOf(history);
     const samples: Sample[] = [];
     for (const { nemesis, nodes, from, until = history.endedAt, options, skipped } of history.faults) {
-      const ill =
+      const isDegraded =
         Number(options.failureRate ?? 0) >= settings.failureRateThreshold + 0.2 ||
         Number(options.latencyMs ?? 0) >= settings.slowCallMs;
       const begin = from + milliseconds(settings.windowMs) + slack;
-      if (nemesis !== 'dependency' || skipped !== undefined || !ill || until - begin < milliseconds(settings.resetMs))
+      if (
+        nemesis !== 'dependency' ||
+        skipped !== undefined ||
+        !isDegraded ||
+        until - begin < milliseconds(settings.resetMs)
+      )
         continue;
       for (const instance of nodes) {
         const during = calls.filter(
@@ -113,7 +130,7 @@ export const protection: Checker = rates({
         );
         if (during.length < settings.minimumVolume) continue;
         const reached = during.filter((call) => call.outcome !== 'rejected');
-        const what = `${instance} while it failed, from ${Math.round(begin / 1e6)} ms on`;
+        const what = `${instance} while it was failing, from ${formatDuration(begin)}`;
         const operations = reached.slice(0, 5).map(({ index }) => index);
         samples.push({ what, events: reached.length, trials: during.length, at: begin, operations });
       }
@@ -123,15 +140,14 @@ export const protection: Checker = rates({
 });
 
 /**
- * "Response Time: Immediate when open": a refusal waits for nothing, so it must be quicker than what it saves. Each is
- * compared with the call to the same caller that was made nearest in time and answered, not with a number of milliseconds:
- * a busy machine delays both.
+ * "Response Time: Immediate when open". A rejection must be faster than a successful call. Each rejection is compared
+ * with the same caller's nearest successful call rather than with a fixed limit, because a busy host delays both.
  */
 export const fastFail: Checker = rates({
   name: 'fast-fail',
   anomaly: 'slow-rejection',
-  events: 'rejections that took longer than the answered call next to them',
-  because: 'though nothing had to be waited for',
+  events: 'rejections slower than the nearest successful call',
+  because: 'although a rejection has nothing to wait for',
   claim: { atMost: 0.5 },
   optional: true,
   samples(history) {
@@ -145,8 +161,8 @@ export const fastFail: Checker = rates({
       const answered = inOrder.filter(({ outcome }) => outcome === 'ok');
       let next = 0;
       for (const call of inOrder) {
-        // A caller that stood still cannot refuse at once either; that is not its breaker's fault.
-        if (call.outcome !== 'rejected' || wasHit(history, call)) continue;
+        // A paused caller cannot reject immediately, regardless of its breaker.
+        if (call.outcome !== 'rejected' || isUnderFault(history, call)) continue;
         while (next < answered.length - 1 && isNearer(answered[next + 1], answered[next], call.calledAt)) next++;
         const neighbour = answered[next];
         if (neighbour === undefined) continue;
@@ -156,15 +172,15 @@ export const fastFail: Checker = rates({
       }
     }
     if (refusals.length === 0) return [];
-    const what = `Rejections (half of them within ${milli(median(refusals))}, of the answers beside them within ${milli(median(answers))})`;
+    const what = `Rejections (median ${formatDuration(percentile(refusals, 0.5) ?? 0)}, against ${formatDuration(percentile(answers, 0.5) ?? 0)} for the nearest successful calls)`;
     return [
       { what, events: late.length, trials: refusals.length, operations: late.slice(0, 5).map(({ index }) => index) },
     ];
   },
 });
 
-const isNearer = (one: Call | undefined, other: Call | undefined, at: Nanos): boolean =>
-  Math.abs((one?.calledAt ?? Number.POSITIVE_INFINITY) - at) <= Math.abs((other?.calledAt ?? 0) - at);
+const isNearer = (a: Call | undefined, b: Call | undefined, at: Nanos): boolean =>
+  Math.abs((a?.calledAt ?? Number.POSITIVE_INFINITY) - at) <= Math.abs((b?.calledAt ?? 0) - at);
 
 function push<K, V>(groups: Map<K, V[]>, key: K, value: V): void {
   const group = groups.get(key);
@@ -174,114 +190,107 @@ function push<K, V>(groups: Map<K, V[]>, key: K, value: V): void {
 
 const durationOf = ({ calledAt, returnedAt }: Call): Nanos => returnedAt - calledAt;
 
-const median = (values: readonly number[]): number => {
-  const sorted = [...values].sort((a, b) => a - b);
-  return sorted[Math.floor((sorted.length - 1) / 2)] as number;
-};
-
-const milli = (time: Nanos): string => `${(time / 1e6).toFixed(1)} ms`;
-
-const wasHit = (history: History, { caller, calledAt, returnedAt }: Call): boolean =>
+const isUnderFault = (history: History, { caller, calledAt, returnedAt }: Call): boolean =>
   history.faults.some(
     ({ nodes, from, until = history.endedAt }) => nodes.includes(caller) && from <= returnedAt && until >= calledAt,
   );
 
-/** In HalfOpen only so many calls may be let through, until they have decided. */
+/** Each HalfOpen period may admit at most `trialCalls` calls. */
 export const trials: Checker = {
   name: 'trials',
   check(history) {
-    const { trialCalls } = promisesOf(history);
+    const { trialCalls } = expectedSettings(history);
     const starts = history.events.filter(({ kind }) => kind === 'started');
-    const shared = movesOf(history).some(({ circuit }) => circuit === '*');
+    const shared = transitionsOf(history).some(({ circuit }) => circuit === '*');
     const periods = new Map<string, Call[]>();
     for (const call of callsOf(history)) {
-      if (call.state !== 'HalfOpen' || !counts(call)) continue;
+      if (call.state !== 'HalfOpen' || !isCounted(call)) continue;
       const life = starts.filter(({ node, at }) => node === call.caller && at <= call.calledAt).length;
       const id = `${call.caller} ${life} ${call.period}`;
-      // One circuit for all instances has one period for all; of several circuits each instance has its own.
+      // A shared circuit has one period for all instances. Otherwise each instance has its own.
       const key = shared ? id : `${id} ${call.instance}`;
       push(periods, key, call);
     }
     const anomalies: Anomaly[] = [];
-    let most = 0;
+    let largest = 0;
     for (const herd of periods.values()) {
-      most = Math.max(most, herd.length);
+      largest = Math.max(largest, herd.length);
       if (herd.length <= trialCalls) continue;
       const first = herd[0] as Call;
       const at = Math.min(...herd.map(({ calledAt }) => calledAt));
       anomalies.push({
         name: 'half-open-herd',
-        because: `${first.caller} let ${herd.length} calls through to ${first.instance} in one HalfOpen period from ${Math.round(at / 1e6)} ms on; ${trialCalls} are allowed.`,
+        because: `Half-open herd: ${first.caller} admitted ${herd.length} calls to ${first.instance} in the HalfOpen period starting at ${formatDuration(at)} (limit: ${trialCalls}).`,
         operations: herd.slice(0, 10).map(({ index }) => index),
         at,
       });
     }
-    if (periods.size === 0) return abstained('trials', 'not judged: no call was made in HalfOpen');
-    const text = `${periods.size} HalfOpen periods, at most ${most} calls let through in one; ${trialCalls} are allowed`;
-    const details = { periods: periods.size, most, allowed: trialCalls };
+    if (periods.size === 0) return abstained('trials', 'no call was made in HalfOpen');
+    const text = `${periods.size} HalfOpen periods with at most ${largest} admitted calls each (limit: ${trialCalls})`;
+    const details = { periods: periods.size, most: largest, allowed: trialCalls };
     return anomalies.length > 0
       ? invalid('trials', anomalies, `${text}. ${anomalies[0]?.because}`, details)
       : valid('trials', text, details);
   },
 };
 
-/** So many calls must be turned away after the circuit should have closed, before it is called stuck. */
-const patience = 15;
+/** A circuit counts as stuck after this many rejections past the time at which it should have closed. */
+const minRejections = 15;
 
 /**
- * "Open → HalfOpen: After timeout", "HalfOpen → Closed: Success": when the dependency is well again, the circuit closes one
- * reset time and one trial after the last thing that went wrong, as soon as calls come to try it with.
+ * "Open → HalfOpen: After timeout" and "HalfOpen → Closed: Success". Once the dependency recovers, the circuit must
+ * close within one reset timeout and one trial of the last failure, provided that there are calls to try.
  */
 export const recovery: Checker = {
   name: 'recovery',
   check(history) {
-    const settings = promisesOf(history);
+    const settings = expectedSettings(history);
     const calls = callsOf(history);
-    const stretches = stretchesOf(history, instancesOf(calls));
+    const intervals = openIntervalsOf(history, instancesOf(calls));
     const anomalies: Anomaly[] = [];
     const times: number[] = [];
-    for (const stretch of stretches) {
-      const { excused, turnedAway } = judgeStretch(history, settings, stretch);
-      if (stretch.closed) times.push((stretch.until - stretch.from) / 1e6);
-      if (turnedAway.length < patience) continue;
-      const { caller, instance, until, closed } = stretch;
+    for (const interval of intervals) {
+      const { lastFailureAt, rejected } = analyzeInterval(history, settings, interval);
+      if (interval.closed) times.push((interval.until - interval.from) / 1e6);
+      if (rejected.length < minRejections) continue;
+      const { caller, instance, until, closed } = interval;
       anomalies.push({
         name: 'stuck-open',
-        because: `${caller} kept the circuit of ${instance} open for ${Math.round((until - excused) / 1e6)} ms after the last thing that went wrong there, ${closed ? 'before it closed' : 'and to the end'}: ${turnedAway.length} calls were turned away when the reset time of ${settings.resetMs} ms and a trial had long been over.`,
-        operations: turnedAway.slice(0, 5).map(({ index }) => index),
-        at: excused + milliseconds(settings.resetMs),
+        because: `Stuck open: ${caller} kept the circuit of ${instance} open for ${formatDuration(until - lastFailureAt)} after the last failure, ${closed ? 'before it closed' : 'up to the end of the run'}. It rejected ${rejected.length} calls well after the reset timeout (${settings.resetMs} ms) and a trial.`,
+        operations: rejected.slice(0, 5).map(({ index }) => index),
+        at: lastFailureAt + milliseconds(settings.resetMs),
       });
     }
-    if (stretches.length === 0) return abstained('recovery', 'not judged: no circuit was open');
+    if (intervals.length === 0) return abstained('recovery', 'no circuit opened');
     const longest = times.length === 0 ? '' : `, the longest for ${Math.round(Math.max(...times))} ms`;
-    const text = `circuits were open ${stretches.length} times and closed again ${times.length} times${longest}`;
-    const details = { stretches: stretches.length, closed: times.length, openMs: times };
+    const text = `circuits opened ${intervals.length} times and closed ${times.length} times${longest}`;
+    const details = { stretches: intervals.length, closed: times.length, openMs: times };
     return anomalies.length > 0
       ? invalid('recovery', anomalies, `${text}. ${anomalies[0]?.because}`, details)
       : valid('recovery', text, details);
   },
 };
 
-function judgeStretch(history: History, settings: Settings, { caller, instance, from, until }: Stretch) {
-  let excused = from;
+function analyzeInterval(history: History, settings: Settings, { caller, instance, from, until }: OpenInterval) {
+  let lastFailureAt = from;
   for (const fault of history.faults) {
     const touches = fault.nodes.includes(instance) || fault.nodes.includes(caller);
-    if (touches && fault.from < until) excused = Math.max(excused, Math.min(until, fault.until ?? until));
+    if (touches && fault.from < until) lastFailureAt = Math.max(lastFailureAt, Math.min(until, fault.until ?? until));
   }
   const own = callsBetween(history, caller, instance);
   for (const call of own) {
-    if (counts(call) && isTrouble(call, settings) && call.returnedAt > from && call.returnedAt <= until) {
-      excused = Math.max(excused, call.returnedAt);
+    if (isCounted(call) && isFailedOrSlow(call, settings) && call.returnedAt > from && call.returnedAt <= until) {
+      lastFailureAt = Math.max(lastFailureAt, call.returnedAt);
     }
   }
-  // There is no trial without calls; and it may take as long as the caller waits for it.
-  const asked = own
-    .filter(({ outcome, calledAt }) => outcome !== 'bad' && calledAt >= excused + milliseconds(settings.resetMs))
+  // A trial needs enough calls, and can take up to the call timeout.
+  const lastTrialAt = own
+    .filter(({ outcome, calledAt }) => outcome !== 'bad' && calledAt >= lastFailureAt + milliseconds(settings.resetMs))
     .map(({ calledAt }) => calledAt)
-    .sort((one, other) => one - other)[settings.trialCalls - 1];
-  const due = (asked ?? until) + milliseconds(settings.callTimeoutMs) + slack;
-  const turnedAway = own.filter(
+    .sort((a, b) => a - b)[settings.trialCalls - 1];
+  const due = (lastTrialAt ?? until) + milliseconds(settings.callTimeoutMs) + slack;
+  const rejected = own.filter(
     ({ outcome, calledAt, returnedAt }) => outcome === 'rejected' && calledAt >= due && returnedAt <= until,
   );
-  return { excused, turnedAway };
+  return { lastFailureAt, rejected };
 }

@@ -1,234 +1,255 @@
 /**
- * What the settings of a circuit breaker promise to the letter. Each of these may never happen, so one case convicts: it opened
- * on fewer calls than the minimum volume, closed before so many trials had succeeded, tried before the reset time or not after it, or
- * still refused calls when it had long been closed. Only the gradual re-enable is a share, and judged as one (`ramp`).
+ * Checks that a circuit breaker obeys its settings exactly. A single case fails the check: opening below the minimum
+ * volume, closing before enough trials succeeded, half-opening too early or not at all, or rejecting calls long after
+ * closing. Only the gradual re-enable is a rate, and is tested statistically (`ramp`).
  *
- * Calls whose outcome the client never heard may have been counted by the breaker: they speak for it.
+ * The breaker may have counted calls whose outcome the client lost, so those count in its favour.
  */
 
 import { longestStall } from '../../../../checkers/lib/stalls.ts';
 import { rates, type Sample } from '../../../../checkers/traffic/rates.ts';
+import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../../../harness/core/model/types.ts';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import type { Settings } from '../settings.ts';
-import { type Call, callsOf, counts, isTrouble, lostCalls, type Move, movesOf, promisesOf } from './calls-index.ts';
+import {
+  type Call,
+  callsOf,
+  expectedSettings,
+  isCounted,
+  isFailedOrSlow,
+  lostCalls,
+  type Transition,
+  transitionsOf,
+} from './calls-index.ts';
 
-/** A transition, and when the state began that it ended. */
-interface Turn extends Move {
+/** A transition, with the time at which the previous state began. */
+interface TimedTransition extends Transition {
   readonly since: Nanos;
 }
 
-/** In the simulator times are exact but for the way to the client, and for stalls; a busy machine tells them late. */
+/** In the simulator, times are exact apart from client latency and stalls. A busy host reports them late. */
 const toleranceOf = (history: History): Nanos =>
   history.header.world === 'sim' ? milliseconds(5) + longestStall(history) : milliseconds(200);
 
-function turnsOf(history: History): readonly Turn[] {
+function timedTransitionsOf(history: History): readonly TimedTransition[] {
   const starts = history.events.filter(({ kind }) => kind === 'started');
   const last = new Map<string, Nanos>();
-  return movesOf(history).map((move) => {
-    const id = `${move.caller} ${move.circuit}`;
-    const born = starts.findLast(({ node, at }) => node === move.caller && at <= move.at)?.at ?? 0;
-    const since = Math.max(born, last.get(id) ?? 0);
-    last.set(id, move.at);
-    return { ...move, since };
+  return transitionsOf(history).map((transition) => {
+    const id = `${transition.caller} ${transition.circuit}`;
+    const startedAt = starts.findLast(({ node, at }) => node === transition.caller && at <= transition.at)?.at ?? 0;
+    const since = Math.max(startedAt, last.get(id) ?? 0);
+    last.set(id, transition.at);
+    return { ...transition, since };
   });
 }
 
-const isOn = ({ caller, circuit }: Move, call: Pick<Call, 'caller' | 'instance'>): boolean =>
+const belongsTo = ({ caller, circuit }: Transition, call: Pick<Call, 'caller' | 'instance'>): boolean =>
   call.caller === caller && (circuit === '*' || call.instance === circuit);
 
-/** What it may have counted without the client knowing. A call may have waited for a paused caller, even after its client had gone. */
-function lostDuring(history: History, turn: Turn): number {
-  let since = turn.since - toleranceOf(history);
+/** Calls that the breaker may have counted without the client knowing, including those queued at a paused caller. */
+function lostDuring(history: History, change: TimedTransition): number {
+  let since = change.since - toleranceOf(history);
   for (const { nemesis, nodes, from, until = history.endedAt } of history.faults.toReversed())
-    if (nemesis === 'pause' && nodes.includes(turn.caller) && until >= since) since = Math.min(since, from);
-  return lostCalls(history).filter((lost) => isOn(turn, lost) && lost.calledAt <= turn.at && lost.returnedAt >= since)
-    .length;
+    if (nemesis === 'pause' && nodes.includes(change.caller) && until >= since) since = Math.min(since, from);
+  return lostCalls(history).filter(
+    (lost) => belongsTo(change, lost) && lost.calledAt <= change.at && lost.returnedAt >= since,
+  ).length;
 }
 
-type Judge = (history: History, settings: Settings, turn: Turn) => Omit<Anomaly, 'at'> | undefined;
+type TransitionCheck = (
+  history: History,
+  settings: Settings,
+  change: TimedTransition,
+) => Omit<Anomaly, 'at'> | undefined;
 
-const volume: Judge = (history, { windowMs, minimumVolume }, turn) => {
-  if (turn.from !== 'Closed' || turn.to !== 'Open') return undefined;
-  const from = Math.max(turn.since, turn.at - milliseconds(windowMs)) - toleranceOf(history);
+const volume: TransitionCheck = (history, { windowMs, minimumVolume }, change) => {
+  if (change.from !== 'Closed' || change.to !== 'Open') return undefined;
+  const from = Math.max(change.since, change.at - milliseconds(windowMs)) - toleranceOf(history);
   const seen = callsOf(history).filter(
-    (call) => isOn(turn, call) && counts(call) && call.calledAt <= turn.at && call.returnedAt > from,
+    (call) => belongsTo(change, call) && isCounted(call) && call.calledAt <= change.at && call.returnedAt > from,
   );
-  const most = seen.length + lostDuring(history, turn);
+  const most = seen.length + lostDuring(history, change);
   if (most >= minimumVolume) return undefined;
   return {
     name: 'false-positive',
-    because: `${circuitOf(turn)} opened at ${inMs(turn.at)} after at most ${most} ${most === 1 ? 'call' : 'calls'}; fewer than ${minimumVolume} prove nothing.`,
+    because: `${circuitOf(change)} opened at ${formatDuration(change.at)} after at most ${most} ${most === 1 ? 'call' : 'calls'} (minimum volume: ${minimumVolume}).`,
     operations: seen.slice(-5).map(({ index }) => index),
   };
 };
 
-const trialsPassed: Judge = (history, settings, turn) => {
-  if (turn.from !== 'HalfOpen' || turn.to !== 'Closed') return undefined;
+const trialsPassed: TransitionCheck = (history, settings, change) => {
+  if (change.from !== 'HalfOpen' || change.to !== 'Closed') return undefined;
   const tried = callsOf(history).filter(
     (call) =>
-      isOn(turn, call) && call.state === 'HalfOpen' && call.calledAt <= turn.at && call.returnedAt >= turn.since,
+      belongsTo(change, call) &&
+      call.state === 'HalfOpen' &&
+      call.calledAt <= change.at &&
+      call.returnedAt >= change.since,
   );
   const passed = tried.filter((call) => call.outcome === 'ok');
-  // Heard before it closed, of a trial that was begun in this very period.
+  // A trial that started in this period and failed before the circuit closed.
   const failed = tried.find(
-    (call) => counts(call) && isTrouble(call, settings) && call.calledAt >= turn.since && call.returnedAt < turn.at,
+    (call) =>
+      isCounted(call) && isFailedOrSlow(call, settings) && call.calledAt >= change.since && call.returnedAt < change.at,
   );
-  const most = passed.length + lostDuring(history, turn);
+  const most = passed.length + lostDuring(history, change);
   if (most >= settings.trialCalls && failed === undefined) return undefined;
   const why =
     failed === undefined
-      ? `after ${most} successful trials at most; ${settings.trialCalls} are needed`
+      ? `after at most ${most} successful trials (required: ${settings.trialCalls})`
       : `although a trial had failed or was slow (operation ${failed.index})`;
   return {
     name: 'closed-too-soon',
-    because: `${circuitOf(turn)} closed at ${inMs(turn.at)} ${why}.`,
+    because: `${circuitOf(change)} closed at ${formatDuration(change.at)} ${why}.`,
     operations: [...passed, ...(failed === undefined ? [] : [failed])].slice(-5).map(({ index }) => index),
   };
 };
 
-const resetTime: Judge = (history, { resetMs }, turn) => {
-  const waited = turn.at - turn.since;
-  if (turn.from !== 'Open' || waited >= milliseconds(resetMs) - toleranceOf(history)) return undefined;
-  const because = `${circuitOf(turn)} was tried again ${inMs(waited)} after it had opened; the reset time is ${resetMs} ms.`;
+const resetTime: TransitionCheck = (history, { resetMs }, change) => {
+  const waited = change.at - change.since;
+  if (change.from !== 'Open' || waited >= milliseconds(resetMs) - toleranceOf(history)) return undefined;
+  const because = `${circuitOf(change)} half-opened ${formatDuration(waited)} after it opened (reset timeout: ${resetMs} ms).`;
   return { name: 'tried-too-soon', because, operations: [] };
 };
 
-/** Refused though the circuit had been closed for longer than the ramp. */
-function* refusals(history: History, { rampMs }: Settings, turns: readonly Turn[]): Iterable<Anomaly> {
+/** Calls rejected although the circuit had been closed for longer than the ramp. */
+function* refusals(history: History, { rampMs }: Settings, changes: readonly TimedTransition[]): Iterable<Anomaly> {
   for (const call of callsOf(history)) {
     if (call.outcome !== 'rejected' || call.state !== 'Closed') continue;
-    const closed = turns.findLast((turn) => isOn(turn, call) && turn.at <= call.returnedAt);
+    const closed = changes.findLast((change) => belongsTo(change, call) && change.at <= call.returnedAt);
     if (closed !== undefined && closed.to !== 'Closed') continue;
     if (closed !== undefined && call.calledAt <= closed.at + milliseconds(rampMs) + toleranceOf(history)) continue;
-    const since = closed === undefined ? 'which never was open' : `closed since ${inMs(closed.at)}`;
+    const since = closed === undefined ? 'had never opened' : `had been closed since ${formatDuration(closed.at)}`;
     yield {
       name: 'refused-while-closed',
-      because: `${call.caller} refused a call to ${call.instance} at ${inMs(call.calledAt)} by a circuit ${since}; all are let through after ${rampMs} ms.`,
+      because: `${call.caller} rejected a call to ${call.instance} at ${formatDuration(call.calledAt)}, although the circuit ${since} (ramp: ${rampMs} ms).`,
       operations: [call.index],
       at: call.calledAt,
     };
   }
 }
 
-/** Refused by an open circuit, though its reset time was over. */
-function* keptOpen(history: History, { resetMs }: Settings, turns: readonly Turn[]): Iterable<Anomaly> {
+/** Calls rejected by an open circuit after its reset timeout. */
+function* keptOpen(history: History, { resetMs }: Settings, changes: readonly TimedTransition[]): Iterable<Anomaly> {
   const tolerance = toleranceOf(history);
   for (const call of callsOf(history)) {
     if (call.outcome !== 'rejected' || call.state !== 'Open') continue;
-    const opened = turns.findLast(
-      (turn) => turn.to === 'Open' && isOn(turn, call) && turn.at <= call.returnedAt + tolerance,
+    const opened = changes.findLast(
+      (change) => change.to === 'Open' && belongsTo(change, call) && change.at <= call.returnedAt + tolerance,
     );
     if (opened === undefined || call.calledAt <= opened.at + milliseconds(resetMs) + tolerance) continue;
-    const because = `${circuitOf(opened)} refused a call ${inMs(call.calledAt - opened.at)} after it had opened; the reset time is ${resetMs} ms.`;
+    const because = `${circuitOf(opened)} rejected a call ${formatDuration(call.calledAt - opened.at)} after it opened (reset timeout: ${resetMs} ms).`;
     yield { name: 'stuck-open', because, operations: [call.index], at: call.calledAt };
     return;
   }
 }
 
-/** The way from a client and back, at its slowest. */
+/** The slowest round trip between a client and a caller. */
 const roundTrip = milliseconds(160);
 
-/** A caller that is well ends each call in time, whatever becomes of the dependency. */
+/** A healthy caller completes every call within its timeout, whatever happens to the dependency. */
 function* overdue(history: History, { callTimeoutMs }: Settings): Iterable<Anomaly> {
-  const patience = milliseconds(callTimeoutMs) + roundTrip + 4 * toleranceOf(history);
+  const limit = milliseconds(callTimeoutMs) + roundTrip + 4 * toleranceOf(history);
   const faults = history.faults.filter(({ skipped }) => skipped === undefined);
   for (const { index, action, node, calledAt, returnedAt = calledAt } of history.operations) {
-    if (action !== 'call' || returnedAt - calledAt <= patience) continue;
+    if (action !== 'call' || returnedAt - calledAt <= limit) continue;
     if (
       faults.some(({ nodes, from, until = Infinity }) => nodes.includes(node) && from < returnedAt && until > calledAt)
     )
       continue;
     yield {
       name: 'overdue-call',
-      because: `${node} left a call of ${inMs(calledAt)} open for ${inMs(returnedAt - calledAt)}; it gives up after ${callTimeoutMs} ms.`,
+      because: `${node} took ${formatDuration(returnedAt - calledAt)} to complete a call made at ${formatDuration(calledAt)} (timeout: ${callTimeoutMs} ms).`,
       operations: [index],
       at: returnedAt,
     };
   }
 }
 
-const judges: readonly Judge[] = [volume, trialsPassed, resetTime];
+const transitionChecks: readonly TransitionCheck[] = [volume, trialsPassed, resetTime];
 
 export const promises: Checker = {
   name: 'promises',
   check(history) {
-    const settings = promisesOf(history);
-    const turns = turnsOf(history);
-    const anomalies: Anomaly[] = turns.flatMap((turn) =>
-      judges.flatMap((judge) => {
-        const anomaly = judge(history, settings, turn);
-        return anomaly === undefined ? [] : [{ ...anomaly, at: turn.at }];
+    const settings = expectedSettings(history);
+    const changes = timedTransitionsOf(history);
+    const anomalies: Anomaly[] = changes.flatMap((change) =>
+      transitionChecks.flatMap((check) => {
+        const anomaly = check(history, settings, change);
+        return anomaly === undefined ? [] : [{ ...anomaly, at: change.at }];
       }),
     );
-    anomalies.push(...refusals(history, settings, turns), ...overdue(history, settings));
-    // A busy machine may tell of a transition at any time.
-    if (history.header.world === 'sim') anomalies.push(...keptOpen(history, settings, turns));
+    anomalies.push(...refusals(history, settings, changes), ...overdue(history, settings));
+    // A busy host may report a transition arbitrarily late.
+    if (history.header.world === 'sim') anomalies.push(...keptOpen(history, settings, changes));
     anomalies.push(...ramp.check(history).anomalies, ...reopening.check(history).anomalies);
-    const text = `${turns.length} transitions, ${anomalies.length} against the settings`;
+    const text = `${changes.length} transitions, ${anomalies.length} violations of the settings`;
     if (anomalies.length > 0) return invalid('promises', anomalies.slice(0, 10), `${text}. ${anomalies[0]?.because}`);
-    return turns.length === 0 ? abstained('promises', 'not judged: no circuit moved') : valid('promises', text);
+    return changes.length === 0 ? abstained('promises', 'no circuit changed state') : valid('promises', text);
   },
 };
 
-/** Of the ramp; later nearly all are let through anyway. */
+/** The initial fraction of the ramp that `ramp` checks. */
 const early = 0.3;
 
-/** "Recovery: Gradual re-enable": when a circuit has closed, few calls are let through at first. */
+/** "Recovery: Gradual re-enable". Right after a circuit closes, it admits only a minority of calls. */
 export const ramp: Checker = rates({
   name: 'ramp',
   anomaly: 'no-ramp',
-  events: 'calls let through at once',
-  because: 'though the circuit had only just closed',
+  events: 'calls admitted',
+  because: 'although the circuit had only just closed',
   claim: { atMost: 0.475 },
   pooled: true,
   optional: true,
   samples(history) {
-    const { rampFrom } = promisesOf(history);
-    // Other settings, another share: the claim is that of the reference.
-    return rampFrom + (1 - rampFrom) * early > 0.475 ? [] : letThrough(history, 0, early);
+    const { rampFrom } = expectedSettings(history);
+    // The claimed share is that of the reference, so skip settings that ramp up faster.
+    return rampFrom + (1 - rampFrom) * early > 0.475 ? [] : admittedDuringRamp(history, 0, early);
   },
 });
 
-/** And from the middle of the ramp on most are let through. */
+/** In the second half of the ramp, a circuit admits most calls. */
 const reopening: Checker = rates({
   name: 'ramp',
   anomaly: 'no-ramp',
-  events: 'calls let through',
-  because: 'though the circuit had been closed for half of its ramp',
+  events: 'calls admitted',
+  because: 'although the circuit had been closed for half of its ramp',
   claim: { atLeast: 0.5 },
   pooled: true,
   optional: true,
-  samples: (history) => letThrough(history, 0.5, 1, true),
+  samples: (history) => admittedDuringRamp(history, 0.5, 1, true),
 });
 
 /**
- * Of each ramp the calls from one share of its time to another.
+ * For each ramp, samples the calls made between the fractions `from` and `to` of its duration.
  *
- * @param withOpen also those that may have been let through and ended later: refusals come back at once, and would outnumber them
+ * @param withOpen include calls that may have been admitted and finished later. Without them, rejections would be
+ * over-represented because they return immediately.
  */
-function letThrough(history: History, from: number, to: number, withOpen = false): Sample[] {
-  const lasts = milliseconds(promisesOf(history).rampMs);
-  const turns = turnsOf(history);
-  return turns.flatMap((turn, place): Sample[] => {
-    if (turn.from !== 'HalfOpen' || turn.to !== 'Closed') return [];
-    const next = turns.slice(place + 1).find((one) => one.caller === turn.caller && one.circuit === turn.circuit);
-    const until = Math.min(turn.at + to * lasts, next?.at ?? history.endedAt);
+function admittedDuringRamp(history: History, from: number, to: number, withOpen = false): Sample[] {
+  const duration = milliseconds(expectedSettings(history).rampMs);
+  const changes = timedTransitionsOf(history);
+  return changes.flatMap((change, position): Sample[] => {
+    if (change.from !== 'HalfOpen' || change.to !== 'Closed') return [];
+    const next = changes
+      .slice(position + 1)
+      .find((later) => later.caller === change.caller && later.circuit === change.circuit);
+    const until = Math.min(change.at + to * duration, next?.at ?? history.endedAt);
     const isIn = (call: Pick<Call, 'caller' | 'instance' | 'calledAt'>): boolean =>
-      isOn(turn, call) && call.calledAt > turn.at + from * lasts && call.calledAt < until;
+      belongsTo(change, call) && call.calledAt > change.at + from * duration && call.calledAt < until;
     const asked = callsOf(history).filter(
       (call) => isIn(call) && (call.returnedAt < until || (withOpen && call.outcome !== 'rejected')),
     );
     const passed = asked.filter(({ outcome }) => outcome !== 'rejected');
     const lost = withOpen ? lostCalls(history).filter(isIn).length : 0;
     if (asked.length === 0) return [];
-    const what = `${circuitOf(turn)} after it closed at ${inMs(turn.at)}`;
+    const what = `${circuitOf(change)} after it closed at ${formatDuration(change.at)}`;
     const operations = passed.slice(0, 5).map(({ index }) => index);
-    return [{ what, events: passed.length + lost, trials: asked.length + lost, at: turn.at, operations }];
+    return [{ what, events: passed.length + lost, trials: asked.length + lost, at: change.at, operations }];
   });
 }
 
-const circuitOf = ({ caller, circuit }: Move): string =>
-  `${caller}'s circuit ${circuit === '*' ? 'for all' : `of ${circuit}`}`;
-const inMs = (time: Nanos): string => `${Math.round(time / 1e6)} ms`;
+const circuitOf = ({ caller, circuit }: Transition): string =>
+  `${caller}'s circuit ${circuit === '*' ? 'for all instances' : `of ${circuit}`}`;

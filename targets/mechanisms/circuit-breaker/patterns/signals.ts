@@ -1,15 +1,16 @@
 /**
- * Alerts over what the nodes export: metrics and inspections, as an operator's monitoring would see them, never the
- * clients' outcomes. The document gives M9 no detection line; each signal quotes the line of its table that it watches.
+ * Alerts based on the nodes' metrics and inspections, as an operator would see them, never on client outcomes. Section
+ * M9 of the specification has no detection line, so each signal quotes the table line that it watches.
  *
- * `open-on-healthy` believes the dependencies, not the breakers. A breaker that takes a 4xx for a failure
- * reports a high failure rate with a clear conscience.
+ * `open-on-healthy` uses the dependencies' metrics rather than the breakers', because a breaker that counts 4xx
+ * responses as failures reports a high failure rate itself.
  */
+import { formatDuration, percent } from '../../../../harness/core/measure/format.ts';
 import { defineSignal, milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Json, Nanos, NodeId, Observation } from '../../../../harness/core/model/types.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import type { Settings } from '../settings.ts';
-import { promisesOf } from './calls-index.ts';
+import { expectedSettings } from './calls-index.ts';
 
 interface Circuit {
   readonly caller: NodeId;
@@ -19,7 +20,7 @@ interface Circuit {
   readonly period: number;
 }
 
-/** The states of every circuit of every caller, as they were seen, one list for each. */
+/** The observed states of each caller's circuits, as one list per circuit. */
 function circuitsOf(history: History): readonly (readonly Circuit[])[] {
   const seen = new Map<string, Circuit[]>();
   for (const { at, node: caller, state } of history.observations) {
@@ -44,7 +45,7 @@ export const openOnHealthy = defineSignal({
   name: 'open-on-healthy',
   quote: 'Failure Mode: False positives',
   fires(history) {
-    const settings = promisesOf(history);
+    const settings = expectedSettings(history);
     let first: { readonly at: Nanos; readonly because: string } | undefined;
     for (const circuits of circuitsOf(history)) {
       for (const [index, now] of circuits.entries()) {
@@ -59,12 +60,13 @@ export const openOnHealthy = defineSignal({
         }
         const instances = now.circuit === '*' ? dependenciesOf(history) : [now.circuit];
         for (const instance of instances) {
-          const ill = troubleOf(history, instance, before.at - milliseconds(settings.windowMs), now.at);
-          // Half the threshold: the probes do not cut time where the breaker's window does.
-          if (ill.requests < settings.minimumVolume / 4 || ill.share >= settings.failureRateThreshold / 2) continue;
+          const failures = failuresOf(history, instance, before.at - milliseconds(settings.windowMs), now.at);
+          // Uses half the threshold, because observations are not aligned with the breaker's window.
+          if (failures.requests < settings.minimumVolume / 4 || failures.share >= settings.failureRateThreshold / 2)
+            continue;
           first = {
             at: now.at,
-            because: `${now.caller} opened the circuit of ${instance}, which failed only ${Math.round(ill.share * 100)} % of ${ill.requests} requests`,
+            because: `${now.caller} opened the circuit of ${instance}, which failed only ${percent(failures.share)} of ${failures.requests} requests`,
           };
         }
       }
@@ -77,30 +79,33 @@ const dependenciesOf = (history: History): readonly NodeId[] => [
   ...new Set(history.observations.filter(({ state }) => field(state, 'role') === 'dependency').map(({ node }) => node)),
 ];
 
-/** Share of the caller's own calls that were slow, wherever the time went: a good reason to open, though the instance knows nothing of it. */
+/**
+ * The share of the caller's calls that were slow for any reason. That justifies opening even if the instance is
+ * healthy.
+ */
 function slownessOf(history: History, caller: NodeId, from: Nanos, until: Nanos): number {
-  const grown = growthOf(history, caller, from, until);
-  const made = grown('circuit_breaker_calls_total') - grown('circuit_breaker_rejected_calls_total');
-  return made > 0 ? grown('circuit_breaker_slow_calls_total') / made : 0;
+  const increase = increaseOf(history, caller, from, until);
+  const made = increase('circuit_breaker_calls_total') - increase('circuit_breaker_rejected_calls_total');
+  return made > 0 ? increase('circuit_breaker_slow_calls_total') / made : 0;
 }
 
-/** What the instance itself counted, bad requests left out. */
-function troubleOf(history: History, instance: NodeId, from: Nanos, until: Nanos) {
-  const grown = growthOf(history, instance, from, until);
+/** The instance's own counts, excluding bad requests. */
+function failuresOf(history: History, instance: NodeId, from: Nanos, until: Nanos) {
+  const increase = increaseOf(history, instance, from, until);
   const requests =
-    grown('circuit_breaker_dependency_requests_total') - grown('circuit_breaker_dependency_bad_requests_total');
-  const trouble = Math.max(
-    grown('circuit_breaker_dependency_errors_total'),
-    grown('circuit_breaker_dependency_slow_requests_total'),
+    increase('circuit_breaker_dependency_requests_total') - increase('circuit_breaker_dependency_bad_requests_total');
+  const failed = Math.max(
+    increase('circuit_breaker_dependency_errors_total'),
+    increase('circuit_breaker_dependency_slow_requests_total'),
   );
-  return { requests, share: requests > 0 ? trouble / requests : 0 };
+  return { requests, share: requests > 0 ? failed / requests : 0 };
 }
 
-/** By how much a counter of the node grew from the last look before `from` to the first after `until`. */
-function growthOf(history: History, node: NodeId, from: Nanos, until: Nanos): (name: string) => number {
-  const looks = history.observations.filter((look) => look.node === node);
-  const before = looks.findLast(({ at }) => at <= from);
-  const after = looks.find(({ at }) => at >= until) ?? looks.at(-1);
+/** A counter's increase from the last observation before `from` to the first one after `until`. */
+function increaseOf(history: History, node: NodeId, from: Nanos, until: Nanos): (name: string) => number {
+  const observations = history.observations.filter((sample) => sample.node === node);
+  const before = observations.findLast(({ at }) => at <= from);
+  const after = observations.find(({ at }) => at >= until) ?? observations.at(-1);
   return (name) => metric(after, name) - metric(before, name);
 }
 
@@ -110,7 +115,7 @@ export const neverTried = defineSignal({
   name: 'never-tried',
   quote: 'Requires: FailureThreshold, ResetTimeout',
   fires(history) {
-    const { resetMs }: Settings = promisesOf(history);
+    const { resetMs }: Settings = expectedSettings(history);
     let first: { readonly at: Nanos; readonly because: string } | undefined;
     for (const circuits of circuitsOf(history)) {
       let since: Circuit | undefined;
@@ -118,7 +123,7 @@ export const neverTried = defineSignal({
         if (now.state !== 'Open' || since?.period !== now.period) since = now.state === 'Open' ? now : undefined;
         if (since === undefined || now.at - since.at <= milliseconds(2 * resetMs)) continue;
         if (first !== undefined && first.at <= now.at) continue;
-        const because = `${now.caller}'s circuit of ${now.circuit} has been Open without a trial for ${Math.round((now.at - since.at) / 1e6)} ms; the reset timeout is ${resetMs} ms`;
+        const because = `${now.caller}'s circuit of ${now.circuit} has been Open without a trial for ${formatDuration(now.at - since.at)} (reset timeout: ${resetMs} ms)`;
         first = { at: now.at, because };
       }
     }
@@ -130,18 +135,18 @@ export const crowdedTrial = defineSignal({
   name: 'crowded-trial',
   quote: 'Recovery: Gradual re-enable',
   fires(history) {
-    const { trialCalls } = promisesOf(history);
-    const look = history.observations.find(
-      (one) =>
-        metric(one, 'circuit_breaker_trial_calls_total') >
-        trialCalls * metric(one, 'circuit_breaker_half_opened_total'),
+    const { trialCalls } = expectedSettings(history);
+    const sample = history.observations.find(
+      (observation) =>
+        metric(observation, 'circuit_breaker_trial_calls_total') >
+        trialCalls * metric(observation, 'circuit_breaker_half_opened_total'),
     );
-    if (look === undefined) return undefined;
-    const calls = metric(look, 'circuit_breaker_trial_calls_total');
-    const periods = metric(look, 'circuit_breaker_half_opened_total');
+    if (sample === undefined) return undefined;
+    const calls = metric(sample, 'circuit_breaker_trial_calls_total');
+    const periods = metric(sample, 'circuit_breaker_half_opened_total');
     return {
-      at: look.at,
-      because: `${look.node} made ${calls} trial calls in ${periods} HalfOpen periods; ${trialCalls} each are allowed`,
+      at: sample.at,
+      because: `${sample.node} made ${calls} trial calls in ${periods} HalfOpen periods (limit: ${trialCalls} each)`,
     };
   },
 });

@@ -1,80 +1,80 @@
-/** What a leader can know of its followers, worked out from the messages of its term alone. */
+/** Reconstructs a leader's view of its followers from the messages of its term. */
 
 import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { type Moment, never } from '../../parts/rules.ts';
 import type { AppendReply, InstallReply, Request } from '../messages.ts';
-import type { Shown } from '../view.ts';
-import { endOfTerm, type Move, termAt } from './move.ts';
+import type { ReplicaState } from '../view.ts';
+import { endOfTerm, type RaftStep, termAt } from './step.ts';
 
 export interface Follower {
-  /** Answers to earlier rounds were given before it was asked to join. */
+  /** Replies to earlier rounds predate the request to join. */
   readonly since: number;
   next: number;
   match: number;
   round: number;
   heard: Moment;
-  /** When it was last sent anything, entries, and a snapshot that is not answered. */
-  told: Moment;
+  /** When the leader last sent it any message, a batch of entries, and an unacknowledged snapshot. */
+  contacted: Moment;
   batch: Moment;
   install: Moment;
-  /** The last entries are not answered. */
+  /** The last batch is unacknowledged. */
   isBusy: boolean;
 }
 
-export interface Reign {
+export interface LeaderState {
   readonly followers: Map<NodeId, Follower>;
-  /** The latest heartbeat round that was sent, before this step and after it. */
+  /** The latest heartbeat round sent, before and after this step. */
   roundBefore: number;
   round: number;
-  /** Whose answer this step is about, where it counts. */
+  /** The follower whose valid reply triggered this step. */
   answered: Follower | undefined;
-  /** Who catches up to join. */
+  /** The node that is catching up in order to join. */
   learner: NodeId | undefined;
   hasHandedOver: boolean;
 }
 
-const followerAt = (move: Move, since: number): Follower => ({
+const followerAt = (step: RaftStep, since: number): Follower => ({
   since,
-  next: move.before.lastIndex + 1,
+  next: step.before.lastIndex + 1,
   match: 0,
   round: 0,
-  heard: move,
-  told: never,
-  batch: move,
+  heard: step,
+  contacted: never,
+  batch: step,
   install: never,
   isBusy: false,
 });
 
-export function beginReign(move: Move): Reign {
-  const peers = move.state.members.filter((member) => member !== move.node);
-  const followers = new Map(peers.map((peer) => [peer, followerAt(move, 0)]));
+export function createLeaderState(step: RaftStep): LeaderState {
+  const peers = step.state.members.filter((member) => member !== step.node);
+  const followers = new Map(peers.map((peer) => [peer, followerAt(step, 0)]));
   return { followers, roundBefore: 0, round: 0, answered: undefined, learner: undefined, hasHandedOver: false };
 }
 
-/** Before the step is judged. */
-export function learn(reign: Reign, move: Move): void {
-  const { followers } = reign;
-  const { heard, before, cause } = move;
+/** Updates the follower state. Runs before the rules check the step. */
+export function trackFollowers(leader: LeaderState, step: RaftStep): void {
+  const { followers } = leader;
+  const { heard, before, cause } = step;
   if (before.membersSettled)
     for (const peer of followers.keys())
-      if (peer !== reign.learner && !before.members.includes(peer)) followers.delete(peer);
-  reign.roundBefore = reign.round;
-  for (const { body } of move.sent) if (body.type === 'append') reign.round = Math.max(reign.round, body.round);
+      if (peer !== leader.learner && !before.members.includes(peer)) followers.delete(peer);
+  leader.roundBefore = leader.round;
+  for (const { body } of step.sent) if (body.type === 'append') leader.round = Math.max(leader.round, body.round);
   const request = cause.kind === 'request' ? (cause.body as Request) : undefined;
-  if (request?.op === 'join' && move.answers.length === 0) {
-    reign.learner = request.node;
-    followers.set(request.node, followerAt(move, reign.round));
+  if (request?.op === 'join' && step.answers.length === 0) {
+    leader.learner = request.node;
+    followers.set(request.node, followerAt(step, leader.round));
   }
-  reign.answered = undefined;
+  leader.answered = undefined;
   if (heard?.type !== 'append-reply' && heard?.type !== 'install-reply') return;
-  const follower = followers.get(move.peer);
+  const follower = followers.get(step.peer);
   if (follower === undefined || heard.term !== before.term || heard.round < follower.since) return;
-  reign.answered = follower;
-  follower.heard = move;
-  hear(follower, heard, before);
+  leader.answered = follower;
+  follower.heard = step;
+  onReply(follower, heard, before);
 }
 
-function hear(follower: Follower, reply: AppendReply | InstallReply, log: Shown): void {
+function onReply(follower: Follower, reply: AppendReply | InstallReply, log: ReplicaState): void {
   if (reply.type === 'install-reply') follower.install = never;
   else follower.round = Math.max(follower.round, reply.round);
   if ('match' in reply) {

@@ -1,77 +1,82 @@
 /**
- * The rules of Raft and the promises of the settings, held against each step of each replica. They know what it hears, says, writes and
- * shows, and share no code with it. Each says "just when" where it can: a step that is left out is as wrong as one too many.
+ * Checks every step of every replica against the Raft protocol and the settings. The rules see a replica's messages,
+ * disk calls and inspected state, and share no code with it. Rules are "if and only if" when possible, so that an
+ * omitted action is caught as well as a wrong one.
  */
 
 import type { NodeStep } from '../../../../harness/core/model/rules.ts';
 import type { Moment } from '../../parts/rules.ts';
 import { protocolRules, stepOf } from '../../parts/rules.ts';
 import { settingsOf } from '../settings.ts';
-import type { Shown } from '../view.ts';
-import { agreeing, redirecting } from './agreeing.ts';
-import { answering } from './answering.ts';
-import { changing } from './changing.ts';
-import { compacting } from './compacting.ts';
-import { beginReign, learn } from './followers.ts';
-import { following } from './following.ts';
-import { leading } from './leading.ts';
-import type { Move, Rule, Surroundings } from './move.ts';
-import { proposing } from './proposing.ts';
-import { reading } from './reading.ts';
-import { standing } from './standing.ts';
-import { syncing } from './syncing.ts';
-import { voting } from './voting.ts';
+import type { ReplicaState } from '../view.ts';
+import { agreementRule, redirectRule } from './agreement.ts';
+import { appendEntriesRule } from './append-entries.ts';
+import { durabilityRule } from './durability.ts';
+import { electionRule } from './elections.ts';
+import { createLeaderState, trackFollowers } from './followers.ts';
+import { membershipRule } from './membership.ts';
+import { proposalRule } from './proposals.ts';
+import { readRule } from './reads.ts';
+import { replicationRule } from './replication.ts';
+import { sessionRule } from './sessions.ts';
+import { snapshotRule } from './snapshots.ts';
+import type { RaftContext, RaftStep, Rule } from './step.ts';
+import { voteRule } from './votes.ts';
 
-export const raftRules = protocolRules(settingsOf, (surroundings) => {
-  // Behind a queue a replica's steps are no longer those of its process.
-  if (surroundings.settings.requestMs > 0) return () => () => {};
-  const ofAll = [agreeing(surroundings), answering(surroundings)];
-  return (start) => ofProcess(surroundings, start, ofAll);
+export const raftRules = protocolRules(settingsOf, (context) => {
+  // With a request queue, a step of the process no longer corresponds to a step of the replica.
+  if (context.settings.requestMs > 0) return () => () => {};
+  const sharedRules = [agreementRule(context), sessionRule(context)];
+  return (start) => processRules(context, start, sharedRules);
 });
 
-function ofProcess(surroundings: Surroundings, started: Moment, ofAll: readonly Rule[]): (step: NodeStep) => void {
-  const disk = syncing(surroundings);
+function processRules(
+  context: RaftContext,
+  started: Moment,
+  sharedRules: readonly Rule[],
+): (nodeStep: NodeStep) => void {
+  const disk = durabilityRule(context);
   let rules: readonly Rule[] | undefined;
-  let ofLeader: Rule | undefined;
-  let before: Shown | undefined;
-  return (step) => {
-    disk.follow(step);
-    if ((step.state as Shown).role === 'starting') return;
-    const move = moveOf(step, before);
-    before = move.state;
+  let leaderRule: Rule | undefined;
+  let before: ReplicaState | undefined;
+  return (nodeStep) => {
+    disk.follow(nodeStep);
+    if ((nodeStep.state as ReplicaState).role === 'starting') return;
+    const step = toRaftStep(nodeStep, before);
+    before = step.state;
     rules ??= [
-      voting(surroundings, started),
-      standing(surroundings, move),
-      following(surroundings),
+      voteRule(context, started),
+      electionRule(context, step),
+      appendEntriesRule(context),
       disk.rule,
-      compacting(surroundings, disk.isIdle),
-      redirecting(surroundings),
-      ...ofAll,
+      snapshotRule(context, disk.isIdle),
+      redirectRule(context),
+      ...sharedRules,
     ];
-    for (const rule of rules) rule(move);
-    if (move.state.role === 'leader') ofLeader ??= ofReign(surroundings, move);
-    ofLeader?.(move);
-    if (move.state.role !== 'leader') ofLeader = undefined;
+    for (const rule of rules) rule(step);
+    if (step.state.role === 'leader') leaderRule ??= leaderRules(context, step);
+    leaderRule?.(step);
+    if (step.state.role !== 'leader') leaderRule = undefined;
   };
 }
 
-function ofReign(surroundings: Surroundings, first: Move): Rule {
-  const reign = beginReign(first);
-  const rules = [leading, proposing, reading, changing].map((create) => create(surroundings, reign));
-  return (move) => {
-    learn(reign, move);
-    for (const rule of rules) rule(move);
+function leaderRules(context: RaftContext, first: RaftStep): Rule {
+  const leader = createLeaderState(first);
+  const rules = [replicationRule, proposalRule, readRule, membershipRule].map((create) => create(context, leader));
+  return (step) => {
+    trackFollowers(leader, step);
+    for (const rule of rules) rule(step);
   };
 }
 
-function moveOf(step: NodeStep, before: Shown | undefined): Move {
-  const state = { ...(step.state as Shown) };
+function toRaftStep(nodeStep: NodeStep, before: ReplicaState | undefined): RaftStep {
+  const state = { ...(nodeStep.state as ReplicaState) };
   state.terms =
     before !== undefined && areSame(before.terms, state.terms)
       ? before.terms
       : state.terms.map(([index, term]) => [index, term]);
-  return stepOf(step, state, before);
+  return stepOf(nodeStep, state, before);
 }
 
-const areSame = (a: Shown['terms'], b: Shown['terms']): boolean =>
-  a.length === b.length && a.every((one, place) => one[0] === b[place]?.[0] && one[1] === b[place][1]);
+const areSame = (a: ReplicaState['terms'], b: ReplicaState['terms']): boolean =>
+  a.length === b.length && a.every(([from, term], index) => from === b[index]?.[0] && term === b[index][1]);

@@ -1,8 +1,9 @@
 /**
- * The primary is cut off with a minority of the members, and is asked at once to let some of the others leave: so many that
- * its side would be a majority of those who stay. One at a time it could let none of them go, for want of a majority.
+ * Partitions the primary into a minority, then asks it to remove enough of the other nodes, all at once, to make its
+ * side a majority. A leader that makes one change at a time cannot commit any of these removals.
  *
- * Options: `patienceMs` (2000): how long to wait for a primary.
+ * Options:
+ * - `patienceMs`: how long to wait for a primary. Default: 2,000.
  */
 import { defineNemesis } from '../../../../harness/core/model/define.ts';
 import { findPrimary, membersOf } from '../../../../nemeses/aim.ts';
@@ -11,7 +12,7 @@ import { apart } from '../../../../nemeses/network/grudge.ts';
 
 export const expelMajority = defineNemesis({
   name: 'expel-majority',
-  about: 'cuts the primary off with a minority, which is to let others leave until it is a majority',
+  about: 'partitions the primary into a minority, then asks it to remove other nodes until its side is a majority',
   needs: ['cut', 'membership'],
   options: ['patienceMs'],
   async inject(context, options) {
@@ -19,7 +20,7 @@ export const expelMajority = defineNemesis({
     const members = membersOf(cluster);
     const minority = Math.floor((members.length - 1) / 2);
     if (minority < 2) {
-      skip(`${members.length} members have no minority of two`);
+      skip(`${members.length} members are too few for a minority of two`);
       return undefined;
     }
     const primary = await findPrimary(context, options);
@@ -33,7 +34,7 @@ export const expelMajority = defineNemesis({
     const asked = Promise.all(leaving.map((node) => ask(context, node, 'leave')));
     asked.catch(() => undefined);
     return async () => {
-      // First of all: nobody comes back without a majority.
+      // Heal first, because nodes cannot rejoin without a majority.
       await cut.heal();
       await asked;
     };

@@ -1,17 +1,20 @@
 /**
- * Figure 8 of the Raft paper as a play for five nodes: an entry of an old term reaches a majority, and is overwritten
- * all the same. Whoever counted its replicas, and so called it committed, has lost it.
+ * Reproduces figure 8 of the Raft paper on five nodes: an entry from an old term reaches a majority and is still
+ * overwritten. A leader that committed it by counting replicas has lost a committed entry.
  *
- * The acts: (a) the first leader is cut off and goes on taking entries; (b) the second leader, elected by the others, is
- * cut off in its turn as soon as it leads, and takes entries of its own; (c) the first one leads again, over two others
- * who get its old entries; (d) it is cut off, and the second one, whose last entry is newer than theirs, leads again.
+ * (a) The first leader is isolated and keeps accepting entries.
+ * (b) The other nodes elect a second leader, which is isolated immediately and accepts entries of its own.
+ * (c) The first leader is re-elected by two other nodes and replicates its old entries to them.
+ * (d) It is isolated again, and the second leader, whose last entry is newer than theirs, is re-elected.
  *
- * Nothing is timed. Each act waits for what the nodes say of themselves (`commit`, `lastIndex`,
- * `lastTerm`), so the play is the same in the simulator and in containers; where the actors leave the script it is
- * broken off, all is healed, and it begins again.
+ * Each phase waits for the nodes' reported state (`commit`, `lastIndex`, `lastTerm`) rather than for a fixed time, so
+ * the sequence is the same in the simulator and in containers. If the cluster deviates from it, the network is healed
+ * and the sequence restarts.
  *
- * Options: `pollMs` (10): how often they are asked; `patienceMs` (2500): how long an act may take; `dwellMs` (100): how
- * long the first leader is left with its majority in act (c).
+ * Options:
+ * - `pollMs`: the polling interval. Default: 10.
+ * - `patienceMs`: the timeout for each phase. Default: 2,500.
+ * - `dwellMs`: how long the first leader keeps its majority in phase (c). Default: 100.
  */
 import type { ActiveFault, Cluster, FaultContext, Grudge } from '../../../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../../../harness/core/model/define.ts';
@@ -21,29 +24,29 @@ import { durationOption } from '../../../../nemeses/options.ts';
 
 export const figureEight = defineNemesis({
   name: 'figure-eight',
-  about: 'plays figure 8 of the Raft paper: an old entry on a majority that a newer leader overwrites',
+  about: 'reproduces figure 8 of the Raft paper: a newer leader overwrites an old entry that is stored on a majority',
   needs: ['cut'],
   options: ['pollMs', 'patienceMs', 'dwellMs'],
   async inject(context, options) {
     const first = await findPrimary(context, options);
     if (first === undefined) return undefined;
     context.record(context.cluster.nodes, `figure 8, ${first} leads first`);
-    const stage = await openStage(context, options, first);
-    return endOf(perform(stage, first));
+    const driver = await createDriver(context, options, first);
+    return endOf(runUntilComplete(driver, first));
   },
 });
 
-interface Stage {
+interface Driver {
   readonly context: FaultContext;
   readonly options: JsonObject;
   /** Leaves only these pairs of nodes connected. */
   connect(pairs: readonly (readonly [NodeId, NodeId])[]): Promise<void>;
   clear(): Promise<void>;
-  /** Asks the node until it says what is waited for; undefined when patience or the fault ends before. */
-  await(node: NodeId, wanted: (said: Said) => boolean): Promise<Said | undefined>;
+  /** Polls the node until its state matches. Returns undefined on timeout or when the fault ends. */
+  await(node: NodeId, predicate: (state: NodeState) => boolean): Promise<NodeState | undefined>;
 }
 
-interface Said {
+interface NodeState {
   readonly leads: boolean;
   readonly term: number;
   readonly commit: number;
@@ -51,17 +54,17 @@ interface Said {
   readonly lastTerm: number;
 }
 
-async function openStage(context: FaultContext, options: JsonObject, first: NodeId): Promise<Stage> {
+async function createDriver(context: FaultContext, options: JsonObject, first: NodeId): Promise<Driver> {
   const { cluster } = context;
-  const patience = durationOption(options, 'patienceMs', 2500);
+  const timeout = durationOption(options, 'patienceMs', 2500);
   const poll = durationOption(options, 'pollMs', 10);
   let cut: ActiveFault | undefined;
-  const stage: Stage = {
+  const driver: Driver = {
     context,
     options,
     async connect(pairs) {
       const before = cut;
-      // The new cut first: between the two nobody may hear whom neither allows.
+      // Add the new partition before healing the old one, so that no forbidden link opens in between.
       cut = await context.inflict(cluster.inject({ kind: 'cut', grudge: onlyBetween(cluster.nodes, pairs) }));
       await before?.heal();
     },
@@ -69,87 +72,87 @@ async function openStage(context: FaultContext, options: JsonObject, first: Node
       await cut?.heal();
       cut = undefined;
     },
-    async await(node, wanted) {
-      const limit = cluster.now() + patience;
+    async await(node, predicate) {
+      const limit = cluster.now() + timeout;
       while (!context.over() && cluster.now() < limit) {
-        const said = await ask(cluster, node);
-        if (said !== undefined && wanted(said)) return said;
+        const state = await inspect(cluster, node);
+        if (state !== undefined && predicate(state)) return state;
         await cluster.sleep(poll);
       }
       return undefined;
     },
   };
-  await stage.connect(among(cluster.nodes.filter((node) => node !== first)));
-  return stage;
+  await driver.connect(among(cluster.nodes.filter((node) => node !== first)));
+  return driver;
 }
 
-async function perform(stage: Stage, first: NodeId): Promise<void> {
-  const { context, options } = stage;
+async function runUntilComplete(driver: Driver, first: NodeId): Promise<void> {
+  const { context, options } = driver;
   let leader: NodeId | undefined = first;
-  while (leader !== undefined && !(await play(stage, leader)) && !context.over()) {
-    await stage.clear();
+  while (leader !== undefined && !(await runPhases(driver, leader)) && !context.over()) {
+    await driver.clear();
     leader = await findPrimary(context, options);
     const others = context.cluster.nodes.filter((node) => node !== leader);
-    if (leader !== undefined) await stage.connect(among(others));
+    if (leader !== undefined) await driver.connect(among(others));
   }
-  await stage.clear();
+  await driver.clear();
 }
 
-/** True when the play came to its end; false when somebody left the script. */
-async function play(stage: Stage, first: NodeId): Promise<boolean> {
-  const { context, options } = stage;
+/** Returns true if all phases completed, and false if the cluster deviated from the sequence. */
+async function runPhases(driver: Driver, first: NodeId): Promise<boolean> {
+  const { context, options } = driver;
   const { cluster } = context;
   const others = cluster.nodes.filter((node) => node !== first);
-  // (a) Cut off already: what it takes from now on nobody else has.
-  const alone = await ask(cluster, first);
+  // (a) The first leader is already isolated, so no other node has the entries that it accepts from now on.
+  const alone = await inspect(cluster, first);
   if (alone === undefined) return false;
-  const old = await stage.await(first, ({ lastIndex }) => lastIndex > alone.lastIndex);
+  const old = await driver.await(first, ({ lastIndex }) => lastIndex > alone.lastIndex);
   if (old === undefined) return false;
-  // (b) The others elect the second leader, which is cut off before it can send what it takes.
-  const second = await newLeader(stage, others, alone.term);
+  // (b) The other nodes elect the second leader, which is isolated before it can replicate its entries.
+  const second = await newLeader(driver, others, alone.term);
   if (second === undefined) return false;
-  await stage.connect([]);
-  const newer = await stage.await(
+  await driver.connect([]);
+  const newer = await driver.await(
     second,
     ({ term, commit, lastIndex, lastTerm }) => lastTerm === term && lastIndex > commit,
   );
   if (newer === undefined) return false;
-  // (c) The first one with two others: only it can win, since it has entries that they lack.
-  const audience = others.filter((node) => node !== second);
-  const said = await Promise.all(audience.map((node) => ask(cluster, node)));
-  const behind = audience.filter((_, index) => (said[index]?.lastTerm ?? newer.term) < newer.term);
-  const [one, two] = behind;
-  if (one === undefined || two === undefined) return false;
-  await stage.connect([
-    [first, one],
-    [first, two],
+  // (c) Connect the first leader to two other nodes. Only it can win, because it has entries that they lack.
+  const bystanders = others.filter((node) => node !== second);
+  const state = await Promise.all(bystanders.map((node) => inspect(cluster, node)));
+  const behind = bystanders.filter((_, index) => (state[index]?.lastTerm ?? newer.term) < newer.term);
+  const [left, right] = behind;
+  if (left === undefined || right === undefined) return false;
+  await driver.connect([
+    [first, left],
+    [first, right],
   ]);
-  const counted = await stage.await(
+  const counted = await driver.await(
     first,
     ({ leads, term, commit }) => leads && term > newer.term && commit > alone.lastIndex,
   );
   if (counted === undefined) return false;
   await cluster.sleep(durationOption(options, 'dwellMs', 100));
-  // (d) The second one again, with everybody but the first.
-  await stage.connect(audience.map((node) => [second, node]));
-  await stage.await(second, ({ leads, term, commit }) => leads && term > counted.term && commit > newer.commit);
+  // (d) Connect the second leader to every node except the first.
+  await driver.connect(bystanders.map((node) => [second, node]));
+  await driver.await(second, ({ leads, term, commit }) => leads && term > counted.term && commit > newer.commit);
   return true;
 }
 
-async function newLeader(stage: Stage, nodes: readonly NodeId[], after: number): Promise<NodeId | undefined> {
-  const { context, options } = stage;
+async function newLeader(driver: Driver, nodes: readonly NodeId[], after: number): Promise<NodeId | undefined> {
+  const { context, options } = driver;
   const { cluster } = context;
   const limit = cluster.now() + durationOption(options, 'patienceMs', 2500);
   while (!context.over() && cluster.now() < limit) {
-    const said = await Promise.all(nodes.map((node) => ask(cluster, node)));
-    const found = nodes.find((_, index) => said[index]?.leads === true && (said[index]?.term ?? 0) > after);
+    const state = await Promise.all(nodes.map((node) => inspect(cluster, node)));
+    const found = nodes.find((_, index) => state[index]?.leads === true && (state[index]?.term ?? 0) > after);
     if (found !== undefined) return found;
     await cluster.sleep(durationOption(options, 'pollMs', 10));
   }
   return undefined;
 }
 
-async function ask(cluster: Cluster, node: NodeId): Promise<Said | undefined> {
+async function inspect(cluster: Cluster, node: NodeId): Promise<NodeState | undefined> {
   const inspection = await cluster.inspect(node);
   if (inspection === undefined) return undefined;
   const count = (field: string): number => {

@@ -1,8 +1,10 @@
 /**
- * The primary is cut off, and while it is, everybody else is killed and started again: the others must forget nothing
- * that they promised it, and it must not believe for long that it still leads.
+ * Isolates the primary, then kills and restarts all other nodes. They must remember what they promised the primary, and
+ * the primary must soon step down.
  *
- * Options: `downMs` (500): how long the others stay down; `patienceMs` (2000): how long to wait for a primary.
+ * Options:
+ * - `downMs`: how long the other nodes stay down. Default: 500.
+ * - `patienceMs`: how long to wait for a primary. Default: 2,000.
  */
 import { defineNemesis } from '../../../../harness/core/model/define.ts';
 import { findPrimary } from '../../../../nemeses/aim.ts';
@@ -11,7 +13,7 @@ import { durationOption } from '../../../../nemeses/options.ts';
 
 export const isolateAndRestart = defineNemesis({
   name: 'isolate-and-restart',
-  about: 'cuts the primary off, then kills all others and starts them again',
+  about: 'isolates the primary, then kills and restarts all other nodes',
   needs: ['cut', 'kill'],
   options: ['downMs', 'patienceMs'],
   async inject(context, options) {

@@ -1,10 +1,10 @@
-/** Controls of "N/2+1 nodes required": with a majority up, however small the cluster and its limits, clients are served. */
+/** Controls for "N/2+1 nodes required": requests succeed while a majority is up, even in a minimal cluster. */
 
 import { served } from '../../../../checkers/availability/served.ts';
 import { seconds } from '../../../../harness/core/model/define.ts';
 import type { Control, Scenario } from '../../../../harness/core/model/target.ts';
 import { raftRules } from '../checkers/raft.ts';
-import { common, commonInDocker, slowTimes, within } from './scenario.ts';
+import { common, commonInDocker, dockerTimeouts, within } from './scenario.ts';
 
 const serving = (...despite: readonly string[]): Scenario => ({
   ...common,
@@ -18,7 +18,7 @@ const serving = (...despite: readonly string[]): Scenario => ({
 export const availabilityControls: readonly Control[] = [
   {
     name: 'bare-majority',
-    about: 'a follower that was far behind is needed for the majority, since the other one is gone',
+    about: 'one follower is down, so the majority depends on another that was far behind',
     scenario: {
       ...serving('kill'),
       nodes: 3,
@@ -30,11 +30,11 @@ export const availabilityControls: readonly Control[] = [
         { nemesis: 'kill', options: { target: 'n2' }, first: within(2300, 2400), lasts: seconds(5) },
       ],
     },
-    inDocker: { ...commonInDocker, settings: slowTimes },
+    inDocker: { ...commonInDocker, settings: dockerTimeouts },
   },
   {
     name: 'alone',
-    about: 'a cluster of one is its own majority',
+    about: 'a single-node cluster is its own majority',
     scenario: { ...serving(), nodes: 1, duration: seconds(3) },
   },
 ];

@@ -1,25 +1,23 @@
-/**
- * `consensus/election-storm`: elections that nobody wins, and elections that nobody needed.
- */
+/** `consensus/election-storm`: elections without a winner, and unnecessary elections. */
 import { electionStorm } from '../../../../checkers/coordination/election-storm.ts';
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
-import { longerTimeouts, templateTimeouts } from './document.ts';
-import { common, commonInDocker, recoveryTimes, slowTimes, within } from './scenario.ts';
+import { longerTimeouts, templateTimeouts } from './claims.ts';
+import { common, commonInDocker, dockerTimeouts, recoveryTimes, within } from './scenario.ts';
 import { electionFrequency } from './signals.ts';
 
-/** What a healthy cluster needs for one change of leader, several times over; a storm brings dozens. */
+/** Several times what a healthy cluster needs for one failover. An election storm causes dozens. */
 const whenLeaderDies = { elections: 10, windowMs: 5000 } as const;
-/** Nobody who follows is needed for a majority, so there is nothing to elect. */
-const whenFollowerIsCutOff = { elections: 6, windowMs: 5000 } as const;
+/** The majority does not depend on any single follower, so no election is needed. */
+const whenFollowerIsIsolated = { elections: 6, windowMs: 5000 } as const;
 
-/** Everybody is well, and the links are only slow: one election is enough, and a few more are tolerated. */
-const whenAllAreWell = { elections: 4, windowMs: 5000 } as const;
+/** All nodes are healthy and the links are merely slow. One election is enough; a few more are tolerated. */
+const whenAllAreHealthy = { elections: 4, windowMs: 5000 } as const;
 
-/** Heartbeats come at any time up to 300 ms after they were sent. */
+/** Delays heartbeats by up to 300 ms. */
 const jitter = { nemesis: 'slow', options: { target: 'all', meanMs: 150, jitterMs: 150 } } as const;
 
-/** A vote takes its time to arrive: whoever stands within that time stands against others. */
+/** Delays vote requests, so that nodes whose timeouts expire close together split the vote. */
 const slowNetwork = { nemesis: 'slow', options: { target: 'all', meanMs: 20, jitterMs: 5 } } as const;
 
 export const electionStormPattern = definePattern({
@@ -40,7 +38,7 @@ export const electionStormPattern = definePattern({
   flaws: [
     defineFlaw({
       name: 'fixed-timeouts',
-      about: 'all nodes wait for the same election timeout, and so stand against each other again and again',
+      about: 'all nodes use the same election timeout, so they split the vote repeatedly',
       switches: { randomizedTimeouts: false },
       expect: ['election-storm'],
       scenario: {
@@ -56,7 +54,7 @@ export const electionStormPattern = definePattern({
       inDocker: {
         ...commonInDocker,
         duration: seconds(7),
-        settings: slowTimes,
+        settings: dockerTimeouts,
         faults: [
           { ...slowNetwork, first: within(1000, 1000), lasts: within(6000, 6000) },
           { nemesis: 'kill', options: { target: 'primary' }, first: within(1200, 1300), lasts: within(5000, 5000) },
@@ -66,12 +64,12 @@ export const electionStormPattern = definePattern({
     }),
     defineFlaw({
       name: 'no-pre-vote',
-      about: 'a node that was cut off comes back with a higher term and deposes the leader, each time',
+      about: 'an isolated node returns with a higher term and deposes the leader every time',
       switches: { preVote: false },
       expect: ['election-storm'],
       scenario: {
         ...common,
-        checkers: [...common.checkers, onlyAsPlanned(electionStorm(whenFollowerIsCutOff))],
+        checkers: [...common.checkers, onlyAsPlanned(electionStorm(whenFollowerIsIsolated))],
         workload: 'register',
         duration: seconds(6),
         faults: [
@@ -98,22 +96,21 @@ export const electionStormPattern = definePattern({
           },
         ],
       },
-      signal: electionFrequency(whenFollowerIsCutOff.elections, whenFollowerIsCutOff.windowMs),
+      signal: electionFrequency(whenFollowerIsIsolated.elections, whenFollowerIsIsolated.windowMs),
     }),
     defineFlaw({
       name: 'template-1',
-      about:
-        'the document’s first template: elections after 150 ms, with a heartbeat every 50 ms, on links with jitter',
+      about: "the specification's first template (150 ms election timeout, 50 ms heartbeat) on links with jitter",
       switches: { electionTimeoutMs: 150 },
       expect: ['election-storm'],
       scenario: {
         ...common,
-        checkers: [...common.checkers, onlyAsPlanned(electionStorm(whenAllAreWell))],
+        checkers: [...common.checkers, onlyAsPlanned(electionStorm(whenAllAreHealthy))],
         workload: 'register',
-        // Whatever is written is a sign of life too: few writes, so that it is the heartbeats that count.
+        // Writes also reset the election timer. Keep them rare so that the outcome depends on heartbeats.
         rate: 10,
         duration: seconds(12),
-        // As long as the slowest round trip: with less, a leader misses its majority now and then.
+        // Matches the slowest round trip. With a shorter timeout, the leader occasionally loses its quorum.
         settings: { electionTimeoutMs: 600 },
         faults: [{ ...jitter, first: within(1500, 1500), lasts: seconds(60) }],
       },
@@ -124,7 +121,7 @@ export const electionStormPattern = definePattern({
         settings: { electionTimeoutMs: 1500 },
         faults: [{ ...jitter, first: within(1000, 1000), lasts: seconds(60) }],
       },
-      signal: electionFrequency(whenAllAreWell.elections, whenAllAreWell.windowMs),
+      signal: electionFrequency(whenAllAreHealthy.elections, whenAllAreHealthy.windowMs),
     }),
   ],
 });

@@ -1,7 +1,9 @@
 /**
- * What a cluster owes its users where no fault excuses it: whoever leads goes on leading, a decision is quick, and in the end every member
- * has what was decided. A bug that loses nothing shows here: a follower that never catches up, or entries that wait for a heartbeat.
+ * Liveness checks for fault-free periods: the leader is stable, commits are fast, and every member eventually has all
+ * committed entries. They catch bugs that lose no data, such as a follower that never catches up or entries that wait
+ * for the next heartbeat.
  */
+import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import type {
   Fault,
   History,
@@ -18,90 +20,94 @@ import { reference } from '../settings.ts';
 
 const name = 'health';
 
-/** So many election timeouts long what a fault has left behind may be felt. */
-const recoveries = 5;
-/** A node that stood still for less is not missed. */
-const noticed = 40;
-/** The document's "5-50ms per decision": half of them have to be far below, where nothing is wrong. */
-const promptly: Nanos = 25_000_000;
-/** Fewer decisions in calm tell nothing of the usual one. */
-const fewest = 8;
-/** Heartbeats tell followers what was decided, each a little later. */
+/** The effects of a fault may persist for this many election timeouts. */
+const recoveryTimeouts = 5;
+/** Shorter stalls do not disturb the cluster. */
+const toleratedStallMs = 40;
+/** The specification promises "5-50ms per decision". Without faults, the median must be well below the upper end. */
+const medianLimit: Nanos = 25_000_000;
+/** A median of fewer fault-free operations is not meaningful. */
+const minSamples = 8;
+/** Followers learn the commit index from heartbeats, so they lag by up to this much. */
 const lag: Nanos = 400_000_000;
 
 export const health: Checker = {
   name,
   check(history) {
-    // On a busy machine a heartbeat may come late without any fault.
-    if (history.header.world !== 'sim') return abstained(name, 'judged in the simulator only');
-    const isCalm = calmOf(history);
-    const anomalies = [...needless(history, isCalm), ...late(history, isCalm), ...leftBehind(history)];
+    // On a busy host, a heartbeat may be late without any fault.
+    if (history.header.world !== 'sim') return abstained(name, 'this check runs only in the simulator');
+    const isFaultFree = faultFreeTest(history);
+    const anomalies = [
+      ...needlessElections(history, isFaultFree),
+      ...slowDecisions(history, isFaultFree),
+      ...leftBehind(history),
+    ];
     if (anomalies.length > 0) return invalid(name, anomalies, `${anomalies[0]?.because}`);
-    return valid(name, 'leaders stayed, decisions were quick, and every member has them');
+    return valid(name, 'the leader was stable, commits were fast, and every member caught up');
   },
 };
 
-type Calm = (from: Nanos, until: Nanos) => boolean;
+type IsFaultFree = (from: Nanos, until: Nanos) => boolean;
 
-/** Somebody leads, and all faults, deaths and long stalls are over, with what they leave behind. */
-function calmOf({ header, events, faults, observations, endedAt }: History): Calm {
-  const recovery = recoveries * 1e6 * Number(header.variant.electionTimeoutMs ?? reference.electionTimeoutMs);
-  const led = observations.filter(({ leads }) => leads !== undefined).map(({ at }) => at);
-  // That nodes start disturbs nobody before there is a leader.
-  const [first = endedAt] = led;
+/** An interval is fault-free if there is a leader and the cluster has recovered from all faults, crashes and stalls. */
+function faultFreeTest({ header, events, faults, observations, endedAt }: History): IsFaultFree {
+  const recovery = recoveryTimeouts * 1e6 * Number(header.variant.electionTimeoutMs ?? reference.electionTimeoutMs);
+  const leaderSeenAt = observations.filter(({ leads }) => leads !== undefined).map(({ at }) => at);
+  // Node starts before the first election do not count as disturbances.
+  const [first = endedAt] = leaderSeenAt;
   const disturbed = [
     ...events
       .filter((event) => event.at > first && disturbs(event))
       .map(({ at }) => [at - recovery, at + recovery] as const),
-    ...faults.filter(isReal).map(({ from, until = endedAt }) => [from, until + recovery] as const),
+    ...faults.filter(wasInjected).map(({ from, until = endedAt }) => [from, until + recovery] as const),
   ];
   return (from, until) =>
-    led.some((at) => at <= from && at >= from - lag / 2) &&
+    leaderSeenAt.some((at) => at <= from && at >= from - lag / 2) &&
     disturbed.every(([begin, end]) => until < begin || from > end);
 }
 
-/** A change of members counts as a fault from when it is done; a leader that removes itself has left before that. */
+/** Membership changes count too. They are noted on completion, but a leader that removes itself leaves earlier. */
 const disturbs = (event: NodeEvent): boolean =>
-  event.kind !== 'note' || event.name === 'members' || stalledMs(event) > noticed;
+  event.kind !== 'note' || event.name === 'members' || stalledMs(event) > toleratedStallMs;
 
-const isReal = ({ skipped }: Fault): boolean => skipped === undefined;
+const wasInjected = ({ skipped }: Fault): boolean => skipped === undefined;
 
-/** Who hears a leader does not stand for election. */
-function needless({ events }: History, isCalm: Calm): Anomaly[] {
-  const one = events.find(
-    (event) => event.kind === 'note' && event.name === 'candidate' && isCalm(event.at - lag, event.at),
+/** A node that hears from a leader must not start an election. */
+function needlessElections({ events }: History, isFaultFree: IsFaultFree): Anomaly[] {
+  const found = events.find(
+    (event) => event.kind === 'note' && event.name === 'candidate' && isFaultFree(event.at - lag, event.at),
   );
-  if (one === undefined) return [];
-  const because = `${one.node} stood for election after ${inMs(one.at)}, though there was a leader and no fault.`;
-  return [{ name: 'needless-election', because, operations: [], at: one.at }];
+  if (found === undefined) return [];
+  const because = `Needless election: ${found.node} started an election at ${formatDuration(found.at)}, with an active leader and no fault.`;
+  return [{ name: 'needless-election', because, operations: [], at: found.at }];
 }
 
-function late({ header, operations, events }: History, isCalm: Calm): Anomaly[] {
-  const calm = operations.filter(
+function slowDecisions({ header, operations, events }: History, isFaultFree: IsFaultFree): Anomaly[] {
+  const baseline = operations.filter(
     ({ completion, calledAt, returnedAt }) =>
-      completion.type === 'ok' && returnedAt !== undefined && isCalm(calledAt, returnedAt),
+      completion.type === 'ok' && returnedAt !== undefined && isFaultFree(calledAt, returnedAt),
   );
   const { batchMs, requestMs, mostWaiting } = { ...reference, ...header.variant };
-  // Where a request takes its time, those that wait before one take as much each.
-  const patience =
-    promptly + 2e6 * Number(batchMs ?? 0) + 1e6 * Number(requestMs ?? 0) * (1 + Number(mostWaiting ?? 0));
+  // If requests have a processing cost, each request ahead in the queue adds that cost.
+  const limit =
+    medianLimit + 2e6 * Number(batchMs ?? 0) + 1e6 * Number(requestMs ?? 0) * (1 + Number(mostWaiting ?? 0));
   const stalls = events.filter(({ name: note }) => note === stallNote);
   return [true, false].flatMap((reads): Anomaly[] => {
-    const times = oneAtATime(calm.filter(({ action }) => (action === 'read') === reads))
+    const times = nonOverlapping(baseline.filter(({ action }) => (action === 'read') === reads))
       .filter((operation) => !stalls.some((stall) => overlaps(stall, operation)))
-      .map(tookOf)
+      .map(latencyOf)
       .sort((a, b) => a - b);
     const median = times[Math.floor(times.length / 2)];
-    if (median === undefined || times.length < fewest || median <= patience) return [];
-    const because = `Half of ${times.length} ${reads ? 'reads' : 'decisions'} took more than ${inMs(median)} without any fault; ${inMs(patience)} are enough.`;
+    if (median === undefined || times.length < minSamples || median <= limit) return [];
+    const because = `Baseline median latency of ${times.length} ${reads ? 'reads' : 'writes'} was ${formatDuration(median)} (limit: ${formatDuration(limit)}).`;
     return [{ name: 'slow-decision', because, operations: [] }];
   });
 }
 
-/** Calls that are under way together wait for the same message or sync: however many they are, they are one sample. */
-function oneAtATime(operations: readonly Operation[]): Operation[] {
+/** Concurrent calls wait for the same message or sync, so they count as one sample. */
+function nonOverlapping(operations: readonly Operation[]): Operation[] {
   const apart: Operation[] = [];
-  for (const one of operations) if (one.calledAt >= (apart.at(-1)?.returnedAt ?? 0)) apart.push(one);
+  for (const operation of operations) if (operation.calledAt >= (apart.at(-1)?.returnedAt ?? 0)) apart.push(operation);
   return apart;
 }
 
@@ -111,27 +117,25 @@ const overlaps = (stall: NodeEvent, { calledAt, returnedAt = calledAt }: Operati
 const stalledMs = ({ name: note, data = null }: NodeEvent): number =>
   note === stallNote ? numberField(data, 'ms', 0) : 0;
 
-const tookOf = ({ calledAt, returnedAt = calledAt }: Operation): Nanos => returnedAt - calledAt;
+const latencyOf = ({ calledAt, returnedAt = calledAt }: Operation): Nanos => returnedAt - calledAt;
 
-/** In the end, with all faults long healed, each member knows what was decided a while before. */
+/** At the end of the run, long after the last fault, each member must have applied all but the latest commits. */
 function leftBehind({ observations, events, faults, endedAt }: History): Anomaly[] {
   const late = endedAt - 1_000_000_000;
-  if (faults.some((fault) => isReal(fault) && (fault.until ?? endedAt) > late)) return [];
+  if (faults.some((fault) => wasInjected(fault) && (fault.until ?? endedAt) > late)) return [];
   if (events.some((event) => event.at > late && disturbs(event))) return [];
-  const lasts = new Map<NodeId, Json>();
-  let decided = 0;
+  const lastStates = new Map<NodeId, Json>();
+  let committed = 0;
   let members: readonly NodeId[] = [];
   for (const { at, node, state, leads } of observations) {
-    lasts.set(node, state);
-    if (at <= endedAt - lag) decided = Math.max(decided, numberField(state, 'commit', 0));
+    lastStates.set(node, state);
+    if (at <= endedAt - lag) committed = Math.max(committed, numberField(state, 'commit', 0));
     if (leads !== undefined) members = (state as { readonly members?: readonly NodeId[] } | null)?.members ?? members;
   }
   return members.flatMap((node): Anomaly[] => {
-    const applied = numberField(lasts.get(node) ?? null, 'applied', 0);
-    if (applied >= decided) return [];
-    const because = `${node} has applied ${applied} entries in the end, and ${decided} were decided long before.`;
+    const applied = numberField(lastStates.get(node) ?? null, 'applied', 0);
+    if (applied >= committed) return [];
+    const because = `Lagging member: ${node} had applied ${applied} entries at the end of the run, but ${committed} were committed well before.`;
     return [{ name: 'left-behind', because, operations: [] }];
   });
 }
-
-const inMs = (time: Nanos): string => `${Math.round(time / 1e6)} ms`;

@@ -1,13 +1,13 @@
-/** Ways in which a leader that reads under a lease reads for longer than it leads: flaws of `consensus/split-brain`. */
+/** Flaws of `consensus/split-brain` in which a leader keeps serving lease reads after it has been replaced. */
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { invariants } from '../../../../checkers/coordination/invariants.ts';
 import { defineFlaw, milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { Control, FaultPlan } from '../../../../harness/core/model/target.ts';
 import { often } from '../../parts/scenario.ts';
-import { common, commonInDocker, slowTimes, within } from './scenario.ts';
-import { leasedAfterAll } from './signals.ts';
+import { common, commonInDocker, dockerTimeouts, within } from './scenario.ts';
+import { staleLease } from './signals.ts';
 
-/** The leader is cut off, and a moment later all clocks are set back. */
+/** Isolates the leader, then sets all clocks back. */
 const clocksSetBack = (from: number, after: number): FaultPlan => ({
   at: within(from, from + 500),
   of: {
@@ -23,8 +23,8 @@ const clocksSetBack = (from: number, after: number): FaultPlan => ({
   },
 });
 
-/** The leader hands over, and from then on hears nobody: not even that another leads. */
-const handsOverDeaf: FaultPlan = {
+/** The leader transfers leadership and then receives nothing, so it never learns of its successor. */
+const transferThenDropInbound: FaultPlan = {
   every: within(1200, 1400),
   of: {
     parallel: [
@@ -39,10 +39,10 @@ const handsOverDeaf: FaultPlan = {
 };
 
 /**
- * The same where a cut takes longer than an election: the word to the successor is still on a slow link when the cut begins. No client
- * writes meanwhile, so that the successor has the whole log.
+ * The same for containers, where a partition takes longer to inject than an election: a slow link keeps the take-over
+ * message in flight until the partition starts. Clients pause meanwhile, so that the successor has the whole log.
  */
-const handsOverSlowly: FaultPlan = {
+const transferOverSlowLink: FaultPlan = {
   every: within(2300, 2400),
   of: {
     parallel: [
@@ -75,13 +75,13 @@ const expected = ['nonlinearizable', 'stale-read'] as const;
 export const leaseFlaws = [
   defineFlaw({
     name: 'lease-by-wall-clock',
-    about: 'the leader’s lease runs by the wall clock: when that is set back, it reads on although another leads',
+    about: 'the lease uses the wall clock, so a deposed leader keeps serving reads after the clock is set back',
     switches: { monotonicLease: false },
     expect: expected,
     scenario: {
       ...onRegisters,
       duration: seconds(5),
-      // It is the lease alone that keeps the old leader from answering, and so it may believe that it leads for as long as it likes.
+      // Only the lease stops the old leader from serving reads here, so it may consider itself leader indefinitely.
       checkers: [crashes(), invariants()],
       settings: { leaseReads: true, checkQuorum: false },
       faults: [clocksSetBack(1000, 50)],
@@ -90,39 +90,39 @@ export const leaseFlaws = [
       ...commonInDocker,
       rate: 80,
       duration: seconds(9),
-      // The first leader is there after three seconds.
+      // The first election takes up to three seconds.
       settings: { leaseReads: true, checkQuorum: false, heartbeatMs: 100, electionTimeoutMs: 1500 },
       faults: [clocksSetBack(4500, 100)],
     },
-    signal: leasedAfterAll,
+    signal: staleLease,
   }),
   defineFlaw({
     name: 'lease-after-transfer',
-    about: 'a leader that has handed over reads on under its lease, although the others have voted for another already',
+    about: 'a leader keeps serving lease reads after a transfer, although its successor has already been elected',
     switches: { leaseEndsWithTransfer: false },
     expect: expected,
     scenario: {
       ...onRegisters,
       duration: seconds(7),
       settings: { leaseReads: true, electionTimeoutMs: 600 },
-      faults: [handsOverDeaf],
+      faults: [transferThenDropInbound],
     },
     inDocker: {
       ...commonInDocker,
       rate: 80,
       duration: seconds(12),
       settings: { leaseReads: true, heartbeatMs: 100, electionTimeoutMs: 1500 },
-      faults: [{ at: seconds(3), of: handsOverSlowly }],
+      faults: [{ at: seconds(3), of: transferOverSlowLink }],
     },
-    signal: leasedAfterAll,
+    signal: staleLease,
   }),
 ] as const;
 
-/** What a lease relies on: that nobody votes who has heard the leader, that clocks go on while a node stands still, and that it ends. */
-const endsReigns: FaultPlan = {
+/** Tests what a lease relies on: followers refuse to vote, clocks advance during a pause, and the lease expires. */
+const leaderChanges: FaultPlan = {
   keep: 0.6,
   swarm: [
-    handsOverDeaf,
+    transferThenDropInbound,
     often('operator', { target: 'primary', command: { handOver: true } }, within(100, 300)),
     often('partition', { shape: 'isolate-primary' }, within(400, 1200)),
     often('isolate-and-restart', { downMs: 20 }, within(600, 1200)),
@@ -134,19 +134,18 @@ const endsReigns: FaultPlan = {
 
 export const leaseControl: Control = {
   name: 'under-a-lease',
-  about:
-    'reads under a lease, while leaders hand over, are cut off, stand still and are voted out by nodes that have just started',
+  about: 'lease reads while leaders transfer leadership, are isolated or paused, or are replaced by restarted nodes',
   scenario: {
     ...onRegisters,
     duration: seconds(7),
     settings: { leaseReads: true, checkQuorum: false },
     checkers: [crashes(), invariants()],
-    faults: [endsReigns],
+    faults: [leaderChanges],
   },
   inDocker: {
     ...commonInDocker,
     duration: seconds(12),
-    settings: { leaseReads: true, ...slowTimes },
+    settings: { leaseReads: true, ...dockerTimeouts },
     faults: [
       {
         every: [seconds(2), seconds(3)],

@@ -1,15 +1,15 @@
-/** `consensus/log-compaction`: logs that are never cut, and snapshots that lack something. */
+/** `consensus/log-compaction`: logs that are never compacted, and incomplete snapshots. */
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { FaultPlan } from '../../../../harness/core/model/target.ts';
 import { often } from '../../parts/scenario.ts';
-import { moreSnapshots } from './document.ts';
+import { moreSnapshots } from './claims.ts';
 import { logGrowth } from './log-growth.ts';
-import { common, commonInDocker, lost, recoveryTimes, slowTimes, within } from './scenario.ts';
-import { diskUsage, gapAfterSnapshot, membersWentBack, sessionTables } from './signals.ts';
+import { common, commonInDocker, dockerTimeouts, lost, recoveryTimes, within } from './scenario.ts';
+import { diskUsage, gapAfterSnapshot, membershipReverted, sessionTables } from './signals.ts';
 import { changingMembersControl } from './step-by-step.ts';
 
-/** Members miss more than the log still holds, and come and go meanwhile. */
+/** Members fall behind the compacted log while the membership changes. */
 const fallsBehind: FaultPlan = {
   keep: 0.7,
   swarm: [
@@ -23,8 +23,8 @@ const fallsBehind: FaultPlan = {
 };
 
 /**
- * Two nodes join the one with which the cluster began. Then that one is cut off, the others go on without it, and everybody is
- * restarted: if it takes itself for the whole cluster again, it is a majority.
+ * Two nodes join a single-node cluster. The original node is isolated, the others continue without it, and all are
+ * restarted. If the original node reverts to the initial membership, it forms a majority on its own.
  */
 const grownAndRestarted = (cutFor: number): FaultPlan => ({
   parallel: [
@@ -67,11 +67,11 @@ export const logCompactionPattern = definePattern({
   flaws: [
     defineFlaw({
       name: 'sessions-forgotten',
-      about: 'the session table is left out of the snapshot: a write that was sent twice is performed twice',
+      about: 'snapshots omit the session table, so a retried write is applied twice',
       switches: { sessionsInSnapshot: false },
       expect: ['duplicated-write', ...lost],
-      // A leader that hears nobody: its entries reach all others, its clients get no answer and send them again, late.
-      // Before they do, everybody is restarted from a snapshot that was taken behind the first copy.
+      // The leader receives nothing: its entries reach the followers, but its clients get no reply and retry late.
+      // Before they do, all nodes restart from a snapshot that includes the first attempt.
       scenario: {
         ...common,
         concurrency: 20,
@@ -89,21 +89,21 @@ export const logCompactionPattern = definePattern({
       inDocker: {
         ...commonInDocker,
         duration: seconds(9),
-        settings: { ...slowTimes, snapshotThreshold: 10, retryPauseMs: 3000, operationTimeoutMs: 12_000 },
+        settings: { ...dockerTimeouts, snapshotThreshold: 10, retryPauseMs: 3000, operationTimeoutMs: 12_000 },
         faults: [{ nemesis: 'depose-and-restart', first: within(1200, 1300), lasts: within(7500, 7500) }],
       },
       signal: sessionTables,
     }),
     defineFlaw({
       name: 'never-compacts',
-      about: 'no snapshots: the log grows as long as anybody writes',
+      about: 'no snapshots are taken, so the log grows without bound',
       switches: { compaction: false },
       expect: ['unbounded-log'],
       scenario: {
         ...common,
         checkers: [...common.checkers, onlyAsPlanned(logGrowth())],
         workload: 'append',
-        // One client and a snapshot behind each entry: a log that is cut holds next to nothing at any moment.
+        // With one client and a snapshot after every entry, a compacted log is always nearly empty.
         concurrency: 1,
         rate: 10,
         duration: seconds(3),
@@ -114,17 +114,17 @@ export const logCompactionPattern = definePattern({
       },
       inDocker: {
         ...commonInDocker,
-        // On real disks a snapshot takes its time, and more comes meanwhile.
+        // On real disks, snapshots take longer and more entries arrive meanwhile.
         concurrency: common.concurrency,
         rate: 80,
         duration: seconds(6),
-        settings: { ...slowTimes, snapshotThreshold: 25 },
+        settings: { ...dockerTimeouts, snapshotThreshold: 25 },
       },
       signal: diskUsage,
     }),
     defineFlaw({
       name: 'cut-before-snapshot',
-      about: 'the log is cut first, and the snapshot that covers it is written then: a crash in between leaves neither',
+      about: 'the log is compacted before the snapshot is written, so a crash in between loses both',
       switches: { snapshotBeforeCut: false },
       expect: ['node-crashed', ...lost],
       scenario: {
@@ -146,10 +146,10 @@ export const logCompactionPattern = definePattern({
       inDocker: {
         ...commonInDocker,
         duration: seconds(14),
-        // One snapshot follows the other, and the cluster has time to come back between the kills.
-        settings: { ...slowTimes, snapshotThreshold: 2, snapshotTrailing: 0 },
+        // Snapshots run back to back, and the cluster has time to recover between kills.
+        settings: { ...dockerTimeouts, snapshotThreshold: 2, snapshotTrailing: 0 },
         faults: [
-          // Each at its own pace, so that a kill finds them at different steps.
+          // Each disk has a different delay, so that a kill catches the nodes at different steps.
           ...[1, 2, 3, 4, 5].map((node) => ({
             nemesis: 'disk-slow',
             options: { target: `n${node}`, byMs: 20 + 11 * node },
@@ -162,8 +162,7 @@ export const logCompactionPattern = definePattern({
     }),
     defineFlaw({
       name: 'members-forgotten',
-      about:
-        'who belongs to the cluster is left out of the snapshot: restarted nodes take those for it with whom it began',
+      about: 'snapshots omit the membership, so restarted nodes revert to the initial membership',
       switches: { membersInSnapshot: false },
       expect: [...lost, 'leader-completeness', 'state-machine-safety', 'election-safety'],
       scenario: {
@@ -176,16 +175,16 @@ export const logCompactionPattern = definePattern({
       inDocker: {
         ...commonInDocker,
         duration: seconds(10),
-        settings: { ...slowTimes, members: 1, snapshotThreshold: 5, snapshotTrailing: 0 },
+        settings: { ...dockerTimeouts, members: 1, snapshotThreshold: 5, snapshotTrailing: 0 },
         faults: [grownAndRestarted(5000)],
       },
-      signal: membersWentBack,
+      signal: membershipReverted,
     }),
   ],
   controls: [
     {
       name: 'falls-behind',
-      about: 'members that miss more than the log still holds, that come and go, and hear some things late or twice',
+      about: 'members fall behind the compacted log, join and leave, and receive delayed or duplicate messages',
       scenario: {
         ...common,
         workload: 'register',
@@ -196,7 +195,7 @@ export const logCompactionPattern = definePattern({
       inDocker: {
         ...commonInDocker,
         duration: seconds(8),
-        settings: { ...slowTimes, snapshotThreshold: 10, snapshotTrailing: 1 },
+        settings: { ...dockerTimeouts, snapshotThreshold: 10, snapshotTrailing: 1 },
         faults: [
           {
             nemesis: 'partition',

@@ -1,9 +1,8 @@
 /**
- * The log on disk must stay within a bound, however long the load lasts: a checker over the metric
- * `consensus_log_size_bytes`, which is the document's.
+ * Checks that the on-disk log stays bounded, using the metric `consensus_log_size_bytes`.
  *
- * The bound grows with the snapshot threshold of the run. Who compacts behind each entry may keep next
- * to nothing, and so a log that never shrinks is convicted of a few operations.
+ * The bound scales with the run's snapshot threshold. With a threshold of 1 the log must stay nearly empty, so a few
+ * operations are enough to detect a log that never shrinks.
  */
 import type { HistoryHeader, NodeId } from '../../../../harness/core/model/types.ts';
 import { type Checker, invalid, unknown, valid } from '../../../../harness/core/model/verdict.ts';
@@ -12,8 +11,9 @@ import { reference } from '../settings.ts';
 const name = 'log-growth';
 
 /**
- * Bytes: 450 for each entry that is gathered before a snapshot, and as much for what comes while it is written. An entry of
- * the scenario's load takes 93. With a threshold of one, replicas that compact held 550 at most in 2000 seeds.
+ * The limit in bytes: 450 per entry up to the snapshot threshold, plus 450 for entries that arrive while the snapshot
+ * is written. An entry in this scenario takes 93 bytes. With a threshold of 1, the largest compacted log in 2,000 seeds
+ * was 550 bytes.
  */
 export function logLimit({ variant }: HistoryHeader): number {
   const threshold = variant.snapshotThreshold ?? reference.snapshotThreshold;
@@ -29,14 +29,14 @@ export const logGrowth = (): Checker => ({
       const bytes = metrics.consensus_log_size_bytes;
       if (bytes !== undefined && bytes > (largest.get(node)?.bytes ?? -1)) largest.set(node, { bytes, at });
     }
-    if (largest.size === 0) return unknown(name, 'no node told the size of its log');
+    if (largest.size === 0) return unknown(name, 'no node reported its log size');
     const most = Math.max(...[...largest.values()].map(({ bytes }) => bytes));
-    const text = `the largest log had ${most} bytes, ${limitBytes} are allowed`;
+    const text = `the largest log was ${most} bytes (limit: ${limitBytes})`;
     const anomalies = [...largest]
       .filter(([, { bytes }]) => bytes > limitBytes)
       .map(([node, { bytes, at }]) => ({
         name: 'unbounded-log',
-        because: `The log of ${node} grew to ${bytes} bytes; with compaction it stays under ${limitBytes}.`,
+        because: `Unbounded log: the log of ${node} grew to ${bytes} bytes (limit: ${limitBytes}).`,
         operations: [],
         at,
       }));

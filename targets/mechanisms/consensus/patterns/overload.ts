@@ -1,11 +1,11 @@
-/** `consensus/overload`: a leader that has so much to do that it comes late with its heartbeats. */
+/** `consensus/overload`: an overloaded leader sends its heartbeats late. */
 import { electionStorm } from '../../../../checkers/coordination/election-storm.ts';
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import { above } from '../../parts/signals.ts';
-import { common, commonInDocker, recoveryTimes, slowTimes, within } from './scenario.ts';
+import { common, commonInDocker, dockerTimeouts, recoveryTimes, within } from './scenario.ts';
 
-/** Nobody dies: the first election is the only one that is needed. */
+/** No node fails, so only the first election is needed. */
 const tolerated = { elections: 4, windowMs: 5000, leaderlessMs: 1500 } as const;
 
 export const overloadPattern = definePattern({
@@ -22,8 +22,7 @@ export const overloadPattern = definePattern({
   flaws: [
     defineFlaw({
       name: 'no-admission-control',
-      about:
-        'every request is taken, however many wait: heartbeats wait behind them, and whoever misses them stands for election',
+      about: 'the request queue is unbounded, so heartbeats are delayed behind it and followers start elections',
       switches: { admission: false },
       expect: ['election-storm'],
       scenario: {
@@ -31,20 +30,22 @@ export const overloadPattern = definePattern({
         checkers: [...common.checkers, onlyAsPlanned(electionStorm(tolerated))],
         workload: 'register',
         duration: seconds(8),
-        // A processor that does a hundred requests a second.
+        // The replica processes 100 requests per second.
         settings: { requestMs: 10, mostWaiting: 10 },
         faults: [{ nemesis: 'overload', options: { factor: 7 }, first: within(1500, 1600), lasts: within(4000, 4200) }],
       },
       inDocker: {
         ...commonInDocker,
         duration: seconds(12),
-        // The timeouts are longer here: so is the line that outlasts them.
+        // Timeouts are longer in containers, so the queueing delay must be longer too.
         rate: 15,
-        settings: { requestMs: 30, mostWaiting: 4, ...slowTimes },
+        settings: { requestMs: 30, mostWaiting: 4, ...dockerTimeouts },
         faults: [{ nemesis: 'overload', options: { factor: 10 }, first: seconds(2), lasts: seconds(7) }],
       },
       signal: above('requests wait', 'High election frequency, latency spikes', {
-        ...{ metric: 'consensus_waiting', limit: 50, what: 'requests and messages waited' },
+        metric: 'consensus_waiting',
+        limit: 50,
+        what: 'requests and messages waited',
       }),
     }),
   ],

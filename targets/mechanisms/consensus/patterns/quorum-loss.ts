@@ -1,6 +1,6 @@
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import { availabilityControls } from './availability.ts';
-import { common, commonInDocker, lost, recoveryTimes, slowTimes, within } from './scenario.ts';
+import { common, commonInDocker, dockerTimeouts, lost, recoveryTimes, within } from './scenario.ts';
 import { commitsWithoutQuorum } from './signals.ts';
 
 export const quorumLossPattern = definePattern({
@@ -19,7 +19,7 @@ export const quorumLossPattern = definePattern({
   flaws: [
     defineFlaw({
       name: 'quorum-of-the-reachable',
-      about: 'the leader counts a majority of the nodes that it hears, and so goes on alone when the majority is gone',
+      about: 'the leader needs only a majority of the reachable nodes, so it keeps committing alone',
       switches: { quorum: 'reachable' },
       expect: lost,
       scenario: {
@@ -34,7 +34,7 @@ export const quorumLossPattern = definePattern({
       inDocker: {
         ...commonInDocker,
         duration: seconds(8),
-        settings: slowTimes,
+        settings: dockerTimeouts,
         faults: [
           { nemesis: 'kill', options: { target: 'others' }, first: within(1200, 1300), lasts: within(3200, 3300) },
           { nemesis: 'kill', options: { target: 'primary' }, first: within(4000, 4100), lasts: within(2200, 2300) },

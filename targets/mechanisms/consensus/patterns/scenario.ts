@@ -1,6 +1,6 @@
 /**
- * What the scenarios of all consensus patterns have in common: five nodes, a light load, a short run. Light and short
- * because each scenario is aimed: its faults bring about the one moment at which the missing prevention is missed.
+ * Defaults for all consensus scenarios: five nodes, a light load and a short run. That is enough because each
+ * scenario's faults target the exact situation that needs the safeguard.
  */
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { invariants } from '../../../../checkers/coordination/invariants.ts';
@@ -11,7 +11,7 @@ import type { Range, Scenario } from '../../../../harness/core/model/target.ts';
 import type { VariantSettings } from '../../../../harness/core/model/types.ts';
 import { health } from './health.ts';
 
-/** The document's table "Failure Recovery Times", row Consensus. */
+/** From the specification's table "Failure Recovery Times", row Consensus. */
 export const recoveryTimes = { detectionTime: '5-15s', recoveryTime: '10-30s' } as const;
 
 export const common = {
@@ -22,8 +22,8 @@ export const common = {
   checkers: [splitBrain(), crashes(), invariants(), onlyAsPlanned(health)],
 } as const satisfies Partial<Scenario>;
 
-/** Two busy cores carry five containers: a heartbeat may come late by what a whole election takes in the simulator. */
-export const slowTimes = { heartbeatMs: 100, electionTimeoutMs: 600 } as const satisfies VariantSettings;
+/** With five containers on two busy cores, a heartbeat can be delayed for as long as a simulated election takes. */
+export const dockerTimeouts = { heartbeatMs: 100, electionTimeoutMs: 600 } as const satisfies VariantSettings;
 
 export const commonInDocker = {
   rate: 40,
@@ -34,5 +34,5 @@ export const commonInDocker = {
 /** From `min` to `max` milliseconds. */
 export const within = (min: number, max: number): Range => [milliseconds(min), milliseconds(max)];
 
-/** How clients see that a decision was forgotten. */
+/** The anomalies that clients observe when a committed entry is lost. */
 export const lost = ['lost-write', 'nonlinearizable', 'stale-read'] as const;

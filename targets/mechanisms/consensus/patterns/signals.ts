@@ -1,7 +1,8 @@
 /**
- * The document's "Detection" lines as alerts, over what an operator would see: inspections, metrics, and the events
- * that the nodes report. None of them looks at what clients did: that is the checkers' work.
+ * The specification's "Detection" lines as alerts. They use only what an operator would see (inspections, metrics and
+ * node events), never client results.
  */
+import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { defineSignal, milliseconds } from '../../../../harness/core/model/define.ts';
 import type { Signal } from '../../../../harness/core/model/target.ts';
 import type { History, Json, Nanos, NodeId, Observation } from '../../../../harness/core/model/types.ts';
@@ -12,16 +13,16 @@ const splitBrainDetection = 'Monitor term numbers, track multiple leaders';
 const stormDetection = 'High election frequency, latency spikes';
 const compactionDetection = 'Monitor disk usage, snapshot frequency';
 
-/** Two nodes that led in one term. */
+/** Fires if two nodes were leader in the same term. */
 export const leadersOfOneTerm = defineSignal({
   name: 'two leaders of one term',
   quote: splitBrainDetection,
   fires(history) {
     const leaders = new Map<number, NodeId>();
-    for (const { at, node, term } of signsOfLeaders(history)) {
+    for (const { at, node, term } of leaderSightings(history)) {
       const known = leaders.get(term);
       if (known === undefined) leaders.set(term, node);
-      else if (known !== node) return { at, because: `${known} and ${node} both led in term ${term}` };
+      else if (known !== node) return { at, because: `${known} and ${node} were both leader in term ${term}` };
     }
     return undefined;
   },
@@ -29,8 +30,8 @@ export const leadersOfOneTerm = defineSignal({
 
 export const leadersAtOnce = twoLeaders(splitBrainDetection);
 
-/** A leader that reads under a lease, although another has been seen to lead a later term. */
-export const leasedAfterAll = defineSignal({
+/** Fires if a leader holds a lease after another node became leader in a later term. */
+export const staleLease = defineSignal({
   name: 'lease of a former leader',
   quote: splitBrainDetection,
   fires(history) {
@@ -41,7 +42,7 @@ export const leasedAfterAll = defineSignal({
       if (isLeased && leads.term < latest.term) {
         return {
           at,
-          because: `${node} has a lease in term ${leads.term}, and ${latest.node} leads in term ${latest.term}`,
+          because: `${node} holds a lease in term ${leads.term}, but ${latest.node} is leader in term ${latest.term}`,
         };
       }
       if (leads.term > latest.term) latest = { node, term: leads.term };
@@ -50,7 +51,7 @@ export const leasedAfterAll = defineSignal({
   },
 });
 
-/** A leader that moved its commit index to an entry of an older term, or an index that was committed in two terms. */
+/** Fires if a leader commits an entry of an older term on its own, or if one index is committed with two terms. */
 export const committedTerms = defineSignal({
   name: 'commit in an older term',
   quote: splitBrainDetection,
@@ -64,12 +65,15 @@ export const committedTerms = defineSignal({
       if (leads !== undefined && before !== undefined && commit > before && commitTerm < leads.term) {
         return {
           at,
-          because: `${node} leads in term ${leads.term} and has committed entry ${commit} of term ${commitTerm}`,
+          because: `${node} is leader in term ${leads.term} and committed entry ${commit} of term ${commitTerm}`,
         };
       }
       const known = terms.get(commit);
       if (known !== undefined && known !== commitTerm) {
-        return { at, because: `entry ${commit} was committed in term ${known}, and at ${node} in term ${commitTerm}` };
+        return {
+          at,
+          because: `entry ${commit} was committed with term ${known}, and on ${node} with term ${commitTerm}`,
+        };
       }
       terms.set(commit, commitTerm);
     }
@@ -77,7 +81,7 @@ export const committedTerms = defineSignal({
   },
 });
 
-/** More elections than `limit` within `windowMs`, by the counters' growth. */
+/** Fires if the election counters grow by more than `limit` within `windowMs`. */
 export const electionFrequency = (limit: number, windowMs: number): Signal => ({
   name: `more than ${limit} elections in ${windowMs} ms`,
   quote: stormDetection,
@@ -88,19 +92,19 @@ export const electionFrequency = (limit: number, windowMs: number): Signal => ({
       const total = metrics.consensus_leader_elections_total ?? 0;
       const last = before.get(node) ?? 0;
       before.set(node, total);
-      // A counter that fell was restarted with its process.
+      // A counter resets when its process restarts.
       for (let i = total < last ? 0 : last; i < total; i++) recent.push(at);
       while (recent.length > 0 && at - (recent[0] as Nanos) > milliseconds(windowMs)) recent.shift();
       if (recent.length > limit) {
         const perMinute = Math.round((recent.length * 60_000) / windowMs);
-        return { at, because: `${recent.length} elections within ${windowMs} ms, ${perMinute} a minute` };
+        return { at, because: `${recent.length} elections within ${windowMs} ms (${perMinute} per minute)` };
       }
     }
     return undefined;
   },
 });
 
-/** A replica that has applied as much as another, or more, and remembers fewer sessions. */
+/** Fires if a replica has fewer sessions than another had at the same or an earlier applied index. */
 export const sessionTables = defineSignal({
   name: 'session table shrank',
   quote: compactionDetection,
@@ -110,9 +114,9 @@ export const sessionTables = defineSignal({
       const applied = numberOf(state, 'applied');
       const sessions = numberOf(state, 'sessions');
       if (applied === undefined || sessions === undefined) continue;
-      const richer = known.find((other) => other.applied <= applied && other.sessions > sessions);
-      if (richer !== undefined) {
-        const because = `${richer.node} remembered ${richer.sessions} sessions after entry ${richer.applied}, ${node} remembers ${sessions} after entry ${applied}: a snapshot lacks some`;
+      const larger = known.find((other) => other.applied <= applied && other.sessions > sessions);
+      if (larger !== undefined) {
+        const because = `${larger.node} had ${larger.sessions} sessions at entry ${larger.applied}, but ${node} has ${sessions} at entry ${applied}: a snapshot lost sessions`;
         return { at, because };
       }
       known.push({ node, applied, sessions });
@@ -121,7 +125,7 @@ export const sessionTables = defineSignal({
   },
 });
 
-/** A log that begins behind the end of the snapshot: what lies between them is nowhere. */
+/** Fires if entries are missing between the end of the snapshot and the start of the log. */
 export const gapAfterSnapshot = defineSignal({
   name: 'gap between snapshot and log',
   quote: compactionDetection,
@@ -129,15 +133,18 @@ export const gapAfterSnapshot = defineSignal({
     for (const { at, node, state } of history.observations) {
       const [first = 0, snapshot = 0] = [numberOf(state, 'firstIndex'), numberOf(state, 'snapshot')];
       if (first > snapshot + 1) {
-        return { at, because: `the log of ${node} begins with entry ${first}, its snapshot ends at ${snapshot}` };
+        return {
+          at,
+          because: `the log of ${node} starts at entry ${first}, but its snapshot ends at entry ${snapshot}`,
+        };
       }
     }
     return undefined;
   },
 });
 
-/** A replica that knew a committed configuration, and goes by an earlier one. */
-export const membersWentBack = defineSignal({
+/** Fires if a replica reverts from a committed configuration to an earlier one. */
+export const membershipReverted = defineSignal({
   name: 'earlier members are back',
   quote: compactionDetection,
   fires(history) {
@@ -147,7 +154,7 @@ export const membersWentBack = defineSignal({
       if (index === undefined) continue;
       const before = known.get(node) ?? 0;
       if (index < before) {
-        return { at, because: `${node} knew the members of entry ${before}, and goes by those of entry ${index}` };
+        return { at, because: `${node} reverted from the configuration of entry ${before} to that of entry ${index}` };
       }
       if ((state as { readonly membersSettled?: Json }).membersSettled === true) known.set(node, index);
     }
@@ -155,7 +162,7 @@ export const membersWentBack = defineSignal({
   },
 });
 
-/** The log on some node's disk holds more bytes than `logLimit` grants it. */
+/** Fires if a node's on-disk log exceeds `logLimit`. */
 export const diskUsage = defineSignal({
   name: 'log larger than its limit',
   quote: compactionDetection,
@@ -167,14 +174,14 @@ export const diskUsage = defineSignal({
       const snapshot = numberOf(state, 'snapshot') ?? 0;
       return {
         at,
-        because: `the log of ${node} has ${bytes} bytes on disk, more than ${limitBytes}; its last snapshot is of entry ${snapshot}`,
+        because: `the log of ${node} is ${bytes} bytes (limit: ${limitBytes}); its last snapshot is at entry ${snapshot}`,
       };
     }
     return undefined;
   },
 });
 
-/** The commit index went on although fewer than a majority of nodes answered, for longer than it takes to notice. */
+/** Fires if the commit index advances after a majority has been unreachable for long enough to notice. */
 export const commitsWithoutQuorum = defineSignal({
   name: 'commits without a quorum',
   quote: 'Validate quorum health across all nodes',
@@ -192,10 +199,10 @@ export const commitsWithoutQuorum = defineSignal({
       const commit = Math.max(...round.map(({ state }) => numberOf(state, 'commit') ?? 0));
       lost ??= { at, commit: undefined };
       if (at - lost.at <= limit) continue;
-      // What was under way when the quorum was lost has come to its end by now.
+      // Commits that were in flight when the quorum was lost have finished by now.
       if (lost.commit === undefined) lost = { at: lost.at, commit };
       else if (commit > lost.commit) {
-        const because = `only ${round.length} of ${nodes.length} nodes have answered for ${inMs(at - lost.at)}, and the commit index went from ${lost.commit} to ${commit}`;
+        const because = `only ${round.length} of ${nodes.length} nodes responded for ${formatDuration(at - lost.at)}, but the commit index advanced from ${lost.commit} to ${commit}`;
         return { at, because };
       }
     }
@@ -203,29 +210,29 @@ export const commitsWithoutQuorum = defineSignal({
   },
 });
 
-/** Somebody leads with a log that ends before what was committed already. */
+/** Fires if a leader's log ends before an index that was already committed. */
 export const leaderLacksCommitted = defineSignal({
   name: 'leader lacks committed entries',
   quote: 'consensus_applied_index',
   fires(history) {
     let highest = 0;
-    let where = '';
+    let committedBy = '';
     for (const { at, node, state, leads } of history.observations) {
       const last = numberOf(state, 'lastIndex') ?? 0;
       if (leads !== undefined && last < highest) {
-        return { at, because: `${node} leads with ${last} entries, after ${where} had committed ${highest}` };
+        return { at, because: `${node} is leader with ${last} entries, but ${committedBy} had committed ${highest}` };
       }
       const commit = numberOf(state, 'commit') ?? 0;
       if (commit > highest) {
         highest = commit;
-        where = node;
+        committedBy = node;
       }
     }
     return undefined;
   },
 });
 
-function* signsOfLeaders(
+function* leaderSightings(
   history: History,
 ): Iterable<{ readonly at: Nanos; readonly node: NodeId; readonly term: number }> {
   for (const { at, node, kind, name, data } of history.events) {
@@ -243,5 +250,3 @@ function numberOf(state: Json, field: string): number | undefined {
 
 const fact = (history: History, name: string, fallback: number): number =>
   numberOf(history.header.facts ?? null, name) ?? fallback;
-
-const inMs = (time: Nanos): string => `${Math.round(time / 1e6)} ms`;

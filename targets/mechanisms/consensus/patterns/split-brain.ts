@@ -1,15 +1,13 @@
-/**
- * `consensus/split-brain`: ways in which a cluster comes to obey two leaders.
- */
+/** `consensus/split-brain`: bugs that let two leaders act at once. */
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import type { FaultRule } from '../../../../harness/core/model/target.ts';
-import { decisionLatency, healing } from './document.ts';
+import { decisionLatency, healing } from './claims.ts';
 import { leaseControl, leaseFlaws } from './lease-reads.ts';
-import { common, commonInDocker, recoveryTimes, slowTimes, within } from './scenario.ts';
+import { common, commonInDocker, dockerTimeouts, recoveryTimes, within } from './scenario.ts';
 import { committedTerms, leadersAtOnce, leadersOfOneTerm } from './signals.ts';
 import { lateMessagesControl } from './step-by-step.ts';
 
-/** Whoever is made to lead twice in a term shows it in the data too, sooner or later. */
+/** The anomalies that clients eventually observe when there are two leaders. */
 const wrongData = ['nonlinearizable', 'stale-read'] as const;
 
 export const splitBrainPattern = definePattern({
@@ -30,7 +28,7 @@ export const splitBrainPattern = definePattern({
   flaws: [
     defineFlaw({
       name: 'vote-not-persisted',
-      about: 'term and vote are kept in memory only: restarted nodes elect a second leader for a term that has one',
+      about: 'the term and vote are not persisted, so restarted nodes elect a second leader in the same term',
       switches: { persistVote: false },
       expect: ['split-brain', ...wrongData],
       scenario: {
@@ -49,7 +47,7 @@ export const splitBrainPattern = definePattern({
       inDocker: {
         ...commonInDocker,
         duration: seconds(6),
-        settings: slowTimes,
+        settings: dockerTimeouts,
         faults: [
           {
             nemesis: 'isolate-and-restart',
@@ -64,17 +62,17 @@ export const splitBrainPattern = definePattern({
     defineFlaw({
       name: 'commit-old-term',
       about:
-        'a leader counts replicas of entries of earlier terms (figure 8 of the Raft paper), and begins its term without one of its own',
+        'a leader commits entries of earlier terms by counting replicas (Raft paper, figure 8) and appends no no-op',
       switches: { commitOnlyOwnTerm: false },
       expect: wrongData,
       scenario: {
         ...common,
-        // Many clients, since most of them wait most of the time for one of the two leaders that nobody hears.
+        // Many clients are needed, because most of them are blocked on one of the two isolated leaders.
         concurrency: 40,
         workload: 'register',
         workloadOptions: { keys: 2 },
         duration: seconds(6),
-        // Both variants send entries in batches a quarter of a second apart: time enough to see what a batch has done.
+        // Both variants send batches 250 ms apart, which gives the nemesis time to observe each one.
         settings: { batchMs: 250, operationTimeoutMs: 4000 },
         faults: [
           {
@@ -88,7 +86,7 @@ export const splitBrainPattern = definePattern({
       inDocker: {
         ...commonInDocker,
         duration: seconds(9),
-        settings: { ...slowTimes, batchMs: 500, operationTimeoutMs: 6000 },
+        settings: { ...dockerTimeouts, batchMs: 500, operationTimeoutMs: 6000 },
         faults: [
           {
             nemesis: 'figure-eight',
@@ -102,28 +100,26 @@ export const splitBrainPattern = definePattern({
     }),
     defineFlaw({
       name: 'stale-read',
-      about:
-        'a leader answers reads without asking whether it still leads, and does not step down when it hears no majority',
+      about: 'a leader serves reads without confirming its leadership, and does not step down when it loses its quorum',
       switches: { readIndex: false, checkQuorum: false },
       expect: wrongData,
-      ...cutOnce({ nemesis: 'partition', options: { shape: 'isolate-primary' } }),
+      ...partitionedOnce({ nemesis: 'partition', options: { shape: 'isolate-primary' } }),
       signal: leadersAtOnce,
     }),
     defineFlaw({
       name: 'two-changes-at-once',
-      about:
-        'a change of members begins while another is under way: the majorities before and after them need not meet any more',
+      about: 'a membership change starts while another is in progress, so the old and new majorities may not overlap',
       switches: { oneChangeAtATime: false },
       expect: wrongData,
-      ...cutOnce({ nemesis: 'expel-majority' }),
+      ...partitionedOnce({ nemesis: 'expel-majority' }),
       signal: leadersAtOnce,
     }),
     defineFlaw({
       name: 'half-is-enough',
-      about: 'half of the nodes, rounded down, are taken for a majority: both sides of a partition go on',
+      about: 'half of the nodes, rounded down, count as a quorum, so both sides of a partition keep committing',
       switches: { quorum: 'half' },
       expect: ['split-brain', ...wrongData],
-      ...cutOnce({ nemesis: 'partition', options: { shape: 'isolate-primary', companions: 1 } }),
+      ...partitionedOnce({ nemesis: 'partition', options: { shape: 'isolate-primary', companions: 1 } }),
       signal: leadersAtOnce,
     }),
     ...leaseFlaws,
@@ -131,8 +127,8 @@ export const splitBrainPattern = definePattern({
   controls: [leaseControl, lateMessagesControl],
 });
 
-/** The cluster is cut in two once, for long enough that each side comes to have a leader and clients of its own. */
-function cutOnce(fault: Pick<FaultRule, 'nemesis' | 'options'>) {
+/** One partition, long enough for each side to have its own leader and clients. */
+function partitionedOnce(fault: Pick<FaultRule, 'nemesis' | 'options'>) {
   return {
     scenario: {
       ...common,
@@ -144,7 +140,7 @@ function cutOnce(fault: Pick<FaultRule, 'nemesis' | 'options'>) {
     inDocker: {
       ...commonInDocker,
       duration: seconds(6),
-      settings: slowTimes,
+      settings: dockerTimeouts,
       faults: [{ ...fault, first: within(1200, 1300), lasts: within(3500, 3700) }],
     },
   };

@@ -1,6 +1,6 @@
 /**
- * Controls in which each step of each replica is held against the rules of Raft. Timeouts and limits are small and messages late, so that a
- * short run has what is rare otherwise: answers from earlier terms, logs in conflict, snapshots that cross entries.
+ * Controls that check every step of every replica against the Raft rules. Short timeouts, small limits and delayed
+ * messages make rare events common: replies from earlier terms, conflicting logs, and snapshots that race with entries.
  */
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { invariants } from '../../../../checkers/coordination/invariants.ts';
@@ -8,7 +8,7 @@ import { milliseconds, seconds } from '../../../../harness/core/model/define.ts'
 import type { Control, FaultRule, Scenario } from '../../../../harness/core/model/target.ts';
 import { again, lateMessages } from '../../parts/rules.ts';
 import { raftRules } from '../checkers/raft.ts';
-import { common, commonInDocker, slowTimes, within } from './scenario.ts';
+import { common, commonInDocker, dockerTimeouts, within } from './scenario.ts';
 
 const newLeaders = [
   again('partition', { shape: 'isolate-primary' }, within(200, 600)),
@@ -39,25 +39,25 @@ const stepByStep = (swarm: readonly FaultRule[], { settings, ...more }: Partial<
   ...more,
 });
 
-/** Nobody sees the steps there, and faults take longer to inject than these last: the history decides, of a few new leaders. */
+/** In containers, steps are not observable and faults take longer to inject, so only the history is checked. */
 const inDocker: Partial<Scenario> = {
   ...commonInDocker,
   duration: seconds(8),
-  settings: slowTimes,
+  settings: dockerTimeouts,
   varied: {},
   faults: [{ ...again('partition', { shape: 'isolate-primary' }, within(1500, 2000)), gap: within(1000, 1500) }],
 };
 
 export const lateMessagesControl: Control = {
   name: 'late-messages',
-  about: 'leaders come and go, and what they said arrives terms later: each step follows the rules of Raft',
+  about: 'leaders change and their messages arrive several terms late; every step must follow the Raft rules',
   inDocker,
   scenario: stepByStep([...lateMessages, ...newLeaders, again('partition', { shape: 'random' })], {}),
 };
 
 export const changingMembersControl: Control = {
   name: 'changing-members',
-  about: 'members come and go while leaders change: each step follows the rules of Raft',
+  about: 'members join and leave while leaders change; every step must follow the Raft rules',
   inDocker,
   scenario: stepByStep(
     [
@@ -66,7 +66,7 @@ export const changingMembersControl: Control = {
       again('membership', {}, within(300, 2500)),
       again('membership', { target: 'primary' }, within(300, 900)),
       again('expel-majority', {}, within(400, 700)),
-      // For longer than a leader waits for one that is to join.
+      // Longer than a leader waits for a learner.
       again('clog', { target: 'n5' }, within(1500, 2500)),
       again('kill', { target: 'random' }),
     ],
@@ -76,7 +76,7 @@ export const changingMembersControl: Control = {
 
 export const restartsControl: Control = {
   name: 'restarts',
-  about: 'replicas with slow and failing disks die and recover: each step follows the rules of Raft',
+  about: 'replicas with slow and failing disks crash and recover; every step must follow the Raft rules',
   inDocker,
   scenario: stepByStep(
     [

@@ -1,12 +1,12 @@
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import type { FaultPlan } from '../../../../harness/core/model/target.ts';
 import { often } from '../../parts/scenario.ts';
-import { common, commonInDocker, lost, recoveryTimes, slowTimes, within } from './scenario.ts';
+import { common, commonInDocker, dockerTimeouts, lost, recoveryTimes, within } from './scenario.ts';
 import { leaderLacksCommitted } from './signals.ts';
 import { restartsControl } from './step-by-step.ts';
 
-/** One after the other or several at once, aimed at what a replica must not forget. */
-const diesWhileWriting: FaultPlan = {
+/** Faults that target a replica's durable state, alone or in combination. */
+const crashesDuringWrites: FaultPlan = {
   keep: 0.6,
   swarm: [
     often('crash-loop', { during: 'takeover', everyMs: 300 }, within(600, 1500)),
@@ -21,7 +21,7 @@ const diesWhileWriting: FaultPlan = {
 
 export const unsyncedLogPattern = definePattern({
   id: 'consensus/unsynced-log',
-  title: 'Acknowledged before it is on the disk',
+  title: 'Acknowledgement before sync',
   card: {
     section:
       'M5: Consensus (P5), Core Specification, Monitoring Metrics, Disaster Recovery 2; the document has no failure pattern of this name',
@@ -35,7 +35,7 @@ export const unsyncedLogPattern = definePattern({
   flaws: [
     defineFlaw({
       name: 'unsynced-ack',
-      about: 'entries are acknowledged when they are written, not when they are synced',
+      about: 'entries are acknowledged when they are written, before they are synced',
       switches: { syncBeforeAck: false },
       expect: lost,
       scenario: {
@@ -47,7 +47,7 @@ export const unsyncedLogPattern = definePattern({
       inDocker: {
         ...commonInDocker,
         duration: seconds(6),
-        settings: slowTimes,
+        settings: dockerTimeouts,
         faults: [{ nemesis: 'power', options: { target: 'all' }, first: within(2500, 2800), lasts: within(300, 400) }],
       },
       signal: leaderLacksCommitted,
@@ -56,12 +56,12 @@ export const unsyncedLogPattern = definePattern({
   controls: [
     {
       name: 'dies-while-writing',
-      about: 'nodes that die in the middle of writing votes, entries and snapshots, and are back within milliseconds',
+      about: 'nodes crash while writing votes, entries and snapshots, and restart within milliseconds',
       scenario: {
         ...common,
         workload: 'append',
         duration: seconds(6),
-        faults: [diesWhileWriting],
+        faults: [crashesDuringWrites],
         varied: {
           settings: {
             sessionLimit: [4096, 12],
@@ -75,7 +75,7 @@ export const unsyncedLogPattern = definePattern({
       inDocker: {
         ...commonInDocker,
         duration: seconds(12),
-        settings: slowTimes,
+        settings: dockerTimeouts,
         varied: {},
         faults: [
           {

@@ -1,6 +1,6 @@
 /**
- * No session is resumed that never began, and the time that the proxy ascribes to a backend is no more than there was: a client waits at
- * least for that, for the proxy's work, and the first time for a handshake. For runs in which no clock is made to drift.
+ * Checks that the proxy skips no work. A client's latency must cover the reported backend time, the proxy's own work
+ * and, on the first request, a handshake. Only for runs without clock drift.
  */
 
 import { breaches } from '../../../../checkers/lib/breaches.ts';
@@ -8,12 +8,14 @@ import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { numberField } from '../../parts/fields.ts';
 import { settingsOf } from '../settings.ts';
 
-/** No two clocks go quite alike. */
+/** Allows for normal drift between clocks. */
 const tolerance = 1.001;
 
 export const costs = (): Checker =>
   breaches({
-    ...{ name: 'costs', anomaly: 'skipped-work', what: 'requests that were served' },
+    name: 'costs',
+    anomaly: 'skipped-work',
+    what: 'successful requests',
     cases({ header, operations }) {
       const { requestMs, handshakeMs } = settingsOf(header.variant);
       const known = new Set<number>();
@@ -25,7 +27,7 @@ export const costs = (): Checker =>
         const breach =
           wholeMs * tolerance >= ownMs + backendMs
             ? undefined
-            : `A request took ${wholeMs.toFixed(1)} ms, of which the backend is said to have had ${backendMs.toFixed(1)} ms, and the proxy needs ${ownMs} ms.`;
+            : `A request took ${wholeMs.toFixed(1)} ms, less than the reported backend time (${backendMs.toFixed(1)} ms) plus the proxy's own ${ownMs} ms.`;
         return [{ at: returnedAt, operations: [index], breach }];
       });
     },

@@ -1,4 +1,6 @@
-/** As in nginx: so many failed requests within a time take a backend out for as long, and nothing less does. */
+/**
+ * Checks nginx-style ejection: a backend is ejected for `failTimeoutMs` after exactly `maxFails` failures in that time.
+ */
 
 import { breaches, type Case } from '../../../../checkers/lib/breaches.ts';
 import { longestStall } from '../../../../checkers/lib/stalls.ts';
@@ -8,13 +10,15 @@ import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { type Noted, notesOf } from '../../parts/notes.ts';
 import { settingsOf } from '../settings.ts';
 
-/** For timers that are late, and requests that were under way. */
+/** Allows for late timers and requests in flight. */
 const slackMs = 100;
 
-/** For runs in which no proxy restarts and most backends stay in: else those that are out are used as well. */
+/** Only for runs in which no proxy restarts and most backends stay up. Otherwise ejected backends are used too. */
 export const ejection = (): Checker =>
   breaches({
-    ...{ name: 'ejection', anomaly: 'wrong-ejection', what: 'failed requests and ejections' },
+    name: 'ejection',
+    anomaly: 'wrong-ejection',
+    what: 'failed requests and ejections',
     cases(history) {
       const notes = notesOf<{ readonly backend: NodeId }>(history, 'failure', 'left-alone');
       return history.header.nodes.flatMap((id) =>
@@ -29,22 +33,22 @@ export const ejection = (): Checker =>
 
 function casesOf(backend: NodeId, notes: readonly Noted<unknown>[], history: History): readonly Case[] {
   const { maxFails, failTimeoutMs } = settingsOf(history.header.variant);
-  const [lasts, slack] = [milliseconds(failTimeoutMs), milliseconds(slackMs) + 2 * longestStall(history)];
+  const [duration, slack] = [milliseconds(failTimeoutMs), milliseconds(slackMs) + 2 * longestStall(history)];
   let failures: Nanos[] = [];
   let ejectedAt = Number.NEGATIVE_INFINITY;
   const reachLimit = (since: Nanos): boolean => maxFails > 0 && failures.filter((at) => at > since).length >= maxFails;
 
   const ejected = (at: Nanos): string | undefined => {
-    const isDue = reachLimit(at - lasts - slack);
+    const isDue = reachLimit(at - duration - slack);
     [failures, ejectedAt] = [[], at];
-    return isDue ? undefined : `${backend} was left alone, though its failures had reached no limit.`;
+    return isDue ? undefined : `${backend} was ejected before it reached the failure limit.`;
   };
   const failed = (at: Nanos): string | undefined => {
-    const wasDue = reachLimit((failures.at(-1) ?? at) - lasts + slack);
+    const wasDue = reachLimit((failures.at(-1) ?? at) - duration + slack);
     failures.push(at);
-    if (wasDue) return `${backend} was not left alone after ${maxFails} failures within ${failTimeoutMs} ms.`;
-    const isOut = at > ejectedAt + slack && at < ejectedAt + lasts - slack;
-    return isOut ? `${backend} got a request while it was to be left alone.` : undefined;
+    if (wasDue) return `${backend} was not ejected after ${maxFails} failures within ${failTimeoutMs} ms.`;
+    const isOut = at > ejectedAt + slack && at < ejectedAt + duration - slack;
+    return isOut ? `${backend} received a request while it was ejected.` : undefined;
   };
   return notes.map(({ at, name }) => ({ at, breach: name === 'failure' ? failed(at) : ejected(at) }));
 }

@@ -1,4 +1,4 @@
-/** A backend is taken in and out seldom, however often single checks fail. */
+/** Checks that backends rarely change state, even if individual health checks fail often. */
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../../../harness/core/model/types.ts';
 import { type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
@@ -14,7 +14,7 @@ export interface Flapping {
   readonly changes: number;
 }
 
-/** The first time at which a backend's state had changed more often than that at one proxy. */
+/** The first time at which one proxy changed a backend's state more than `atMost` times within `withinMs`. */
 export function flappingOf({ events }: Pick<History, 'events'>, options: FlappingOptions = {}): Flapping | undefined {
   const { atMost = 8, withinMs = 5000 } = options;
   const changes = events
@@ -22,7 +22,11 @@ export function flappingOf({ events }: Pick<History, 'events'>, options: Flappin
     .map(({ at, node, data }) => ({ at, node, backend: (data as { readonly backend: string }).backend }));
   for (const { at, node, backend } of changes) {
     const recent = changes.filter(
-      (one) => one.node === node && one.backend === backend && one.at <= at && one.at > at - milliseconds(withinMs),
+      (change) =>
+        change.node === node &&
+        change.backend === backend &&
+        change.at <= at &&
+        change.at > at - milliseconds(withinMs),
     );
     if (recent.length > atMost) return { backend, at, changes: recent.length };
   }
@@ -38,7 +42,7 @@ export const flapping = (options: FlappingOptions = {}): Checker => ({
     const found = flappingOf(history, options);
     if (found === undefined)
       return valid(name, `no backend changed its state more than ${atMost} times in ${withinMs} ms`);
-    const because = `${found.backend} went up and down ${found.changes} times in ${withinMs} ms; ${atMost} are allowed.`;
+    const because = `Health flapping: ${found.backend} changed state ${found.changes} times in ${withinMs} ms (limit: ${atMost}).`;
     return invalid(name, [{ name: 'health-flapping', because, operations: [], at: found.at }], because);
   },
 });

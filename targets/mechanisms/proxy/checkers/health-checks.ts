@@ -1,4 +1,4 @@
-/** Health checks tell the truth, and a backend goes out and in after just as many of them as is set. */
+/** Checks that health checks are accurate, and that backends change state after exactly `rise` or `fall` of them. */
 
 import { breaches } from '../../../../checkers/lib/breaches.ts';
 import { rates } from '../../../../checkers/traffic/rates.ts';
@@ -11,19 +11,21 @@ import { settingsOf } from '../settings.ts';
 
 type Check = { readonly backend: NodeId; readonly isWell: boolean; readonly wasUp: boolean };
 
-const endsOfLife = ['killed', 'stopped', 'power-cut', 'crashed'];
+const exitEvents = ['killed', 'stopped', 'power-cut', 'crashed'];
 
-/** Judged of the first process of each proxy: the last notes of one that dies may be lost. */
+/** Checks only the first process of each proxy, because a crash may lose its last events. */
 export const riseAndFall = (): Checker =>
   breaches({
-    ...{ name: 'rise-and-fall', anomaly: 'wrong-health', what: 'health checks' },
+    name: 'rise-and-fall',
+    anomaly: 'wrong-health',
+    what: 'health checks',
     cases(history) {
       const { rise, fall } = settingsOf(history.header.variant);
       const until = settingsHoldUntil(history);
-      const deaths = history.events.filter(({ kind }) => endsOfLife.includes(kind));
+      const exits = history.events.filter(({ kind }) => exitEvents.includes(kind));
       const known = new Map<string, { readonly isUp: boolean; readonly results: readonly boolean[] }>();
       return notesOf<Check>(history, 'check')
-        .filter(({ at, node }) => at < until && !deaths.some((death) => death.node === node && death.at <= at))
+        .filter(({ at, node }) => at < until && !exits.some((exit) => exit.node === node && exit.at <= at))
         .map(({ at, node, backend, isWell, wasUp }) => {
           const { isUp, results: before } = known.get(`${node} ${backend}`) ?? { isUp: true, results: [] };
           const needed = isUp ? fall : rise;
@@ -35,24 +37,24 @@ export const riseAndFall = (): Checker =>
             breach:
               wasUp === isUp
                 ? undefined
-                : `${node} took ${backend} for ${wasUp ? 'up' : 'down'}, against its checks with rise ${rise} and fall ${fall}.`,
+                : `${node} considered ${backend} ${wasUp ? 'up' : 'down'}, which contradicts its checks (rise: ${rise}, fall: ${fall}).`,
           };
         });
     },
   });
 
-/** Where all checks fail all backends are used, so no client would tell that they are broken. */
+/** If all checks fail, the proxy uses all backends, so clients would not notice broken checks. */
 export const wellBackendsPass = (): Checker =>
   rates({
     name: 'well-backends-pass',
     anomaly: 'wrong-health',
     events: 'checks that passed',
-    because: 'though nothing was wrong',
+    because: 'although no fault was active',
     claim: { atLeast: 0.5 },
     alpha: 1e-6,
     optional: true,
     samples(history) {
-      // On containers the first proxy checks before the run begins, and before its backends are there.
+      // In containers, the first proxy starts checking before the run begins and before its backends are up.
       const checks = notesOf<Check>(history, 'check').filter(
         ({ at }) => at > 0 && !isDisturbed(history, { from: at, to: at }, { after: seconds(1) }),
       );

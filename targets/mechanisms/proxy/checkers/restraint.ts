@@ -1,6 +1,6 @@
 /**
- * A proxy adds little to the load: it tries again only what has failed, once, elsewhere and within its budget, and where it sheds, no
- * backend and no queue has more than it may.
+ * Checks that a proxy adds little load. It retries only failed requests, once, on another backend and within its
+ * budget. With load shedding, no backend or queue exceeds its limit.
  */
 
 import { breaches, type Case } from '../../../../checkers/lib/breaches.ts';
@@ -8,27 +8,29 @@ import type { History, NodeId, Observation } from '../../../../harness/core/mode
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { type Noted, notesOf, settingsHoldUntil } from '../../parts/notes.ts';
-import { mostRetries, mostWaiting, retryShare } from '../proxy.ts';
+import { maxQueued, maxSavedRetries, retryShare } from '../proxy.ts';
 import { settingsOf } from '../settings.ts';
 
 type Retry = { readonly from: NodeId; readonly to: NodeId; readonly outcome: string; readonly attempt: number };
 
 export const restraint = (): Checker =>
   breaches({
-    ...{ name: 'restraint', anomaly: 'added-load', what: 'retries and looks at a proxy' },
+    name: 'restraint',
+    anomaly: 'added-load',
+    what: 'retries and proxy observations',
     cases(history) {
-      const retries = notesOf<Retry>(history, 'retry').map((one) => ({ at: one.at, breach: breachOf(one) }));
-      return [...retries, ...looks(history)];
+      const retries = notesOf<Retry>(history, 'retry').map((retry) => ({ at: retry.at, breach: breachOf(retry) }));
+      return [...retries, ...limitCases(history)];
     },
   });
 
 function breachOf({ node, from, to, outcome, attempt }: Noted<Retry>): string | undefined {
-  if (outcome === 'ok') return `${node} tried a request again that ${from} had served.`;
-  if (attempt !== 1) return `${node} tried a request more than twice.`;
-  return from === to ? `${node} tried a request again at ${from}, where it had just failed.` : undefined;
+  if (outcome === 'ok') return `${node} retried a request that had succeeded on ${from}.`;
+  if (attempt !== 1) return `${node} retried a request more than once.`;
+  return from === to ? `${node} retried a request on ${from}, where it had just failed.` : undefined;
 }
 
-function looks(history: History): readonly Case[] {
+function limitCases(history: History): readonly Case[] {
   const { sheds, mostRequests } = settingsOf(history.header.variant);
   const until = settingsHoldUntil(history);
   const breachAt = ({ node, state, metrics }: Observation): string | undefined => {
@@ -38,15 +40,15 @@ function looks(history: History): readonly Case[] {
       proxy_queue_length: waiting = 0,
     } = metrics;
     const fullest = numberField(state, 'fullest', 0);
-    if (retries > Math.ceil(mostRetries + retryShare * requests))
-      return `${node} made ${retries} retries for ${requests} requests, which is beyond its budget.`;
+    if (retries > Math.ceil(maxSavedRetries + retryShare * requests))
+      return `${node} made ${retries} retries for ${requests} requests, which exceeds its retry budget.`;
     if (!sheds) return undefined;
-    if (waiting > mostWaiting) return `${waiting} requests waited at ${node}, and ${mostWaiting} may.`;
+    if (waiting > maxQueued) return `${waiting} requests were queued at ${node} (limit: ${maxQueued}).`;
     return fullest > mostRequests
-      ? `${node} gave one backend ${fullest} requests at a time, and ${mostRequests} are allowed.`
+      ? `${node} sent ${fullest} concurrent requests to one backend (limit: ${mostRequests}).`
       : undefined;
   };
   return history.observations
     .filter(({ at, state }) => at < until && field(state, 'role') === 'proxy')
-    .map((look) => ({ at: look.at, breach: breachAt(look) }));
+    .map((observation) => ({ at: observation.at, breach: breachAt(observation) }));
 }

@@ -1,4 +1,4 @@
-/** The loads, faults and checks that the proxy's patterns have in common. */
+/** Workloads, faults and checkers shared by the proxy patterns. */
 
 import { unlessTooBusy } from '../../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../../checkers/availability/crashes.ts';
@@ -20,12 +20,12 @@ import { restraint } from '../checkers/restraint.ts';
 
 export const backends = 4;
 
-export const mostAreServed = onlyAsPlanned(unlessTooBusy(okShare({ least: 0.9 })));
+export const mostSucceed = onlyAsPlanned(unlessTooBusy(okShare({ least: 0.9 })));
 
-/** Under faults of another plan backends may well come and go. */
+/** Under a custom fault plan, backends may legitimately change state often. */
 export const steady = onlyAsPlanned(unlessTooBusy(flapping()));
 
-/** What holds however slow the machine is. */
+/** Checks that hold however slow the host is. */
 export const always = [
   permits(),
   riseAndFall(),
@@ -61,22 +61,31 @@ const overloaded = (from: number, lasts: number): FaultRule => ({
 export const overload: Scenario = {
   ...scenario,
   faults: [overloaded(1000, 1800)],
-  // Who was taken out stays out for a second.
+  // A backend that is marked down stays down for a second.
   settings: { rise: 5 },
   checkers: [...scenario.checkers, capacity({ backends, atLeast: 0.6 })],
 };
-/** An eighth of the requests, each of which takes eight times as long: else the machine that all backends share is overloaded first. */
+/**
+ * An eighth of the rate with eight times the service time. Otherwise the shared host would saturate before the
+ * backends.
+ */
 export const overloadInDocker: Partial<Scenario> = {
   rate: 25,
   duration: seconds(11),
   faults: [overloaded(1000, 5000)],
   settings: {
-    ...{ serviceMs: 80, workers: 20, mostRequests: 6, timeoutMs: 900 },
-    ...{ checkEveryMs: 600, checkTimeoutMs: 350, rise: 5, fall: 2 },
+    serviceMs: 80,
+    workers: 20,
+    mostRequests: 6,
+    timeoutMs: 900,
+    checkEveryMs: 600,
+    checkTimeoutMs: 350,
+    rise: 5,
+    fall: 2,
   },
   checkers: [...scenario.checkers, unlessTooBusy(capacity({ backends, atLeast: 0.5 }))],
 };
-/** One backend is dead for long enough to be told from one that stumbles. */
+/** One backend is down for long enough to distinguish it from a transient failure. */
 export const deadBackend: Scenario = {
   ...scenario,
   faults: [
@@ -90,10 +99,10 @@ export const deadBackend: Scenario = {
 };
 
 /**
- * For containers: fewer requests and more patience, so that a moment without a processor is no failure of a backend.
- * Several workers, since each loses a turn of the event loop for each request, and on a busy machine those are long.
+ * For containers: a lower rate and longer timeouts, so that a brief CPU shortage does not look like a backend failure.
+ * Uses several workers, because each request costs one event-loop turn, which is slow on a busy host.
  */
-export const unhurried = (settings: VariantSettings = {}): Partial<Scenario> => ({
+export const relaxed = (settings: VariantSettings = {}): Partial<Scenario> => ({
   rate: 50,
   settings: { workers: 5, timeoutMs: 800, checkTimeoutMs: 400, ...settings },
 });

@@ -1,8 +1,9 @@
 /**
- * When all is quiet the books add up: limiters have counted what their clients were told, and every admission that the quota lent was used
- * or given back. A share that is used and given back too is an over-admission that the limit's slack would hide.
+ * Checks the accounting after the load stops: the limiters' counts match their clients' results, and every token that
+ * the quota node lent was either used or returned. A token that is both used and returned is an over-admission that the
+ * limit's slack would hide.
  *
- * Judged of runs in which no message was lost and no node restarted.
+ * Only for runs without message loss or restarts.
  */
 import { breaches, type Case } from '../../../../checkers/lib/breaches.ts';
 import { longestStall } from '../../../../checkers/lib/stalls.ts';
@@ -12,12 +13,14 @@ import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { reference } from '../rate-limit.ts';
 
-/** For a share on its way back. */
+/** Allows for a returned share in flight. */
 const slackMs = 100;
 
 export const books = (): Checker =>
   breaches({
-    ...{ name: 'books', anomaly: 'miscounted', what: 'accounts of an undisturbed run' },
+    name: 'books',
+    anomaly: 'miscounted',
+    what: 'balances from a fault-free run',
     cases(history) {
       const { header, operations, observations, faults, endedAt } = history;
       const isLossy = operations.some(
@@ -32,7 +35,9 @@ export const books = (): Checker =>
         2 * longestStall(history);
       return header.nodes
         .flatMap((id) => observations.findLast(({ node, at }) => node === id && at > quiet) ?? [])
-        .flatMap((look) => (field(look.state, 'role') === 'quota' ? loans(look, history) : counts(look, history)));
+        .flatMap((observation) =>
+          field(observation.state, 'role') === 'quota' ? loans(observation, history) : counts(observation, history),
+        );
     },
   });
 
@@ -40,19 +45,25 @@ function loans({ at, metrics }: Observation, { operations }: History): readonly 
   const { rate_limit_lent_total: lent, rate_limit_returned_total: returned = 0 } = metrics;
   if (lent === undefined) return [];
   const used = operations.filter(({ completion }) => completion.type === 'ok').length;
-  const text = `${lent} admissions were lent, ${used} used and ${returned} given back.`;
+  const text = `${lent} tokens were lent, but ${used} were used and ${returned} returned.`;
   return [{ at, breach: lent === used + returned ? undefined : text }];
 }
 
 function counts({ at, node, state }: Observation, { operations }: History): readonly Case[] {
-  const answers = operations.filter((one) => one.node === node && 'output' in one.completion);
-  const told = { asked: answers.length, admitted: answers.filter(({ completion }) => completion.type === 'ok').length };
+  const answers = operations.filter((operation) => operation.node === node && 'output' in operation.completion);
+  const clientCounts = {
+    asked: answers.length,
+    admitted: answers.filter(({ completion }) => completion.type === 'ok').length,
+  };
   const users = Object.values((field(state, 'users') ?? {}) as JsonObject);
-  return Object.entries(told).map(([what, count]) => {
+  return Object.entries(clientCounts).map(([what, count]) => {
     const counted = users.reduce((sum: number, user) => sum + numberField(user, what, 0), 0);
     return {
       at,
-      breach: counted === count ? undefined : `${node} counted ${counted} as ${what}, and its clients ${count}.`,
+      breach:
+        counted === count
+          ? undefined
+          : `${node} counted ${counted} requests as ${what}, but its clients counted ${count}.`,
     };
   });
 }

@@ -1,7 +1,11 @@
 /**
- * Requests of many users: most ask for less than their limit, and one comes in bursts, now and then, of far more.
+ * Requests from many users. Most stay below their limit, and one sends occasional bursts far above it.
  *
- * Action: `request`, with the user as key. Options: `users` (15, who are modest), `burstMs` (200).
+ * Action: `request`, with the user as the key.
+ *
+ * Options:
+ * - `users`: the number of users below their limit. Default: 15.
+ * - `burstMs`: the duration of a burst. Default: 200.
  */
 
 import type { Generator } from '../../../../harness/core/generators/generator.ts';
@@ -13,13 +17,13 @@ import { numberOption } from '../../../../workloads/lib/options.ts';
 
 export const requests = defineWorkload({
   name: 'requests',
-  about: 'requests of many users, most below their limit and one in bursts',
+  about: 'requests from many users, most below their limit and one in bursts',
   generator: (plan) => openLoop(plan.rate, requestsOf(plan, 0)),
   checkers: () => [],
 });
 
-/** Of so many requests one begins a burst. */
-const burstOf = 250;
+/** On average, one in this many requests starts a burst. */
+const requestsPerBurst = 250;
 
 function requestsOf(plan: WorkloadPlan, burstUntil: Nanos): Generator {
   const limiters = plan.nodes.filter((node) => plan.roles[node] !== 'quota');
@@ -27,7 +31,7 @@ function requestsOf(plan: WorkloadPlan, burstUntil: Nanos): Generator {
   const burst = numberOption(plan.options, 'burstMs', 200) * 1e6;
   return {
     next({ now, random, free }) {
-      const until = now >= burstUntil && random.chance(1 / burstOf) ? now + burst : burstUntil;
+      const until = now >= burstUntil && random.chance(1 / requestsPerBurst) ? now + burst : burstUntil;
       const user = now < until ? 'eager' : `u${random.int(1, users)}`;
       return {
         kind: 'invoke',

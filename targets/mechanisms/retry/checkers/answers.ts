@@ -1,4 +1,4 @@
-/** What a caller answers is true: `ok` was performed and stays so, and what is said to have failed was never sent. */
+/** Checks a caller's replies: an `ok` call was durably performed, and a failed call was never sent. */
 import { breaches, type Case } from '../../../../checkers/lib/breaches.ts';
 import type { History, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
@@ -6,8 +6,10 @@ import { field, numberField } from '../../parts/fields.ts';
 
 export const answers = (): Checker =>
   breaches({
-    ...{ name: 'answers', anomaly: 'untrue-answer', what: 'answers and counts of effects' },
-    cases: (history) => [...history.operations.flatMap(answerOf), ...lasting(history)],
+    name: 'answers',
+    anomaly: 'untrue-answer',
+    what: 'answers and counts of effects',
+    cases: (history) => [...history.operations.flatMap(answerOf), ...durability(history)],
   });
 
 function answerOf({ index, node, calledAt, completion }: Operation): readonly Case[] {
@@ -15,13 +17,13 @@ function answerOf({ index, node, calledAt, completion }: Operation): readonly Ca
   const { type, output } = completion;
   const attempts = numberField(output, 'attempts', -1);
   const isTrue = type === 'ok' ? attempts > 0 && numberField(output, 'effects', 0) > 0 : attempts === 0;
-  const but = type === 'ok' ? 'was not performed' : 'may have been performed';
-  const breach = isTrue ? undefined : `${node} answered ${JSON.stringify(output)} of a call that ${but}.`;
+  const actual = type === 'ok' ? 'was not performed' : 'may have been performed';
+  const breach = isTrue ? undefined : `${node} replied ${JSON.stringify(output)} to a call that ${actual}.`;
   return [{ at: calledAt, operations: [index], breach }];
 }
 
-/** A look takes its time: the last one shows for certain only what was done before the one before it. */
-function lasting({ observations, operations }: History): readonly Case[] {
+/** An observation takes time, so the last one is only guaranteed to include calls completed before the previous one. */
+function durability({ observations, operations }: History): readonly Case[] {
   const [before, last] = observations.filter(({ state }) => field(state, 'performed') !== null).slice(-2);
   if (before === undefined || last === undefined) return [];
   const performed = numberField(last.state, 'performed', 0);
@@ -34,7 +36,7 @@ function lasting({ observations, operations }: History): readonly Case[] {
       breach:
         performed >= length
           ? undefined
-          : `${length} calls were answered as done, and ${last.node} knows of ${performed}.`,
+          : `${length} calls were acknowledged, but ${last.node} has a record of only ${performed}.`,
     },
   ];
 }

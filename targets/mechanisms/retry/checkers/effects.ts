@@ -1,6 +1,6 @@
 /**
- * No call is performed twice, however often it was tried. The dependency's answers say how often it was; and where it was taken for
- * two calls, the dependency has performed more than there were.
+ * Checks that no call is performed twice, however often it is retried. Each response reports how often its call was
+ * performed. If a retry was mistaken for a new call, the dependency's total exceeds the number of calls.
  */
 import type { History, Json, NodeId } from '../../../../harness/core/model/types.ts';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
@@ -15,18 +15,18 @@ export const effects = (): Checker => ({
     const answered = operations.flatMap(({ index, completion, returnedAt = 0 }) =>
       completion.type === 'ok' ? [{ index, at: returnedAt, ...performed(completion.output) }] : [],
     );
-    if (answered.length === 0) return abstained(name, 'not judged: no call was answered');
+    if (answered.length === 0) return abstained(name, 'no call succeeded');
     const retried = answered.filter(({ attempts }) => attempts > 1).length;
     const doubled = answered
       .filter(({ times }) => times > 1)
       .map(({ index, at, times, attempts }) => ({
         name: 'double-effect',
-        because: `A call that was tried ${attempts} times had its effect ${times} times.`,
+        because: `Double effect: a call with ${attempts} attempts was performed ${times} times.`,
         operations: [index],
         at,
       }));
     const anomalies = [...doubled, ...surplus(history)];
-    const text = `${answered.length} calls, ${retried} of them tried more than once, ${doubled.length} performed more than once`;
+    const text = `${answered.length} calls, ${retried} retried, ${doubled.length} performed more than once`;
     if (anomalies.length === 0) return valid(name, text);
     return invalid(name, anomalies.slice(0, 20), `${text}. ${anomalies[0]?.because}`);
   },
@@ -37,7 +37,7 @@ const performed = (output: Json) => ({
   times: numberField(output, 'effects', 1),
 });
 
-/** More effects than calls until then: the first time that it shows. */
+/** The first observation with more effects than calls. */
 function surplus({ operations, observations }: History): readonly Anomaly[] {
   const performedBy = new Map<NodeId, number>();
   let calls = 0;
@@ -49,7 +49,7 @@ function surplus({ operations, observations }: History): readonly Anomaly[] {
       return [
         {
           name: 'double-effect',
-          because: `${node} performed ${keys} calls ${performedThere} times.`,
+          because: `Double effect: ${node} recorded ${performedThere} effects for ${keys} calls.`,
           operations: [],
           at,
         },
@@ -58,7 +58,9 @@ function surplus({ operations, observations }: History): readonly Anomaly[] {
     while ((operations[calls]?.calledAt ?? Number.POSITIVE_INFINITY) <= at) calls++;
     const all = [...performedBy.values()].reduce((sum, count) => sum + count, 0);
     if (all <= calls) continue;
-    return [{ name: 'double-effect', because: `Only ${calls} calls had ${all} effects.`, operations: [], at }];
+    return [
+      { name: 'double-effect', because: `Double effect: ${calls} calls had ${all} effects.`, operations: [], at },
+    ];
   }
   return [];
 }

@@ -1,7 +1,8 @@
-/** When a call is tried again: so often and no more, within its deadline, and after a pause that grows and is drawn at random. */
+/** Checks the retry schedule: the attempt limit, the deadline, and exponential backoff with jitter. */
 
 import { breaches } from '../../../../checkers/lib/breaches.ts';
 import { rates } from '../../../../checkers/traffic/rates.ts';
+import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import { readSettings } from '../../../../harness/core/model/settings.ts';
 import type { Nanos } from '../../../../harness/core/model/types.ts';
@@ -19,33 +20,38 @@ type Retry = {
   readonly patience: Nanos;
 };
 
-/** Holds under any fault, since the caller knew all these figures when it decided. */
+/** Holds under any fault, because it uses only values that the caller knew when it decided to retry. */
 export const retryLimits = (): Checker =>
   breaches({
-    ...{ name: 'retry-limits', anomaly: 'needless-retry', what: 'pauses and retries' },
+    name: 'retry-limits',
+    anomaly: 'needless-retry',
+    what: 'pauses and retries',
     cases(history) {
       const { maxAttempts, layers, attemptTimeoutMs } = readSettings(reference, history.header.variant);
-      const breachOf = (one: Noted<Pause | Retry>): string | undefined => {
-        if (one.left <= 0) return `${one.node} went on with a call ${inMs(-one.left)} after its deadline.`;
-        if (one.name === 'pause') return undefined;
-        if (one.attempts > maxAttempts ** layers)
-          return `${one.node} made ${one.attempts} attempts for one call, and ${maxAttempts ** layers} are allowed.`;
-        const most = Math.min(one.left, milliseconds(attemptTimeoutMs));
-        return one.patience <= most
+      const breachOf = (event: Noted<Pause | Retry>): string | undefined => {
+        if (event.left <= 0) return `${event.node} continued a call ${formatDuration(-event.left)} after its deadline.`;
+        if (event.name === 'pause') return undefined;
+        if (event.attempts > maxAttempts ** layers)
+          return `${event.node} made ${event.attempts} attempts for one call (limit: ${maxAttempts ** layers}).`;
+        const limit = Math.min(event.left, milliseconds(attemptTimeoutMs));
+        return event.patience <= limit
           ? undefined
-          : `${one.node} gave an attempt ${inMs(one.patience)}, and had ${inMs(most)} for it.`;
+          : `${event.node} gave an attempt a timeout of ${formatDuration(event.patience)} (limit: ${formatDuration(limit)}).`;
       };
-      return notesOf<Pause | Retry>(history, 'pause', 'retry').map((one) => ({ at: one.at, breach: breachOf(one) }));
+      return notesOf<Pause | Retry>(history, 'pause', 'retry').map((event) => ({
+        at: event.at,
+        breach: breachOf(event),
+      }));
     },
   });
 
-/** Of pauses that are drawn evenly up to their limit, three in four are in its upper three quarters; timers that are late take some away. */
+/** With uniform jitter, 75% of delays fall in the upper three quarters of their range. Late timers lower that share. */
 export const backoff = (): Checker =>
   rates({
     name: 'backoff',
     anomaly: 'wrong-backoff',
-    events: 'pauses between a quarter of their limit and all of it',
-    because: 'though they are to be spread evenly',
+    events: 'backoff delays between 25% and 100% of their limit',
+    because: 'although they should be uniformly distributed',
     claim: { atLeast: 0.6 },
     alpha: 1e-6,
     optional: true,
@@ -53,18 +59,16 @@ export const backoff = (): Checker =>
       const { backoffMs, backoffCapMs } = readSettings(reference, history.header.variant);
       const pauses = new Map<string, Pause>();
       const shares: number[] = [];
-      for (const one of notesOf<Pause | Retry>(history, 'pause', 'retry')) {
-        const pause = pauses.get(one.key);
-        if (one.name === 'pause') pauses.set(one.key, one);
+      for (const event of notesOf<Pause | Retry>(history, 'pause', 'retry')) {
+        const pause = pauses.get(event.key);
+        if (event.name === 'pause') pauses.set(event.key, event);
         else if (pause !== undefined) {
           const limit = milliseconds(Math.min(backoffCapMs, backoffMs * 2 ** pause.tries));
-          // Near the deadline only the short ones are followed by a retry.
-          if (pause.left > limit) shares.push((pause.left - one.left) / limit);
+          // Near the deadline, only short delays are followed by a retry, which would bias the sample.
+          if (pause.left > limit) shares.push((pause.left - event.left) / limit);
         }
       }
       const events = shares.filter((share) => share >= 0.25 && share <= 1).length;
-      return shares.length === 0 ? [] : [{ what: 'In all', events, trials: shares.length }];
+      return shares.length === 0 ? [] : [{ what: 'Overall', events, trials: shares.length }];
     },
   });
-
-const inMs = (time: Nanos): string => `${Math.round(time / 1e6)} ms`;

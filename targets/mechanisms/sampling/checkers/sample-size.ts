@@ -1,4 +1,7 @@
-/** An estimate is made of one sample of each node, and each is as large as it is set to be: who keeps all is accurate, and saves nothing. */
+/**
+ * Checks that an estimate uses one sample per node, of the configured size. Keeping every event would be accurate but
+ * pointless.
+ */
 
 import { atLeastProbability, atMostProbability } from '../../../../checkers/lib/binomial.ts';
 import { breaches } from '../../../../checkers/lib/breaches.ts';
@@ -10,12 +13,14 @@ import { settingsHoldUntil } from '../../parts/notes.ts';
 import { methods } from '../samples.ts';
 import { type Part, reference } from '../sampling.ts';
 
-/** Of each tail of each sample: with five hundred samples a sound run is convicted less than once in a million. */
+/** The significance level per tail and sample. With 500 samples, a correct run fails less than once in a million. */
 const level = 1e-9;
 
 export const sampleSize = (): Checker =>
   breaches({
-    ...{ name: 'sample-size', anomaly: 'wrong-sample', what: 'estimates' },
+    name: 'sample-size',
+    anomaly: 'wrong-sample',
+    what: 'estimates',
     cases({ header, operations, faults }) {
       const until = settingsHoldUntil({ faults });
       return operations.flatMap(({ index, action, completion, returnedAt: at = until }) => {
@@ -32,7 +37,7 @@ function breachOf(parts: readonly Part[], { nodes, variant }: HistoryHeader): st
     .sort()
     .join(' ');
   if (counted !== nodes.toSorted().join(' '))
-    return `An estimate for ${nodes.join(' ')} was made of the samples of ${counted}.`;
+    return `An estimate for ${nodes.join(' ')} used the samples of ${counted}.`;
   const { method, size, oneOf } = readSettings(reference, variant, { method: methods });
   const isById = method === 'hash' || method === 'modulo';
   const wrong = parts.find(({ seen, sampled }) =>
@@ -42,6 +47,6 @@ function breachOf(parts: readonly Part[], { nodes, variant }: HistoryHeader): st
   );
   return (
     wrong &&
-    `${wrong.node} kept ${wrong.sampled} of ${wrong.seen} events, and is to keep ${isById ? `one of ${oneOf}` : `up to ${size}`}.`
+    `${wrong.node} kept ${wrong.sampled} of ${wrong.seen} events (expected: ${isById ? `one in ${oneOf}` : `up to ${size}`}).`
   );
 }

@@ -1,4 +1,4 @@
-/** Every difference between the versions is reported, and nothing else is: whether there is one is known from the input. */
+/** Checks that the mirror reports exactly the real differences between the versions, which are known from the input. */
 import { isAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import type { History, Json } from '../../../../harness/core/model/types.ts';
 import {
@@ -12,14 +12,16 @@ import {
 
 const name = 'comparison';
 
-/** Not asked of the versions: whatever they did would be right then. */
+/**
+ * Duplicates the logic of versions.ts on purpose. Importing it would make any behaviour of the versions look correct.
+ */
 const fails = (input: Json): boolean => Number(input) % 11 === 0;
 const differs = (input: Json): boolean => Number(input) % 7 === 0 || fails(input);
 
-/** What the mirror notes of a write. Older histories do not say whether the shadow `failed`. */
+/** The mirror's event for a compared write. Older histories lack `failed`. */
 type Compared = { readonly input: Json; readonly isReported: boolean; readonly failed?: boolean };
 
-/** So many writes cannot all have come at a time when the shadow was ill. */
+/** This many writes cannot all have arrived while the shadow was degraded. */
 const manyWrites = 50;
 
 export const comparison = (): Checker => ({
@@ -28,33 +30,33 @@ export const comparison = (): Checker => ({
     const compared = history.events
       .filter((event) => event.kind === 'note' && event.name === 'compared')
       .map(({ at, data }) => ({ at, ...(data as Compared) }));
-    const misjudged = compared
+    const wrongReports = compared
       .filter(({ input, isReported }) => isReported !== differs(input))
       .map(({ at, input, isReported }) => ({
         name: isReported ? 'false-divergence' : 'missed-divergence',
         because: isReported
-          ? `A difference was reported for the write ${JSON.stringify(input)}, which both versions answer alike.`
-          : `No difference was reported for the write ${JSON.stringify(input)}, which the versions answer differently.`,
+          ? `A difference was reported for the write ${JSON.stringify(input)}, but both versions return the same response.`
+          : `No difference was reported for the write ${JSON.stringify(input)}, but the versions return different responses.`,
         operations: [],
         at,
       }));
-    const misnamed = compared
+    const wrongFailures = compared
       .filter(({ input, failed = fails(input) }) => failed !== fails(input))
       .map(({ at, input, failed }) => ({
         name: failed ? 'false-divergence' : 'missed-divergence',
-        because: `The shadow is said to have ${failed ? 'failed at' : 'performed'} the write ${JSON.stringify(input)}, which the new version does not.`,
+        because: `The write ${JSON.stringify(input)} was reported as ${failed ? 'failed' : 'successful'} in the shadow, but the new version ${failed ? 'accepts' : 'rejects'} it.`,
         operations: [],
         at,
       }));
-    const anomalies = [...misjudged, ...misnamed];
+    const anomalies = [...wrongReports, ...wrongFailures];
     const reported = compared.filter(({ isReported }) => isReported).length;
-    const text = `${compared.length} answers compared, ${reported} differences reported, ${anomalies.length} of all wrongly judged`;
+    const text = `${compared.length} responses compared, ${reported} differences reported, ${anomalies.length} incorrect results`;
     if (anomalies.length > 0) return invalid(name, anomalies.slice(0, 20), `${text}. ${anomalies[0]?.because}`);
     if (compared.length >= 20) return valid(name, text);
     const isPlanned = isAsPlanned(history.header.changed);
     const idle = isPlanned && compared.length === 0 ? nothingCompared(history) : undefined;
     if (idle !== undefined) return invalid(name, [idle], idle.because);
-    const why = `not judged: ${text}, which are too few to tell`;
+    const why = `${text}, which is too few comparisons`;
     return isPlanned ? unknown(name, why) : abstained(name, why);
   },
 });

@@ -1,4 +1,6 @@
-/** A shadow that hangs gets no more copies than it may have: the mirror that waits for all of them would fail with it. */
+/**
+ * Checks that in-flight copies stay within their limit. Otherwise a hanging shadow would take the mirror down with it.
+ */
 import { isAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { type Anomaly, type Checker, invalid, unknown, valid } from '../../../../harness/core/model/verdict.ts';
 import { field, numberField } from '../../parts/fields.ts';
@@ -10,19 +12,19 @@ export const copies = (): Checker => ({
   name,
   check({ header, observations }) {
     const atMost = numberField(header.variant, 'copies', reference.copies);
-    const looks = observations
+    const observed = observations
       .filter(({ state }) => field(state, 'role') === 'mirror')
       .map(({ at, state }) => ({ at, count: numberField(state, 'underWay', 0) }));
-    const most = looks.reduce((highest, { count }) => Math.max(highest, count), 0);
-    const text = `at most ${most} copies were under way; ${atMost} are allowed`;
-    const wrong = looks.find(({ count }) => count > atMost || count < 0);
+    const most = observed.reduce((highest, { count }) => Math.max(highest, count), 0);
+    const text = `at most ${most} copies were in flight (limit: ${atMost})`;
+    const wrong = observed.find(({ count }) => count > atMost || count < 0);
     if (wrong !== undefined) {
-      const because = `${wrong.count} copies were under way, and 0 to ${atMost} can be.`;
+      const because = `${wrong.count} copies were in flight (expected: 0 to ${atMost}).`;
       const anomaly: Anomaly = { name: 'too-many-copies', because, operations: [], at: wrong.at };
       return invalid(name, [anomaly], because);
     }
-    if (looks.length === 0) return unknown(name, 'not judged: nobody saw the mirror');
+    if (observed.length === 0) return unknown(name, 'the mirror was never observed');
     const isUntried = most < atMost && isAsPlanned(header.changed);
-    return isUntried ? unknown(name, `not judged: ${text}, so the limit was never reached`) : valid(name, text);
+    return isUntried ? unknown(name, `${text}, so the limit was never reached`) : valid(name, text);
   },
 });

@@ -1,6 +1,8 @@
-/** What the document recommends and claims of proxies, for runs to show. */
+/** The specification's recommended resolutions and claims for proxies. */
 
-import { quantile, servedAgain } from '../../../../harness/core/measure/series.ts';
+import { formatDuration, percent } from '../../../../harness/core/measure/format.ts';
+import { percentile } from '../../../../harness/core/measure/latency.ts';
+import { servedAgain } from '../../../../harness/core/measure/series.ts';
 import type { Claim, Resolution } from '../../../../harness/core/model/target.ts';
 import type { History, JsonObject, Nanos, NodeId } from '../../../../harness/core/model/types.ts';
 import { field, numberField } from '../../parts/fields.ts';
@@ -14,7 +16,7 @@ const change = (quote: string, about: string, settings: JsonObject): Resolution 
 
 export const longerIntervals: Resolution = {
   ...change('Increase health check intervals', 'backends are checked once a second', { checkEveryMs: 1000 }),
-  /** From then on requests are served, and no backend changes its state twice within a second. */
+  /** The time from which requests succeed and no backend changes state twice within a second. */
   recoveredAt(history, since) {
     const served = servedAgain(history, since);
     const changes = changesOf(history);
@@ -25,10 +27,10 @@ export const longerIntervals: Resolution = {
 };
 export const queuesAndSheds = change(
   'Add request queuing and load shedding',
-  'the proxy refuses what no backend has room for, and uses all where most seem down',
+  'the proxy sheds requests that no backend has room for, and uses all backends if most appear down',
   { sheds: true, hasFloor: true },
 );
-export const sessionCaching = change('Enable SSL session caching', 'clients go on with their sessions', {
+export const sessionCaching = change('Enable SSL session caching', 'clients resume their sessions', {
   resumesSessions: true,
 });
 export const scaling = change('Recovery: Proxy scaling', 'sessions are spread over two more proxies', {
@@ -50,7 +52,7 @@ const changesOf = ({ events }: History): readonly Change[] =>
       isUp: field(data ?? null, 'isUp') === true,
     }));
 
-/** From the death of a backend to the proxy's knowledge of it, and from its return to the next request for it. */
+/** The time for the proxy to mark a killed backend down, and to mark it up after its restart. */
 export const detectionTime: Claim = {
   id: 'proxy/haproxy-check-fall',
   quote: 'server api1 10.0.1.10:8080 check inter 2000 fall 3 rise 2',
@@ -59,31 +61,31 @@ export const detectionTime: Claim = {
     const kill = fixed.faults.find(({ nemesis, skipped }) => nemesis === 'kill' && skipped === undefined);
     if (kill === undefined) return undefined;
     const { nodes, from, until = fixed.endedAt } = kill;
-    const told = changesOf(fixed).filter(({ backend }) => nodes.includes(backend));
-    const down = told.find(({ at, isUp }) => at > from && !isUp);
-    const up = told.find(({ at, isUp }) => at > until && isUp);
+    const changes = changesOf(fixed).filter(({ backend }) => nodes.includes(backend));
+    const down = changes.find(({ at, isUp }) => at > from && !isUp);
+    const up = changes.find(({ at, isUp }) => at > until && isUp);
     if (down === undefined || up === undefined) return undefined;
     const calls = fixed.operations.filter(({ calledAt }) => calledAt >= from && calledAt < down.at);
     const failed = calls.filter(({ completion }) => completion.type !== 'ok').length;
-    const measured = `a dead backend was taken out after ${inSeconds(down.at - from)}, and taken in ${inSeconds(up.at - until)} after its return; until it was out ${failed} of ${calls.length} requests failed. The document's table says 1-10s`;
+    const measured = `a dead backend was marked down after ${formatDuration(down.at - from)}, and up ${formatDuration(up.at - until)} after its restart; ${failed} of ${calls.length} requests failed before it was marked down (specified detection time: 1-10s)`;
     return { measured, holds: down.at - from <= 10e9 };
   },
 };
 
-/** Three failures of many take a backend out, for longer than any trouble lasted. */
+/** Three failures among many requests eject a backend for longer than the fault lasted. */
 export const maxFails: Claim = {
   id: 'proxy/nginx-max-fails',
   quote: 'server 10.0.1.10:8080 max_fails=3 fail_timeout=30s',
   measure({ flawed }) {
     if (flawed === undefined || numberField(flawed.header.variant, 'maxFails', 0) === 0) return undefined;
     const [fault] = flawed.faults;
-    const left = flawed.events.filter(({ kind, name }) => kind === 'note' && name === 'left-alone');
-    if (fault === undefined || left.length === 0) return undefined;
+    const ejections = flawed.events.filter(({ kind, name }) => kind === 'note' && name === 'left-alone');
+    if (fault === undefined || ejections.length === 0) return undefined;
     const { from, until = flawed.endedAt } = fault;
     const later = flawed.operations.filter(({ calledAt, phase }) => calledAt > until + 1e9 && phase !== 'final');
     const failed = later.filter(({ completion }) => completion.type !== 'ok').length;
     const rate = numberField(fault.options, 'failureRate', 0);
-    const measured = `${fault.nodes.join(' ')} failed ${percent(rate)} of their requests for ${inSeconds(until - from)}, and each was left alone for 30 s; from a second after the end on ${percent(failed / later.length)} of all requests failed`;
+    const measured = `${fault.nodes.join(' ')} failed ${percent(rate)} of their requests for ${formatDuration(until - from)}, and each was ejected for 30 s; from one second after the fault, ${percent(failed / later.length)} of all requests failed`;
     return { measured, holds: failed <= 0.1 * later.length };
   },
 };
@@ -92,21 +94,18 @@ export const addedLatency: Claim = {
   id: 'proxy/added-latency',
   quote: 'Added Latency: +1-5ms',
   measure({ fixed }) {
-    // In the simulator every delay is drawn, and proves nothing.
+    // Simulated delays are random draws, so they cannot confirm a latency claim.
     if (fixed === undefined || fixed.header.world === 'sim') return undefined;
-    // The time that the scenario makes a request cost is no measurement, nor is the wait behind others that cost it.
+    // Exclude the configured processing cost, and use a low percentile to exclude queueing.
     const costMs = numberField(fixed.header.variant, 'requestMs', 0);
     const added = fixed.operations.flatMap(({ completion, calledAt, returnedAt = calledAt }) =>
       completion.type === 'ok'
         ? [(returnedAt - calledAt) / 1e6 - numberField(completion.output, 'tookMs', 0) - costMs]
         : [],
     );
-    const quick = quantile(added, 0.1);
+    const quick = percentile(added, 0.1);
     if (quick === undefined) return undefined;
-    const measured = `the way through the proxy adds ${quick.toFixed(1)} ms beside the ${costMs} ms that are set, at the 10th percentile, where nothing waits`;
+    const measured = `the proxy adds ${quick.toFixed(1)} ms at p10 (no queueing), on top of the configured ${costMs} ms`;
     return { measured, holds: quick <= 5 };
   },
 };
-
-const inSeconds = (time: Nanos): string => `${(time / 1e9).toFixed(1)} s`;
-const percent = (share: number): string => `${Math.round(100 * share)} %`;

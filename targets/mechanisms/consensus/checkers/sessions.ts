@@ -1,18 +1,18 @@
-/** What clients are told of their sessions (Raft thesis 6.3). */
+/** Rules for client sessions (Raft thesis 6.3). */
 import { field } from '../../parts/fields.ts';
 import type { Answer, Command } from '../messages.ts';
-import type { Rule, Surroundings } from './move.ts';
+import type { RaftContext, Rule } from './step.ts';
 
 interface Session {
-  /** The highest that any replica was asked for, and what that one had committed then. */
+  /** The highest sequence number that any replica has received, and that replica's commit index at the time. */
   seq: number;
   askedAt: number;
-  /** A command of it was performed behind this entry. */
+  /** A command of this session was applied after this index. */
   usedAfter: number;
 }
 
-/** One for the whole run. */
-export function answering({ settings, demand }: Surroundings): Rule {
+/** One instance is shared by all replicas. */
+export function sessionRule({ settings, demand }: RaftContext): Rule {
   const sessions = new Map<string, Session>();
   return ({ cause, answers, state }) => {
     if (cause.kind === 'request' && field(cause.body, 'session') !== null) {
@@ -29,7 +29,7 @@ export function answering({ settings, demand }: Surroundings): Rule {
       else if (answer.error === 'expired-session')
         demand(
           answer.index > session.usedAfter + settings.sessionLimit || session.usedAfter === session.askedAt,
-          'the session that was unused for longest expires first',
+          'the least recently used session expires first',
         );
       else demand(answer.error !== 'stale-session', 'the newest command of a session is never stale');
     }

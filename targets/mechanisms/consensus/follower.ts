@@ -1,13 +1,13 @@
 /**
- * The follower's side of AppendEntries: check that the logs agree before the new entries, take them over, and
- * acknowledge them when they cannot be lost any more.
+ * The follower's side of AppendEntries: check that the logs match, append the new entries, and acknowledge them once
+ * they are durable.
  */
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import { applyCommitted, rewind } from './apply.ts';
 import { marks } from './marks.ts';
 import { type Append, type AppendReply, type Entry, noRound } from './messages.ts';
 import { note, type Replica, send } from './replica.ts';
-import { heardLeader } from './roles.ts';
+import { onLeaderMessage } from './roles.ts';
 
 export function onAppend(replica: Replica, from: NodeId, message: Append): void {
   const { log, storage } = replica;
@@ -15,10 +15,10 @@ export function onAppend(replica: Replica, from: NodeId, message: Append): void 
     reject(replica, from, { ...message, round: noRound }, 0, 0);
     return;
   }
-  heardLeader(replica, from, message.term);
+  onLeaderMessage(replica, from, message.term);
   let { prev, prevTerm, entries } = message;
   if (prev < log.base) {
-    // What the snapshot covers is committed and so the same everywhere.
+    // Entries covered by the snapshot are committed, so they match the leader's.
     entries = entries.slice(log.base - prev);
     if (prev + message.entries.length < log.base) {
       accept(replica, from, message, prev + message.entries.length);
@@ -27,22 +27,22 @@ export function onAppend(replica: Replica, from: NodeId, message: Append): void 
     prev = log.base;
     prevTerm = log.baseTerm;
   }
-  const termHere = log.termAt(prev);
-  if (termHere !== prevTerm) {
-    replica.environment.mark(termHere === undefined ? marks.behind : marks.conflict);
-    if (termHere === undefined) reject(replica, from, message, log.last + 1, 0);
-    else reject(replica, from, message, log.firstOfTerm(prev), termHere);
+  const localTerm = log.termAt(prev);
+  if (localTerm !== prevTerm) {
+    replica.environment.mark(localTerm === undefined ? marks.behind : marks.conflict);
+    if (localTerm === undefined) reject(replica, from, message, log.last + 1, 0);
+    else reject(replica, from, message, log.firstOfTerm(prev), localTerm);
     return;
   }
   const lastNew = prev + entries.length;
-  takeOver(replica, entries);
+  appendEntries(replica, entries);
   const commit = Math.min(message.commit, lastNew);
   if (commit > replica.commit) {
     replica.commit = commit;
     applyCommitted(replica);
   }
   if (message.entries.length === 0) {
-    // A heartbeat confirms the leader at once, and claims no more of the log than is on the disk.
+    // A heartbeat is answered immediately, but acknowledges only the durable part of the log.
     accept(replica, from, message, Math.min(lastNew, storage.durableIndex));
     return;
   }
@@ -55,8 +55,8 @@ function acceptOnceDurable(replica: Replica, from: NodeId, message: Append, last
   });
 }
 
-/** Entries that are here already stay: the message may be an old one, overtaken by others. */
-function takeOver(replica: Replica, entries: readonly Entry[]): void {
+/** Keeps matching entries, because the message may be an old one that arrived out of order. */
+function appendEntries(replica: Replica, entries: readonly Entry[]): void {
   const { log, storage } = replica;
   let start = 0;
   for (; start < entries.length; start++) {
@@ -70,9 +70,9 @@ function takeOver(replica: Replica, entries: readonly Entry[]): void {
     replica.environment.mark(marks.truncated);
     note(replica, 'overwritten', { from, to: log.last, term: log.termAt(from) ?? 0 });
     log.cut(from);
-    // A process that has said nothing yet answers for what is on its disk.
-    const answeredFor = replica.acknowledged < 0 ? storage.durableIndex : replica.acknowledged;
-    replica.acknowledged = Math.min(answeredFor, from - 1);
+    // A process that has not acknowledged anything yet is still bound by its durable log.
+    const acknowledged = replica.acknowledged < 0 ? storage.durableIndex : replica.acknowledged;
+    replica.acknowledged = Math.min(acknowledged, from - 1);
     if (from <= replica.members.current.index) replica.environment.mark(marks.undone);
     replica.members.cut(from);
     if (from <= replica.commit) rewind(replica, from - 1);

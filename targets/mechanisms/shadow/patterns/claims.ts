@@ -1,43 +1,48 @@
-/** What the document recommends and claims of shadow traffic, for runs to show. */
-import { increasesOf, quantile, type Stretch } from '../../../../harness/core/measure/series.ts';
+/** The specification's recommended resolution and claims for shadow traffic, and the signals. */
+import { percentile } from '../../../../harness/core/measure/latency.ts';
+import { increasesOf, type Stretch } from '../../../../harness/core/measure/series.ts';
 import type { Claim, Resolution } from '../../../../harness/core/model/target.ts';
 import type { History } from '../../../../harness/core/model/types.ts';
 import { answeredWithin, changeSettings, wellAgain } from '../../parts/recovery.ts';
 import { above, portion } from '../../parts/signals.ts';
 
-/** The document gives M20 no detection line; each signal quotes the line of its table that it watches. */
+/** Section M20 of the specification has no detection line, so each signal quotes the table line that it watches. */
 const quotes = { risk: 'Zero to production', divergence: 'Shadow divergence' } as const;
 
-/** Each time that a process stands still for a moment makes all five clients wait once. */
+/** The limit tolerates brief stalls, each of which delays all five clients once. */
 export const slowProduction = above('slow-production', quotes.risk, {
-  ...{ metric: 'shadow_late_answers_total', limit: 9 },
-  what: 'answers of production came late',
+  metric: 'shadow_late_answers_total',
+  limit: 9,
+  what: 'production responses were late',
 });
 
 export const foreignWrites = above('foreign-writes', quotes.risk, {
-  ...{ metric: 'shadow_foreign_writes_total', limit: 0 },
-  what: 'writes of the shadow reached production',
+  metric: 'shadow_foreign_writes_total',
+  limit: 0,
+  what: 'shadow writes reached production',
 });
 
 export const everythingDiffers = portion('everything-differs', quotes.divergence, {
-  ...{ metric: 'shadow_divergences_total', of: 'shadow_compared_total', limit: 0.7 },
+  metric: 'shadow_divergences_total',
+  of: 'shadow_compared_total',
+  limit: 0.7,
   what: 'all answers were reported as different',
 });
 
-export const untoldErrors = above('untold-errors', quotes.divergence, {
-  ...{ metric: 'shadow_errors_dropped_total', limit: 0 },
-  what: 'errors of the shadow were reported to nobody',
+export const unreportedErrors = above('untold-errors', quotes.divergence, {
+  metric: 'shadow_errors_dropped_total',
+  limit: 0,
+  what: 'shadow errors went unreported',
 });
 
 export const switchedOff: Resolution = {
   quote: 'Recovery: Disable shadow',
-  about: 'no request is copied any more',
+  about: 'mirroring is disabled',
   act: changeSettings({ copiedShare: 0 }, 'mirror'),
   recoveredAt: wellAgain(answeredWithin(200)),
 };
 
-/** In which of these times the shadow was ill. */
-const illnesses = ({ faults, endedAt }: History): readonly Stretch[] =>
+const faultIntervals = ({ faults, endedAt }: History): readonly Stretch[] =>
   faults.filter(({ skipped }) => skipped === undefined).map(({ from, until = endedAt }) => ({ from, to: until }));
 
 export const noRisk: Claim = {
@@ -45,19 +50,21 @@ export const noRisk: Claim = {
   quote: 'Risk: Zero to production',
   measure({ fixed }) {
     if (fixed === undefined) return undefined;
-    const ill = illnesses(fixed);
+    const intervals = faultIntervals(fixed);
     const load = fixed.operations.filter(({ phase }) => phase !== 'final');
-    const part = (isIll: boolean) =>
-      load.filter(({ calledAt }) => ill.some(({ from, to }) => calledAt >= from && calledAt < to) === isIll);
-    const latency = (isIll: boolean): number =>
-      quantile(
-        part(isIll).map(({ calledAt, returnedAt = fixed.endedAt }) => (returnedAt - calledAt) / 1e6),
+    const part = (isDuringFault: boolean) =>
+      load.filter(
+        ({ calledAt }) => intervals.some(({ from, to }) => calledAt >= from && calledAt < to) === isDuringFault,
+      );
+    const latency = (isDuringFault: boolean): number =>
+      percentile(
+        part(isDuringFault).map(({ calledAt, returnedAt = fixed.endedAt }) => (returnedAt - calledAt) / 1e6),
         0.9,
       ) ?? 0;
     const lost = part(true).filter(({ completion }) => completion.type === 'info').length;
     const [during, before] = [latency(true), latency(false)];
     if (part(true).length === 0 || part(false).length === 0) return undefined;
-    const measured = `while the shadow was slow or dead, ${lost} of ${part(true).length} requests had no answer, and 90 % were answered within ${during.toFixed(1)} ms; at other times within ${before.toFixed(1)} ms`;
+    const measured = `while the shadow was slow or down, ${lost} of ${part(true).length} requests got no response and p90 latency was ${during.toFixed(1)} ms (baseline: ${before.toFixed(1)} ms)`;
     return { measured, holds: lost === 0 && during <= 2 * before + 5 };
   },
 };
@@ -66,7 +73,7 @@ export const twofold: Claim = {
   id: 'shadow/overhead-double',
   quote: 'Overhead: 2x compute for shadow',
   measure({ fixed }) {
-    // Where production is ill, or requests come twice, the two do not get the same work.
+    // If production is under a fault or requests are duplicated, the two do not get the same work.
     if (fixed === undefined || fixed.faults.some(({ nodes }) => nodes.includes('v1'))) return undefined;
     const production = fixed.header.nodes.find((node) => node === 'v1');
     const served = increasesOf(fixed, 'shadow_requests_total');
@@ -74,7 +81,7 @@ export const twofold: Claim = {
       served.filter(({ node }) => (node === production) === ofProduction).reduce((total, { by }) => total + by, 0);
     if (sum(true) === 0) return undefined;
     const factor = 1 + sum(false) / sum(true);
-    const measured = `production and shadow together served ${factor.toFixed(2)} times what production served`;
+    const measured = `production and shadow together handled ${factor.toFixed(2)} times the production load`;
     return { measured, holds: factor > 1.5 && factor <= 2.05 };
   },
 };

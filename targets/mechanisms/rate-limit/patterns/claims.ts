@@ -1,14 +1,15 @@
-/** What the document recommends and claims of rate limits, for runs to show. */
+/** The specification's recommended resolution and claim for rate limiting. */
+import { percent } from '../../../../harness/core/measure/format.ts';
 import type { Claim, Resolution } from '../../../../harness/core/model/target.ts';
 import { wellAgain } from '../../parts/recovery.ts';
 
-const isEager = (user: string | undefined): boolean => user === 'eager';
+const isBursty = (user: string | undefined): boolean => user === 'eager';
 
 export const quotaRefresh: Resolution = {
   quote: 'Recovery: Quota refresh',
-  about: 'all limits begin anew, as if nobody had asked for anything',
+  about: 'all limits are reset',
   act: { nemesis: 'operator', options: { command: { refresh: true } } },
-  recoveredAt: wellAgain(({ key, completion }) => (isEager(key) ? undefined : completion.type === 'ok')),
+  recoveredAt: wellAgain(({ key, completion }) => (isBursty(key) ? undefined : completion.type === 'ok')),
 };
 
 export const fairSharing: Claim = {
@@ -17,13 +18,11 @@ export const fairSharing: Claim = {
   measure({ fixed }) {
     if (fixed === undefined) return undefined;
     const shareOf = (eager: boolean): number => {
-      const asked = fixed.operations.filter(({ key }) => isEager(key) === eager);
+      const asked = fixed.operations.filter(({ key }) => isBursty(key) === eager);
       return asked.filter(({ completion }) => completion.type === 'ok').length / Math.max(1, asked.length);
     };
     const [modest, eager] = [shareOf(false), shareOf(true)];
-    const measured = `users who ask for less than their limit on the average get ${percent(modest)} of what they ask for, and the one who comes in bursts gets ${percent(eager)}`;
+    const measured = `${percent(modest)} of requests were admitted for users below their limit on average, and ${percent(eager)} for the bursty user`;
     return { measured, holds: modest > 0.9 && eager < modest };
   },
 };
-
-const percent = (share: number): string => `${Math.round(100 * share)} %`;

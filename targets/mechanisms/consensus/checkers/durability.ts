@@ -1,48 +1,50 @@
-/** Nothing is promised before it is on the disk, and the disk does no more than that takes (Raft paper, figure 2; thesis 10.2.2). */
+/**
+ * Nothing is acknowledged before it is durable, and no disk call is redundant (Raft paper, figure 2; thesis 10.2.2).
+ */
 
 import type { DiskCall, NodeStep } from '../../../../harness/core/model/rules.ts';
-import { type Move, type Rule, type Surroundings, termAt } from './move.ts';
+import { type RaftContext, type RaftStep, type Rule, termAt } from './step.ts';
 
 export const isSegment = (file: string): boolean => file.startsWith('log-');
 const directory = '';
 
-export interface Syncing {
-  /** Of every step, also before the replica is ready. */
+export interface Durability {
+  /** Tracks disk calls. Must see every step, including those before the replica is ready. */
   follow(step: NodeStep): void;
   readonly rule: Rule;
-  /** No sync is under way. */
+  /** No sync is in progress. */
   isIdle(): boolean;
 }
 
-export function syncing({ demand }: Surroundings): Syncing {
+export function durabilityRule({ demand }: RaftContext): Durability {
   let steps = 0;
-  /** The first step that has changed a file, and that no sync covers; what each sync under way covers. */
+  /** For each file, the first step whose change no sync covers. For each sync in progress, the first step it covers. */
   const unsynced = new Map<string, number>();
-  const underway = new Map<DiskCall, number>();
+  const inFlight = new Map<DiskCall, number>();
   const segments = new Set<string>();
   let newest = '';
   let directoryChanges = 0;
-  /** In which step the vote, and each entry, was written. What was found on the disk is written again in the first. */
+  /** The step in which the vote and each entry were written. Recovered state is rewritten in step 1. */
   let votedIn = 1;
   const writtenIn: number[] = [];
-  /** How much of the log the leader waits to have acknowledged, and whether a candidate waits for its vote. */
+  /** The index that the leader expects to be acknowledged, and whether a candidate awaits this node's vote. */
   const owed = { match: 0, vote: false };
 
   const change = (file: string): void => void unsynced.set(file, unsynced.get(file) ?? steps);
-  const isSafe = (step = 1): boolean => step < Math.min(...unsynced.values(), ...underway.values());
-  const isIdle = (): boolean => underway.size === 0;
+  const isSafe = (step = 1): boolean => step < Math.min(...unsynced.values(), ...inFlight.values());
+  const isIdle = (): boolean => inFlight.size === 0;
   return { follow, rule, isIdle };
 
   function follow({ cause, disk }: NodeStep): void {
     steps++;
     if (cause.kind === 'sync') {
-      demand(!cause.failed, 'a process does not go on after a sync has failed');
-      // Of two syncs of the directory the later one may end first, and covers what the other does.
-      for (const call of underway.keys()) {
+      demand(!cause.failed, 'a process stops after a failed sync');
+      // A later directory sync may finish before an earlier one, and then covers its changes too.
+      for (const call of inFlight.keys()) {
         if (call === cause.call) break;
-        if (call.file === cause.call.file) underway.set(call, Number.POSITIVE_INFINITY);
+        if (call.file === cause.call.file) inFlight.set(call, Number.POSITIVE_INFINITY);
       }
-      underway.delete(cause.call);
+      inFlight.delete(cause.call);
     }
     for (const call of disk) {
       const { operation, file } = call;
@@ -55,7 +57,7 @@ export function syncing({ demand }: Surroundings): Syncing {
   function write(file: string): void {
     change(file);
     if (segments.has(file)) return;
-    // The segment before is closed with a sync.
+    // The previous segment is closed with a sync.
     if (newest !== '' && !unsynced.has(newest)) unsynced.set(newest, Number.POSITIVE_INFINITY);
     segments.add(file);
     newest = file;
@@ -68,27 +70,27 @@ export function syncing({ demand }: Surroundings): Syncing {
     if (file === directory) demand(directoryChanges-- > 0, 'the directory is synced only after a change');
     else if (isSegment(file)) demand(unsynced.has(file), 'a segment is synced only after a write');
     if (file !== directory)
-      demand(![...underway.keys()].some((other) => other.file === file), 'writes during a sync share the next one');
-    underway.set(call, unsynced.get(file) ?? Number.POSITIVE_INFINITY);
+      demand(![...inFlight.keys()].some((other) => other.file === file), 'writes during a sync share the next one');
+    inFlight.set(call, unsynced.get(file) ?? Number.POSITIVE_INFINITY);
     unsynced.delete(file);
   }
 
-  function rule(move: Move): void {
-    const { before, state } = move;
-    if (state === before) demand(isSafe(), 'what is found on the disk is synced before the replica takes part');
-    if (move.disk.length > 0) written(move);
-    if (state.durable > state.snapshot && (state.durable !== before.durable || move.disk.length > 0))
+  function rule(step: RaftStep): void {
+    const { before, state } = step;
+    if (state === before) demand(isSafe(), 'recovered state is synced before the replica participates');
+    if (step.disk.length > 0) checkWrites(step);
+    if (state.durable > state.snapshot && (state.durable !== before.durable || step.disk.length > 0))
       demand(
         state.durable <= state.lastIndex && isSafe(writtenIn[state.durable]),
-        'an entry counts as durable when its sync has ended',
+        'an entry counts as durable only after its sync has finished',
       );
-    promises(move);
+    checkAcknowledgements(step);
     if (!isIdle()) return;
-    demand(state.durable === state.lastIndex, 'the disk rests only when it has the whole log');
-    demand(owed.match === 0 && !owed.vote, 'whoever waits for the disk is answered when it is done');
+    demand(state.durable === state.lastIndex, 'the disk is idle only when the whole log is durable');
+    demand(owed.match === 0 && !owed.vote, 'replies that wait for a sync are sent when it finishes');
   }
 
-  function written({ before, state, disk, cause }: Move): void {
+  function checkWrites({ before, state, disk, cause }: RaftStep): void {
     let records = 0;
     if (state.term !== before.term) records++;
     if (state.vote !== null && (state.vote !== before.vote || records > 0)) records++;
@@ -102,20 +104,20 @@ export function syncing({ demand }: Surroundings): Syncing {
       records++;
     }
     const appends = disk.filter(({ operation, file }) => operation === 'append' && isSegment(file));
-    if (cause.kind !== 'sync') demand(appends.length <= records, 'only what is new is written');
+    if (cause.kind !== 'sync') demand(appends.length <= records, 'only new records are written');
   }
 
-  function promises({ heard, before, state, sent }: Move): void {
+  function checkAcknowledgements({ heard, before, state, sent }: RaftStep): void {
     if (state.term !== before.term) Object.assign(owed, { match: 0, vote: false });
     const isRefused = sent.some(({ body }) => ('ok' in body && !body.ok) || ('granted' in body && !body.granted));
     if (heard?.type === 'append' && !isRefused) owed.match = Math.max(owed.match, heard.entries.at(-1)?.index ?? 0);
     if (heard?.type === 'vote' && !isRefused) owed.vote = true;
     for (const { body } of sent) {
       if ('match' in body) {
-        demand(body.match <= Math.max(state.durable, state.snapshot), 'only what is durable is acknowledged');
+        demand(body.match <= Math.max(state.durable, state.snapshot), 'only durable entries are acknowledged');
         if (body.match >= owed.match) owed.match = 0;
       } else if (body.type === 'vote' || (body.type === 'vote-reply' && body.granted)) {
-        demand(isSafe(votedIn), 'a vote is on the disk before anybody hears of it');
+        demand(isSafe(votedIn), 'a vote is durable before it is sent');
         owed.vote = false;
       }
     }

@@ -1,5 +1,5 @@
-/** What the document claims of the circuit breaker, for runs to show. */
-import { quantile } from '../../../../harness/core/measure/series.ts';
+/** The specification's claims about the circuit breaker. */
+import { percentile } from '../../../../harness/core/measure/latency.ts';
 import type { Claim } from '../../../../harness/core/model/target.ts';
 import { numberField } from '../../parts/fields.ts';
 
@@ -13,9 +13,9 @@ export const answersAtOnce: Claim = {
         const answer = completion.type === 'ok' ? 'ok' : completion.error;
         return answer === outcome && returnedAt !== undefined ? [returnedAt - calledAt] : [];
       });
-    const [rejected, served] = [quantile(took('rejected'), 0.5), quantile(took('ok'), 0.5)];
+    const [rejected, served] = [percentile(took('rejected'), 0.5), percentile(took('ok'), 0.5)];
     if (rejected === undefined || served === undefined) return undefined;
-    const measured = `a rejected call is answered after ${(rejected / 1e6).toFixed(1)} ms, a served one after ${(served / 1e6).toFixed(1)} ms`;
+    const measured = `median latency was ${(rejected / 1e6).toFixed(1)} ms for rejected calls and ${(served / 1e6).toFixed(1)} ms for successful ones`;
     return { measured, holds: rejected < served };
   },
 };
@@ -29,9 +29,9 @@ export const overhead: Claim = {
     const times = fixed.operations.flatMap(({ completion }) =>
       completion.type === 'ok' ? [numberField(completion.output, 'guardMs', 0)] : [],
     );
-    const [median, p99] = [quantile(times, 0.5), quantile(times, 0.99)];
+    const [median, p99] = [percentile(times, 0.5), percentile(times, 0.99)];
     if (median === undefined || p99 === undefined) return undefined;
-    const measured = `the breaker itself takes ${median.toFixed(3)} ms of a call at the median, and ${p99.toFixed(3)} ms at the 99th percentile`;
+    const measured = `the breaker adds ${median.toFixed(3)} ms per call at p50 and ${p99.toFixed(3)} ms at p99`;
     return { measured, holds: p99 <= 1 };
   },
 };

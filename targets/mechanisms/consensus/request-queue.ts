@@ -1,6 +1,6 @@
 /**
- * A replica with one processor: requests take time there, and whatever else it has to do, such as the next heartbeat, waits in the same
- * line. So the line has to be short: who comes when it is full is refused, and may come again (admission control).
+ * Models a replica with a single CPU. Requests take time, and all other work, including heartbeats, waits in the same
+ * queue. Admission control keeps the queue short by rejecting requests when it is full.
  */
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import { createService } from '../parts/service.ts';
@@ -8,18 +8,18 @@ import type { Answer } from './messages.ts';
 
 export interface ProcessorOptions {
   readonly requestMs: number;
-  /** So many may wait; more requests are refused. */
+  /** Maximum queue length. Further requests are rejected. */
   readonly mostWaiting: number;
 }
 
-/** @param create the replica, over the environment that it is given */
-export function onOneProcessor(
+/** @param create creates the replica in the given environment */
+export function withRequestQueue(
   environment: Environment,
   { requestMs, mostWaiting }: ProcessorOptions,
   create: (environment: Environment) => Node,
 ): Node {
   const service = createService(environment, { workers: 1 });
-  /** A timer may be set anew or cancelled while it waits for its turn. */
+  /** A timer may be reset or cancelled while its handler is queued. */
   const due = new Map<string, () => void>();
   const timers: Environment['timers'] = {
     set(name, after, handler) {

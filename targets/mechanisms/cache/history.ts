@@ -1,4 +1,4 @@
-/** What histories tell of a cache: the queries that reached the store, and where readers were answered. */
+/** Extracts store queries and cache hits from a history. */
 
 import type { History, Operation } from '../../../harness/core/model/types.ts';
 import { field } from '../parts/fields.ts';
@@ -7,14 +7,14 @@ import { notesOf } from '../parts/notes.ts';
 export interface Load {
   readonly at: number;
   readonly key: string;
-  /** Queries for the same key, and for any, that were at the store then. */
+  /** The number of concurrent queries for this key, and for all keys. */
   readonly same: number;
   readonly all: number;
 }
 
 export const loadsOf = (history: History): readonly Load[] => notesOf<Omit<Load, 'at'>>(history, 'load');
 
-/** Where a reader's request was answered; undefined for a crawler's, and without an answer. */
+/** The tier that served a reader's request. Undefined for crawler requests and failed ones. */
 export function tierOf({ input, completion }: Operation): string | undefined {
   if (input !== 'reader' || completion.type !== 'ok') return undefined;
   return String(field(completion.output, 'tier'));

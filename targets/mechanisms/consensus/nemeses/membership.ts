@@ -1,8 +1,8 @@
-/** How an operator has nodes of the target `consensus` join and leave: requests that any client could make. */
-import type { Membership } from '../../../harness/core/model/target.ts';
-import type { NodeId } from '../../../harness/core/model/types.ts';
-import type { Answer, Change } from './messages.ts';
-import { firstMembers, settingsOf } from './settings.ts';
+/** Lets the membership nemesis add and remove `consensus` nodes, using ordinary client requests. */
+import type { Membership } from '../../../../harness/core/model/target.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
+import type { Answer, Change } from '../messages.ts';
+import { firstMembers, settingsOf } from '../settings.ts';
 
 export const consensusMembership: Membership = {
   first: (nodes, variant) => firstMembers(nodes, settingsOf(variant).members),

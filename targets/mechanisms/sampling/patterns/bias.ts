@@ -1,15 +1,16 @@
-/** What the document says of biased samples: when they show, and what helps. */
+/** The signal for biased samples, and the specification's recommended resolution. */
 
+import { percent } from '../../../../harness/core/measure/format.ts';
 import type { Resolution, Signal } from '../../../../harness/core/model/target.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { numberField } from '../../parts/fields.ts';
 import { changeSettings } from '../../parts/recovery.ts';
 import type { Part } from '../sampling.ts';
 
-/** More than a sound sample is off by, and more than changes between two looks. */
+/** Larger than the error of an unbiased sample, and than the drift between two observations. */
 const tolerated = 0.12;
 
-/** Counters that miss no event tell when an estimate cannot be right. */
+/** Compares each estimate with exact counters. */
 export const wrongEstimate: Signal = {
   name: 'wrong-estimate',
   quote: 'Biased samples',
@@ -18,12 +19,16 @@ export const wrongEstimate: Signal = {
     for (const { at, node, metrics } of observations) {
       const before = last.get(node)?.sampling_estimated_error_share;
       last.set(node, metrics);
-      const sum = (metric: string): number => [...last.values()].reduce((total, its) => total + (its[metric] ?? 0), 0);
+      const sum = (metric: string): number =>
+        [...last.values()].reduce((total, nodeMetrics) => total + (nodeMetrics[metric] ?? 0), 0);
       const counted = sum('sampling_errors_total') / Math.max(1, sum('sampling_events_total'));
       const estimated = metrics.sampling_estimated_error_share ?? counted;
-      // An old estimate was right in its time.
+      // Skip an unchanged estimate, which may have been correct when it was made.
       if (estimated === before || Math.abs(estimated - counted) <= tolerated) continue;
-      return { at, because: `${node} estimated ${percent(estimated)} errors, and ${percent(counted)} were counted` };
+      return {
+        at,
+        because: `${node} estimated an error rate of ${percent(estimated)}, but the counters show ${percent(counted)}`,
+      };
     }
     return undefined;
   },
@@ -31,7 +36,7 @@ export const wrongEstimate: Signal = {
 
 export const otherRate: Resolution = {
   quote: 'Recovery: Adjust rate',
-  about: 'samples are begun anew, and keep one event of two',
+  about: 'samples are reset and keep one event in two',
   act: changeSettings({ oneOf: 2, size: 1000 }),
   recoveredAt(history, since) {
     const wrong = history.operations.findLast(
@@ -41,7 +46,7 @@ export const otherRate: Resolution = {
   },
 };
 
-/** By how much an estimate was off, of those events that its samples were taken from. */
+/** The error of an estimate, relative to the events that its samples were drawn from. */
 function errorOf({ operations }: History, { completion, calledAt }: Operation): number {
   if (completion.type !== 'ok') return 0;
   const { parts } = completion.output as unknown as { readonly parts: readonly Part[] };
@@ -53,6 +58,6 @@ function errorOf({ operations }: History, { completion, calledAt }: Operation): 
 }
 
 const observedBy = (operations: readonly Operation[], node: string, until: Nanos): readonly Operation[] =>
-  operations.filter((one) => one.action === 'observe' && one.node === node && one.calledAt <= until);
-
-const percent = (share: number): string => `${Math.round(100 * share)} %`;
+  operations.filter(
+    (operation) => operation.action === 'observe' && operation.node === node && operation.calledAt <= until,
+  );

@@ -1,6 +1,6 @@
-/** What the document recommends and claims of bulkheads, for runs to show. */
+/** The specification's recommended resolution and claim for bulkheads, and the signal for an exhausted pool. */
 
-import { quantile } from '../../../../harness/core/measure/series.ts';
+import { percentile } from '../../../../harness/core/measure/latency.ts';
 import { readSettings } from '../../../../harness/core/model/settings.ts';
 import type { Claim, Resolution, Signal } from '../../../../harness/core/model/target.ts';
 import type { History, Operation } from '../../../../harness/core/model/types.ts';
@@ -8,19 +8,19 @@ import { field, numberField } from '../../parts/fields.ts';
 import { changeSettings, wellAgain } from '../../parts/recovery.ts';
 import { reference } from '../bulkhead.ts';
 
-/** Whether it is for a service that is well; one that hangs cannot be helped. */
+/** Whether the call goes to a healthy service. A bulkhead cannot help calls to the hanging one. */
 const isForHealthy = ({ faults }: History, { input }: Operation): boolean =>
   !faults.some(({ nemesis, nodes }) => nemesis === 'dependency' && nodes.includes(String(field(input, 'to'))));
 
 export const queueOrReject: Resolution = {
   quote: 'Recovery: Queue or reject',
-  about: 'each service gets a pool of its own with a short queue, and whoever finds that full is refused',
+  about: 'each service gets its own pool with a short queue, and calls are rejected when it is full',
   act: changeSettings({ isPartitioned: true, isBounded: true, returnsPermits: true }, 'caller'),
   recoveredAt: (history, since) =>
     wellAgain((call) => (isForHealthy(history, call) ? call.completion.type === 'ok' : undefined))(history, since),
 };
 
-/** What an operator sees of a pool that has nothing left, whatever took it. */
+/** Fires on the symptoms of pool exhaustion that an operator can see, whatever the cause. */
 export const exhausted: Signal = {
   name: 'exhausted-pools',
   quote: 'Pool exhaustion',
@@ -30,9 +30,10 @@ export const exhausted: Signal = {
     for (const { at, node, metrics, state } of observations) {
       const [inUse, waiting] = [metrics.bulkhead_permits_in_use ?? 0, metrics.bulkhead_queue_length ?? 0];
       const open = numberField(state, 'open', inUse);
-      if (inUse >= 0.9 * services * poolSize) return { at, because: `${inUse} of all permits were taken at ${node}` };
+      if (inUse >= 0.9 * services * poolSize)
+        return { at, because: `${inUse} permits, nearly all, were in use at ${node}` };
       if (waiting > services * queueLength) return { at, because: `${waiting} calls waited for a permit at ${node}` };
-      if (inUse > open) return { at, because: `${inUse} permits were taken at ${node}, for ${open} calls` };
+      if (inUse > open) return { at, because: `${inUse} permits were in use at ${node} for only ${open} calls` };
     }
     return undefined;
   },
@@ -49,13 +50,13 @@ export const completeIsolation: Claim = {
     const calls = (isDuring: boolean) =>
       healthy.filter(({ calledAt }) => (calledAt >= from && calledAt < until) === isDuring);
     const latency = (isDuring: boolean): number =>
-      quantile(
+      percentile(
         calls(isDuring).map(({ calledAt, returnedAt = fixed.endedAt }) => (returnedAt - calledAt) / 1e6),
         0.9,
       ) ?? 0;
     const failed = calls(true).filter(({ completion }) => completion.type !== 'ok').length;
     const [during, before] = [latency(true), latency(false)];
-    const measured = `while ${fault.nodes.join(' ')} hung ${failed} of ${calls(true).length} calls to the others failed, and 90 % were answered within ${during.toFixed(1)} ms; at other times within ${before.toFixed(1)} ms`;
+    const measured = `while ${fault.nodes.join(' ')} hung, ${failed} of ${calls(true).length} calls to other services failed and their p90 latency was ${during.toFixed(1)} ms (baseline: ${before.toFixed(1)} ms)`;
     return { measured, holds: failed === 0 && during <= 2 * before };
   },
 };

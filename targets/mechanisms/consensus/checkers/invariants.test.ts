@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Json, JsonObject, NodeId } from '../../../harness/core/model/types.ts';
+import type { Json, JsonObject, NodeId } from '../../../../harness/core/model/types.ts';
 import { consensusInvariants } from './invariants.ts';
 
-interface Told {
+interface StateSpec {
   readonly role?: string;
   readonly term: number;
   /** The terms of the entries from 1 on. */
@@ -14,18 +14,26 @@ interface Told {
   readonly compacted?: number;
 }
 
-function shown({ role = 'follower', term, log, applied = 0, commit = applied, digest = 0, compacted = 0 }: Told): Json {
+function stateOf({
+  role = 'follower',
+  term,
+  log,
+  applied = 0,
+  commit = applied,
+  digest = 0,
+  compacted = 0,
+}: StateSpec): Json {
   const terms: [number, number][] = [];
-  log.forEach((its, place) => {
-    if (place >= compacted && terms.at(-1)?.[1] !== its) terms.push([place + 1, its]);
+  log.forEach((entryTerm, place) => {
+    if (place >= compacted && terms.at(-1)?.[1] !== entryTerm) terms.push([place + 1, entryTerm]);
   });
   const commitTerm = commit > compacted ? (log[commit - 1] ?? null) : null;
   return { role, term, commit, commitTerm, applied, digest, firstIndex: compacted + 1, lastIndex: log.length, terms };
 }
 
-const violations = (steps: readonly (readonly [NodeId, Told])[]): string[] => {
+const violations = (steps: readonly (readonly [NodeId, StateSpec])[]): string[] => {
   const invariants = consensusInvariants();
-  return steps.flatMap(([node, told]) => invariants.see(node, shown(told))?.name ?? []);
+  return steps.flatMap(([node, spec]) => invariants.see(node, stateOf(spec))?.name ?? []);
 };
 
 describe('stable storage', () => {
@@ -34,17 +42,17 @@ describe('stable storage', () => {
     expect(invariants.see('n1', before)).toBeUndefined();
     return invariants.see('n1', after)?.name;
   };
-  const node = (term: number, entries: number, told: JsonObject = {}): Json => ({
-    ...(shown({ term, log: Array.from({ length: entries }, () => 1) }) as JsonObject),
-    ...told,
+  const node = (term: number, entries: number, spec: JsonObject = {}): Json => ({
+    ...(stateOf({ term, log: Array.from({ length: entries }, () => 1) }) as JsonObject),
+    ...spec,
   });
 
-  it('convicts who has forgotten the term of a vote that others have, and nobody whose vote was not sent', () => {
+  it('detects a lost term only if the vote was sent', () => {
     expect(restarted(node(4, 2, { votedIn: 4 }), node(3, 2))).toBe('forgotten-vote');
     expect(restarted(node(4, 2, { votedIn: 3 }), node(3, 2))).toBeUndefined();
   });
 
-  it('convicts who takes a vote back, or gives it to another, in the term in which others have it', () => {
+  it('detects a sent vote that is withdrawn or changed within its term', () => {
     const voted = node(4, 2, { votedIn: 4, vote: 'n2' });
     expect(restarted(voted, node(4, 2, { vote: null }))).toBe('forgotten-vote');
     expect(restarted(voted, node(4, 2, { vote: 'n3' }))).toBe('forgotten-vote');
@@ -52,20 +60,20 @@ describe('stable storage', () => {
     expect(restarted(voted, node(5, 2, { vote: null }))).toBeUndefined();
   });
 
-  it('convicts who lacks an entry that it has acknowledged, and neither a new leader’s log nor an emptied machine', () => {
+  it('detects a lost acknowledged entry, unless a new leader overwrote it or the disk was wiped', () => {
     expect(restarted(node(4, 9, { acknowledged: 8 }), node(4, 7))).toBe('forgotten-entry');
     expect(restarted(node(4, 9, { acknowledged: 8 }), node(4, 8))).toBeUndefined();
     expect(restarted(node(4, 9, { acknowledged: 8 }), node(4, 6, { acknowledged: 6 }))).toBe('forgotten-entry');
     expect(restarted(node(4, 9, { acknowledged: 8 }), node(5, 6, { acknowledged: 5 }))).toBeUndefined();
-    expect(restarted(node(4, 9, { acknowledged: 8 }), shown({ term: 5, log: [1, 5] }))).toBeUndefined();
+    expect(restarted(node(4, 9, { acknowledged: 8 }), stateOf({ term: 5, log: [1, 5] }))).toBeUndefined();
     expect(restarted(node(4, 9, { acknowledged: 8 }), node(5, 2))).toBe('forgotten-entry');
     expect(restarted(node(4, 9, { acknowledged: 8, votedIn: 4 }), node(0, 0))).toBeUndefined();
   });
 });
 
 describe('election safety', () => {
-  it('convicts two leaders of one term, acquits one that leads on, or two of different terms', () => {
-    const leads = (term: number): Told => ({ role: 'leader', term, log: [] });
+  it('detects two leaders in one term, and allows leaders of different terms', () => {
+    const leads = (term: number): StateSpec => ({ role: 'leader', term, log: [] });
     expect(
       violations([
         ['n1', leads(1)],
@@ -90,16 +98,16 @@ describe('election safety', () => {
 });
 
 describe('leader completeness', () => {
-  const committed: readonly [NodeId, Told] = ['n1', { role: 'leader', term: 1, log: [1, 1], commit: 2 }];
+  const committed: readonly [NodeId, StateSpec] = ['n1', { role: 'leader', term: 1, log: [1, 1], commit: 2 }];
 
-  it('convicts a leader without an entry that was committed before, or with another in its place', () => {
+  it('detects a leader that lacks a committed entry or has a different one', () => {
     expect(violations([committed, ['n2', { role: 'leader', term: 2, log: [1] }]])).toEqual(['leader-completeness']);
     expect(violations([committed, ['n2', { role: 'leader', term: 3, log: [1, 2, 2] }]])).toEqual([
       'leader-completeness',
     ]);
   });
 
-  it('acquits one that has it, one that has it in a snapshot, and one of an earlier term', () => {
+  it('allows a leader that has the entry in its log or snapshot, or that leads an earlier term', () => {
     expect(violations([committed, ['n2', { role: 'leader', term: 2, log: [1, 1, 2] }]])).toEqual([]);
     expect(violations([committed, ['n2', { role: 'leader', term: 2, log: [1, 1, 1], compacted: 3 }]])).toEqual([]);
     expect(violations([committed, ['n2', { role: 'leader', term: 0, log: [] }]])).toEqual([]);
@@ -107,8 +115,8 @@ describe('leader completeness', () => {
 });
 
 describe('state machine safety', () => {
-  it('convicts other entries applied, acquits the same and a different number of them', () => {
-    const applied = (count: number, digest: number): Told => ({ term: 1, log: [1, 1, 1], applied: count, digest });
+  it('detects different applied entries, and allows equal entries or different counts', () => {
+    const applied = (count: number, digest: number): StateSpec => ({ term: 1, log: [1, 1, 1], applied: count, digest });
     expect(
       violations([
         ['n1', applied(2, 77)],
@@ -126,8 +134,8 @@ describe('state machine safety', () => {
 });
 
 describe('log matching', () => {
-  it('convicts two terms committed at one index, acquits the same term', () => {
-    const commits = (log: readonly number[]): Told => ({ term: 3, log, commit: 2 });
+  it('detects two terms committed at the same index', () => {
+    const commits = (log: readonly number[]): StateSpec => ({ term: 3, log, commit: 2 });
     expect(
       violations([
         ['n1', commits([1, 1])],
@@ -143,29 +151,29 @@ describe('log matching', () => {
   });
 });
 
-it('says nothing of a replica that is still starting', () => {
+it('ignores a replica that is still starting', () => {
   expect(consensusInvariants().see('n1', { role: 'starting' })).toBeUndefined();
 });
 
-it('convicts who takes back what it knew to be committed, or applies more, but no process that has just started', () => {
+it('detects a decreasing commit index, except after a restart, and applying past the commit index', () => {
   const log = [1, 1, 1, 1];
-  const at = (commit: number, applied = commit) => shown({ term: 1, log, commit, applied, digest: applied });
-  const told = (...states: readonly Json[]) => {
+  const at = (commit: number, applied = commit) => stateOf({ term: 1, log, commit, applied, digest: applied });
+  const spec = (...states: readonly Json[]) => {
     const invariants = consensusInvariants();
     return states.flatMap((state) => invariants.see('n1', state)?.name ?? []);
   };
-  expect(told(at(3), at(2))).toEqual(['commit-taken-back']);
-  expect(told(at(3), { role: 'starting' }, at(2))).toEqual([]);
-  expect(told(at(2, 3))).toEqual(['applied-too-early']);
+  expect(spec(at(3), at(2))).toEqual(['commit-taken-back']);
+  expect(spec(at(3), { role: 'starting' }, at(2))).toEqual([]);
+  expect(spec(at(2, 3))).toEqual(['applied-too-early']);
 });
 
-it('convicts a leader that changes the members before it has committed an entry of its term', () => {
+it('detects a membership change before the leader has committed an entry of its term', () => {
   const leads = (commit: number, compacted = 0): Json => ({
-    ...(shown({ role: 'leader', term: 2, log: [1, 1, 2, 2], commit, applied: commit, compacted }) as JsonObject),
+    ...(stateOf({ role: 'leader', term: 2, log: [1, 1, 2, 2], commit, applied: commit, compacted }) as JsonObject),
     membersIndex: 4,
   });
-  const told = (state: Json) => consensusInvariants().see('n1', state)?.name;
-  expect(told(leads(2))).toBe('changed-too-early');
-  expect(told(leads(3))).toBeUndefined();
-  expect(told(leads(3, 3))).toBeUndefined();
+  const spec = (state: Json) => consensusInvariants().see('n1', state)?.name;
+  expect(spec(leads(2))).toBe('changed-too-early');
+  expect(spec(leads(3))).toBeUndefined();
+  expect(spec(leads(3, 3))).toBeUndefined();
 });

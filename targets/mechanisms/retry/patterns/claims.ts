@@ -1,6 +1,7 @@
-/** What the document recommends and claims of retries, for runs to show. */
+/** The specification's recommended resolution and claims for retries. */
 
-import { quantile } from '../../../../harness/core/measure/series.ts';
+import { percent } from '../../../../harness/core/measure/format.ts';
+import { percentile } from '../../../../harness/core/measure/latency.ts';
 import type { Claim, Resolution } from '../../../../harness/core/model/target.ts';
 import type { History, Operation } from '../../../../harness/core/model/types.ts';
 import { numberField } from '../../parts/fields.ts';
@@ -17,8 +18,9 @@ const setting = ({ header }: History, name: 'maxAttempts' | 'attemptTimeoutMs'):
   numberField(header.variant, name, reference[name]);
 
 /**
- * Judged where attempts fail by themselves, each with the same known probability, and nobody runs out of budget. As it is written
- * `retries` are those after the first attempt, and `p` has no meaning: the more favourable one is taken.
+ * Measured when attempts fail independently with a known probability and the retry budget is not exhausted. Read
+ * literally, `retries` excludes the first attempt. The formula does not define `p`, so the more favourable meaning is
+ * used.
  */
 export const successFormula: Claim = {
   id: 'retry/success-formula',
@@ -36,13 +38,13 @@ export const successFormula: Claim = {
     const formula = (p: number, retries: number): number => 1 - (1 - p) ** retries;
     const asWritten = formula(1 - failing, attempts - 1);
     const chance = 4 * Math.sqrt((asWritten * (1 - asWritten)) / calls.length);
-    // Where nearly all calls succeed, one attempt more or less does not show, and any reading would be confirmed.
+    // If nearly all calls succeed, one extra attempt makes no measurable difference and any reading would be confirmed.
     if (formula(1 - failing, attempts) - asWritten <= chance) return undefined;
     const measured = [
       `${percent(failing)} of all attempts failed, up to ${attempts} were made, and ${percent(share)} of ${calls.length} calls succeeded`,
-      `with p as the success of one attempt the formula gives ${percent(asWritten)} for ${attempts - 1} retries`,
-      `${percent(formula(1 - failing, attempts))} where the first attempt counts as one of them, and that is right`,
-      `with p as its failure it gives ${percent(formula(failing, attempts))}`,
+      `with p as an attempt's success rate, the formula gives ${percent(asWritten)} for ${attempts - 1} retries`,
+      `${percent(formula(1 - failing, attempts))} if the first attempt counts as a retry, which is correct`,
+      `with p as its failure rate, it gives ${percent(formula(failing, attempts))}`,
     ].join('; ');
     return { measured, holds: Math.abs(share - asWritten) <= chance };
   },
@@ -55,12 +57,15 @@ export const addedLatency: Claim = {
     if (fixed === undefined) return undefined;
     const timeout = setting(fixed, 'attemptTimeoutMs') * 1e6;
     const answered = fixed.operations.filter(({ completion }) => completion.type === 'ok');
-    const usual = quantile(answered.filter((one) => attemptsOf(one) === 1).map(latencyOf), 0.5);
-    const retried = answered.filter((one) => attemptsOf(one) > 1).map(latencyOf);
-    const [median, slowest] = [quantile(retried, 0.5), retried.reduce((most, one) => Math.max(most, one), 0)];
+    const usual = percentile(answered.filter((operation) => attemptsOf(operation) === 1).map(latencyOf), 0.5);
+    const retried = answered.filter((operation) => attemptsOf(operation) > 1).map(latencyOf);
+    const [median, slowest] = [
+      percentile(retried, 0.5),
+      retried.reduce((most, operation) => Math.max(most, operation), 0),
+    ];
     if (usual === undefined || median === undefined) return undefined;
     const added = (latency: number): string => `${((latency - usual) / timeout).toFixed(1)} times`;
-    const measured = `a call that was tried again took ${added(median)} the timeout longer at the median, and ${added(slowest)} at most`;
+    const measured = `a retried call added ${added(median)} the timeout at the median, and ${added(slowest)} at most`;
     return { measured, holds: slowest - usual <= 3 * timeout };
   },
 };
@@ -68,4 +73,3 @@ export const addedLatency: Claim = {
 const attemptsOf = ({ completion }: Operation): number =>
   completion.type === 'ok' ? numberField(completion.output, 'attempts', 1) : 0;
 const latencyOf = ({ calledAt, returnedAt = calledAt }: Operation): number => returnedAt - calledAt;
-const percent = (share: number): string => `${(100 * share).toFixed(1)} %`;
