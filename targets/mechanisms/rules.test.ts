@@ -1,4 +1,7 @@
-/** The rules of the data mechanisms convict nodes that do otherwise than their settings say, and name the rule; and what storms have found stays corrected. */
+/**
+ * Checks that protocol rules detect nodes that deviate from their settings, and that bugs found under severe faults
+ * stay fixed.
+ */
 import { expect, test } from 'vitest';
 import type { NodeFactory } from '../../harness/core/model/node.ts';
 import type { Target } from '../../harness/core/model/target.ts';
@@ -13,20 +16,20 @@ const registries = { workloads, nemeses };
 function caseOf(target: Target, name: string) {
   const all = target.patterns.flatMap((pattern) => flawsOf(pattern).map((flaw) => ({ target, pattern, flaw })));
   const found = all.find(({ flaw }) => flaw.name === name);
-  if (found === undefined) throw new Error(`${target.name} has no ${name}`);
+  if (found === undefined) throw new Error(`${target.name} has no flaw or control named ${name}`);
   return found;
 }
 
 test.each<[keyof typeof targets, string, VariantSettings, string]>([
-  ['replication', 'late-messages-of-3', { lagAware: false }, 'a replica that is behind answers no read'],
+  ['replication', 'late-messages-of-3', { lagAware: false }, 'a lagging replica must not serve reads'],
   ['quorum', 'late-messages', { write: 2 }, 'quorum'],
-  ['partitioning', 'late-messages', { mapping: 'modulo' }, 'the table names shards that have their slots'],
-  ['snapshot', 'dies-while-writing', { syncBeforeRemoving: false }, 'a snapshot gets its name when it is on the disk'],
-  ['index', 'tall-tree', { fanout: 12 }, 'the tree is as tall as its entries need'],
-])('%s, %s, with %o', async (name, control, secretly, rule) => {
+  ['partitioning', 'late-messages', { mapping: 'modulo' }, 'the routing table must list the owner of each slot'],
+  ['snapshot', 'dies-while-writing', { syncBeforeRemoving: false }, 'a snapshot must be synced before it is renamed'],
+  ['index', 'tall-tree', { fanout: 12 }, 'the height of the tree must match its number of entries'],
+])('%s rules in %s detect nodes that run with %o', async (name, control, overrides, rule) => {
   const target: Target = targets[name];
   const node: NodeFactory = (environment, variant) =>
-    (target.node as NodeFactory)(environment, { ...variant, ...secretly });
+    (target.node as NodeFactory)(environment, { ...variant, ...overrides });
   const { verdicts } = await runOnce({
     ...circumstancesOf(caseOf({ ...target, node }, control), 'fixed', 'sim', {}),
     seed: 1,
@@ -39,11 +42,11 @@ test.each<[keyof typeof targets, string, VariantSettings, string]>([
 });
 
 test.each([
-  ['the log removes no segment whose records wait for the disk', caseOf(targets.log, 'silent-expiry'), 39],
-  ['a replica whose table has drifted does not lead with it', caseOf(targets.replication, 'rebuilt'), 1],
-])('%s', async (_, named, seed) => {
+  ['the log does not remove a segment with unsynced records', caseOf(targets.log, 'silent-expiry'), 39],
+  ['a replica rebuilds a drifted table before it becomes primary', caseOf(targets.replication, 'rebuilt'), 1],
+])('%s', async (_, testCase, seed) => {
   const { valid } = await runOnce({
-    ...circumstancesOf(named, 'fixed', 'sim', { weather: presets.hurricane }),
+    ...circumstancesOf(testCase, 'fixed', 'sim', { weather: presets.hurricane }),
     seed,
     registries,
   });

@@ -1,7 +1,7 @@
 /**
- * Batching (M16, P16): a front collects items for a moment and hands them to the store together, which takes all of a batch or nothing of it.
- * Where it refuses one, the front halves it until the item is alone that is to blame. A batch keeps its name when it is sent again, so that
- * it is stored once.
+ * Batching (M16, P16). A front end buffers items briefly and sends them to the store, which accepts or rejects each
+ * batch as a whole. The front end bisects a rejected batch to isolate the bad item. A retried batch keeps its name, so
+ * it is stored only once.
  */
 import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
 import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
@@ -10,22 +10,22 @@ import { createCalls } from '../parts/calls.ts';
 import { field } from '../parts/fields.ts';
 import { createStore } from './store.ts';
 
-/** The last three are the preventions. */
+/** Settings of the reference implementation. The last three are safeguards. */
 export const reference = {
-  /** A batch goes when it has so many items, or after so long. */
+  /** A batch is flushed when it has `batchItems` items or after `batchMs`. */
   batchItems: 20,
   batchMs: 15,
-  /** So many items wait; more are turned away. */
+  /** Maximum pending items per front end. Further items are rejected. */
   bufferItems: 200,
-  /** What a batch costs the store, whatever is in it. */
+  /** Time that the store spends on a batch, regardless of its size. */
   storeMs: 6,
   attempts: 6,
   attemptMs: 250,
-  /** A refused batch is halved, down to the item that is to blame. */
+  /** A rejected batch is bisected until the bad item is isolated. */
   halvesRefused: true,
-  /** An item is acknowledged when its batch is stored, not when it is collected. */
+  /** An item is acknowledged only after its batch is stored. */
   storesBeforeAck: true,
-  /** A batch that is sent again has the name that it had. */
+  /** A retried batch keeps its name, which the store uses to deduplicate it. */
   namesBatches: true,
 } as const satisfies VariantSettings;
 
@@ -48,23 +48,23 @@ function createFront(environment: Environment, settings: Settings): Node {
   const calls = createCalls<Json>(environment);
   const store = nodes.find((node) => roles[node] === 'store') ?? self;
   let buffer: Item[] = [];
-  let underWay = 0;
+  let pendingItems = 0;
 
   const nameOf = (): string => `${self} ${random.int(0, 2 ** 40)}`;
-  const send = (items: readonly Item[], name: string, left: number): void => {
+  const send = (items: readonly Item[], name: string, retriesLeft: number): void => {
     const batch = items.map(({ content }) => content);
-    const answerAll = (body: Json): void => {
-      underWay -= items.length;
+    const replyToAll = (body: Json): void => {
+      pendingItems -= items.length;
       for (const { reply } of items) reply(body);
     };
     const message = (id: number): Json => ({ type: 'call', id, name, batch, leftMs: settings.attemptMs });
     calls.ask(store, message, settings.attemptMs * 1e6, (answer) => {
       // An error is no more final than a timeout: an earlier attempt or a duplicate may still be stored.
       const isUndecided = answer === undefined || field(answer, 'outcome') !== 'ok';
-      if (isUndecided && left > 0) send(items, settings.namesBatches ? name : nameOf(), left - 1);
-      else if (isUndecided) answerAll({ lost: 'the store did not answer' });
-      else if (field(answer, 'refused') !== true) answerAll({ stored: true });
-      else if (items.length === 1 || !settings.halvesRefused) answerAll({ error: 'refused by the store' });
+      if (isUndecided && retriesLeft > 0) send(items, settings.namesBatches ? name : nameOf(), retriesLeft - 1);
+      else if (isUndecided) replyToAll({ lost: 'the store did not answer' });
+      else if (field(answer, 'refused') !== true) replyToAll({ stored: true });
+      else if (items.length === 1 || !settings.halvesRefused) replyToAll({ error: 'refused by the store' });
       else {
         const half = items.length >> 1;
         for (const part of [items.slice(0, half), items.slice(half)]) send(part, nameOf(), settings.attempts);
@@ -85,13 +85,13 @@ function createFront(environment: Environment, settings: Settings): Node {
     start() {},
     onMessage: (from, body) => void calls.hear(from, Number(field(body, 'id')), body),
     onRequest(body, reply) {
-      if (underWay >= settings.bufferItems) return reply({ error: 'too many items wait' });
-      underWay++;
+      if (pendingItems >= settings.bufferItems) return reply({ error: 'too many items wait' });
+      pendingItems++;
       if (!settings.storesBeforeAck) reply({ stored: true });
       buffer.push({ content: field(body, 'input'), reply: settings.storesBeforeAck ? reply : () => {} });
       if (buffer.length >= settings.batchItems) flush();
       else if (buffer.length === 1) timers.set('flush', settings.batchMs * 1e6, flush);
     },
-    inspect: () => ({ role: 'front', waiting: underWay }),
+    inspect: () => ({ role: 'front', waiting: pendingItems }),
   };
 }

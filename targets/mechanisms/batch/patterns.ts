@@ -1,4 +1,4 @@
-/** Batching as a target, and its pattern: what befalls one item befalls all that are with it. */
+/** The `batch` target and its failure pattern: one item's failure affects its whole batch. */
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/model/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
@@ -7,7 +7,7 @@ import { field } from '../parts/fields.ts';
 import { often, usual, within } from '../parts/scenario.ts';
 import { batchNode, reference } from './batch.ts';
 import { outcomes } from './checkers/outcomes.ts';
-import { improvement } from './document.ts';
+import { improvement } from './claims.ts';
 import { controls } from './patterns/controls.ts';
 import { items } from './workloads/items.ts';
 
@@ -35,25 +35,25 @@ const affectsAll = definePattern({
   flaws: [
     defineFlaw({
       name: 'one-for-all',
-      about: 'a batch that is refused fails for everybody in it',
+      about: 'one bad item fails every item in its batch',
       switches: { halvesRefused: false },
       expect: ['innocent-refused'],
       scenario: scenario(),
     }),
     defineFlaw({
       name: 'ack-before-flush',
-      about: 'an item is acknowledged when it is collected: a front that dies takes its buffer with it',
+      about: 'an item is acknowledged when it is buffered, so a front-end crash loses it',
       switches: { storesBeforeAck: false },
       expect: ['lost-item'],
       scenario: scenario(often('kill', { role: 'front' })),
     }),
     defineFlaw({
       name: 'new-name-each-time',
-      about: 'a batch whose answer was lost is sent again under another name, and stored twice',
+      about: 'a batch whose response was lost is retried under a new name and stored twice',
       switches: { namesBatches: false },
       expect: ['stored-twice'],
       scenario: scenario(often('loss', { target: 'all', share: 0.3 }), often('power', { role: 'store' })),
-      // TCP makes up for lost packets, so there the answer comes too late.
+      // TCP retransmits lost packets, so in containers delay the response instead.
       inDocker: { faults: [often('pause', { role: 'store' }, within(500, 900))] },
     }),
   ],

@@ -1,4 +1,4 @@
-/** The store behind the batches: it keeps a batch as one record, and refuses one whole where an item of it cannot be stored. */
+/** The store writes each batch as one record. It rejects the whole batch if any item is invalid. */
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { createDependency } from '../parts/dependency.ts';
@@ -18,12 +18,14 @@ export function createStore(environment: Environment, { storeMs }: Settings): No
 
   return {
     ...createDependency(environment, {
-      ...{ prefix: 'batch_store', serviceMs: storeMs, workers: 1 },
+      prefix: 'batch_store',
+      serviceMs: storeMs,
+      workers: 1,
       perform(body, done) {
         const name = String(field(body, 'name'));
         const items = field(body, 'batch') as readonly Json[];
         if (items.some((item) => field(item, 'isPoison') === true)) return done({ refused: true });
-        // Nothing is said of a batch that is on its way to the disk, as are those found at the start: it will be asked for again.
+        // Do not respond while this batch, or the recovered journal, is still being synced. The front end will retry.
         if (journal === undefined || writing.has(name)) return;
         if (stored.has(name)) return done({});
         const batch = { name, items: items.map((item) => Number(field(item, 'id'))) };
@@ -41,7 +43,7 @@ export function createStore(environment: Environment, { storeMs }: Settings): No
       });
       for (const batch of opened.records as unknown as readonly Batch[]) stored.set(batch.name, batch);
     },
-    /** Everything that is stored, for the last read. */
+    /** Returns all stored items, for the final read. */
     onRequest: (_, reply) => {
       if (journal !== undefined) reply({ items: [...stored.values()].flatMap(({ items }) => items) });
     },

@@ -1,6 +1,6 @@
 /**
- * A consumer: what it does for an event stands in its journal together with the event's offset, so that it knows what it has done. An event
- * that cannot be handled is put aside there as a dead letter, so that those behind it have their turn.
+ * A consumer journals each event's effect together with its offset, which lets it deduplicate redeliveries. It journals
+ * a poison event as a dead letter, so that later events are not blocked.
  */
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
@@ -21,8 +21,8 @@ export function createConsumer(environment: Environment, broker: NodeId, setting
   });
   const [subscription = random.int(0, 2 ** 40), ...effects] = records as readonly [number?, ...Effect[]];
   const handled = new Set(effects.map(({ offset }) => offset));
-  /** Waiting or being written: an event that comes again meanwhile is no more work. */
-  const underWay = new Set<number>();
+  /** Offsets that are queued or being written. A redelivery of one of them is ignored. */
+  const inProgress = new Set<number>();
 
   const subscribe = (): void => {
     isOpen = true;
@@ -32,11 +32,11 @@ export function createConsumer(environment: Environment, broker: NodeId, setting
   const handle = ({ offset, event }: Deliver, then: () => void): void => {
     const effect = { offset, event, isDeadLetter: event.id % settings.poisonEvery === 0 };
     if (effect.isDeadLetter && !settings.deadLetters) {
-      underWay.delete(offset);
+      inProgress.delete(offset);
       return;
     }
     journal.append(effect, () => {
-      underWay.delete(offset);
+      inProgress.delete(offset);
       handled.add(offset);
       effects.push(effect);
       metrics.add(effect.isDeadLetter ? 'events_dead_letters_total' : 'events_handled_total');
@@ -54,11 +54,11 @@ export function createConsumer(environment: Environment, broker: NodeId, setting
       if (handled.has(offset)) metrics.add('events_redelivered_total');
       if (settings.knowsHandled && handled.has(offset)) return acknowledge();
       if (!settings.handlesBeforeAck) acknowledge();
-      if (underWay.has(offset)) return;
-      underWay.add(offset);
+      if (inProgress.has(offset)) return;
+      inProgress.add(offset);
       service.submit(settings.handleMs * 1e6, () => handle(message, acknowledge));
     },
-    /** Everything that was done, in order, for the last read. */
+    /** Returns all effects in order, for the final read. */
     onRequest: (_, reply) =>
       reply({ effects: effects.map(({ event, isDeadLetter }) => [event.key, event.id, isDeadLetter]) }),
     inspect: () => ({ role: 'consumer', handled: handled.size }),

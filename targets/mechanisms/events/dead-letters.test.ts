@@ -3,13 +3,13 @@ import { ok } from '../../../checkers/lib/history.fixture.ts';
 import { outcomeOf } from '../testing/outcome.ts';
 import { deadLetters } from './checkers/dead-letters.ts';
 
-test('just those events are put aside that cannot be handled', () => {
-  const of = (id: number, isAside: boolean) =>
+test('exactly the poison events must be dead-lettered', () => {
+  const outcomeFor = (id: number, isDeadLetter: boolean) =>
     outcomeOf(deadLetters, {
-      operations: [ok('effects', null, [['k', id, isAside]], 0, 1)],
+      operations: [ok('effects', null, [['k', id, isDeadLetter]], 0, 1)],
       header: { variant: { poisonEvery: 5 } },
     });
-  expect([of(5, true), of(6, false), of(5, false), of(6, true)]).toEqual([
+  expect([outcomeFor(5, true), outcomeFor(6, false), outcomeFor(5, false), outcomeFor(6, true)]).toEqual([
     'valid',
     'valid',
     'wrong-dead-letter',

@@ -1,4 +1,7 @@
-/** Event-driven services (M7, P7): producers tell a broker what has happened, and consumers do something about it, once and in order. */
+/**
+ * Event-driven services (M7, P7). Producers publish events to a broker, and consumers handle each event once and in
+ * order.
+ */
 import type { NodeFactory } from '../../../harness/core/model/node.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import { createBroker } from './broker.ts';

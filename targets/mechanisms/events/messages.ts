@@ -1,15 +1,15 @@
-/** What producer, broker and consumers say to each other. */
+/** Messages between producers, the broker and consumers. */
 
 export type Event = { readonly key: string; readonly id: number };
 
-/** From a producer: the event with its number in the outbox. */
+/** A producer sends an event with its sequence number in the outbox. */
 export type Publish = { readonly kind: 'publish'; readonly number: number; readonly event: Event };
-/** The broker has all up to this one. */
+/** The broker has stored all events up to `number`. */
 export type Published = { readonly kind: 'published'; readonly number: number };
 
-/** A consumer keeps its `subscription` as long as its disk: another one says that it knows nothing of what it has done. */
+/** A consumer keeps its `subscription` id on disk, so a new id means that it has lost its state. */
 export type Subscribe = { readonly kind: 'subscribe'; readonly subscription: number };
-/** To a consumer: the event with its offset in the broker's log. */
+/** The broker sends an event with its log offset to a consumer. */
 export type Deliver = {
   readonly kind: 'deliver';
   readonly subscription: number;

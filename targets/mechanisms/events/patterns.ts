@@ -1,4 +1,4 @@
-/** Event-driven services as a target, and their patterns: events that are lost, handled twice, or out of order. */
+/** The `events` target and its failure patterns: events that are lost, duplicated or reordered. */
 
 import { backlog } from '../../../checkers/availability/backlog.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
@@ -16,17 +16,17 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   ...usual,
   workload: 'publish',
   rate: 120,
-  // What waits at the broker when all faults are over is still to be handled.
+  // Leaves time to drain the broker's backlog after the faults end.
   settle: seconds(3),
   faults,
   checkers: [crashes(), deadLetters],
 });
 const lossy = often('loss', { target: 'all', share: 0.3 });
-/** What is lost has to be said again, and then comes late or twice. */
-const saidAgain = scenario(lossy);
+/** Message loss causes retries, which arrive late or twice. */
+const withRetries = scenario(lossy);
 
-/** Without a fault no event waits for a timer. */
-const flowing: Scenario = {
+/** Without faults, no event should have to wait for a retry timer. */
+const faultFree: Scenario = {
   ...scenario(),
   duration: seconds(3),
   checkers: [crashes(), deadLetters, served({ medianMs: 20 }), backlog({ events_waiting: 12 })],
@@ -47,23 +47,23 @@ const eventLoss = definePattern({
   flaws: [
     defineFlaw({
       name: 'no-outbox',
-      about: 'the change is written, and the event sent after it: what is lost on the way nobody sends again',
+      about: 'an event is sent once after its change is written, so a lost message is never retried',
       switches: { outbox: false },
       expect: ['lost-event'],
       scenario: scenario(lossy, often('kill', { role: 'producer' })),
-      // TCP makes up for lost packets: there a message is lost where its receiver is down.
+      // TCP retransmits lost packets, so in containers a message is lost only if its receiver is down.
       inDocker: { faults: [often('kill', { role: 'broker' })] },
     }),
     defineFlaw({
       name: 'ack-before-handling',
-      about: 'a consumer acknowledges an event when it gets it, and dies before it has done anything',
+      about: 'a consumer acknowledges an event on receipt and can crash before handling it',
       switches: { handlesBeforeAck: false },
       expect: ['lost-event'],
       scenario: { ...scenario(often('kill', { role: 'consumer' })), settings: { handleMs: 12 } },
     }),
     defineFlaw({
       name: 'no-replay',
-      about: 'a consumer that has lost its disk goes on where it was: what it had done before is gone',
+      about: 'a consumer that has lost its disk resumes at its old offset, so its earlier effects are lost',
       switches: { replays: false },
       expect: ['lost-event'],
       scenario: {
@@ -78,16 +78,16 @@ const eventLoss = definePattern({
     }),
     defineFlaw({
       name: 'no-dead-letters',
-      about: 'an event that cannot be handled is tried for ever, and those of its key never have their turn',
+      about: 'a poison event is retried forever and blocks the later events of its key',
       switches: { deadLetters: false },
       expect: ['lost-event'],
-      scenario: { ...flowing, settings: { poisonEvery: 5 } },
+      scenario: { ...faultFree, settings: { poisonEvery: 5 } },
     }),
   ],
   controls: [
     {
       name: 'goes-on-where-it-was',
-      about: 'a broker that was restarted delivers the last few events again, and not its whole log',
+      about: 'a restarted broker redelivers only the last few events, not its whole log',
       scenario: {
         ...scenario({
           nemesis: 'power',
@@ -100,7 +100,7 @@ const eventLoss = definePattern({
     },
     {
       name: 'all-faults',
-      about: 'producers, the broker and consumers killed, without power and cut off, on a bad network',
+      about: 'producers, broker and consumers are killed, lose power and are partitioned on an unreliable network',
       scenario: {
         ...scenario(
           lossy,
@@ -124,10 +124,10 @@ const duplication = definePattern({
   flaws: [
     defineFlaw({
       name: 'forgets-what-it-did',
-      about: 'an event whose acknowledgement was lost comes again, and is handled again',
+      about: 'an event whose acknowledgement was lost is redelivered and handled again',
       switches: { knowsHandled: false },
       expect: ['duplicate-effect'],
-      scenario: saidAgain,
+      scenario: withRetries,
     }),
   ],
 });
@@ -140,10 +140,11 @@ const reordering = definePattern({
   flaws: [
     defineFlaw({
       name: 'all-at-once',
-      about: 'the next event of a key does not wait for the one before: one that has to be sent again comes too late',
+      about:
+        'an event is delivered without waiting for the previous event of its key, so a redelivery arrives out of order',
       switches: { keepsOrder: false },
       expect: ['reordered-events'],
-      scenario: saidAgain,
+      scenario: withRetries,
       inDocker: { faults: [often('kill', { role: 'consumer' })] },
     }),
   ],

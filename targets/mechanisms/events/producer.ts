@@ -1,6 +1,7 @@
 /**
- * A producer with a transactional outbox (Richardson, "Microservices Patterns", 2018): the event is written together with the change that it
- * tells of, and a relay hands it to the broker, in order, for as long as it takes.
+ * A producer with a transactional outbox (Richardson, "Microservices Patterns", 2018). It writes each event together
+ * with the change that the event describes. A relay sends the events to the broker in order and retries until they are
+ * acknowledged.
  */
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
@@ -14,19 +15,19 @@ export function createProducer(
   broker: NodeId,
   settings: Settings,
 ): Node {
-  /** What is on the disk, by number from 0 on; the broker has all before `sent`. */
+  /** The durable events, indexed by sequence number. The broker has acknowledged all before `sent`. */
   let outbox: Event[] = [];
   let sent = 0;
   let journal: Journal | undefined;
 
-  /** One at a time, so that the broker gets them in order. */
+  /** Sends one event at a time, so that the broker receives them in order. */
   const relay = (): void => {
     const event = outbox[sent];
     metrics.set('events_waiting', outbox.length - sent);
     if (event === undefined) return;
     network.send(broker, { kind: 'publish', number: sent, event } satisfies Publish);
     if (settings.outbox) timers.set('relay', settings.againMs * 1e6, relay);
-    // Without an outbox what was written counts as sent.
+    // Without an outbox, an event counts as sent once it is written.
     else sent = outbox.length;
   };
 

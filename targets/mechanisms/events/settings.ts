@@ -1,25 +1,25 @@
-/** The settings of the reference; those from `outbox` on are the preventions. */
+/** Settings of the reference implementation. Those from `outbox` on are safeguards. */
 import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
 import type { JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
 
 export const reference = {
-  /** What is not acknowledged is sent again after so long. */
+  /** Retry interval for unacknowledged messages. */
   againMs: 80,
-  /** What an event costs its consumer. */
+  /** Time that a consumer spends on one event. */
   handleMs: 2,
-  /** One event in so many cannot be handled. */
+  /** Every Nth event is a poison event, which cannot be handled. */
   poisonEvery: 97,
-  /** An event is on the producer's disk with the change that it tells of, and stays there until the broker has it. */
+  /** An event is stored with its change on the producer's disk and retried until the broker has it. */
   outbox: true,
-  /** A consumer acknowledges what it has done, not what it has got. */
+  /** A consumer acknowledges an event only after handling it. */
   handlesBeforeAck: true,
-  /** A consumer knows what it has done already. */
+  /** A consumer skips events that it has already handled. */
   knowsHandled: true,
-  /** Of one key the next event is delivered when the one before is done. */
+  /** An event is delivered only after the previous event of its key is acknowledged. */
   keepsOrder: true,
-  /** An event that cannot be handled is put aside, and holds up no others. */
+  /** A poison event is dead-lettered, so it does not block other events. */
   deadLetters: true,
-  /** A consumer that has lost its state is given the log from its beginning. */
+  /** A consumer that has lost its state gets the log from the beginning. */
   replays: true,
 } as const satisfies VariantSettings;
 

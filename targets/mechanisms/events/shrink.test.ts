@@ -6,7 +6,7 @@ import { shrink } from '../../../harness/suite/shrink/shrink.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 import { events } from './patterns.ts';
 
-test('the smallest run keeps its fault, though any event looks lost once the read of its consumer is left out', async () => {
+test('shrinking keeps the fault, although removing the final read would also make events look lost', async () => {
   const [pattern] = events.patterns;
   const flaw = pattern.flaws.find(({ name }) => name === 'no-replay') as Flaw;
   const options = {

@@ -1,6 +1,7 @@
 /**
- * Fan-out and fan-in (M4, P4): a coordinator cuts a query into tasks, spreads them over workers, has another worker do what one does not
- * finish, and puts the results together. At the deadline it answers with what there is, and says what is missing.
+ * Fan-out and fan-in (M4, P4). A coordinator splits a query into tasks, distributes them to workers, retries unfinished
+ * tasks on other workers, and aggregates the results. At the deadline it returns a partial result and lists the missing
+ * tasks.
  */
 import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
 import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
@@ -9,20 +10,20 @@ import { createDependency } from '../parts/dependency.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { resultOf } from './tasks.ts';
 
-/** The last four are the preventions. */
+/** Settings of the reference implementation. The last four are safeguards. */
 export const reference = {
-  /** Into which a query is cut, and what each costs a worker. */
+  /** Tasks per query, and the time that a worker spends on each. */
   tasks: 8,
   taskMs: 4,
-  /** After which another worker is asked for a task, and after which the query is answered. */
+  /** Timeout before a task is retried on another worker, and the deadline for the whole query. */
   patienceMs: 120,
   deadlineMs: 500,
-  /** A task that has not been done in time is given to another worker. */
+  /** A task that times out is retried on another worker. */
   retries: true,
   keepsDeadline: true,
-  /** However often a task was done, its result counts once. */
+  /** A task's result counts once, even if several workers complete it. */
   countsOnce: true,
-  /** An answer that is not whole says so. */
+  /** A partial result is marked as partial. */
   tellsWhatIsMissing: true,
 } as const satisfies VariantSettings;
 
@@ -32,7 +33,9 @@ export const fanOutNode: NodeFactory = (environment, variant) => {
   const settings = readSettings(reference, variant);
   if (environment.roles[environment.self] !== 'worker') return createCoordinator(environment, settings);
   return createDependency(environment, {
-    ...{ prefix: 'fan_out_worker', serviceMs: settings.taskMs, workers: 1 },
+    prefix: 'fan_out_worker',
+    serviceMs: settings.taskMs,
+    workers: 1,
     perform: (task, done) =>
       done({ task: field(task, 'task'), value: resultOf(numberField(task, 'query', 0), numberField(task, 'task', 0)) }),
   });
@@ -40,35 +43,35 @@ export const fanOutNode: NodeFactory = (environment, variant) => {
 
 interface Query {
   readonly number: number;
-  readonly left: Set<number>;
+  readonly unfinished: Set<number>;
   total: number;
-  heard: number;
+  resultCount: number;
   readonly reply: (body: Json) => void;
 }
 
 function createCoordinator({ nodes, roles, network, timers, random, metrics }: Environment, settings: Settings): Node {
   const workers = nodes.filter((node) => roles[node] === 'worker');
   const queries = new Map<number, Query>();
-  let last = random.int(0, 2 ** 40);
+  let lastId = random.int(0, 2 ** 40);
 
-  const finish = (id: number, { left, total, reply }: Query): void => {
+  const finish = (id: number, { unfinished, total, reply }: Query): void => {
     queries.delete(id);
     timers.cancel(`deadline ${id}`);
     timers.cancel(`again ${id}`);
-    const missing = settings.tellsWhatIsMissing ? [...left] : [];
+    const missing = settings.tellsWhatIsMissing ? [...unfinished] : [];
     metrics.add('fan_out_queries_total');
     if (missing.length > 0) metrics.add('fan_out_partial_total');
     reply({ total, complete: missing.length === 0, missing });
   };
-  /** Each attempt begins one worker further on. */
-  const spread = (id: number, query: Query, attempt: number): void => {
+  /** Sends the unfinished tasks. Each attempt shifts the assignment by one worker. */
+  const dispatch = (id: number, query: Query, attempt: number): void => {
     const { patienceMs, deadlineMs, retries } = settings;
-    for (const task of query.left) {
+    for (const task of query.unfinished) {
       const worker = workers[(task + attempt) % workers.length] as NodeId;
       network.send(worker, { type: 'call', id, leftMs: deadlineMs, query: query.number, task });
       metrics.add('fan_out_tasks_total');
     }
-    if (retries) timers.set(`again ${id}`, patienceMs * 1e6, () => spread(id, query, attempt + 1));
+    if (retries) timers.set(`again ${id}`, patienceMs * 1e6, () => dispatch(id, query, attempt + 1));
   };
 
   return {
@@ -78,19 +81,25 @@ function createCoordinator({ nodes, roles, network, timers, random, metrics }: E
       const query = queries.get(id);
       const task = numberField(body, 'task', 0);
       if (query === undefined || field(body, 'outcome') !== 'ok') return;
-      const isNew = query.left.delete(task);
+      const isNew = query.unfinished.delete(task);
       if (!isNew && settings.countsOnce) return;
       query.total += numberField(body, 'value', 0);
-      query.heard++;
-      if (query.heard === settings.tasks) finish(id, query);
+      query.resultCount++;
+      if (query.resultCount === settings.tasks) finish(id, query);
     },
     onRequest(body, reply) {
-      const id = ++last;
-      const left = new Set(Array.from({ length: settings.tasks }, (_, task) => task));
-      const query: Query = { number: numberField(field(body, 'input'), 'query', 0), left, total: 0, heard: 0, reply };
+      const id = ++lastId;
+      const unfinished = new Set(Array.from({ length: settings.tasks }, (_, task) => task));
+      const query: Query = {
+        number: numberField(field(body, 'input'), 'query', 0),
+        unfinished,
+        total: 0,
+        resultCount: 0,
+        reply,
+      };
       queries.set(id, query);
       if (settings.keepsDeadline) timers.set(`deadline ${id}`, settings.deadlineMs * 1e6, () => finish(id, query));
-      spread(id, query, 0);
+      dispatch(id, query, 0);
     },
     inspect: () => ({ role: 'coordinator', open: queries.size }),
   };

@@ -1,4 +1,4 @@
-/** Fan-out as a target, and its pattern: results in part that are taken for the whole. */
+/** The `fan-out` target and its failure pattern: partial results that are reported as complete. */
 
 import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
@@ -14,7 +14,7 @@ import { aggregate } from './checkers/aggregate.ts';
 import { fanOutNode, reference } from './fan-out.ts';
 import { queries } from './workloads/queries.ts';
 
-/** A worker that answers late, and one that is dead. */
+/** One slow worker and one dead worker. */
 const scenario: Scenario = {
   ...usual,
   workload: 'queries',
@@ -27,26 +27,26 @@ const scenario: Scenario = {
   checkers: [crashes()],
 };
 
-const inTime = unlessTooBusy(deadline({ withinMs: reference.deadlineMs }), 100);
+const meetsDeadline = unlessTooBusy(deadline({ withinMs: reference.deadlineMs }), 100);
 
-const isWhole = ({ completion }: Operation): boolean =>
+const isComplete = ({ completion }: Operation): boolean =>
   completion.type === 'ok' && field(completion.output, 'complete') === true;
 
 const controls: readonly Control[] = [
   {
     name: 'all-well',
-    about: 'without a fault every answer is whole, at the first attempt',
+    about: 'without faults, every result is complete on the first attempt',
     scenario: {
       ...scenario,
       rate: 20,
       duration: seconds(3),
       faults: [],
-      checkers: [crashes(), served({ isWell: isWhole, medianMs: 40, recoveryMs: 200 })],
+      checkers: [crashes(), served({ isWell: isComplete, medianMs: 40, recoveryMs: 200 })],
     },
   },
   {
     name: 'one-worker-less',
-    about: 'others do the tasks of a dead worker, and every answer is whole',
+    about: "the other workers take over a dead worker's tasks, so every result is complete",
     scenario: {
       ...scenario,
       rate: 20,
@@ -54,13 +54,13 @@ const controls: readonly Control[] = [
       faults: [{ nemesis: 'kill', options: { role: 'worker' }, first: within(100, 200), lasts: seconds(3) }],
       checkers: [
         crashes(),
-        served({ isWell: isWhole, medianMs: 2 * reference.patienceMs, recoveryMs: 200, despite: ['kill'] }),
+        served({ isWell: isComplete, medianMs: 2 * reference.patienceMs, recoveryMs: 200, despite: ['kill'] }),
       ],
     },
   },
   {
     name: 'workers-fail',
-    about: 'most tasks fail wherever they are tried: the answer comes in time, and says what is missing',
+    about: 'most tasks fail on every worker, and the result still arrives on time and lists the missing tasks',
     scenario: {
       ...scenario,
       rate: 20,
@@ -73,7 +73,7 @@ const controls: readonly Control[] = [
           lasts: within(1200, 1500),
         },
       ],
-      checkers: [crashes(), inTime],
+      checkers: [crashes(), meetsDeadline],
     },
   },
 ];
@@ -92,21 +92,21 @@ const partialResults = definePattern({
   flaws: [
     defineFlaw({
       name: 'calls-it-whole',
-      about: 'what has come by the deadline is returned as if it were everything',
+      about: 'the partial result at the deadline is reported as complete',
       switches: { tellsWhatIsMissing: false, retries: false },
       expect: ['wrong-aggregate'],
       scenario,
     }),
     defineFlaw({
       name: 'counts-twice',
-      about: 'a task that two workers have done counts twice',
+      about: 'a task that two workers complete is counted twice',
       switches: { countsOnce: false },
       expect: ['wrong-aggregate'],
       scenario,
     }),
     defineFlaw({
       name: 'waits-for-all',
-      about: 'nobody else is asked, and there is no deadline: one slow worker holds every query up',
+      about: 'there are no retries and no deadline, so one slow worker delays every query',
       switches: { keepsDeadline: false, retries: false },
       expect: ['late-answer'],
       scenario: {
@@ -114,7 +114,7 @@ const partialResults = definePattern({
         faults: [
           { ...often('dependency', { role: 'worker', target: 'random', latencyMs: 900 }), lasts: within(500, 1200) },
         ],
-        checkers: [crashes(), inTime],
+        checkers: [crashes(), meetsDeadline],
       },
     }),
   ],
@@ -125,7 +125,7 @@ export const fanOut = defineTarget({
   kind: 'mechanism',
   label: 'P4',
   worlds: ['sim', 'docker'],
-  /** Two coordinators, and the rest are workers: `c1 c2 w1 w2 …`. */
+  /** Two coordinators, and workers on the remaining nodes: `c1 c2 w1 w2 …`. */
   roles(count) {
     const roles: Record<NodeId, string> = { c1: 'coordinator', c2: 'coordinator' };
     for (let index = 1; index <= Math.max(2, count - 2); index++) roles[`w${index}`] = 'worker';

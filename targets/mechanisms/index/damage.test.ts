@@ -7,11 +7,11 @@ import { indexedTableNode } from './indexed-table.ts';
 
 type Files = Map<string, Uint8Array>;
 
-function opened(files: Files) {
+function openTable(files: Files) {
   const { environment, sync } = solitary({ nodes: ['n1'], files, overwrites: true });
   const node = indexedTableNode(environment, { checkpointEvery: 25 });
   sync();
-  const ask = (action: string, key: string, input: Json): Json => {
+  const request = (action: string, key: string, input: Json): Json => {
     let answer: Json = null;
     node.onRequest({ action, key, input }, (body) => {
       answer = body;
@@ -19,41 +19,42 @@ function opened(files: Files) {
     sync();
     return answer;
   };
-  return { ask, all: () => ask('find', '', [0, 99_999]) };
+  return { request, all: () => request('find', '', [0, 99_999]) };
 }
 
 const random = createRandom(3);
 
-/** A table after many changes, as it lies on the disk, and what it holds. */
-function written(): { readonly files: Files; readonly truth: Json } {
+/** Returns the files of a table after many writes, and its expected contents. */
+function populatedTable(): { readonly files: Files; readonly expected: Json } {
   const files: Files = new Map();
-  const { ask, all } = opened(files);
-  for (let number = 1; number < 60; number++) ask('write', `k${random.int(0, 30)}`, number % 7 === 0 ? null : number);
-  ask('write', 'k0', 77);
-  return { files, truth: all() };
+  const { request, all } = openTable(files);
+  for (let number = 1; number < 60; number++)
+    request('write', `k${random.int(0, 30)}`, number % 7 === 0 ? null : number);
+  request('write', 'k0', 77);
+  return { files, expected: all() };
 }
 
-function damaged(files: Files, hits: readonly (readonly [file: string, byte: number])[]): Files {
+function withFlippedBits(files: Files, flips: readonly (readonly [file: string, byte: number])[]): Files {
   const copy: Files = new Map([...files].map(([name, content]) => [name, content.slice()]));
-  for (const [file, at] of hits) {
+  for (const [file, at] of flips) {
     const bytes = copy.get(file) as Uint8Array;
     bytes[at] = (bytes[at] as number) ^ (1 << random.int(0, 7));
   }
   return copy;
 }
 
-test('one flipped bit, wherever it is, costs nothing', () => {
-  const { files, truth } = written();
-  expect((field(truth, 'value') as readonly Json[]).length).toBeGreaterThan(20);
+test('a single flipped bit at any position loses no data', () => {
+  const { files, expected } = populatedTable();
+  expect((field(expected, 'value') as readonly Json[]).length).toBeGreaterThan(20);
   for (const [file, bytes] of files)
     for (let at = random.int(0, 10); at < bytes.length; at += random.int(20, 60))
-      expect(opened(damaged(files, [[file, at]])).all(), `byte ${at} of ${file}`).toEqual(truth);
+      expect(openTable(withFlippedBits(files, [[file, at]])).all(), `byte ${at} of ${file}`).toEqual(expected);
 });
 
-test('what is damaged in all of its places is said', () => {
-  const { files } = written();
-  const both = ['pages', ...files.keys()].flatMap((file) =>
+test('corruption of every copy is reported as an error', () => {
+  const { files } = populatedTable();
+  const everywhere = ['pages', ...files.keys()].flatMap((file) =>
     Array.from({ length: Math.floor((files.get(file)?.length ?? 0) / 64) }, (_, part) => [file, 64 * part] as const),
   );
-  expect(field(opened(damaged(files, both)).all(), 'error')).toContain('damaged');
+  expect(field(openTable(withFlippedBits(files, everywhere)).all(), 'error')).toContain('damaged');
 });

@@ -10,8 +10,8 @@ import { createTree, get, heightOf, put, range, remove, type Store } from './tre
 
 provePatterns(index, [1, 2, 3]);
 
-describe('the tree', () => {
-  test('holds what a sorted map holds, after any changes', () => {
+describe('B+tree', () => {
+  test('matches a sorted map after random insertions and deletions', () => {
     const random = createRandom(5);
     const pages = new Map<number, Json>();
     let next = 1;
@@ -26,7 +26,7 @@ describe('the tree', () => {
     const model = new Map<string, number>();
     for (let step = 0; step < 4000; step++) {
       const key = String(random.int(0, 400)).padStart(3, '0');
-      // First it grows, then it shrinks to nothing.
+      // Grow the tree in the first half and shrink it in the second.
       const adds = random.chance(step < 2000 ? 0.7 : 0.2);
       root = adds ? put(store, root, key, step) : remove(store, root, key);
       if (adds) model.set(key, step);
@@ -34,7 +34,9 @@ describe('the tree', () => {
       expect(get(store, root, key)).toBe(model.get(key));
       if (step % 50 !== 0) continue;
       const [from, to] = [String(random.int(0, 400)).padStart(3, '0'), String(random.int(0, 400)).padStart(3, '0')];
-      const expected = [...model].filter(([own]) => own >= from && own < to).sort(([a], [b]) => (a < b ? -1 : 1));
+      const expected = [...model]
+        .filter(([entryKey]) => entryKey >= from && entryKey < to)
+        .sort(([a], [b]) => (a < b ? -1 : 1));
       expect(range(store, root, from, to)).toEqual(expected);
       expect(heightOf(store, root)).toBeLessThanOrEqual(4);
     }
@@ -44,14 +46,14 @@ describe('the tree', () => {
   });
 });
 
-test('a damaged copy of the first page is written again, so that damage to the other one costs nothing', () => {
+test('a corrupt copy of the first page is repaired on open, so later corruption of the other copy loses nothing', () => {
   const {
     environment: { disk },
     sync,
   } = solitary({ overwrites: true });
-  for (const place of [0, 1]) disk.write('pages', place * pageBytes, sealPage('first'));
-  for (const place of [1, 0, 1]) {
-    disk.write('pages', place * pageBytes + 100, Uint8Array.of(1));
+  for (const copy of [0, 1]) disk.write('pages', copy * pageBytes, sealPage('first'));
+  for (const copy of [1, 0, 1]) {
+    disk.write('pages', copy * pageBytes + 100, Uint8Array.of(1));
     const pages = openPages(disk, { writeAheadLog: true, checkpointEvery: 8 }, () => {});
     sync();
     expect(pages.read(0)).toBe('first');

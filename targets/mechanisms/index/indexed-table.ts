@@ -1,6 +1,7 @@
 /**
- * A table whose rows are also found by the number that they hold (M18, P18): one B+tree of rows, and one of numbers. Both change in
- * the same transaction, so that no crash parts them. Where a page of one is damaged, it is built again from the other.
+ * A table with a secondary index on each row's number (M18, P18). One B+tree holds the rows and another the index. Both
+ * change in the same transaction, so a crash cannot make them disagree. If a page of one tree is corrupt, that tree is
+ * rebuilt from the other.
  */
 import type { NodeFactory } from '../../../harness/core/model/node.ts';
 import { readSettings } from '../../../harness/core/model/settings.ts';
@@ -11,55 +12,56 @@ import { openPages } from './pages.ts';
 import { begin, type Transaction } from './transaction.ts';
 import { createTree, type Entry, get, heightOf, put, range, remove } from './tree.ts';
 
-/** The last three are the preventions. */
+/** Settings of the reference implementation. The last three are safeguards. */
 export const reference = {
-  /** Pages go to their places when so many transactions are in the log. */
+  /** Number of logged transactions between checkpoints. */
   checkpointEvery: 32,
-  /** So many entries or children stand in a page; more than 12 may not fit. */
+  /** Maximum entries or children per page. More than 12 may not fit. */
   fanout: 12,
-  /** What a transaction changes is in the log before it is anywhere else. */
+  /** A transaction's changes are logged before the pages are written. */
   writeAheadLog: true,
-  /** Row and entry change in one transaction. */
+  /** A row and its index entry change in one transaction. */
   indexInTransaction: true,
-  /** Who changes a row takes its old entry out of the index. */
+  /** Updating a row removes its old index entry. */
   removesOldEntry: true,
 } as const satisfies VariantSettings;
 
-const beyondAll = '\uffff';
-/** Of equal width, so that their order as texts is their order as numbers. */
+const maxKey = '\uffff';
+/** Numbers are padded to this width, so that they sort correctly as strings. */
 const digits = 12;
 const numberKey = (number: number): string => String(number).padStart(digits, '0');
 const entryKey = (number: Json, row: string): string => `${numberKey(number as number)} ${row}`;
-const longestRow = 32;
-const countEvery = 200_000_000;
-/** How far an index lags that is changed in the background. */
+const maxKeyLength = 32;
+const checkInterval = 200_000_000;
+/** Delay of the background index update if `indexInTransaction` is off. */
 const indexDelay = 5_000_000;
+
+const rowsOf = (txn: Transaction): readonly Entry[] => range(txn, txn.roots().table, '', maxKey);
+const entriesOf = (txn: Transaction): readonly Entry[] => range(txn, txn.roots().index, '', maxKey);
 
 export const indexedTableNode: NodeFactory = ({ disk, metrics, timers }, variant) => {
   const settings = readSettings(reference, variant);
-  let open = false;
-  let late = 0;
-  /** Of the index, at the last search. */
+  let isOpen = false;
+  let deferredUpdates = 0;
+  /** The height of the index at the last search. */
   let height = 0;
   const pages = openPages(disk, settings, () => {
-    open = true;
+    isOpen = true;
     repair();
-    count();
+    checkConsistency();
   });
 
   const transaction = (): Transaction => begin(pages, settings.fanout);
-  /** Damage is said, and never served. */
-  const guarded = (work: () => void, refuse: (error: string) => void): void => {
+  /** Reports a corrupt page as an error instead of serving it. */
+  const guarded = (work: () => void, reject: (error: string) => void): void => {
     try {
       work();
     } catch (error) {
       if (!(error instanceof DamagedPage)) throw error;
       metrics.add('index_damaged_reads_total');
-      refuse(error.message);
+      reject(error.message);
     }
   };
-  const rowsOf = (at: Transaction): readonly Entry[] => range(at, at.roots().table, '', beyondAll);
-  const entriesOf = (at: Transaction): readonly Entry[] => range(at, at.roots().index, '', beyondAll);
 
   const rebuildTable = (): void => {
     const fresh = transaction();
@@ -69,7 +71,7 @@ export const indexedTableNode: NodeFactory = ({ disk, metrics, timers }, variant
     metrics.add('table_rebuilds_total');
     fresh.commit(() => {});
   };
-  const rebuild = (): void => {
+  const rebuildIndex = (): void => {
     const fresh = transaction();
     let index = createTree(fresh);
     for (const [row, number] of rowsOf(fresh)) index = put(fresh, index, entryKey(number, row), row);
@@ -77,12 +79,12 @@ export const indexedTableNode: NodeFactory = ({ disk, metrics, timers }, variant
     metrics.add('index_rebuilds_total');
     fresh.commit(() => {});
   };
-  /** An online check, cheap enough to go on for ever. */
-  const count = (): void => {
+  /** An online consistency check that is cheap enough to run continuously. */
+  const checkConsistency = (): void => {
     guarded(
       () => {
-        const at = transaction();
-        const [rows, entries] = [rowsOf(at).length, entriesOf(at).length];
+        const txn = transaction();
+        const [rows, entries] = [rowsOf(txn).length, entriesOf(txn).length];
         metrics.set('table_rows', rows);
         metrics.set('index_pages', pages.count());
         metrics.set('index_files', disk.list().length);
@@ -90,12 +92,12 @@ export const indexedTableNode: NodeFactory = ({ disk, metrics, timers }, variant
       },
       () => {},
     );
-    timers.set('count', countEvery, count);
+    timers.set('count', checkInterval, checkConsistency);
   };
   const repair = (): void => {
     guarded(
       () => void entriesOf(transaction()),
-      () => guarded(rebuild, () => {}),
+      () => guarded(rebuildIndex, () => {}),
     );
     guarded(
       () => void rowsOf(transaction()),
@@ -111,29 +113,23 @@ export const indexedTableNode: NodeFactory = ({ disk, metrics, timers }, variant
     metrics.add('table_pages_written_total', change.changed());
     if (settings.indexInTransaction) {
       const inTable = change.changed();
-      updateIndex(change, row, before, number);
+      updateIndex(change, row, before, number, settings.removesOldEntry);
       metrics.add('index_pages_written_total', change.changed() - inTable);
       change.commit(done);
       return;
     }
     change.commit(done);
-    timers.set(`index ${++late}`, indexDelay, () => {
+    timers.set(`index ${++deferredUpdates}`, indexDelay, () => {
       const later = transaction();
-      updateIndex(later, row, before, number);
+      updateIndex(later, row, before, number, settings.removesOldEntry);
       later.commit(() => {});
     });
   };
-  const updateIndex = (change: Transaction, row: string, before: Json | undefined, number: number | null): void => {
-    let { index } = change.roots();
-    if (before !== undefined && settings.removesOldEntry) index = remove(change, index, entryKey(before, row));
-    if (number !== null) index = put(change, index, entryKey(number, row), row);
-    change.moveRoots({ index });
-  };
 
   const find = ([from, to]: readonly [number, number]): Json => {
-    const at = transaction();
-    const found = range(at, at.roots().index, numberKey(from), numberKey(to + 1));
-    height = heightOf(at, at.roots().index);
+    const txn = transaction();
+    const found = range(txn, txn.roots().index, numberKey(from), numberKey(to + 1));
+    height = heightOf(txn, txn.roots().index);
     metrics.set('index_height', height);
     return found.map(([key, row]) => [Number(key.slice(0, digits)), row]);
   };
@@ -143,21 +139,34 @@ export const indexedTableNode: NodeFactory = ({ disk, metrics, timers }, variant
     onMessage() {},
     onRequest(request, reply) {
       const [action, row, input] = [field(request, 'action'), String(field(request, 'key')), field(request, 'input')];
-      const refuse = (error: string): void => reply({ error });
-      if (!open) return refuse('starting');
-      if (row.length > longestRow) return refuse(`a row's key has at most ${longestRow} characters`);
+      const reject = (error: string): void => reply({ error });
+      if (!isOpen) return reject('starting');
+      if (row.length > maxKeyLength) return reject(`a row's key has at most ${maxKeyLength} characters`);
       guarded(() => {
         if (action === 'write') return write(row, input as number | null, () => reply({ value: null }));
-        const at = transaction();
-        const value = action === 'find' ? find(input as [number, number]) : (get(at, at.roots().table, row) ?? null);
-        // Nobody may see what a power failure could take back.
+        const txn = transaction();
+        const value = action === 'find' ? find(input as [number, number]) : (get(txn, txn.roots().table, row) ?? null);
+        // Do not expose data that a power failure could undo.
         pages.settled(() => reply({ value }));
-      }, refuse);
+      }, reject);
     },
     inspect: () => ({ role: 'table', height }),
     control(command) {
-      if (field(command, 'rebuild') === true) guarded(rebuild, () => {});
+      if (field(command, 'rebuild') === true) guarded(rebuildIndex, () => {});
       return command;
     },
   };
 };
+
+function updateIndex(
+  change: Transaction,
+  row: string,
+  before: Json | undefined,
+  number: number | null,
+  removesOldEntry: boolean,
+): void {
+  let { index } = change.roots();
+  if (before !== undefined && removesOldEntry) index = remove(change, index, entryKey(before, row));
+  if (number !== null) index = put(change, index, entryKey(number, row), row);
+  change.moveRoots({ index });
+}

@@ -1,14 +1,14 @@
-/** How pages lie on the disk: each with a checksum, so that damage is found and said. */
+/** The on-disk format of pages. Each has a checksum, so that corruption is detected. */
 import type { Json } from '../../../harness/core/model/types.ts';
 import { crc32 } from '../parts/records.ts';
 
-/** Two sectors of a disk, so a page can be torn. */
+/** Two disk sectors, so that a page write can be torn. */
 export const pageBytes = 1024;
 /** Checksum and length. */
 const headerBytes = 6;
 const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
 
-/** What stands there is not what was written. */
+/** A page failed its checksum. */
 export class DamagedPage extends Error {}
 
 export function sealPage(content: Json): Uint8Array {
@@ -26,7 +26,7 @@ export function readPages(bytes: Uint8Array = new Uint8Array()): Map<number, Jso
   const pages = new Map<number, Json | DamagedPage>();
   for (let at = 0; at < bytes.length; at += pageBytes) {
     const page = bytes.subarray(at, at + pageBytes);
-    // Never written: a file that was lengthened reads as zeros.
+    // An unwritten page in an extended file reads as zeros.
     if (page.every((byte) => byte === 0)) continue;
     pages.set(at / pageBytes, readPage(page) ?? new DamagedPage(`page ${at / pageBytes} is damaged`));
   }

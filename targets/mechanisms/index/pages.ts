@@ -1,6 +1,6 @@
 /**
- * Pages on a disk that change together or not at all. What a transaction changes is logged as whole pages, as SQLite does it; the pages
- * themselves follow at the next checkpoint. Whatever a crash leaves half done there stands whole in the log.
+ * Atomic updates to pages on disk. As in SQLite, a transaction logs whole pages, which are written to the page file at
+ * the next checkpoint. If a crash tears a page there, the log has a complete copy.
  */
 import type { Disk } from '../../../harness/core/model/node.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
@@ -12,44 +12,46 @@ export type PageNumber = number;
 export type Changes = ReadonlyMap<PageNumber, Json>;
 
 export interface Pages {
-  /** Undefined where nothing was ever written; throws `DamagedPage` where that can no longer be read. */
+  /** Returns undefined for a page that was never written. Throws `DamagedPage` for a corrupt one. */
   read(page: PageNumber): Json | undefined;
-  /** All of them, or after a crash none. `durable` runs when they, and all before them, would survive a power failure. */
+  /** Commits atomically. Calls `durable` once these changes and all earlier ones would survive a power failure. */
   commit(changes: Changes, durable: () => void): void;
-  /** Runs `action` when all that was committed before is durable. */
+  /** Runs `action` once all earlier commits are durable. */
   settled(action: () => void): void;
-  /** How many there are, in use or free. */
+  /** Returns the number of pages, including free ones. */
   count(): number;
 }
 
 export interface PageOptions {
-  /** Without it the pages are written to their places at once. */
+  /** If false, pages are written in place immediately. */
   readonly writeAheadLog: boolean;
   readonly checkpointEvery: number;
 }
 
 const file = 'pages';
-/** Without the first page nobody finds any other: it stands twice, and nothing else is ever put into the second. */
+/** Page 0 is needed to find all other pages, so page 1 is reserved for a copy of it. */
 const copyOfFirst: PageNumber = 1;
 
 export function openPages(disk: Disk, { writeAheadLog, checkpointEvery }: PageOptions, ready: () => void): Pages {
   const pages = readPages(disk.read(file));
-  // At once, or the next damage finds a single copy. The checkpoint with which the log begins syncs it.
-  for (const [place, other] of [
+  // Repair a corrupt copy now, before the other one is corrupted too. The log's initial checkpoint syncs the write.
+  for (const [slot, other] of [
     [0, copyOfFirst],
     [copyOfFirst, 0],
   ] as const) {
     const copy = pages.get(other);
-    if (!(pages.get(place) instanceof DamagedPage) || copy === undefined || copy instanceof DamagedPage) continue;
-    pages.set(place, copy);
-    disk.write(file, place * pageBytes, sealPage(copy));
+    if (!(pages.get(slot) instanceof DamagedPage) || copy === undefined || copy instanceof DamagedPage) continue;
+    pages.set(slot, copy);
+    disk.write(file, slot * pageBytes, sealPage(copy));
   }
-  /** Not yet in their places for certain. What an earlier process could not sync is among them, and so is written again. */
+  /**
+   * Pages to write at the next checkpoint. Includes replayed pages, which the previous process may have failed to sync.
+   */
   const dirty = new Set<PageNumber>();
-  let whole = true;
+  let isIntact = true;
   for (const number of logsOn(disk)) {
     const found = readLog(disk, number);
-    whole &&= found.whole;
+    isIntact &&= found.isIntact;
     for (const [page, content] of found.records.flat() as unknown as readonly (readonly [PageNumber, Json])[]) {
       pages.set(page, content);
       dirty.add(page);
@@ -58,8 +60,8 @@ export function openPages(disk: Disk, { writeAheadLog, checkpointEvery }: PageOp
 
   const checkpoint = (_next: number, done: () => void): void => {
     for (const page of dirty)
-      for (const place of page === 0 ? [0, copyOfFirst] : [page])
-        disk.write(file, place * pageBytes, sealPage(pages.get(page) as Json));
+      for (const slot of page === 0 ? [0, copyOfFirst] : [page])
+        disk.write(file, slot * pageBytes, sealPage(pages.get(page) as Json));
     dirty.clear();
     disk.append(file, new Uint8Array());
     disk.sync(
@@ -74,7 +76,7 @@ export function openPages(disk: Disk, { writeAheadLog, checkpointEvery }: PageOp
 
   return {
     read(page) {
-      const content = whole ? pages.get(page) : new DamagedPage('the log is damaged');
+      const content = isIntact ? pages.get(page) : new DamagedPage('the log is damaged');
       if (content instanceof DamagedPage) throw content;
       return content;
     },

@@ -1,4 +1,4 @@
-/** The indexed table as a target, and its pattern: an index that no longer says what the table holds. */
+/** The `index` target and its failure pattern: an index that disagrees with its table. */
 
 import { backlog } from '../../../checkers/availability/backlog.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
@@ -9,8 +9,9 @@ import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts'
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, powerOnSlowDisk, usual, within } from '../parts/scenario.ts';
+import { rebuildIndex, strayEntriesAlert } from './alerts.ts';
 import { indexRules } from './checkers/rules.ts';
-import { queryTime, rebuilding, strayed, updateCost } from './document.ts';
+import { queryTime, updateCost } from './claims.ts';
 import { indexedTableNode, reference } from './indexed-table.ts';
 
 const scenario = (...faults: readonly FaultRule[]): Scenario => ({
@@ -43,13 +44,13 @@ const corruption = definePattern({
     prevention: 'Requires: IndexMaintenance, Storage',
     resolution: 'Recovery: Rebuild index',
   },
-  resolution: rebuilding,
+  resolution: rebuildIndex,
   claims: [queryTime, updateCost],
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({
       name: 'no-write-ahead-log',
-      about: 'pages are written to their places at once: a crash in the middle leaves half of a change',
+      about: 'pages are written in place without a log, so a crash can leave a partial update',
       switches: { writeAheadLog: false },
       expect: ['missing-entry', 'stale-entry', 'duplicate-entry', 'phantom-entry', 'nonlinearizable', 'stale-read'],
       scenario: scenario(...powerCuts),
@@ -57,24 +58,24 @@ const corruption = definePattern({
     defineFlaw({
       name: 'index-after-the-row',
       about:
-        'the index is changed a moment after the row, in a transaction of its own: until then, or for ever, it says what was',
+        'the index is updated in a separate, later transaction, so it is briefly stale, or permanently after a crash',
       switches: { indexInTransaction: false },
       expect: ['missing-entry', 'stale-entry', 'duplicate-entry'],
       scenario: scenario(...powerCuts),
     }),
     defineFlaw({
       name: 'keeps-old-entries',
-      about: 'who changes a row adds its new entry to the index, and leaves the old one',
+      about: 'updating a row adds its new index entry but does not remove the old one',
       switches: { removesOldEntry: false },
       expect: ['stale-entry', 'duplicate-entry'],
       scenario: scenario(),
-      signal: strayed,
+      signal: strayEntriesAlert,
     }),
   ],
   controls: [
     {
       name: 'tall-tree',
-      about: 'pages of a few entries split, run empty and are used again, on several levels',
+      about: 'with a small fanout, pages on several levels split, become empty and are reused',
       scenario: {
         ...scenario(often('crash-loop', { everyMs: 100 })),
         settings: { fanout: 3 },
@@ -89,7 +90,7 @@ const corruption = definePattern({
     },
     {
       name: 'nearly-empty',
-      about: 'trees lose their last entries, and their levels with them',
+      about: 'the trees shrink to empty and lose levels',
       scenario: {
         ...scenario(),
         settings: { fanout: 2 },
@@ -100,7 +101,7 @@ const corruption = definePattern({
     },
     {
       name: 'reads-before-the-sync',
-      about: 'rows are read while their changes wait for the disk, and the power fails',
+      about: 'rows are read while their updates are being synced, and then the power fails',
       scenario: {
         ...scenario(...powerOnSlowDisk(60)),
         concurrency: 20,
@@ -111,13 +112,13 @@ const corruption = definePattern({
     },
     {
       name: 'damaged-page',
-      about: 'a page is damaged while the node is down, and its tree is built again from the other one',
+      about: 'a page is corrupted while the node is down, and its tree is rebuilt from the other tree',
       scenario: {
         ...scenario(pageDamage),
-        // Few pages stand in the log, from which they would be restored.
+        // Keep the log short, because pages in the log would be restored from there.
         settings: { checkpointEvery: 2 },
       },
-      // Once: hit again before it is back, it could lose both trees.
+      // Inject only once: a second corruption before the node is back could destroy both trees.
       inDocker: { faults: [{ ...pageDamage, times: 1 }] },
     },
   ],

@@ -1,4 +1,6 @@
-/** A transaction over pages: it sees its own changes, and the pages hold them when it commits. Page 0 says where the trees are. */
+/**
+ * A transaction over pages. It sees its own changes and applies them on commit. Page 0 holds the roots of the trees.
+ */
 import type { Json } from '../../../harness/core/model/types.ts';
 import type { PageNumber, Pages } from './pages.ts';
 import { createTree, type Store } from './tree.ts';
@@ -9,7 +11,7 @@ export interface Roots {
 }
 
 interface Meta extends Roots {
-  /** No page from this one on was ever used. */
+  /** The first page that has never been allocated. */
   readonly next: PageNumber;
   readonly free: readonly PageNumber[];
 }
@@ -18,18 +20,18 @@ export interface Transaction extends Store {
   roots(): Roots;
   moveRoots(roots: Partial<Roots>): void;
   commit(durable: () => void): void;
-  /** How many pages it has changed. */
+  /** Returns the number of changed pages. */
   changed(): number;
 }
 
-/** So many free pages are remembered, as fit into a page; more are lost, and only cost their place. */
-const mostFree = 100;
+/** The free list must fit into one page. Further free pages are leaked, which only wastes space. */
+const maxFreePages = 100;
 
 export function begin(pages: Pages, fanout: number): Transaction {
   const changes = new Map<PageNumber, Json>();
   const read = (page: PageNumber): Json => changes.get(page) ?? pages.read(page) ?? null;
   const meta = (): Meta => (read(0) as unknown as Meta | null) ?? { table: 0, index: 0, next: 2, free: [] };
-  const change = (more: Partial<Meta>): void => void changes.set(0, { ...meta(), ...more } as unknown as Json);
+  const change = (fields: Partial<Meta>): void => void changes.set(0, { ...meta(), ...fields } as unknown as Json);
 
   const transaction: Transaction = {
     fanout,
@@ -43,7 +45,7 @@ export function begin(pages: Pages, fanout: number): Transaction {
     },
     free(page) {
       const { free } = meta();
-      if (free.length < mostFree) change({ free: [...free, page] });
+      if (free.length < maxFreePages) change({ free: [...free, page] });
     },
     roots: meta,
     moveRoots(roots) {

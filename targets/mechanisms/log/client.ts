@@ -1,5 +1,6 @@
 /**
- * A producer that numbers what it sends: so it may ask again until it is answered, and nothing is there twice.
+ * An idempotent producer. It numbers its messages, so it can retry until it gets a response without creating
+ * duplicates.
  */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { ClientFactory } from '../../../harness/core/model/target.ts';
@@ -11,14 +12,17 @@ const options = {
   attemptTimeout: milliseconds(300),
   retryPause: milliseconds(30),
   harmless: false,
-  /** An error says that the log is starting. */
+  /** The only error response is "starting", so retry on any error. */
   hear(body: Parameters<typeof field>[0]): Heard {
     const offset = field(body, 'offset');
     return offset === null ? { kind: 'busy' } : { kind: 'done', completion: { type: 'ok', output: offset } };
   },
 };
 
-/** @param client does all else, and `keyOf` says what the nodes call a key */
+/**
+ * @param client handles all actions except `send`
+ * @param keyOf converts a workload key to the name that the nodes use
+ */
 export const idempotentProducer =
   (client: ClientFactory, keyOf: (key: string) => string): ClientFactory =>
   (connection, variant) => {

@@ -9,18 +9,18 @@ import { openLog } from './segments.ts';
 
 provePatterns(log, [1, 2, 3]);
 
-test('a consumer has to begin at the last commit, or at one that was under way', () => {
+test('a consumer must start at the last commit or at a concurrent one', () => {
   const done = [
     ok('commit', null, { k0: 3 }, 0, 1),
     ok('commit', null, { k0: 5 }, 2, 3),
     ok('commit', null, { k0: 7 }, 4, 9),
   ];
-  const judge = (k0: number) =>
+  const verdictAt = (k0: number) =>
     commits.check(historyOf({ operations: [...done, ok('assign', ['k0'], { k0 }, 5, 6)] })).valid;
-  expect([0, 3, 5, 7].map(judge)).toEqual(['invalid', 'invalid', 'valid', 'valid']);
+  expect([0, 3, 5, 7].map(verdictAt)).toEqual(['invalid', 'invalid', 'valid', 'valid']);
 });
 
-test('a message that comes again after a restart is known, though its segment has gone', () => {
+test('a retry is deduplicated after a restart even if its segment has been removed', () => {
   const { disk, sync } = slowDisk(undefined, { overwrites: true });
   const open = () => openLog(disk, 'k0', { ...reference, segmentRecords: 2, retainRecords: 2 }, () => {});
   const offsets: number[] = [];

@@ -1,32 +1,33 @@
 /**
- * The durable log (M3, P3) as one node with a disk: a log for each key, and how far consumers have come. It speaks as Kafka-like
- * programs do (workload `kafka`). A record that is damaged is reported as such, and never served as if it were whole.
+ * The durable log (M3, P3): a single node that stores one log per key and the consumers' committed offsets. It
+ * implements the protocol of the `kafka` workload. A corrupt record is reported as corrupt and is never served as
+ * valid.
  */
 import type { NodeFactory } from '../../../harness/core/model/node.ts';
 import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
 import type { Json, JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
+import { type DurableValue, openDurableValue } from '../parts/durable-value.ts';
 import { field, numberField } from '../parts/fields.ts';
-import { type KeptValue, openKeptValue } from '../parts/kept-value.ts';
 import { type Log, openLog } from './segments.ts';
 
-/** Those from `syncBeforeAck` on are the preventions. */
+/** Settings of the reference implementation. Those from `syncBeforeAck` on are safeguards. */
 export const reference = {
-  /** In one segment, and in the answer to one poll of a key. */
+  /** Records per segment, and maximum records per key in one poll response. */
   segmentRecords: 16,
   pollRecords: 50,
-  /** So many of the newest records are always kept, and older segments go; 0: all are kept. */
+  /** Minimum number of recent records to keep. Older segments are removed. 0 keeps everything. */
   retainRecords: 0,
-  /** A record is acknowledged when it is on the disk, not when it is written. */
+  /** A record is acknowledged only after it is synced. */
   syncBeforeAck: true,
-  /** A record is compared with its checksum before it is served. */
+  /** A record's checksum is verified before it is served. */
   checksum: true,
-  /** A bad record costs itself alone, and not all that stands behind it. */
+  /** Recovery skips a corrupt record and keeps the records after it. */
   readBehindDamage: true,
-  /** An offset that may have been given is never given again. */
+  /** An offset that may have been assigned is never reused. */
   keepsOffsets: true,
-  /** A message that its producer sends again is answered again, and not added again. */
+  /** A retried message is acknowledged again but not appended again. */
   knowsProducers: true,
-  /** Whoever asks for messages that are no longer kept is told so. */
+  /** A consumer that requests expired messages is notified. */
   saysExpired: true,
 } as const satisfies VariantSettings;
 
@@ -37,7 +38,7 @@ export const logNode: NodeFactory = ({ disk, metrics }, variant) => {
   const settings = readSettings(reference, variant);
   const logs = new Map<string, Log>();
   let committed: Offsets = {};
-  let commits: KeptValue | undefined;
+  let commits: DurableValue | undefined;
   let opening = 0;
 
   const logOf = (key: string): Log => {
@@ -52,22 +53,22 @@ export const logNode: NodeFactory = ({ disk, metrics }, variant) => {
 
   return {
     start() {
-      const kept = openKeptValue(disk, 'commits', () => {
-        commits = kept;
+      const stored = openDurableValue(disk, 'commits', () => {
+        commits = stored;
       });
-      committed = (kept.found ?? {}) as Offsets;
+      committed = (stored.found ?? {}) as Offsets;
       for (const file of disk.list()) if (/-\d+$/.test(file)) logOf(file.slice(0, file.lastIndexOf('-')));
     },
     onMessage() {},
     onRequest(body, reply) {
       const request = body as JsonObject & { readonly type: string };
-      const answer = (more: JsonObject = {}): void => reply({ type: `${request.type}_ok`, ...more });
+      const respond = (fields: JsonObject = {}): void => reply({ type: `${request.type}_ok`, ...fields });
       if (commits === undefined || opening > 0) reply({ type: 'error', code: 11, text: 'starting' });
       else if (request.type === 'send') {
         metrics.add('log_appends_total');
         const message = [field(request, 'msg'), field(request, 'producer'), numberField(request, 'number', 0)] as const;
         const log = logOf(String(request.key));
-        log.append(message, (offset) => answer({ offset }));
+        log.append(message, (offset) => respond({ offset }));
         metrics.set('log_records', log.length());
         metrics.set('log_files', disk.list().length);
       } else if (request.type === 'poll') {
@@ -75,11 +76,11 @@ export const logNode: NodeFactory = ({ disk, metrics }, variant) => {
           key,
           logs.get(key)?.read(from) ?? [],
         ]);
-        answer({ msgs: Object.fromEntries(read) });
+        respond({ msgs: Object.fromEntries(read) });
       } else if (request.type === 'commit_offsets') {
         committed = { ...committed, ...(request.offsets as Offsets) };
-        commits.save(committed, answer);
-      } else answer({ offsets: committed });
+        commits.save(committed, respond);
+      } else respond({ offsets: committed });
     },
     inspect: () => ({ role: 'log', logs: logs.size }),
   };

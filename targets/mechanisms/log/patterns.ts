@@ -1,4 +1,4 @@
-/** The durable log as a target, and its patterns: records that are lost or altered, that are there twice, or that go unread. */
+/** The `log` target and its failure patterns: records that are lost, corrupted, duplicated or expired unread. */
 
 import { backlog } from '../../../checkers/availability/backlog.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
@@ -12,7 +12,7 @@ import { commits } from './checkers/commits.ts';
 import { idempotentProducer } from './client.ts';
 import { logNode, reference } from './log.ts';
 
-/** From the log with which the load has ended. */
+/** Measured on the log at the end of the run. */
 const configurableRetention: Claim = {
   id: 'log/retention-configurable',
   quote: 'Configurable retention',
@@ -21,28 +21,28 @@ const configurableRetention: Claim = {
     const [kept, written] = [metrics?.log_records, metrics?.log_appends_total];
     if (kept === undefined || written === undefined) return undefined;
     return {
-      measured: `of ${written} messages the newest ${kept} are kept, where 40 are asked for`,
+      measured: `the newest ${kept} of ${written} messages are kept (configured: 40)`,
       holds: kept >= 40,
     };
   },
 };
 
-const isServing = served({ medianMs: 20, recoveryMs: 400 });
+const availability = served({ medianMs: 20, recoveryMs: 400 });
 
 const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   ...usual,
   workload: 'kafka',
   faults,
-  checkers: [crashes(), commits, isServing],
+  checkers: [crashes(), commits, availability],
 });
-/** The only copy is damaged, which a log on one node has to bear. */
+/** Corrupts the only copy of the data, which a single-node log must tolerate. */
 const bitFlip = often('bit-flip', { unbounded: 'yes', bits: 3 });
 
-/** The end of a log that was on the disk is gone. */
+/** Truncates data that was already durable. */
 const cutShort = often('cut-short', { unbounded: 'yes', bytes: 200 });
 
-/** Damage may take the last commits with it. */
-const damagedBy = (fault: FaultRule): Scenario => ({ ...scenario(fault), checkers: [crashes(), isServing] });
+/** Omits the `commits` checker, because corruption can destroy the latest commits. */
+const damagedBy = (fault: FaultRule): Scenario => ({ ...scenario(fault), checkers: [crashes(), availability] });
 
 const corruption = definePattern({
   id: 'log/corruption',
@@ -57,31 +57,31 @@ const corruption = definePattern({
   flaws: [
     defineFlaw({
       name: 'ack-before-sync',
-      about: 'a record is acknowledged when it is written, not when it is synced',
+      about: 'a record is acknowledged before it is synced',
       switches: { syncBeforeAck: false },
       expect: ['lost-write', 'inconsistent-offsets'],
       scenario: scenario(often('power'), often('torn-write')),
     }),
     defineFlaw({
       name: 'no-checksum',
-      about: 'a record is served as it is read, whatever its checksum says',
+      about: 'a record is served without verifying its checksum',
       switches: { checksum: false },
       expect: ['phantom-read', 'inconsistent-offsets'],
       scenario: damagedBy(bitFlip),
     }),
     defineFlaw({
       name: 'gives-up-the-rest',
-      about: 'recovery gives up everything behind the first bad record',
+      about: 'recovery discards everything after the first corrupt record',
       switches: { readBehindDamage: false },
       expect: ['lost-write'],
       scenario: damagedBy(bitFlip),
     }),
     defineFlaw({
       name: 'gives-offsets-again',
-      about: 'after a restart the next record takes the offset behind the last one that can be read',
+      about: 'after a restart, the log continues after the last readable record and so reuses offsets',
       switches: { keepsOffsets: false },
       expect: ['inconsistent-offsets', 'lost-write'],
-      // One log of one segment, so that it is the last one whose end is gone.
+      // Use one log with one segment, so that the truncation always affects the last segment.
       scenario: {
         ...damagedBy(cutShort),
         settings: { segmentRecords: 1024 },
@@ -95,7 +95,7 @@ const specification = 'M3: Durable Log (P3), Specification; the document has no 
 
 const duplicates = definePattern({
   id: 'log/duplicates',
-  title: 'Messages that are there twice',
+  title: 'Duplicate messages',
   card: {
     section: specification,
     symptoms: 'Provides: Durability, OrderingGuarantee, Replayability',
@@ -106,17 +106,17 @@ const duplicates = definePattern({
   flaws: [
     defineFlaw({
       name: 'forgets-producers',
-      about: 'a message that comes again, as its producer has heard no answer, is added again',
+      about: 'a message that the producer retries after a timeout is appended again',
       switches: { knowsProducers: false },
       expect: ['duplicate-write'],
-      // Longer than a producer waits before it asks again.
+      // Pause for longer than the producer's retry timeout.
       scenario: scenario(often('pause', {}, within(500, 1000))),
     }),
   ],
   controls: [
     {
       name: 'asks-again',
-      about: 'the disk is slower than producers are patient, and the message that comes again is answered',
+      about: "syncs take longer than the producers' timeout, and their retries are acknowledged",
       scenario: {
         ...scenario({
           nemesis: 'disk-slow',
@@ -132,7 +132,7 @@ const duplicates = definePattern({
     },
     {
       name: 'asks-before-the-sync',
-      about: 'a message comes again while its first copy waits for the disk, and the power fails',
+      about: 'a retry arrives while the first copy is being synced, and then the power fails',
       scenario: {
         ...scenario(...powerOnSlowDisk(250)),
         concurrency: 30,
@@ -143,7 +143,7 @@ const duplicates = definePattern({
     },
     {
       name: 'dies-while-writing',
-      about: 'the log dies between a write and its answer, or its disk is slow or fails, and producers ask again',
+      about: 'producers retry while the log crashes between a write and its response, or its disk is slow or fails',
       scenario: scenario(
         often('crash-loop', { everyMs: 60 }),
         often('crash-loop', { everyMs: 60, by: 'kill' }),
@@ -154,17 +154,17 @@ const duplicates = definePattern({
   ],
 });
 
-/** One log, which grows beyond what is kept of it. */
-const short: Scenario = {
+/** One log that grows beyond its retention limit. */
+const shortRetention: Scenario = {
   ...scenario(),
   settings: { segmentRecords: 8, retainRecords: 40 },
-  // A few were there by then, and nobody had heard of them yet.
+  // Less than `retainRecords`, because a few records may have been appended but not yet acknowledged.
   workloadOptions: { keys: 1, writesPerKey: 1000, retains: 30 },
 };
 
 const retention = definePattern({
   id: 'log/retention',
-  title: 'Messages that go before they were read',
+  title: 'Messages that expire unread',
   card: {
     section: specification,
     symptoms: 'Durability: Configurable retention',
@@ -176,21 +176,25 @@ const retention = definePattern({
   flaws: [
     defineFlaw({
       name: 'silent-expiry',
-      about: 'a consumer whose next message is no longer kept goes on at the first that is, and does not hear of it',
+      about: 'a consumer whose next message has expired silently skips to the oldest retained one',
       switches: { saysExpired: false },
       expect: ['poll-skip', 'lost-write'],
-      scenario: { ...short, checkers: [...short.checkers, backlog({ log_records: 56, log_files: 12 })] },
+      scenario: {
+        ...shortRetention,
+        checkers: [...shortRetention.checkers, backlog({ log_records: 56, log_files: 12 })],
+      },
     }),
   ],
   controls: [
     {
       name: 'keeps-what-it-should',
-      about: 'old segments go while the power fails, and what was to be kept is there',
-      scenario: { ...short, faults: [often('power'), often('torn-write')] },
+      about: 'old segments are removed during power failures, and the retained records survive',
+      scenario: { ...shortRetention, faults: [often('power'), often('torn-write')] },
     },
     {
       name: 'remembers-producers',
-      about: 'the log dies again and again and keeps next to nothing, so a message comes again whose segment has gone',
+      about:
+        'the log crashes repeatedly with minimal retention, so retries arrive for messages whose segments have been removed',
       scenario: {
         ...scenario({
           nemesis: 'crash-loop',

@@ -1,35 +1,35 @@
 /**
- * One log on a disk: a file for every so many offsets, of which the oldest go when there are enough. A record that cannot be read keeps its
- * offset, and so do those behind it.
+ * One log on disk, split into segment files with a fixed number of offsets each. The oldest segments are removed
+ * according to the retention limit. A corrupt record keeps its offset, as do the records after it.
  */
 import type { Disk } from '../../../harness/core/model/node.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
+import { openDurableValue } from '../parts/durable-value.ts';
 import { durably } from '../parts/journal.ts';
-import { openKeptValue } from '../parts/kept-value.ts';
 import { seal, unseal } from '../parts/sealed-records.ts';
 import type { Settings } from './log.ts';
 
-/** Who has sent it, and the how many-th message of theirs it is: so one that comes again is known. */
+/** The producer and its sequence number identify retries. */
 export type Message = readonly [value: Json, producer: Json, number: number];
 
 /**
- * A message with its offset, as it is served. `{ damaged: true }` stands for one that cannot be read, or may have been there;
- * `{ expired: true }` for one that is no longer kept, as all before it.
+ * A message and its offset, as served to consumers. The value `{ damaged: true }` marks a record that is corrupt or may
+ * have been lost. `{ expired: true }` marks the last of the records that are no longer retained.
  */
-export type Served = readonly [offset: number, value: Json];
+export type LogEntry = readonly [offset: number, value: Json];
 
-/** A producer's last message. */
-type Newest = { readonly number: number; readonly offset: number };
+/** A producer's latest message. */
+type LatestMessage = { readonly number: number; readonly offset: number };
 
 export interface Log {
-  /** `acknowledge` runs when the record may be acknowledged; never for one that its producer has long followed by others. */
+  /** Calls `acknowledge` once the record may be acknowledged. Ignores a message older than its producer's latest. */
   append(message: Message, acknowledge: (offset: number) => void): void;
-  /** From this offset on, as far as is durable: what was seen once may not be lost. */
-  read(from: number): readonly Served[];
-  /** The number of this producer's last message. */
+  /** Reads from an offset. Returns only durable records, because a record that has been read must not be lost. */
+  read(from: number): readonly LogEntry[];
+  /** Returns the sequence number of a producer's latest message. */
   newestOf(producer: Json): number | undefined;
   readonly damaged: number;
-  /** How many offsets are kept. */
+  /** Returns the number of retained offsets. */
   length(): number;
 }
 
@@ -39,51 +39,53 @@ export function openLog(disk: Disk, key: string, settings: Settings, ready: () =
   const fileOf = (segment: number): string => `${key}-${String(segment).padStart(6, '0')}`;
   const files = disk.list().filter((file) => file.startsWith(`${key}-`));
   const segments = files.map((file) => Number(file.slice(key.length + 1)));
-  const found = new Map<number, Message>();
+  const recovered = new Map<number, Message>();
   for (const file of files) {
     const bytes = disk.read(file) as Uint8Array;
     for (const [offset, record] of unseal(bytes, { checksum, goOn: readBehindDamage }))
-      found.set(offset, Array.isArray(record) ? (record as unknown as Message) : [record, null, 0]);
-    // What an earlier process could not sync is read and yet not on the disk: only what is written again will be.
+      recovered.set(offset, Array.isArray(record) ? (record as unknown as Message) : [record, null, 0]);
+    // Data that the previous process failed to sync is readable, but not durable until it is rewritten.
     disk.write(file, 0, bytes);
   }
   let first = (segments[0] ?? 0) * segmentRecords;
-  // How much is missing at the end nobody can tell: those offsets are not given again, and writing goes on in a new segment.
-  const next = keepsOffsets ? ((segments.at(-1) ?? -1) + 1) * segmentRecords : 1 + Math.max(first - 1, ...found.keys());
-  let records = Array.from({ length: next - first }, (_, index) => found.get(first + index));
-  const damaged = records.length - found.size;
+  // An unknown number of records may be missing at the end, so continue in a new segment instead of reusing offsets.
+  const next = keepsOffsets
+    ? ((segments.at(-1) ?? -1) + 1) * segmentRecords
+    : 1 + Math.max(first - 1, ...recovered.keys());
+  let records = Array.from({ length: next - first }, (_, index) => recovered.get(first + index));
+  const damaged = records.length - recovered.size;
 
-  /** Offsets below it are on the disk, in an unbroken row. */
+  /** All offsets below this one are durable. */
   let durable = next;
   const synced = new Set<number>();
-  /** The newest of each producer; and who waits until a record is on the disk. */
-  const newest = new Map<Json, Newest>();
+  /** Each producer's latest message, and the callbacks that wait for each offset to be synced. */
+  const newest = new Map<Json, LatestMessage>();
   const waiting = new Map<number, (() => void)[]>();
   const remember = (offset: number, [, producer, number]: Message): void => {
     if (settings.knowsProducers && producer !== null) newest.set(producer, { number, offset });
   };
 
-  let left = files.length + (retainRecords === 0 ? 1 : 2);
-  const one = (): void => {
-    if (--left === 0) ready();
+  let pendingSteps = files.length + (retainRecords === 0 ? 1 : 2);
+  const onOpenStep = (): void => {
+    if (--pendingSteps === 0) ready();
   };
-  disk.syncDirectory(durably(one));
-  for (const file of files) disk.sync(file, durably(one));
-  /** A producer may still ask for a message whose segment has gone, as with Kafka's producer snapshots. */
-  const producers = retainRecords === 0 ? undefined : openKeptValue(disk, `${key}.producers`, one);
-  for (const [producer, last] of (producers?.found ?? []) as readonly (readonly [Json, Newest])[])
+  disk.syncDirectory(durably(onOpenStep));
+  for (const file of files) disk.sync(file, durably(onOpenStep));
+  /** Like Kafka's producer snapshots, this deduplicates retries of messages whose segment has been removed. */
+  const producers = retainRecords === 0 ? undefined : openDurableValue(disk, `${key}.producers`, onOpenStep);
+  for (const [producer, last] of (producers?.found ?? []) as readonly (readonly [Json, LatestMessage])[])
     newest.set(producer, last);
-  for (const [offset, message] of found) remember(offset, message);
+  for (const [offset, message] of recovered) remember(offset, message);
 
   let isRemoving = false;
   const removeOldest = (): void => {
     if (producers === undefined || isRemoving) return;
-    // What is not on the disk yet replaces nothing, and its file is still needed.
+    // Only durable records count towards the retention limit.
     const others = records.slice(segmentRecords, durable - first);
     if (others.filter((message) => message !== undefined).length < retainRecords) return;
     isRemoving = true;
-    const going = [...newest].filter(([, { offset }]) => offset < first + segmentRecords);
-    producers.save(going, () => {
+    const expiring = [...newest].filter(([, { offset }]) => offset < first + segmentRecords);
+    producers.save(expiring, () => {
       const file = fileOf(segmentOf(first));
       if (disk.list().includes(file)) disk.remove(file);
       first += segmentRecords;
@@ -101,9 +103,9 @@ export function openLog(disk: Disk, key: string, settings: Settings, ready: () =
     const done = (): void => {
       synced.add(offset);
       while (synced.delete(durable)) durable++;
-      const served = waiting.get(offset) ?? [];
+      const callbacks = waiting.get(offset) ?? [];
       waiting.delete(offset);
-      for (const serve of served) serve();
+      for (const callback of callbacks) callback();
       removeOldest();
     };
     if (settings.syncBeforeAck) disk.syncDirectory(durably(() => disk.sync(file, durably(done))));
@@ -119,18 +121,18 @@ export function openLog(disk: Disk, key: string, settings: Settings, ready: () =
       const before = newest.get(producer);
       if (before === undefined || number > before.number) add(message, acknowledge);
       else if (number === before.number) {
-        const again = (): void => acknowledge(before.offset);
+        const acknowledgeRetry = (): void => acknowledge(before.offset);
         const others = waiting.get(before.offset);
-        if (others === undefined) again();
-        else others.push(again);
+        if (others === undefined) acknowledgeRetry();
+        else others.push(acknowledgeRetry);
       }
     },
     read(from) {
       const start = Math.max(from, first);
-      const there = records
+      const entries = records
         .slice(start - first, Math.min(durable, start + pollRecords) - first)
-        .map((message, at): Served => [start + at, message === undefined ? { damaged: true } : message[0]]);
-      return from < first && settings.saysExpired ? [[first - 1, { expired: true }], ...there] : there;
+        .map((message, at): LogEntry => [start + at, message === undefined ? { damaged: true } : message[0]]);
+      return from < first && settings.saysExpired ? [[first - 1, { expired: true }], ...entries] : entries;
     },
   };
 }

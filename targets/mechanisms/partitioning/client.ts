@@ -1,4 +1,6 @@
-/** Clients of the routers: of registers, each in one shard, and of a bank whose accounts are spread over all of them. */
+/**
+ * Clients of the routers: one for registers, each on a single shard, and one for a bank whose accounts span all shards.
+ */
 import type { Completion, Invocation, Json } from '../../../harness/core/model/types.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
@@ -13,7 +15,7 @@ function completion(body: Json, { action }: Invocation): Completion {
 
 export const registerClient = askOnce({ completion });
 
-/** @param initial what each of the accounts has at first */
+/** @param initial the opening balance of each account */
 export const bankClient = (accounts: readonly string[], initial: number) =>
   askOnce({
     request({ action, input }) {
@@ -22,12 +24,12 @@ export const bankClient = (accounts: readonly string[], initial: number) =>
       return { action: 'transfer', input: { from, to, amount, initial } };
     },
     completion(body, invocation) {
-      const found = completion(body, invocation);
-      if (invocation.action !== 'read' || found.type !== 'ok') return found;
-      const balances = found.output as readonly (number | null)[];
+      const result = completion(body, invocation);
+      if (invocation.action !== 'read' || result.type !== 'ok') return result;
+      const balances = result.output as readonly (number | null)[];
       return {
         type: 'ok',
-        output: Object.fromEntries(accounts.map((name, at) => [name, balances[at] ?? initial])),
+        output: Object.fromEntries(accounts.map((name, index) => [name, balances[index] ?? initial])),
       };
     },
   });

@@ -1,33 +1,35 @@
 /**
- * Who is alive, by SWIM (Das, Gupta and Motivala, 2002). In each period a node probes one other: itself first, then through a few more.
- * Who does not answer is suspected, and after a while held dead, unless it hears of that and says otherwise with a higher incarnation.
+ * Failure detection with SWIM (Das, Gupta and Motivala, 2002). In each period a node probes one peer, first directly
+ * and then through a few others. An unresponsive peer is suspected and later declared dead, unless it refutes the
+ * suspicion with a higher incarnation number.
  *
- * News travels on the probes and their answers, a few at a time. So the traffic is the same however much happens.
+ * Membership updates are piggybacked on probes and acknowledgements, a few at a time, so traffic does not grow with
+ * churn.
  */
 import type { Environment } from '../../../harness/core/model/node.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { Settings } from './settings.ts';
 
-/** Of two that name one incarnation the later in this list counts. */
+/** Within one incarnation, a later status in this list overrides an earlier one. */
 const statuses = ['alive', 'suspect', 'dead'] as const;
-type News = { readonly node: NodeId; readonly incarnation: number; readonly status: (typeof statuses)[number] };
+type Update = { readonly node: NodeId; readonly incarnation: number; readonly status: (typeof statuses)[number] };
 
-/** `probe`: is `target` there? `ack`: it is. Either may go through a third node. `state` is news alone. */
+/** A `probe` of `target`, or its `ack`. Both may be relayed by a third node. A `state` message carries only updates. */
 type Probe = { readonly says: 'probe' | 'ack' | 'state'; readonly asker: NodeId; readonly target: NodeId };
-export type GossipMessage = Probe & { readonly kind: 'gossip'; readonly news: readonly News[] };
+export type GossipMessage = Probe & { readonly kind: 'gossip'; readonly news: readonly Update[] };
 
 export interface Gossip {
   start(): void;
-  hear(from: NodeId, message: GossipMessage): void;
+  receive(from: NodeId, message: GossipMessage): void;
   isDead(node: NodeId): boolean;
 }
 
-/** Through so many others a silent node is probed. */
-export const helpers = 2;
-/** For so many periods a node is suspected. */
-const suspicion = 5;
-/** So much news goes with one message. */
-const batch = 6;
+/** Number of peers that probe an unresponsive node indirectly. */
+export const indirectProbes = 2;
+/** Number of periods before a suspected node is declared dead. */
+const suspicionPeriods = 5;
+/** Maximum number of piggybacked updates per message. */
+const updatesPerMessage = 6;
 
 export function createGossip(
   { self, nodes, network, timers, random, metrics }: Environment,
@@ -35,50 +37,50 @@ export function createGossip(
 ): Gossip {
   const period = settings.gossipEveryMs * 1e6;
   const peers = random.shuffle(nodes.filter((node) => node !== self));
-  const members = new Map(nodes.map((node): [NodeId, News] => [node, { node, incarnation: 0, status: 'alive' }]));
-  /** How often the news of each is still to be told. */
-  const untold = new Map<NodeId, number>();
-  let silent: NodeId | undefined;
+  const members = new Map(nodes.map((node): [NodeId, Update] => [node, { node, incarnation: 0, status: 'alive' }]));
+  /** How many more times each node's latest update must be sent. */
+  const remainingSends = new Map<NodeId, number>();
+  let unresponsive: NodeId | undefined;
 
-  const known = (node: NodeId): News => members.get(node) as News;
+  const known = (node: NodeId): Update => members.get(node) as Update;
   const isDead = (node: NodeId): boolean => known(node).status === 'dead';
 
-  /** The least told first; and always what concerns these two, so that one that is held dead learns of it. */
-  const nextNews = (to: NodeId): News[] => {
-    const told = [...untold].sort(([, a], [, b]) => b - a).slice(0, batch);
-    for (const [node, left] of told) {
-      if (left > 1) untold.set(node, left - 1);
-      else untold.delete(node);
+  /** Picks the least-sent updates. Always includes sender and receiver, so a node learns that it was declared dead. */
+  const nextUpdates = (to: NodeId): Update[] => {
+    const selected = [...remainingSends].sort(([, a], [, b]) => b - a).slice(0, updatesPerMessage);
+    for (const [node, left] of selected) {
+      if (left > 1) remainingSends.set(node, left - 1);
+      else remainingSends.delete(node);
     }
-    return [self, to, ...told.map(([node]) => node)].map(known);
+    return [self, to, ...selected.map(([node]) => node)].map(known);
   };
-  const send = (to: NodeId, probe: Probe, news = nextNews(to)): void => {
+  const send = (to: NodeId, probe: Probe, news = nextUpdates(to)): void => {
     metrics.add('gossip_messages_total');
     network.send(to, { ...probe, kind: 'gossip', news } satisfies GossipMessage);
   };
 
-  const learn = (heard: News): void => {
-    const { node, incarnation } = heard;
-    if (!overrides(heard, known(node))) return;
-    const news: News = node === self ? { node, incarnation: incarnation + 1, status: 'alive' } : heard;
+  const learn = (incoming: Update): void => {
+    const { node, incarnation } = incoming;
+    if (!overrides(incoming, known(node))) return;
+    const news: Update = node === self ? { node, incarnation: incarnation + 1, status: 'alive' } : incoming;
     members.set(node, news);
     metrics.set('gossip_members_dead', nodes.filter(isDead).length);
-    // Where it has said otherwise by then, this is old news.
+    // If the node refutes the suspicion in time, `learn` ignores this update as outdated.
     if (news.status === 'suspect')
-      timers.set(`suspect ${node}`, suspicion * period, () => learn({ ...news, status: 'dead' }));
-    if (settings.batchesGossip) untold.set(node, 3 * Math.ceil(Math.log2(nodes.length)));
+      timers.set(`suspect ${node}`, suspicionPeriods * period, () => learn({ ...news, status: 'dead' }));
+    if (settings.batchesGossip) remainingSends.set(node, 3 * Math.ceil(Math.log2(nodes.length)));
     else for (const peer of peers) send(peer, { says: 'state', asker: self, target: peer }, [...members.values()]);
   };
 
-  /** The dead have their turn too: so two sides of a partition find each other again. */
+  /** Dead nodes are probed too, so that the two sides of a healed partition find each other again. */
   const probeNext = (turn: number): void => {
-    if (silent !== undefined) learn({ ...known(silent), status: 'suspect' });
+    if (unresponsive !== undefined) learn({ ...known(unresponsive), status: 'suspect' });
     const target = peers[turn % peers.length] as NodeId;
     const probe = { says: 'probe', asker: self, target } as const;
-    silent = target;
+    unresponsive = target;
     send(target, probe);
     timers.set('probe through others', period / 3, () => {
-      for (const helper of random.shuffle(peers).slice(0, helpers)) send(helper, probe);
+      for (const helper of random.shuffle(peers).slice(0, indirectProbes)) send(helper, probe);
     });
     timers.set('probe', period, () => probeNext(turn + 1));
   };
@@ -88,14 +90,14 @@ export function createGossip(
       metrics.set('gossip_members_dead', 0);
       probeNext(0);
     },
-    hear(from, { says, asker, target, news }) {
-      for (const one of news) learn(one);
+    receive(from, { says, asker, target, news }) {
+      for (const update of news) learn(update);
       if (says === 'state') return;
       const to = says === 'probe' ? target : asker;
       if (to !== self) send(to, { says, asker, target });
       else if (says === 'probe') send(from, { says: 'ack', asker, target });
-      else if (target === silent) {
-        silent = undefined;
+      else if (target === unresponsive) {
+        unresponsive = undefined;
         timers.cancel('probe through others');
       }
     },
@@ -103,5 +105,5 @@ export function createGossip(
   };
 }
 
-const overrides = (news: News, old: News): boolean =>
+const overrides = (news: Update, old: Update): boolean =>
   (news.incarnation - old.incarnation || statuses.indexOf(news.status) - statuses.indexOf(old.status)) > 0;

@@ -1,7 +1,7 @@
-/** What routers, shards and the placement say to each other. */
+/** Messages between routers, shards and the placement service. */
 import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 
-/** Who owns each slot, and since when: of two that say they do, the one with the higher epoch is right. */
+/** The owner of a slot. If two shards claim a slot, the higher epoch wins. */
 export interface Owner {
   readonly shard: NodeId;
   readonly epoch: number;
@@ -18,22 +18,25 @@ export type Rows = readonly (readonly [key: string, value: Json])[];
 
 export type Message =
   | { readonly kind: 'request'; readonly id: number; readonly request: Request }
-  /** `elsewhere`: the slot is not here, and nothing was done. */
+  /** `elsewhere` means that the shard does not own the slot and that the request will never take effect. */
   | {
       readonly kind: 'answer';
       readonly id: number;
       readonly body: { readonly elsewhere: true } | { readonly value: Json };
     }
-  /** To a router that asks, and to all when something has moved. */
+  /** The routing table. Sent in response to `where`, and to all routers after a move. */
   | { readonly kind: 'table'; readonly owners: readonly Owner[] }
   | { readonly kind: 'where' }
-  /** A router asks the placement for a moment after all others; the answer is a number. */
+  /** A router requests a timestamp that is greater than all earlier ones. */
   | { readonly kind: 'moment'; readonly id: number }
-  /** How busy a shard was since it last said so, and its most wanted slot. */
+  /** A shard's utilisation since its last report, its hottest slot, and that slot's share of the requests. */
   | { readonly kind: 'load'; readonly busy: number; readonly hottest: number; readonly share: number }
-  /** A slow query of a router has gone to several shards for these slots. */
+  /** A router reports a slow query whose slots span several shards. */
   | { readonly kind: 'scattered'; readonly slots: readonly number[] }
-  /** The placement has a shard give a slot to another one, which says when it has it. */
+  /**
+   * A move: `give` to the old owner, `take` to the new owner, `taken` to the placement service, `forget` to the old
+   * owner.
+   */
   | { readonly kind: 'give'; readonly slot: number; readonly to: NodeId; readonly epoch: number }
   | { readonly kind: 'take'; readonly slot: number; readonly epoch: number; readonly rows: Rows; readonly from: NodeId }
   | { readonly kind: 'taken'; readonly slot: number; readonly epoch: number }

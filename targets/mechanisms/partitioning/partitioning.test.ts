@@ -1,24 +1,24 @@
 import { expect, test } from 'vitest';
 import { provePatterns } from '../testing/prove-patterns.ts';
-import { mappings } from './document.ts';
+import { mappings } from './claims.ts';
 import { partitioning } from './patterns.ts';
 import { ownersOf } from './ring.ts';
 
 provePatterns(partitioning, [2]);
 
-test('a shard that joins takes its share from the others, and nothing else moves', () => {
+test('on a ring, only the slots of a joining shard move', () => {
   const ring = { slots: 4096, virtualNodes: 512, mapping: 'ring' } as const;
   const shards = ['s1', 's2', 's3', 's4', 's5'];
   const [before, after] = [ownersOf(shards.slice(0, -1), ring), ownersOf(shards, ring)];
   const moved = after.filter((owner, slot) => owner !== before[slot]);
   expect(new Set(moved)).toEqual(new Set(['s5']));
   expect(moved.length / ring.slots).toBeCloseTo(1 / 5, 1);
-  const remainders = { ...ring, mapping: 'modulo' } as const;
-  const [first, then] = [ownersOf(shards.slice(0, -1), remainders), ownersOf(shards, remainders)];
-  expect(then.filter((owner, slot) => owner !== first[slot]).length / ring.slots).toBeGreaterThan(0.7);
+  const modulo = { ...ring, mapping: 'modulo' } as const;
+  const [moduloBefore, moduloAfter] = [ownersOf(shards.slice(0, -1), modulo), ownersOf(shards, modulo)];
+  expect(moduloAfter.filter((owner, slot) => owner !== moduloBefore[slot]).length / ring.slots).toBeGreaterThan(0.7);
 });
 
-test('a shard that joins takes the upper half of the widest range, and nothing else moves', () => {
+test('with ranges, a joining shard takes the upper half of the widest range', () => {
   const ranges = (...shards: string[]) => ownersOf(shards, { slots: 9, virtualNodes: 1, mapping: 'range' }).join('');
   expect(ranges('a')).toBe('aaaaaaaaa');
   expect(ranges('a', 'b')).toBe('aaaaabbbb');
@@ -26,7 +26,7 @@ test('a shard that joins takes the upper half of the widest range, and nothing e
   expect(ranges('a', 'b', 'c', 'd')).toBe('aaaccbbdd');
 });
 
-test('of the mappings that the document describes the rings hold, and the printed class does not', () => {
+test('the ring claims of the specification hold, and its ShardMapper claim does not', () => {
   expect(mappings.map(({ id, measure }) => [id, measure({})?.holds])).toEqual([
     ['partitioning/ringpop-replica-points', true],
     ['partitioning/pinterest-virtual-nodes', true],

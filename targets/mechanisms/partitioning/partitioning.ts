@@ -1,6 +1,6 @@
 /**
- * Partitioning (M1, P1): shards that each keep a part of all keys, routers that know which, and a placement that moves parts when shards join
- * or leave. A slot has one owner at any moment, and each move a higher epoch.
+ * Partitioning (M1, P1). Shards each store a subset of the keys, routers forward requests to them, and a placement
+ * service moves slots when shards join or leave. A slot has one owner at a time, and every move increments its epoch.
  */
 import type { Environment, Node, NodeFactory } from '../../../harness/core/model/node.ts';
 import type { VariantSettings } from '../../../harness/core/model/types.ts';
@@ -25,7 +25,7 @@ export const partitioningNode: NodeFactory = (environment, variant) => {
       gossip.start();
     },
     onMessage: (from, body) =>
-      field(body, 'kind') === 'gossip' ? gossip.hear(from, body as GossipMessage) : node.onMessage(from, body),
+      field(body, 'kind') === 'gossip' ? gossip.receive(from, body as GossipMessage) : node.onMessage(from, body),
   };
 };
 
@@ -38,7 +38,7 @@ function createRole(environment: Environment, variant: VariantSettings, isDead: 
     case 'router':
       return { ...createRouter(environment, settings, shards, isDead), control };
     default:
-      // One more than is in use at first.
+      // The last shard is a spare that starts without slots.
       return createShard(environment, settings, shards.slice(0, -1));
   }
 }

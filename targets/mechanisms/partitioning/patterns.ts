@@ -1,4 +1,4 @@
-/** Partitioning as a target, and its patterns: a key with two owners, storms of moves, a shard that takes others with it. */
+/** The `partitioning` target and its failure patterns. */
 
 import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
@@ -12,18 +12,19 @@ import type { Scenario } from '../../../harness/core/model/target.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import { accountName, initialBalance } from '../../../workloads/bank.ts';
 import { often, usual, within } from '../parts/scenario.ts';
+import { concurrentMovesAlert, isolateHotSlot, overloadedShard, throttle } from './alerts.ts';
 import { bystanders } from './checkers/bystanders.ts';
 import { isolatedFailure } from './checkers/isolated-failure.ts';
+import { mappings } from './claims.ts';
 import { bankClient, registerClient } from './client.ts';
-import { busyWithOthers, mappings, movesAtOnce, separation, throttle } from './document.ts';
 import { partitioningNode } from './partitioning.ts';
 import { accounts, crossShard } from './patterns/cross-shard-query.ts';
 import { gossipStorm } from './patterns/gossip-storm.ts';
+import { lateMoves } from './patterns/protocol-controls.ts';
 import { recovery, resizing } from './patterns/scenario.ts';
-import { lateMoves } from './patterns/step-by-step.ts';
 import { reference } from './settings.ts';
 
-/** Many keys, so that all shards have some. */
+/** Enough keys for every shard to hold some. */
 const manyKeys: Scenario = {
   ...usual,
   workload: 'register',
@@ -36,7 +37,7 @@ const manyKeys: Scenario = {
 
 const lostOwnership = definePattern({
   id: 'partitioning/lost-ownership',
-  title: 'Two owners of a key',
+  title: 'Two owners for one key',
   card: {
     section: 'M1: Partitioning (P1), Core Specification',
     symptoms: 'Consistency: Per-partition strong',
@@ -48,7 +49,7 @@ const lostOwnership = definePattern({
   flaws: [
     defineFlaw({
       name: 'serves-while-it-gives',
-      about: 'a shard goes on serving a slot while it copies it: what is written meanwhile is lost',
+      about: 'a shard keeps serving a slot while copying it, so writes during the copy are lost',
       switches: { releasesFirst: false },
       expect: ['nonlinearizable', 'stale-read'],
       scenario: { ...manyKeys, settings: resizing, checkers: [crashes(), served({ medianMs: 60 })] },
@@ -59,7 +60,7 @@ const lostOwnership = definePattern({
     {
       name: 'moves-under-faults',
       about:
-        'slots move, and ranges are split and merged, while shards, routers and the placement die, lose power and are cut off',
+        'slots move and ranges split and merge while shards, routers and the placement service crash, lose power and are partitioned',
       scenario: {
         ...manyKeys,
         duration: seconds(7),
@@ -90,15 +91,15 @@ const storm = definePattern({
   flaws: [
     defineFlaw({
       name: 'all-at-once',
-      about: 'when a shard joins, all that is to move does so at the same time',
+      about: 'when a shard joins, all affected slots move at the same time',
       switches: { concurrentMoves: 64 },
       expect: ['late-answer'],
       scenario: { ...manyKeys, settings: resizing, checkers: [crashes(), deadline({ withinMs: 200, slackMs: 50 })] },
-      signal: movesAtOnce,
+      signal: concurrentMovesAlert,
     }),
     defineFlaw({
       name: 'shard-mapper',
-      about: "the document's `ShardMapper`: the owner is a remainder, so a new shard moves nearly everything",
+      about: "the specification's `ShardMapper` assigns slots by modulo, so adding a shard moves almost all of them",
       switches: { mapping: 'modulo' },
       expect: ['moves-too-much'],
       scenario: {
@@ -122,12 +123,12 @@ const hotPartition = definePattern({
     resolution: 'Twitter\'s solution: Separate "Big User" infrastructure',
     ...recovery,
   },
-  resolution: separation,
+  resolution: isolateHotSlot,
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({
       name: 'shares-its-shard',
-      about: 'a celebrity stays on the shard where it is, with all others that are there',
+      about: 'a hot slot stays on its shard and slows down the other slots there',
       switches: { isolatesHotSlots: false },
       expect: ['slowed-by-celebrity'],
       scenario: {
@@ -139,25 +140,25 @@ const hotPartition = definePattern({
         duration: seconds(9),
         checkers: [crashes(), bystanders({ withinMs: 150, fromMs: 5000, atLeast: 0.98 })],
       },
-      // Half the load on shards half as quick. Each move waits in the hot shard's line, so several go at once.
+      // Half the load on shards that are half as fast. Each move queues at the hot shard, so run several concurrently.
       inDocker: {
         rate: 210,
         duration: seconds(10),
         settings: { requestMs: 8, copyMs: 8, concurrentMoves: 4, moveEveryMs: 200 },
         checkers: [crashes(), unlessTooBusy(bystanders({ withinMs: 250, fromMs: 6500, atLeast: 0.98 }))],
       },
-      signal: busyWithOthers,
+      signal: overloadedShard,
     }),
     defineFlaw({
       name: 'one-place-each',
-      about: 'each shard has one place on the ring and no virtual nodes, so one of them gets most of the keys',
+      about: 'each shard has one point on the ring and no virtual nodes, so one shard gets most of the keys',
       switches: { virtualNodes: 1 },
       expect: ['unbalanced'],
       scenario: {
         ...manyKeys,
         rate: 100,
         duration: seconds(1),
-        // A few slots fall unevenly on any ring, the more so the more shards there are.
+        // A small number of slots is uneven on any ring, especially with many shards.
         settings: { slots: 1024 },
         checkers: [crashes(), onlyAsPlanned(balance({ gauge: 'partition_slots', atMost: 1.5 }))],
       },
@@ -179,7 +180,7 @@ const unavailable = definePattern({
   flaws: [
     defineFlaw({
       name: 'one-pool-for-all',
-      about: 'requests to all shards wait in one pool: those for a dead one fill it, and nobody is served',
+      about: 'all shards share one request pool, so requests to a dead shard fill it and block the rest',
       switches: { poolPerShard: false },
       expect: ['spread-failure'],
       scenario: {
@@ -206,7 +207,7 @@ export const partitioning = defineTarget({
   kind: 'mechanism',
   label: 'P1',
   worlds: ['sim', 'docker'],
-  /** One placement, two routers, and the rest are shards: `m1 r1 r2 s1 s2 …`. */
+  /** One placement service, two routers, and shards on the remaining nodes: `m1 r1 r2 s1 s2 …`. */
   roles(count) {
     const roles: Record<NodeId, string> = { m1: 'placement', r1: 'router', r2: 'router' };
     for (let index = 1; index <= Math.max(2, count - 3); index++) roles[`s${index}`] = 'shard';

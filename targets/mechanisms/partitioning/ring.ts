@@ -1,8 +1,10 @@
-/** Which slot a key is in, and which shard a slot belongs to. */
+/** Maps keys to slots and slots to shards. */
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { Settings } from './settings.ts';
 
-/** FNV-1a, with its bits mixed once more: names that differ in their last digit must not lie side by side. */
+/**
+ * FNV-1a with an extra mixing step, so that names that differ only in their last digit are not adjacent on the ring.
+ */
 export function hash(text: string): number {
   let value = 0x811c9dc5;
   for (let at = 0; at < text.length; at++) value = Math.imul(value ^ text.charCodeAt(at), 0x01000193);
@@ -11,13 +13,14 @@ export function hash(text: string): number {
   return (value ^ (value >>> 16)) >>> 0;
 }
 
-type Place = { readonly at: number; readonly shard: NodeId };
+type Point = { readonly at: number; readonly shard: NodeId };
 
 export const slotOf = (key: string, slots: number): number => hash(key) % slots;
 
 /**
- * The owner of every slot. Consistent hashing (Karger et al. 1997): each shard has many places on a ring, and a slot belongs to the next one
- * from its own place on; so a shard that joins takes its share from all others, and nothing else moves.
+ * Returns the owner of every slot. The `ring` mapping is consistent hashing (Karger et al., 1997): each shard has many
+ * points on a ring, and a slot belongs to the next point. A joining shard takes its share from all the others, and no
+ * other slot moves.
  */
 export function ownersOf(
   shards: readonly NodeId[],
@@ -25,27 +28,27 @@ export function ownersOf(
 ): readonly NodeId[] {
   const all = Array.from({ length: slots }, (_, slot) => slot);
   if (mapping === 'modulo') return all.map((slot) => shards[slot % shards.length] as NodeId);
-  if (mapping === 'range') return inRanges(shards, slots);
-  const places = shards
+  if (mapping === 'range') return rangeOwners(shards, slots);
+  const points = shards
     .flatMap((shard) => Array.from({ length: virtualNodes }, (_, index) => ({ at: hash(`${shard} ${index}`), shard })))
     .sort((a, b) => a.at - b.at);
   return all.map((slot) => {
     const at = hash(`slot ${slot}`);
-    let [low, high] = [0, places.length];
+    let [low, high] = [0, points.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if ((places[middle] as Place).at < at) low = middle + 1;
+      if ((points[middle] as Point).at < at) low = middle + 1;
       else high = middle;
     }
-    return (places[low % places.length] as Place).shard;
+    return (points[low % points.length] as Point).shard;
   });
 }
 
 /**
- * Ranges, as the document's `SplitShard` makes `-40` and `40-80` of `-80`: a shard that joins takes the upper half of the widest one, and
- * when it leaves the halves are merged again.
+ * Range sharding, like the specification's `SplitShard`, which splits `-80` into `-40` and `40-80`. A joining shard
+ * takes the upper half of the widest range. The halves merge again when it leaves.
  */
-function inRanges(shards: readonly NodeId[], slots: number): readonly NodeId[] {
+function rangeOwners(shards: readonly NodeId[], slots: number): readonly NodeId[] {
   const ranges = shards.slice(0, 1).map((shard) => ({ shard, width: slots }));
   for (const shard of shards.slice(1)) {
     const widest = ranges.reduce((wider, range) => (range.width > wider.width ? range : wider));

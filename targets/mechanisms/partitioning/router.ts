@@ -1,4 +1,6 @@
-/** A router: it knows who has which slot, or finds out, and waits for no shard longer than its pool allows. */
+/**
+ * A router forwards requests to the shard that owns their slot. It bounds the number of pending requests with a pool.
+ */
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { createCalls } from '../parts/calls.ts';
@@ -7,14 +9,14 @@ import type { Gossip } from './gossip.ts';
 import type { Message, Owner, Request } from './messages.ts';
 import { ownersOf, slotOf } from './ring.ts';
 import type { Settings } from './settings.ts';
-import { changeBoth, readAll, type Surroundings } from './transactions.ts';
+import { readAll, type TransactionContext, updateBoth } from './transactions.ts';
 import type { RowAnswer } from './versions.ts';
 
-/** For one answer, and before a slot on its way is looked for again; and how often. */
-const patience = 1_500_000_000;
-const pause = 20_000_000;
-const attempts = 30;
-const momentPatience = 300_000_000;
+const requestTimeout = 1_500_000_000;
+/** Backoff and retry limit for a request whose slot is moving. */
+const retryDelay = 20_000_000;
+const maxRetries = 30;
+const timestampTimeout = 300_000_000;
 
 type Transfer = { readonly from: string; readonly to: string; readonly amount: number; readonly initial: number };
 
@@ -29,9 +31,9 @@ export function createRouter(
   const placements = nodes.filter((node) => roles[node] === 'placement');
   let owners: readonly Owner[] = ownersOf(shards.slice(0, -1), settings).map((shard) => ({ shard, epoch: 0 }));
   const waiting = new Map<string, number>();
-  let pauses = 0;
+  let backoffCount = 0;
 
-  const route = (request: Request, reply: (body: Json) => void, left: number): void => {
+  const route = (request: Request, reply: (body: Json) => void, retriesLeft: number): void => {
     const { shard } = owners[request.slot] as Owner;
     const pool = settings.poolPerShard ? shard : 'all';
     const busy = waiting.get(pool) ?? 0;
@@ -42,40 +44,40 @@ export function createRouter(
     }
     waiting.set(pool, busy + 1);
     const message = (id: number): Json => ({ kind: 'request', id, request }) as unknown as Json;
-    calls.ask(shard, message, patience, (body) => {
+    calls.ask(shard, message, requestTimeout, (body) => {
       waiting.set(pool, (waiting.get(pool) ?? 1) - 1);
       if (body === undefined) reply({ lost: 'the shard did not answer' });
       else if (field(body, 'elsewhere') !== true) reply(body);
-      else if (left === 0) reply({ error: 'nobody has the slot' });
+      else if (retriesLeft === 0) reply({ error: 'nobody has the slot' });
       else {
         for (const node of placements) network.send(node, { kind: 'where' });
-        timers.set(`pause ${++pauses}`, pause, () => route(request, reply, left - 1));
+        timers.set(`pause ${++backoffCount}`, retryDelay, () => route(request, reply, retriesLeft - 1));
       }
     });
   };
 
-  const around: Surroundings = {
+  const context: TransactionContext = {
     act(key, action, done) {
       const request = { key, slot: slotOf(key, settings.slots), action: 'row', input: action as unknown as Json };
-      route(request, (body) => done((field(body, 'value') ?? undefined) as RowAnswer | undefined), attempts);
+      route(request, (body) => done((field(body, 'value') ?? undefined) as RowAnswer | undefined), maxRetries);
     },
-    moment(done) {
+    timestamp(done) {
       const [placement] = placements as [NodeId];
       calls.ask(
         placement,
         (id) => ({ kind: 'moment', id }),
-        momentPatience,
+        timestampTimeout,
         (body) => done((body as { readonly value: number } | undefined)?.value),
       );
     },
-    later: (action) => timers.set(`pause ${++pauses}`, pause * (0.5 + random.unit()), action),
+    later: (action) => timers.set(`pause ${++backoffCount}`, retryDelay * (0.5 + random.unit()), action),
   };
   const readMany = (keys: readonly string[], reply: (body: Json) => void): void => {
-    const began = clock.monotonic();
+    const startedAt = clock.monotonic();
     const slots = keys.map((key) => slotOf(key, settings.slots));
     const touched = new Set(slots.map((slot) => (owners[slot] as Owner).shard)).size;
-    readAll(around, keys, settings.consistentCut, (outcome) => {
-      const tookMs = (clock.monotonic() - began) / 1e6;
+    readAll(context, keys, settings.consistentCut, (outcome) => {
+      const tookMs = (clock.monotonic() - startedAt) / 1e6;
       metrics.set('partition_shards_per_query', touched);
       metrics.set('cross_shard_query_latency_seconds', tookMs / 1000);
       const isSlow = settings.slowQueryMs > 0 && tookMs > settings.slowQueryMs;
@@ -84,14 +86,17 @@ export function createRouter(
       reply(outcome);
     });
   };
-  /** Moves an amount from one key to another, where there is enough; who has nothing yet has `initial`. */
+  /**
+   * Transfers an amount if the source has sufficient funds. An account that was never written has the balance
+   * `initial`.
+   */
   const transfer = (input: Json, reply: (body: Json) => void): void => {
     const { from, to, amount, initial } = input as Transfer;
-    const move = ([one, other]: readonly [Json, Json]): readonly [Json, Json] | undefined => {
-      const [left, right] = [Number(one ?? initial) - amount, Number(other ?? initial) + amount];
-      return left < 0 ? undefined : [left, right];
+    const move = ([source, target]: readonly [Json, Json]): readonly [Json, Json] | undefined => {
+      const [debited, credited] = [Number(source ?? initial) - amount, Number(target ?? initial) + amount];
+      return debited < 0 ? undefined : [debited, credited];
     };
-    changeBoth(around, [from, to], move, reply);
+    updateBoth(context, [from, to], move, reply);
   };
 
   return {
@@ -99,7 +104,7 @@ export function createRouter(
     onMessage(from, body) {
       const message = body as unknown as Message;
       if (message.kind === 'answer') calls.hear(from, message.id, message.body as Json);
-      // Tables may overtake each other; of each slot the later owner is right.
+      // Tables can arrive out of order, so keep the owner with the higher epoch for each slot.
       if (message.kind !== 'table') return;
       owners = message.owners.map((owner, slot) => {
         const known = owners[slot] as Owner;
@@ -117,7 +122,7 @@ export function createRouter(
         action: String(action),
         input: field(body, 'input'),
       };
-      route(request, reply, attempts);
+      route(request, reply, maxRetries);
     },
     inspect: () => ({ role: 'router' }),
   };

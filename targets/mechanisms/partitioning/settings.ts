@@ -1,41 +1,43 @@
-/** The settings of the reference. Those from `releasesFirst` on are the preventions. */
+/** Settings of the reference implementation. Those from `releasesFirst` on are safeguards. */
 import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
 import type { JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
 
 export const reference = {
-  /** Keys fall into so many slots, and slots are what moves. */
+  /** Number of slots. Keys hash to slots, and the slot is the unit of migration. */
   slots: 64,
-  /** Places of each shard on the ring. */
+  /** Points on the ring per shard. */
   virtualNodes: 512,
-  /** What a request costs a shard, and what a slot that it gives or takes. */
+  /** Time that a shard spends on one request, and on sending or receiving one slot. */
   requestMs: 1,
   copyMs: 30,
-  /** How often a shard joins or leaves by itself; 0 is never. */
+  /** Interval at which the last shard joins or leaves. 0 disables resizing. */
   resizeEveryMs: 0,
-  /** So many requests of a router may wait for answers: at each shard, or at all together. */
+  /** Maximum pending requests of a router: per shard, or in total if `poolPerShard` is off. */
   pool: 16,
-  /** So many versions of a row are kept: who asks for older ones has to begin anew. */
+  /** Versions kept per row. A transaction that needs an older version must restart. */
   keptVersions: 32,
-  /** How often each node probes another, so that routers know which shards are down; 0 is never. */
+  /** Interval between failure-detection probes, which let routers skip dead shards. 0 disables gossip. */
   gossipEveryMs: 0,
-  /** A query that takes longer is slow; 0 is never. */
+  /** Latency above which a query counts as slow. 0 disables the detection. */
   slowQueryMs: 0,
-  /** Who gives a slot away stops serving it before it is copied. */
+  /** A shard stops serving a slot before it copies the slot to the new owner. */
   releasesFirst: true,
-  /** So many slots move at a time, with a pause after each. */
+  /** Maximum slots that move at the same time, and the interval between rebalancing rounds. */
   concurrentMoves: 1,
   moveEveryMs: 60,
-  /** Each shard has a pool of its own, so that one which is down takes no other with it. */
+  /** Each shard has its own pool, so a dead shard does not block requests to the others. */
   poolPerShard: true,
-  /** A query over several shards sees all of them as they were at one moment. */
+  /** A cross-shard query reads all shards at one timestamp. */
   consistentCut: true,
-  /** A slot that keeps its shard busy gets it for itself. */
+  /** A slot that saturates its shard gets a dedicated shard. */
   isolatesHotSlots: true,
-  /** News of members goes with the probes; without it each change makes a node tell everybody all that it knows. */
+  /** Membership updates are piggybacked on probes. If false, a node broadcasts its member list on every change. */
   batchesGossip: true,
-  /** Keys that a slow query asks several shards for are brought onto one. */
+  /** The keys of a slow cross-shard query are moved to one shard. */
   gathersKeys: true,
-  /** `ring`: consistent hashing. `range`: one stretch of the slots for each shard. `modulo`: the document's `ShardMapper`. */
+  /**
+   * `ring`: consistent hashing. `range`: one contiguous range per shard. `modulo`: the specification's `ShardMapper`.
+   */
   mapping: 'ring',
 } as const satisfies VariantSettings;
 

@@ -1,6 +1,7 @@
 /**
- * A shard: the registers of its slots. A change is in its journal before it is done, so nobody ever reads what a power failure could take
- * back; and every change of ownership stands in the same journal, in its place among the writes.
+ * A shard stores the registers of its slots. It journals each write before applying it, so a read never returns data
+ * that a power failure could undo. Ownership changes go into the same journal, which orders them relative to the
+ * writes.
  */
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import type { Json, NodeId } from '../../../harness/core/model/types.ts';
@@ -28,51 +29,37 @@ const reportEveryMs = 250;
 export function createShard(
   environment: Environment,
   settings: Settings,
-  first: readonly NodeId[],
+  initialShards: readonly NodeId[],
   open = openJournal,
 ): Node {
   const { self, disk, network } = environment;
   const service = createService(environment, { workers: 1 });
-  const slots: Slot[] = ownersOf(first, settings).map((owner) => ({
+  const slots: Slot[] = ownersOf(initialShards, settings).map((owner) => ({
     epoch: 0,
     owned: owner === self,
     rows: new Map(),
   }));
   let journal: Journal | undefined;
   const placements = environment.nodes.filter((node) => environment.roles[node] === 'placement');
-  const heard = new Set<string>();
+  const seen = new Set<string>();
+  /**
+   * Requests that arrived before the journal was open. They wait, because `elsewhere` promises that a request will never take effect. Only
+   * a journal record keeps that promise if a duplicate arrives later, possibly after another restart.
+   */
+  const deferred: (readonly [from: NodeId, message: Message])[] = [];
   let requests = new Map<number, number>();
   const slotAt = (slot: number): Slot => slots[slot] as Slot;
   const send = (to: NodeId, message: Message): void => network.send(to, message as unknown as Json);
 
-  /** Undefined where the slot has gone meanwhile. */
-  const perform = ({ slot, key, action, input }: Request): Json | undefined => {
-    const { owned, rows } = slotAt(slot);
-    if (!owned) return undefined;
-    const value = rows.get(key) ?? null;
-    if (action === 'read') return value;
-    if (action === 'row') {
-      const { answer, row } = act(rows.get(key), input as unknown as RowAction, settings.keptVersions);
-      if (row !== undefined) rows.set(key, row);
-      return answer;
-    }
-    const [expected, replacement] = action === 'cas' ? (input as readonly [Json, Json]) : [value, input];
-    if (value === expected) rows.set(key, replacement);
-    return { swapped: value === expected };
-  };
   const apply = (command: Command): Json | undefined => {
     if (command.do === 'perform') {
-      heard.add(command.name);
-      return perform(command.request);
+      seen.add(command.name);
+      return execute(slotAt(command.request.slot), command.request, settings);
     }
-    const slot = slotAt(command.slot);
-    if (command.epoch <= slot.epoch) return undefined;
-    slot.epoch = command.epoch;
-    slot.owned = command.do === 'own';
-    if (command.do === 'own') slot.rows = new Map(command.rows);
+    changeOwnership(slotAt(command.slot), command);
     return undefined;
   };
-  /** Commands are applied in the order of the journal, each when it is on the disk. */
+  /** Applies the command once it is durable. Commands are applied in journal order. */
   const log = (command: Command, then: (value: Json | undefined) => void): void =>
     journal?.append(command as unknown as Json, () => then(apply(command)));
 
@@ -82,31 +69,33 @@ export function createShard(
     );
 
   const report = (): void => {
-    const all = [...requests.values()].reduce((sum, count) => sum + count, 0);
-    const [hottest = 0, most = 0] = [...requests].sort(([, a], [, b]) => b - a)[0] ?? [];
+    const total = [...requests.values()].reduce((sum, count) => sum + count, 0);
+    const [hottest = 0, maxCount = 0] = [...requests].sort(([, a], [, b]) => b - a)[0] ?? [];
     requests = new Map();
-    const busy = Math.min(1, (all * settings.requestMs) / reportEveryMs);
+    const busy = Math.min(1, (total * settings.requestMs) / reportEveryMs);
     environment.metrics.set('partition_cpu_utilization_percent', Math.round(100 * busy));
     environment.metrics.set('partition_slots', slots.filter(({ owned }) => owned).length);
-    environment.metrics.set('partition_request_rate_per_second', (1000 * all) / reportEveryMs);
-    for (const node of placements) send(node, { kind: 'load', busy, hottest, share: all === 0 ? 0 : most / all });
+    environment.metrics.set('partition_request_rate_per_second', (1000 * total) / reportEveryMs);
+    for (const node of placements)
+      send(node, { kind: 'load', busy, hottest, share: total === 0 ? 0 : maxCount / total });
     environment.timers.set('report', reportEveryMs * 1e6, report);
   };
 
-  const hear = (from: NodeId, message: Message): void => {
+  const handle = (from: NodeId, message: Message): void => {
     switch (message.kind) {
       case 'request': {
         const { id, request } = message;
         const name = `${from} ${id}`;
-        // The network may bring a request twice, and the second time nothing may be done or said.
-        if (heard.has(name)) return;
-        heard.add(name);
+        // The network may duplicate a request. A duplicate must have no effect and get no response.
+        if (seen.has(name)) return;
+        seen.add(name);
         requests.set(request.slot, (requests.get(request.slot) ?? 0) + 1);
-        const answer = (value: Json | undefined): void =>
+        const respond = (value: Json | undefined): void =>
           send(from, { kind: 'answer', id, body: value === undefined ? { elsewhere: true } : { value } });
         service.submit(settings.requestMs * 1e6, () => {
-          if (request.action === 'read' || field(request.input, 'do') === 'look') answer(perform(request));
-          else log({ do: 'perform', name, request }, answer);
+          if (request.action === 'read' || field(request.input, 'do') === 'look')
+            respond(execute(slotAt(request.slot), request, settings));
+          else log({ do: 'perform', name, request }, respond);
         });
         return;
       }
@@ -137,27 +126,43 @@ export function createShard(
     }
   };
 
-  /**
-   * Requests that arrived before the journal was open. They wait, because `elsewhere` promises that a request will never take effect. Only
-   * a journal record keeps that promise if a duplicate arrives later, possibly after another restart.
-   */
-  const deferred: (readonly [from: NodeId, message: Message])[] = [];
-
   return {
     start() {
       const opened = open(disk, 'commands', () => {
         journal = opened.journal;
         report();
-        for (const [from, message] of deferred.splice(0)) hear(from, message);
+        for (const [from, message] of deferred.splice(0)) handle(from, message);
       });
       for (const command of opened.records) apply(command as unknown as Command);
     },
     onMessage(from, body) {
       const message = body as unknown as Message;
-      if (journal !== undefined) hear(from, message);
+      if (journal !== undefined) handle(from, message);
       else if (message.kind === 'request') deferred.push([from, message]);
     },
     onRequest() {},
     inspect: () => ({ role: 'shard', slots: slots.filter(({ owned }) => owned).length }),
   };
+}
+
+/** Executes a request. Returns undefined if this shard does not own the slot. */
+function execute({ owned, rows }: Slot, { key, action, input }: Request, settings: Settings): Json | undefined {
+  if (!owned) return undefined;
+  const value = rows.get(key) ?? null;
+  if (action === 'read') return value;
+  if (action === 'row') {
+    const { answer, row } = act(rows.get(key), input as unknown as RowAction, settings.keptVersions);
+    if (row !== undefined) rows.set(key, row);
+    return answer;
+  }
+  const [expected, replacement] = action === 'cas' ? (input as readonly [Json, Json]) : [value, input];
+  if (value === expected) rows.set(key, replacement);
+  return { swapped: value === expected };
+}
+
+function changeOwnership(slot: Slot, command: Exclude<Command, { do: 'perform' }>): void {
+  if (command.epoch <= slot.epoch) return;
+  slot.epoch = command.epoch;
+  slot.owned = command.do === 'own';
+  if (command.do === 'own') slot.rows = new Map(command.rows);
 }

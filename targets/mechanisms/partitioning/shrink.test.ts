@@ -6,7 +6,7 @@ import { shrink } from '../../../harness/suite/shrink/shrink.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 import { partitioning } from './patterns.ts';
 
-test('shrinking comes to an end where a run fails however short it is', async () => {
+test('shrinking terminates if the run fails at any length', async () => {
   const [, pattern] = partitioning.patterns;
   const flaw = pattern.flaws.find(({ name }) => name === 'one-place-each') as Flaw;
   const options = {

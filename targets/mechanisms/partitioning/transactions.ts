@@ -1,122 +1,129 @@
 /**
- * What a router does with requests that are about keys of several shards: it reads them as they were at one moment, and changes all of them or
- * none. The first key of a transaction decides: when its lock has become a version, so will the others, whoever comes upon them.
+ * Cross-shard transactions, coordinated by a router: snapshot reads and atomic writes. The first key of a transaction
+ * is its primary. Once the primary's lock is committed, any reader that finds one of the other locks commits it too.
  */
 import type { Json } from '../../../harness/core/model/types.ts';
 import { field } from '../parts/fields.ts';
 import type { RowAction, RowAnswer } from './versions.ts';
 
-export interface Surroundings {
-  /** Undefined where the shard has not answered. */
+export interface TransactionContext {
+  /** Applies an action to a row. `done` receives undefined if the shard did not respond. */
   act(key: string, action: RowAction, done: (answer: RowAnswer | undefined) => void): void;
-  /** A moment after all that were given before; undefined where nobody gives one. */
-  moment(done: (at: number | undefined) => void): void;
-  /** A little later. */
+  /** Requests a timestamp greater than all earlier ones. `done` receives undefined if none is available. */
+  timestamp(done: (at: number | undefined) => void): void;
+  /** Runs `action` after a short backoff. */
   later(action: () => void): void;
 }
 
-/** `lost`: nobody knows whether it was done. */
+/** `lost` means that the outcome is unknown. */
 export type Outcome = { readonly value: Json } | { readonly error: string } | { readonly lost: string };
 type Done = (outcome: Outcome) => void;
 
-/** How often it is begun anew, and how often somebody is waited for who has a lock and may have died. */
-const attempts = 5;
-const waits = 8;
-const silent: Outcome = { error: 'a shard has not answered' };
+/** Maximum restarts of a transaction, and maximum waits for a lock before its holder is presumed dead. */
+const maxRestarts = 5;
+const maxLockWaits = 8;
+const shardTimeout: Outcome = { error: 'a shard has not answered' };
+const noTimestamp = 'nobody gives a moment';
 
-/** @param isCut as they were at one moment; without it each shard tells what it has when it is asked */
+/** @param isSnapshot whether to read all keys at one timestamp. If false, each shard returns its latest value. */
 export function readAll(
-  around: Surroundings,
+  context: TransactionContext,
   keys: readonly string[],
-  isCut: boolean,
+  isSnapshot: boolean,
   done: Done,
-  left = attempts,
+  left = maxRestarts,
 ): void {
   const readAt = (at: number | null): void => {
     const values: Json[] = [];
-    let open = keys.length;
+    let pending = keys.length;
     let failed: 'silent' | 'too-old' | undefined;
     for (const [index, key] of keys.entries())
-      look(around, key, at, (found) => {
-        if (typeof found === 'string') failed = found;
-        else values[index] = found.value;
-        if (--open > 0) return;
+      readKey(context, key, at, (result) => {
+        if (typeof result === 'string') failed = result;
+        else values[index] = result.value;
+        if (--pending > 0) return;
         if (failed === undefined) done({ value: values });
-        else if (failed === 'silent' || left === 0) done(silent);
-        else readAll(around, keys, isCut, done, left - 1);
+        else if (failed === 'silent' || left === 0) done(shardTimeout);
+        else readAll(context, keys, isSnapshot, done, left - 1);
       });
   };
-  if (!isCut) readAt(null);
-  else around.moment((at) => (at === undefined ? done({ error: 'nobody gives a moment' }) : readAt(at)));
+  if (!isSnapshot) readAt(null);
+  else context.timestamp((at) => (at === undefined ? done({ error: noTimestamp }) : readAt(at)));
 }
 
-type Found = { readonly value: Json } | 'silent' | 'too-old';
+type ReadResult = { readonly value: Json } | 'silent' | 'too-old';
 
-function look(around: Surroundings, key: string, at: number | null, done: (found: Found) => void, left = waits): void {
-  around.act(key, { do: 'look', at }, (answer) => {
+function readKey(
+  context: TransactionContext,
+  key: string,
+  at: number | null,
+  done: (result: ReadResult) => void,
+  left = maxLockWaits,
+): void {
+  context.act(key, { do: 'look', at }, (answer) => {
     if (answer === undefined) done('silent');
     else if ('value' in answer) done(answer);
     else if (!('locked' in answer)) done('too-old');
     else {
       const { start, primary } = answer.locked;
-      around.act(primary, { do: 'outcome', start, force: left === 0 }, (outcome) => {
-        const again = (): void => look(around, key, at, done, Math.max(0, left - 1));
+      context.act(primary, { do: 'outcome', start, force: left === 0 }, (outcome) => {
+        const retry = (): void => readKey(context, key, at, done, Math.max(0, left - 1));
         if (outcome === undefined) done('silent');
-        else if (!('settledAt' in outcome)) around.later(again);
-        else around.act(key, follow(start, outcome.settledAt), again);
+        else if (!('settledAt' in outcome)) context.later(retry);
+        else context.act(key, resolveAction(start, outcome.settledAt), retry);
       });
     }
   });
 }
 
-/** What the first key has decided, for another one. */
-const follow = (start: number, settledAt: number | null): RowAction =>
+/** Returns the action that applies the primary's outcome to a secondary key. */
+const resolveAction = (start: number, settledAt: number | null): RowAction =>
   settledAt === null ? { do: 'outcome', start, force: true } : { do: 'settle', start, at: settledAt };
 
 /**
- * Changes two keys together.
+ * Updates two keys atomically.
  *
- * @param change makes of what they hold what they are to hold; undefined where that may not be
+ * @param change computes the new values from the current ones, or returns undefined if a precondition fails
  */
-export function changeBoth(
-  around: Surroundings,
+export function updateBoth(
+  context: TransactionContext,
   keys: readonly [string, string],
   change: (values: readonly [Json, Json]) => readonly [Json, Json] | undefined,
   done: Done,
-  left = attempts,
+  left = maxRestarts,
 ): void {
   const [first, second] = keys;
-  const again = (): void => {
+  const retry = (): void => {
     if (left === 0) done({ error: 'others change the same keys' });
-    else around.later(() => changeBoth(around, keys, change, done, left - 1));
+    else context.later(() => updateBoth(context, keys, change, done, left - 1));
   };
-  around.moment((start) => {
-    if (start === undefined) return done({ error: 'nobody gives a moment' });
-    const giveUp = (then: () => void): void => {
-      around.act(first, { do: 'outcome', start, force: true }, () => {});
+  context.timestamp((start) => {
+    if (start === undefined) return done({ error: noTimestamp });
+    const abort = (then: () => void): void => {
+      context.act(first, { do: 'outcome', start, force: true }, () => {});
       then();
     };
-    const lockBoth = ([one, other]: readonly [Json, Json]): void =>
-      around.act(first, { do: 'lock', start, primary: first, value: one }, (locked) => {
-        if (!isDone(locked)) return giveUp(again);
-        around.act(second, { do: 'lock', start, primary: first, value: other }, (both) =>
-          isDone(both) ? settle() : giveUp(again),
+    const lockBoth = ([firstValue, secondValue]: readonly [Json, Json]): void =>
+      context.act(first, { do: 'lock', start, primary: first, value: firstValue }, (locked) => {
+        if (!isDone(locked)) return abort(retry);
+        context.act(second, { do: 'lock', start, primary: first, value: secondValue }, (both) =>
+          isDone(both) ? commit() : abort(retry),
         );
       });
-    const settle = (): void =>
-      around.moment((at) => {
-        if (at === undefined) return giveUp(() => done({ error: 'nobody gives a moment' }));
-        around.act(first, { do: 'settle', start, at }, (settled) => {
-          if (settled === undefined) return done({ lost: 'a shard has not answered' });
-          if (!isDone(settled)) return again();
-          around.act(second, { do: 'settle', start, at }, () => {});
+    const commit = (): void =>
+      context.timestamp((at) => {
+        if (at === undefined) return abort(() => done({ error: noTimestamp }));
+        context.act(first, { do: 'settle', start, at }, (committed) => {
+          if (committed === undefined) return done({ lost: 'a shard has not answered' });
+          if (!isDone(committed)) return retry();
+          context.act(second, { do: 'settle', start, at }, () => {});
           done({ value: null });
         });
       });
-    look(around, first, start, (one) =>
-      look(around, second, start, (other) => {
-        if (typeof one === 'string' || typeof other === 'string') return done(silent);
-        const changed = change([one.value, other.value]);
+    readKey(context, first, start, (firstRead) =>
+      readKey(context, second, start, (secondRead) => {
+        if (typeof firstRead === 'string' || typeof secondRead === 'string') return done(shardTimeout);
+        const changed = change([firstRead.value, secondRead.value]);
         if (changed === undefined) done({ error: 'precondition' });
         else lockBoth(changed);
       }),

@@ -2,17 +2,17 @@ import { expect, test } from 'vitest';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { act, type RowAction } from './versions.ts';
 
-test('a row knows that a transaction was settled, when its version is long gone', () => {
+test('a row remembers the outcome of a transaction after its version is evicted', () => {
   let row: Json | undefined;
-  const ask = (action: RowAction) => {
-    const done = act(row, action, 2);
-    row = done.row ?? row;
-    return done.answer;
+  const apply = (action: RowAction) => {
+    const result = act(row, action, 2);
+    row = result.row ?? row;
+    return result.answer;
   };
   for (const start of [10, 20, 30]) {
-    ask({ do: 'lock', start, primary: 'a', value: start });
-    ask({ do: 'settle', start, at: start + 1 });
+    apply({ do: 'lock', start, primary: 'a', value: start });
+    apply({ do: 'settle', start, at: start + 1 });
   }
-  expect(ask({ do: 'look', at: 15 })).toEqual({ tooOld: true });
-  expect(ask({ do: 'outcome', start: 10, force: true })).toEqual({ settledAt: 11 });
+  expect(apply({ do: 'look', at: 15 })).toEqual({ tooOld: true });
+  expect(apply({ do: 'outcome', start: 10, force: true })).toEqual({ settledAt: 11 });
 });

@@ -1,30 +1,31 @@
 /**
- * Rows that take part in transactions over several shards, as in Percolator (Peng and Dabek, OSDI 2010): of each some versions are kept, and
- * a lock names the row that decides what becomes of its transaction. Each action here is done by one shard, whole or not at all.
+ * Multi-version rows for cross-shard transactions, as in Percolator (Peng and Dabek, OSDI 2010). A row keeps its latest
+ * versions, and a lock names the primary row, which decides the transaction's outcome. A shard applies each action
+ * atomically.
  */
 import type { Json } from '../../../harness/core/model/types.ts';
 
-/** `at` is the moment from which on others see it. */
+/** `at` is the commit timestamp. */
 type Version = { readonly at: number; readonly value: Json };
-/** `start` names the transaction. */
+/** `start` is the start timestamp, which identifies the transaction. */
 export type Lock = { readonly start: number; readonly primary: string; readonly value: Json };
 
 type Row = {
   readonly versions: readonly Version[];
   readonly lock: Lock | null;
   /**
-   * When each transaction was settled, by its start; null where it was given up. Kept for longer than versions are: a lock elsewhere may
-   * still wait for it, and a late message may not bring it back.
+   * The commit timestamp of each transaction by start timestamp, or null if it aborted. Outcomes outlive versions,
+   * because a lock on another row may still depend on one, and a late message must not revive a transaction.
    */
   readonly outcomes: Readonly<Record<number, number | null>>;
 };
 
 export type RowAction =
-  /** What was there at that moment, as far as that is decided; without a moment: the newest there is. */
+  /** Reads the value at timestamp `at`, unless a lock blocks it. If `at` is null, reads the latest version. */
   | { readonly do: 'look'; readonly at: number | null }
   | ({ readonly do: 'lock' } & Lock)
   | { readonly do: 'settle'; readonly start: number; readonly at: number }
-  /** What became of a transaction; with `force` it is given up where that is not decided yet. */
+  /** Queries a transaction's outcome. With `force`, aborts the transaction if it is undecided. */
   | { readonly do: 'outcome'; readonly start: number; readonly force: boolean };
 
 export type RowAnswer =
@@ -37,17 +38,20 @@ export type RowAnswer =
 
 const empty: Row = { versions: [], lock: null, outcomes: {} };
 
-/** @param most so many versions are kept */
+/** @param maxVersions the number of versions to keep */
 export function act(
-  found: Json | undefined,
+  stored: Json | undefined,
   action: RowAction,
-  most: number,
+  maxVersions: number,
 ): { readonly answer: RowAnswer; readonly row?: Json } {
-  const row = (found as unknown as Row | undefined) ?? empty;
-  const changed = (answer: RowAnswer, more: Partial<Row>) => ({ answer, row: { ...row, ...more } as unknown as Json });
+  const row = (stored as unknown as Row | undefined) ?? empty;
+  const changed = (answer: RowAnswer, changes: Partial<Row>) => ({
+    answer,
+    row: { ...row, ...changes } as unknown as Json,
+  });
   switch (action.do) {
     case 'look':
-      return { answer: look(row, action.at, most) };
+      return { answer: readAt(row, action.at, maxVersions) };
     case 'lock': {
       const { start, primary, value } = action;
       const isFree = row.lock === null && (row.versions.at(-1)?.at ?? 0) < start && !(start in row.outcomes);
@@ -56,7 +60,7 @@ export function act(
     case 'settle': {
       const { start, at } = action;
       if (row.lock?.start !== start) return { answer: { done: typeof row.outcomes[start] === 'number' } };
-      const versions = [...row.versions, { at, value: row.lock.value }].slice(-most);
+      const versions = [...row.versions, { at, value: row.lock.value }].slice(-maxVersions);
       return changed({ done: true }, { versions, lock: null, outcomes: { ...row.outcomes, [start]: at } });
     }
     case 'outcome': {
@@ -73,9 +77,11 @@ export function act(
   }
 }
 
-function look({ versions, lock }: Row, at: number | null, most: number): RowAnswer {
+function readAt({ versions, lock }: Row, at: number | null, maxVersions: number): RowAnswer {
   if (at === null) return { value: versions.at(-1)?.value ?? null };
   if (lock !== null && lock.start <= at) return { locked: lock };
-  const version = versions.findLast((one) => one.at <= at);
-  return version === undefined && versions.length === most ? { tooOld: true } : { value: version?.value ?? null };
+  const version = versions.findLast((candidate) => candidate.at <= at);
+  return version === undefined && versions.length === maxVersions
+    ? { tooOld: true }
+    : { value: version?.value ?? null };
 }

@@ -1,8 +1,8 @@
 /**
- * Settings that an operator can change while the node runs: what is recommended against a failure is mostly a prevention that is
- * switched on late. A node that reads them when it needs them follows at once.
+ * Settings that an operator can change at run time. Most recommended remediations switch on a safeguard after the
+ * failure has begun. A change takes effect immediately if the node reads the setting each time it needs it.
  *
- * The command is `{ change: { sheds: true } }`; `{}` takes all changes back.
+ * The command is `{ change: { sheds: true } }`. The command `{}` reverts all changes.
  */
 import type { Node } from '../../../harness/core/model/node.ts';
 import type { Json, JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
@@ -13,7 +13,7 @@ export interface Adjustable<Settings> {
   readonly control: NonNullable<Node['control']>;
 }
 
-/** @param read the settings of a variant, as `readSettings` gives them */
+/** @param read parses the settings of a variant, usually with `readSettings` */
 export function adjustable<Settings extends JsonObject>(
   read: (variant: VariantSettings) => Settings,
   variant: VariantSettings,

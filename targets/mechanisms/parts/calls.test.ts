@@ -4,68 +4,68 @@ import { createCalls } from './calls.ts';
 import { solitary } from './solitary.fixture.ts';
 
 const ms = 1_000_000;
-const question = (id: number) => ({ id });
+const request = (id: number) => ({ id });
 
-function bench() {
+function setUp() {
   const { environment, sent, wait, pending } = solitary<{ readonly id: number }>();
   return { calls: createCalls<string>(environment), sent, wait, pending };
 }
 
-test('a question ends once: with its answer, and not again when that comes twice or time runs out', () => {
-  const { calls, sent, wait, pending } = bench();
-  const heard: (string | undefined)[] = [];
-  const id = calls.ask('n2', question, 100 * ms, (answer) => heard.push(answer));
+test('a call completes once, ignoring a duplicate response and the later timeout', () => {
+  const { calls, sent, wait, pending } = setUp();
+  const results: (string | undefined)[] = [];
+  const id = calls.ask('n2', request, 100 * ms, (response) => results.push(response));
   expect(sent).toEqual([{ to: 'n2', message: { id } }]);
   expect(calls.hear('n2', id, 'yes')).toBe(true);
   expect(calls.hear('n2', id, 'yes')).toBe(false);
   wait(200);
-  expect(heard).toEqual(['yes']);
+  expect(results).toEqual(['yes']);
   expect([calls.open(), pending()]).toEqual([0, 0]);
 });
 
-test('without an answer in time the caller is told so, and a late answer is ignored', () => {
-  const { calls, wait } = bench();
-  const heard: (string | undefined)[] = [];
-  const id = calls.ask('n2', question, 100 * ms, (answer) => heard.push(answer));
+test('a call times out with undefined and ignores a late response', () => {
+  const { calls, wait } = setUp();
+  const results: (string | undefined)[] = [];
+  const id = calls.ask('n2', request, 100 * ms, (response) => results.push(response));
   wait(99);
-  expect(heard).toEqual([]);
+  expect(results).toEqual([]);
   wait(1);
-  expect(heard).toEqual([undefined]);
+  expect(results).toEqual([undefined]);
   expect(calls.hear('n2', id, 'late')).toBe(false);
-  expect(heard).toHaveLength(1);
+  expect(results).toHaveLength(1);
 });
 
-test('a quorum is collected from different nodes, and only the silent ones are asked again', () => {
-  const { calls, sent, wait } = bench();
-  let answers: ReadonlyMap<NodeId, string> | undefined;
-  const wanted = { count: 2, patience: 100 * ms, again: 30 * ms };
-  const id = calls.collect(['n1', 'n2', 'n3'], question, wanted, (found) => {
-    answers = found;
+test('collect counts distinct nodes and retries only those that have not responded', () => {
+  const { calls, sent, wait } = setUp();
+  let responses: ReadonlyMap<NodeId, string> | undefined;
+  const options = { count: 2, patience: 100 * ms, again: 30 * ms };
+  const id = calls.collect(['n1', 'n2', 'n3'], request, options, (collected) => {
+    responses = collected;
   });
   calls.hear('n1', id, 'a');
   calls.hear('n1', id, 'a');
-  expect(answers).toBeUndefined();
+  expect(responses).toBeUndefined();
   sent.length = 0;
   wait(30);
   expect(sent.map(({ to }) => to)).toEqual(['n2', 'n3']);
   calls.hear('n3', id, 'c');
-  expect([...(answers ?? [])]).toEqual([
+  expect([...(responses ?? [])]).toEqual([
     ['n1', 'a'],
     ['n3', 'c'],
   ]);
 });
 
-test('where no quorum answers, the few that did are told of when patience ends', () => {
-  const { calls, wait, pending } = bench();
-  let answers: ReadonlyMap<NodeId, string> | undefined;
-  const wanted = { count: 2, patience: 100 * ms, again: 30 * ms };
-  const id = calls.collect(['n1', 'n2', 'n3'], question, wanted, (found) => {
-    answers = found;
+test('collect returns the partial responses if it times out without a quorum', () => {
+  const { calls, wait, pending } = setUp();
+  let responses: ReadonlyMap<NodeId, string> | undefined;
+  const options = { count: 2, patience: 100 * ms, again: 30 * ms };
+  const id = calls.collect(['n1', 'n2', 'n3'], request, options, (collected) => {
+    responses = collected;
   });
   calls.hear('n2', id, 'b');
   wait(99);
-  expect(answers).toBeUndefined();
+  expect(responses).toBeUndefined();
   wait(1);
-  expect([...(answers ?? [])]).toEqual([['n2', 'b']]);
+  expect([...(responses ?? [])]).toEqual([['n2', 'b']]);
   expect([calls.open(), pending()]).toEqual([0, 0]);
 });

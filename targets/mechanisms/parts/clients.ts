@@ -1,27 +1,27 @@
 /**
- * What clients of mechanisms have in common: how an answer, or its absence, becomes a completion.
+ * Building blocks for clients of mechanisms. They turn a response, or the lack of one, into a completion:
  *
- * | reply | completion | why |
+ * | reply | completion | reason |
  * | --- | --- | --- |
- * | refused connection | fail | nobody heard the request |
- * | lost connection, no answer in time | info | the node may have heard it |
- * | an answer | what `completionOf` makes of it | |
+ * | connection refused | fail | no node received the request |
+ * | connection lost, or timeout | info | the node may have received it |
+ * | response | the result of `completion` | |
  */
 import type { Client, ClientFactory, Connection, Reply } from '../../../harness/core/model/target.ts';
 import type { Completion, Invocation, Json, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import { field } from './fields.ts';
 
 export interface AskOnceOptions {
-  /** What is sent to the node. Without it: the operation's action, input and key. */
+  /** Builds the request body. Default: the operation's action, input and key. */
   request?(invocation: Invocation, session: string): Json;
   completion(body: Json, invocation: Invocation): Completion;
-  /** Longer than the node's own patience, so that it is the node that gives up first. */
+  /** Request timeout in nanoseconds. Set it above the node's own timeout, so the node gives up first. Default: 2 s. */
   readonly patience?: Nanos;
 }
 
-/** A client that asks the node it is bound to, once, and waits. */
+/** Creates a client that sends each operation once, to the node it is bound to, and waits for the response. */
 export const askOnce =
-  ({ request = asAsked, completion, patience = 2_000_000_000 }: AskOnceOptions): ClientFactory =>
+  ({ request = defaultRequest, completion, patience = 2_000_000_000 }: AskOnceOptions): ClientFactory =>
   (connection): Client => {
     const session = sessionOf(connection);
     return {
@@ -35,7 +35,7 @@ export const askOnce =
     };
   };
 
-/** The error of a call that timed out at the caller: the dependency's fault, unlike a lost connection. */
+/** The error of a call that timed out at the caller. Unlike a lost connection, it is attributed to the dependency. */
 export const timeoutError = 'timeout at the dependency';
 
 export function callCompletion(body: Json): Completion {
@@ -46,13 +46,13 @@ export function callCompletion(body: Json): Completion {
 }
 
 /**
- * For callers that make a call to a dependency and say what came of it:
+ * A client for nodes that call a dependency and report the outcome:
  *
- * | outcome | completion | why |
+ * | outcome | completion | reason |
  * | --- | --- | --- |
- * | `ok` | ok | the dependency did it |
- * | `timeout` | info | the dependency may still do it |
- * | any other, such as `error`, `rejected` | fail | it was not done |
+ * | `ok` | ok | the dependency executed the call |
+ * | `timeout` | info | the dependency may still execute it |
+ * | any other, such as `error` or `rejected` | fail | the call was not executed |
  */
 export const callClient = askOnce({
   request: ({ action, input, key = '' }) => ({
@@ -65,52 +65,53 @@ export const callClient = askOnce({
   completion: callCompletion,
 });
 
-const asAsked = ({ action, input, key = '' }: Invocation): Json => ({ action, input, key });
+const defaultRequest = ({ action, input, key = '' }: Invocation): Json => ({ action, input, key });
 
 export const unanswered = (reply: Exclude<Reply, { kind: 'answer' }>): Completion => ({
   type: reply.kind === 'refused' ? 'fail' : 'info',
   error: reply.reason,
 });
 
-/** Names the client to the nodes. Process numbers come again after a while (the final reads), and a session must not. */
+/** Returns a unique session id. The process number alone is not enough, because the final reads reuse it. */
 export const sessionOf = (connection: Connection): string =>
   `${connection.process}:${connection.random.int(0, 0x7fffffff)}`;
 
-/** What a node's answer means to a client that looks for the one who leads. */
+/** How a client that is looking for the leader interprets a response. */
 export type Heard =
   | { readonly kind: 'done'; readonly completion: Completion }
-  /** It took nothing; this node leads, or nobody knows who does. */
+  /** The request was not accepted. `leader` is the node to try next, or null if it is unknown. */
   | { readonly kind: 'elsewhere'; readonly leader: NodeId | null }
-  /** It took nothing, and may later. */
+  /** The request was not accepted, but this node may accept it later. */
   | { readonly kind: 'busy' }
-  /** It took nothing, and will never take this. Where no earlier attempt can have been performed, `instead` may be asked. */
+  /** The request will never be accepted. The client sends `instead` if no earlier attempt can have taken effect. */
   | { readonly kind: 'refused'; readonly because: string; readonly instead: Json }
-  /** It took the request, and does not know what becomes of it. */
+  /** The request was accepted, but its outcome is unknown. */
   | { readonly kind: 'uncertain'; readonly because: string }
-  /** As `uncertain`, and asking again is of no use. */
+  /** Like `uncertain`, but retrying cannot help. */
   | { readonly kind: 'over'; readonly because: string };
 
 export interface FollowOptions {
-  /** For the whole operation, and for one node. */
+  /** Timeout for the whole operation, in nanoseconds. */
   readonly operationTimeout: Nanos;
+  /** Timeout for one attempt at one node, in nanoseconds. */
   readonly attemptTimeout: Nanos;
-  /** Before another node is asked where none was named: on average, drawn anew each time. It doubles up to `longestPause`. */
+  /** Mean backoff in nanoseconds before a retry without a leader hint. It is jittered and doubles up to 150 ms. */
   readonly retryPause: Nanos;
-  /** An operation without effect may be repeated, and has failed where none of its attempts was answered. */
+  /** Whether the operation has no side effects. If so, giving up yields `fail` instead of `info`. */
   readonly harmless: boolean;
   hear(body: Json, from: NodeId): Heard;
 }
 
-/** Redirections that are followed at once; after that even a hint waits its turn. */
-const hops = 2;
+/** Number of consecutive redirects that are followed without a backoff. */
+const maxRedirects = 2;
 
-/** Clients that keep asking are a load upon a cluster that is about to rise. */
-const longestPause: Nanos = 150_000_000;
+/** Caps the backoff. Backing off keeps retrying clients from overloading a cluster that is recovering. */
+const maxBackoff: Nanos = 150_000_000;
 
 /**
- * Carries one request to whichever node leads, and tries again until it is answered or time is over. Only for requests that
- * the nodes perform once however often they come (a session and a number in it), or that change nothing. What is never done
- * is to call a change failed after an attempt whose fate is unknown: that is `info`.
+ * Sends a request to the leader, following redirects and retrying until it gets a result or times out. Use it only for
+ * reads and for requests that the nodes deduplicate (by session and sequence number). After an attempt with an unknown
+ * outcome, giving up on a write yields `info`, never `fail`.
  */
 export function followLeader(
   connection: Connection,
@@ -123,60 +124,60 @@ export function followLeader(
   let body = request;
   let uncertain: string | undefined;
   let redirected = 0;
-  let pause = retryPause;
+  let backoff = retryPause;
   attempt(first);
 
   function attempt(node: NodeId): void {
-    const left = deadline - connection.now();
-    if (left <= 0) giveUp('no leader was found in time');
-    else connection.request(node, body, Math.min(left, attemptTimeout), (reply) => consider(node, reply));
+    const remaining = deadline - connection.now();
+    if (remaining <= 0) giveUp('no leader was found in time');
+    else connection.request(node, body, Math.min(remaining, attemptTimeout), (reply) => handleReply(node, reply));
   }
 
-  function consider(node: NodeId, reply: Reply): void {
-    const next = after(connection.nodes, node);
+  function handleReply(node: NodeId, reply: Reply): void {
+    const next = nextNode(connection.nodes, node);
     if (reply.kind !== 'answer') {
-      // `refused`: nothing listened, so nothing was done. `lost`: the node may have got it.
+      // A refused connection had no effect. After a lost one, the node may have received the request.
       if (reply.kind === 'lost') uncertain = `${node}: ${reply.reason}`;
-      later(next);
+      retryLater(next);
       return;
     }
-    const heard = hear(reply.body, node);
-    switch (heard.kind) {
+    const result = hear(reply.body, node);
+    switch (result.kind) {
       case 'done':
-        done(heard.completion);
+        done(result.completion);
         return;
       case 'elsewhere': {
-        // This node did not take it, so nothing changes in what is known.
-        const named = heard.leader !== null && heard.leader !== node ? heard.leader : undefined;
-        if (named !== undefined && redirected++ < hops) attempt(named);
-        else later(named ?? next);
+        // This attempt had no effect, so `uncertain` keeps its value.
+        const hint = result.leader !== null && result.leader !== node ? result.leader : undefined;
+        if (hint !== undefined && redirected++ < maxRedirects) attempt(hint);
+        else retryLater(hint ?? next);
         return;
       }
       case 'busy':
-        later(node);
+        retryLater(node);
         return;
       case 'refused':
-        body = heard.instead;
+        body = result.instead;
         if (uncertain === undefined) attempt(node);
-        else giveUp(heard.because);
+        else giveUp(result.because);
         return;
       case 'uncertain':
-        uncertain = `${node}: ${heard.because}`;
-        later(next);
+        uncertain = `${node}: ${result.because}`;
+        retryLater(next);
         return;
       case 'over':
-        uncertain = `${node}: ${heard.because}`;
+        uncertain = `${node}: ${result.because}`;
         giveUp(uncertain);
     }
   }
 
-  function later(node: NodeId): void {
+  function retryLater(node: NodeId): void {
     redirected = 0;
-    // Spread, so that clients which were turned away together do not come back together.
-    const spread = Math.round(pause * (0.5 + connection.random.unit()));
-    pause = Math.max(pause, Math.min(2 * pause, longestPause));
-    if (connection.now() + spread >= deadline) giveUp('no leader was found in time');
-    else connection.after(spread, () => attempt(node));
+    // Add jitter, so that clients that were rejected together do not retry together.
+    const delay = Math.round(backoff * (0.5 + connection.random.unit()));
+    backoff = Math.max(backoff, Math.min(2 * backoff, maxBackoff));
+    if (connection.now() + delay >= deadline) giveUp('no leader was found in time');
+    else connection.after(delay, () => attempt(node));
   }
 
   function giveUp(reason: string): void {
@@ -185,5 +186,5 @@ export function followLeader(
   }
 }
 
-const after = (nodes: readonly NodeId[], node: NodeId): NodeId =>
+const nextNode = (nodes: readonly NodeId[], node: NodeId): NodeId =>
   nodes[(nodes.indexOf(node) + 1) % nodes.length] as NodeId;

@@ -1,4 +1,4 @@
-/** A disk whose syncs are counted, so that `unlessTooBusy` can tell a slow disk of the machine from a slow mechanism. */
+/** Wraps a disk to count its syncs, so that `unlessTooBusy` can distinguish a slow host disk from a slow mechanism. */
 import type { Disk, Environment } from '../../../harness/core/model/node.ts';
 
 export const countedDisk = ({ disk, metrics }: Pick<Environment, 'disk' | 'metrics'>): Disk => ({

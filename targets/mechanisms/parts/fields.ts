@@ -1,11 +1,13 @@
-/** Fields of messages, which are JSON from elsewhere: absent and wrong ones are answered with a default, never a crash. */
+/** Reads fields of untrusted JSON messages. A missing or mistyped field yields a default instead of an exception. */
 import type { Json } from '../../../harness/core/model/types.ts';
 
+/** Returns `body[name]`, or null if `body` is not an object or has no such field. */
 export const field = (body: Json, name: string): Json =>
   typeof body === 'object' && body !== null && !Array.isArray(body)
     ? ((body as { readonly [key: string]: Json })[name] ?? null)
     : null;
 
+/** Returns `body[name]` if it is a number, and `fallback` otherwise. */
 export function numberField(body: Json, name: string, fallback: number): number {
   const value = field(body, name);
   return typeof value === 'number' ? value : fallback;

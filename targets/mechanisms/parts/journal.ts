@@ -1,29 +1,29 @@
 /**
- * A file of records that is only ever added to. What a killed process left in it counts for nothing until it is synced,
- * so an opened journal says nothing before `ready`.
+ * An append-only file of records. Records left by a killed process may not be on disk yet, so a node must not act on
+ * them until `ready` is called.
  */
 import type { Disk } from '../../../harness/core/model/node.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { encodeJson, frame, unframe } from './records.ts';
 
 export interface Journal {
-  /** Adds a record; `durable` runs when it, and all before it, would survive a power failure. */
+  /** Appends a record. Calls `durable` once it and all earlier records would survive a power failure. */
   append(record: Json, durable: () => void): void;
 }
 
 export interface Opened {
   readonly journal: Journal;
-  /** What was found, in order. A torn end is cut off: nobody was promised what it held. */
+  /** The recovered records, in order. A torn tail is truncated, since it was never acknowledged. */
   readonly records: readonly Json[];
 }
 
 export function openJournal(disk: Disk, file: string, ready: () => void): Opened {
   const bytes = disk.read(file) ?? new Uint8Array();
-  const { records, length, chain: found } = unframe(bytes, 0);
-  let chain = found;
+  const { records, length, chain: recoveredChain } = unframe(bytes, 0);
+  let chain = recoveredChain;
   if (length < bytes.length) disk.truncate(file, length);
-  // After a failed sync of the process before, what it wrote is read and yet never reaches the disk: only what is written again
-  // does. An empty file too has to be there after a power failure.
+  // If the previous process had a failed sync, its writes are readable but never reach the disk unless they are
+  // rewritten. The write also creates an empty file, which must survive a power failure too.
   disk.write(file, 0, bytes.subarray(0, length));
   disk.syncDirectory(durably(() => disk.sync(file, durably(ready))));
   return {
@@ -39,7 +39,9 @@ export function openJournal(disk: Disk, file: string, ready: () => void): Opened
   };
 }
 
-/** After a failed sync nobody knows what is on the disk: dying is the only honest answer. */
+/**
+ * Wraps a sync callback so that an error crashes the node: after a failed sync, the contents of the disk are unknown.
+ */
 export const durably =
   (action: () => void) =>
   (error?: Error): void => {

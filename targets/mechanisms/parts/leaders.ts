@@ -1,10 +1,12 @@
-/** The alert of a split brain, over what nodes say when they are asked who leads. */
+/** The split-brain alert, based on the role that each node reports. */
+
+import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { defineSignal, milliseconds } from '../../../harness/core/model/define.ts';
 import type { Signal } from '../../../harness/core/model/target.ts';
 import type { History, Nanos, Observation } from '../../../harness/core/model/types.ts';
 import { numberField } from './fields.ts';
 
-/** Two nodes that say at once that they lead, round after round, for longer than a deposed leader may take to notice. */
+/** Fires if several nodes claim leadership for longer than a deposed leader may need to step down. */
 export const leadersAtOnce = (quote: string): Signal =>
   defineSignal({
     name: 'two leaders at once',
@@ -18,24 +20,28 @@ export const leadersAtOnce = (quote: string): Signal =>
         if (leaders.length < 2) since = undefined;
         else if (since === undefined) since = at;
         else if (at - since > limit) {
-          const who = leaders.map(({ node, leads }) => `${node} (term ${leads?.term})`).join(' and ');
-          return { at, because: `${who} have both led for ${inMs(at - since)}; ${inMs(limit)} are tolerated` };
+          const names = leaders.map(({ node, leads }) => `${node} (term ${leads?.term})`).join(' and ');
+          return {
+            at,
+            because: `${names} were both leader for ${formatDuration(at - since)} (limit: ${formatDuration(limit)})`,
+          };
         }
       }
       return undefined;
     },
   });
 
-/** Observations by round: in each, every node that answered was seen once. */
+/** Groups observations into polling rounds. A round has at most one observation per node. */
 export function roundsOf(history: History): readonly (readonly Observation[])[] {
   const rounds: Observation[][] = [];
   let seen = new Set<string>();
   for (const observation of history.observations) {
     const current = rounds[rounds.length - 1];
     const first = current?.[0];
-    // All nodes are asked at once; whoever answers a good deal later answers another question.
-    const together = first !== undefined && observation.at - first.at < milliseconds(50) && !seen.has(observation.node);
-    if (current !== undefined && together) {
+    // All nodes are polled at once, so a much later observation belongs to the next round.
+    const isSameRound =
+      first !== undefined && observation.at - first.at < milliseconds(50) && !seen.has(observation.node);
+    if (current !== undefined && isSameRound) {
       current.push(observation);
       seen.add(observation.node);
     } else {
@@ -45,5 +51,3 @@ export function roundsOf(history: History): readonly (readonly Observation[])[] 
   }
   return rounds;
 }
-
-const inMs = (time: Nanos): string => `${Math.round(time / 1e6)} ms`;

@@ -1,20 +1,19 @@
 /**
- * How records lie in a file: length, checksum, JSON. Into each checksum goes the one before it, so that a record is only
- * valid behind the record that it was written behind: bytes left over from an earlier life of the file cannot come back
- * as records.
+ * The on-disk format of chained records: length, checksum, JSON. Each checksum includes the previous one, so a record
+ * is valid only after its original predecessor. This keeps stale bytes in a reused file from being read as records.
  */
 import type { Json } from '../../../harness/core/model/types.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-/** Bytes before a record's JSON. */
+/** Size of a record's header. */
 export const headerBytes = 8;
 
-/** A record before it has its place in a file. */
+/** An encoded record that has not been placed in a file yet. */
 export interface Body {
   readonly bytes: Uint8Array;
-  /** CRC-32 of the bytes: the same wherever the record comes to lie, so it is computed once for all replicas. */
+  /** CRC-32 of the bytes. It does not depend on the position, so it is computed once for all replicas. */
   readonly checksum: number;
 }
 
@@ -23,15 +22,15 @@ export function encodeJson(value: Json): Body {
   return { bytes, checksum: crc32(bytes) };
 }
 
-/** Bytes of small records come from one allocation: an array of its own for each costs more than all else here. */
+/** Small records share one buffer, because allocating an array for each would dominate the cost of encoding. */
 let arena = new Uint8Array(0);
 const arenaBytes = 65_536;
 
 function encode(text: string): Uint8Array {
-  // No character takes more than three bytes.
-  const most = text.length * 3;
-  if (most > arenaBytes / 8) return encoder.encode(text);
-  if (most > arena.length) arena = new Uint8Array(arenaBytes);
+  // A UTF-16 code unit takes at most three bytes in UTF-8.
+  const maxBytes = text.length * 3;
+  if (maxBytes > arenaBytes / 8) return encoder.encode(text);
+  if (maxBytes > arena.length) arena = new Uint8Array(arenaBytes);
   const { written } = encoder.encodeInto(text, arena);
   const bytes = arena.subarray(0, written);
   arena = arena.subarray(written);
@@ -40,10 +39,10 @@ function encode(text: string): Uint8Array {
 
 export const decodeJson = (bytes: Uint8Array): Json => JSON.parse(decoder.decode(bytes)) as Json;
 
-/** The checksum of a record behind one with the checksum `chain`. Odd factors lose nothing: two chains stay two. */
+/** Chains a record's checksum to the previous one. The factor is odd, so different chains stay different. */
 export const link = (chain: number, checksum: number): number => (Math.imul(chain, 0x9e3779b1) ^ checksum) >>> 0;
 
-/** Puts records behind each other and returns the bytes with the checksum that the next record begins from. */
+/** Concatenates records. Returns their bytes and the chain checksum for the next record. */
 export function frame(bodies: readonly Body[], chain: number): { readonly bytes: Uint8Array; readonly chain: number } {
   let length = 0;
   for (const body of bodies) length += headerBytes + body.bytes.length;
@@ -57,7 +56,7 @@ export function frame(bodies: readonly Body[], chain: number): { readonly bytes:
   return { bytes, chain: checksum };
 }
 
-/** Writes a record with its header; returns where it ends. */
+/** Writes a record with its header and returns the offset of its end. */
 export function put(into: Uint8Array, at: number, { bytes }: Body, checksum: number): number {
   putUint32(into, at, bytes.length);
   putUint32(into, at + 4, checksum);
@@ -65,7 +64,7 @@ export function put(into: Uint8Array, at: number, { bytes }: Body, checksum: num
   return at + headerBytes + bytes.length;
 }
 
-/** The valid records from the start; `length` is where the first invalid byte lies, or the end. */
+/** Reads the valid prefix of a file. `length` is the size of that prefix in bytes. */
 export function unframe(
   bytes: Uint8Array,
   chain: number,
@@ -76,7 +75,7 @@ export function unframe(
   while (at + headerBytes <= bytes.length) {
     const size = getUint32(bytes, at);
     const end = at + headerBytes + size;
-    // A hole in a torn file reads as zeros; no record is empty.
+    // A hole in a torn file reads as zeros, and no record is empty.
     if (size === 0 || end > bytes.length) break;
     const body = bytes.subarray(at + headerBytes, end);
     const expected = link(checksum, crc32(body));

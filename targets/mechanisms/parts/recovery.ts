@@ -1,31 +1,35 @@
-/** Parts of resolutions: what an operator does, and when all was well again where that is more than whether calls are answered. */
+/** Building blocks for resolutions: the operator's action, and recovery criteria stricter than "requests succeed". */
 
 import { servedAgain } from '../../../harness/core/measure/series.ts';
 import type { Resolution } from '../../../harness/core/model/target.ts';
 import type { Completion, Operation, VariantSettings } from '../../../harness/core/model/types.ts';
 import { defined } from '../../../harness/core/util/defined.ts';
 
-/** For nodes whose settings are `adjustable`: all of them, or those of one role. */
+/** Changes the `adjustable` settings of all nodes, or of the nodes with the given role. */
 export const changeSettings = (change: VariantSettings, role?: string): Resolution['act'] => ({
   nemesis: 'operator',
   options: { ...defined({ role }), command: { change }, undo: {} },
 });
 
-const well: Completion = { type: 'ok', output: null };
-const ill: Completion = { type: 'info', error: 'not as it should be' };
+const healthy: Completion = { type: 'ok', output: null };
+const unhealthy: Completion = { type: 'info', error: 'unhealthy' };
 
-/** @param isWell of an operation; undefined where it says nothing */
+/**
+ * Finds the time from which at least `share` of the operations are healthy again.
+ *
+ * @param isHealthy classifies an operation, or returns undefined to ignore it
+ */
 export const wellAgain =
-  (isWell: (operation: Operation) => boolean | undefined, share = 0.9): NonNullable<Resolution['recoveredAt']> =>
+  (isHealthy: (operation: Operation) => boolean | undefined, share = 0.9): NonNullable<Resolution['recoveredAt']> =>
   ({ operations }, since) => {
-    const judged = operations.flatMap((operation): Operation[] => {
-      const found = isWell(operation);
-      return found === undefined ? [] : [{ ...operation, completion: found ? well : ill }];
+    const classified = operations.flatMap((operation): Operation[] => {
+      const result = isHealthy(operation);
+      return result === undefined ? [] : [{ ...operation, completion: result ? healthy : unhealthy }];
     });
-    return servedAgain({ operations: judged }, since, share);
+    return servedAgain({ operations: classified }, since, share);
   };
 
-/** Answered, and no later than that. */
+/** Matches operations that succeeded within the given time. */
 export const answeredWithin =
   (milliseconds: number) =>
   ({ completion, calledAt, returnedAt = Number.POSITIVE_INFINITY }: Operation): boolean =>

@@ -1,4 +1,4 @@
-/** What the rules of all protocols share: a step with the types of its protocol, demands, moments, and faults that make rare steps common. */
+/** Shared parts of protocol rules: typed steps, assertions, time comparisons, and faults that provoke rare steps. */
 import type { Cause, NodeStep, Rules } from '../../../harness/core/model/rules.ts';
 import type { FaultRule } from '../../../harness/core/model/target.ts';
 import type { Nanos, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
@@ -6,57 +6,63 @@ import { field } from './fields.ts';
 import { within } from './scenario.ts';
 
 export interface Step<Message, State> extends Omit<NodeStep, 'sent' | 'state'> {
-  /** What the process showed after its last step; in its first the same as `state`. */
+  /** The state after the previous step of this process. In its first step, this is the same object as `state`. */
   readonly before: State;
   readonly state: State;
   readonly sent: readonly { readonly to: NodeId; readonly body: Message }[];
-  /** Where a message is the cause: what it says, and who sent it. */
+  /** The message that caused the step, if any. */
+  readonly received: Message | undefined;
+  /** @deprecated Use `received`. */
   readonly heard: Message | undefined;
+  /** The sender of that message. For other causes, the node itself. */
   readonly peer: NodeId;
-  /** Where a timer is. */
+  /** The name of the timer that caused the step, if any. */
   readonly timer: string | undefined;
 }
 
 export interface RuleContext<Settings> {
   readonly settings: Settings;
   readonly nodes: readonly NodeId[];
-  /** @param rule as a sentence without a full stop */
+  /** Asserts a rule. Write `rule` as a lower-case sentence without a full stop. */
   demand(holds: boolean, rule: string): void;
 }
 
 /**
- * Reports the first demand of a run that does not hold.
+ * Creates rules that report the first failed assertion of a run.
  *
- * @param ofRun what it returns is called when a process starts, and gives the rule for all steps of that process
+ * @param forRun returns a function that is called when a process starts and returns the check for that process's steps
  */
 export const protocolRules =
   <Settings>(
     settingsOf: (variant: VariantSettings) => Settings,
-    ofRun: (context: RuleContext<Settings>) => (start: NodeStep) => (step: NodeStep) => void,
+    forRun: (context: RuleContext<Settings>) => (start: NodeStep) => (step: NodeStep) => void,
   ): Rules =>
   (variant, nodes) => {
-    let broken: string | undefined;
+    let violated: string | undefined;
     const demand = (holds: boolean, rule: string): void => {
-      if (!holds) broken ??= rule;
+      if (!holds) violated ??= rule;
     };
-    const ofProcess = ofRun({ settings: settingsOf(variant), nodes, demand });
+    const forProcess = forRun({ settings: settingsOf(variant), nodes, demand });
     const started = new Set<NodeId>();
     const processes = new Map<NodeId, (step: NodeStep) => void>();
     return (step) => {
-      if (broken !== undefined) return undefined;
-      // A sync that the factory of a node's first process began may end before that is started.
+      if (violated !== undefined) return undefined;
+      // A sync started by the factory of a node's first process can complete before the `start` step.
       const isStart = step.cause.kind === 'start';
-      if (!processes.has(step.node) || (isStart && started.has(step.node))) processes.set(step.node, ofProcess(step));
+      if (!processes.has(step.node) || (isStart && started.has(step.node))) processes.set(step.node, forProcess(step));
       if (isStart) started.add(step.node);
       processes.get(step.node)?.(step);
-      if (broken === undefined) return undefined;
-      return { name: 'protocol-violation', because: `${step.node} broke a rule on ${inWords(step.cause)}: ${broken}` };
+      if (violated === undefined) return undefined;
+      return {
+        name: 'protocol-violation',
+        because: `Protocol violation at ${step.node} while handling ${describeCause(step.cause)}: ${violated}`,
+      };
     };
   };
 
-function inWords(cause: Cause): string {
+function describeCause(cause: Cause): string {
   if (cause.kind === 'message') return `${field(cause.body, 'type') ?? field(cause.body, 'kind')} from ${cause.from}`;
-  return cause.kind === 'timer' ? `its timer ${cause.name}` : `a ${cause.kind}`;
+  return cause.kind === 'timer' ? `timer ${cause.name}` : `a ${cause.kind}`;
 }
 
 export function stepOf<Message, State>(
@@ -75,19 +81,20 @@ export function stepOf<Message, State>(
     state,
     before,
     sent: sent as Step<Message, State>['sent'],
+    received: cause.kind === 'message' ? (cause.body as Message) : undefined,
     heard: cause.kind === 'message' ? (cause.body as Message) : undefined,
     peer: cause.kind === 'message' ? cause.from : node,
     timer: cause.kind === 'timer' ? cause.name : undefined,
   };
 }
 
-/** For the steps of one process, whose `inspect` gives a new value each time. */
+/** Applies `rules` to each step of one process. The node's `inspect` must return a new object on every call. */
 export function eachStep<Message, State>(
   ...rules: readonly ((step: Step<Message, State>) => void)[]
 ): (step: NodeStep) => void {
   let before: State | undefined;
-  return (plain) => {
-    const step = stepOf<Message, State>(plain, plain.state as State, before);
+  return (untyped) => {
+    const step = stepOf<Message, State>(untyped, untyped.state as State, before);
     before = step.state;
     for (const rule of rules) rule(step);
   };
@@ -95,7 +102,7 @@ export function eachStep<Message, State>(
 
 type Named<Name> = { readonly type: Name } | { readonly kind: Name };
 
-/** What a step has sent of this `type` or `kind`. */
+/** Returns the messages of the given `type` or `kind` that a step sent. */
 export const allSent = <Message extends Named<string>, const Name extends string>(
   { sent }: Step<Message, unknown>,
   name: Name,
@@ -105,29 +112,34 @@ export const allSent = <Message extends Named<string>, const Name extends string
     readonly body: Extract<Message, Named<Name>>;
   }[];
 
-/** Also in the order of their fields, on which hashes depend. */
-export const areAlike = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
+/** Deep equality that includes field order, because hashes depend on it. */
+export const jsonEquals = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
 
-/** One message to each of these nodes, and no other. */
-export const goTo = (sent: readonly { readonly to: NodeId }[], nodes: readonly NodeId[]): boolean =>
+/** Whether exactly one message was sent to each of `nodes`, and none to any other node. */
+export const areSentTo = (sent: readonly { readonly to: NodeId }[], nodes: readonly NodeId[]): boolean =>
   sent.length === nodes.length && nodes.every((node) => sent.some(({ to }) => to === node));
 
-/** How long a timer that this step has set will take. */
+/** Returns the duration of the named timer, if this step set it. */
 export const timerOf = ({ timers }: Pick<NodeStep, 'timers'>, name: string): Nanos | undefined =>
   timers.findLast((timer) => timer.name === name)?.after;
 
 export const appendsOf = ({ disk }: Pick<NodeStep, 'disk'>): number =>
   disk.filter(({ operation }) => operation === 'append').length;
 
-/** A node has looked at its clock at some moment of a step: so a rule allows what it may have seen, and asks for what it must have. */
+/**
+ * The interval in which a step read its clock. The exact instant is unknown, so rules permit an action if the time
+ * `mayHavePassed`, and require it only if the time `hasPassed`.
+ */
 export type Moment = Pick<NodeStep, 'from' | 'to'>;
 export const never: Moment = { from: Number.NEGATIVE_INFINITY, to: Number.NEGATIVE_INFINITY };
 export const mayHavePassed = (time: Nanos, since: Moment, now: Moment): boolean => now.to - since.from >= time;
 export const hasPassed = (time: Nanos, since: Moment, now: Moment): boolean => now.from - since.to > time;
 
-/** A short fault with little time to recover in between. */
+/** A short, recurring fault with little recovery time in between. */
 export const again = (nemesis: string, options: FaultRule['options'] = {}, lasts = within(100, 500)): FaultRule => ({
-  ...{ nemesis, options, lasts },
+  nemesis,
+  options,
+  lasts,
   first: within(300, 1500),
   gap: within(300, 1200),
 });

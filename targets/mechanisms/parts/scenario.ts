@@ -1,10 +1,10 @@
-/** Shorter ways to write the scenarios of patterns. */
+/** Shorthands for writing scenarios. */
 
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { FaultRule, Range } from '../../../harness/core/model/target.ts';
 import { defined } from '../../../harness/core/util/defined.ts';
 
-/** A short run under a light load, for patterns whose faults are aimed. */
+/** A short run under light load, for patterns with targeted faults. */
 export const usual = {
   concurrency: 5,
   rate: 100,
@@ -13,10 +13,12 @@ export const usual = {
   observeEvery: milliseconds(250),
 } as const;
 
-/** From `min` to `max` milliseconds. */
+/** A range from `min` to `max` milliseconds. Example: `within(500, 1000)`. */
 export const within = (min: number, max: number): Range => [milliseconds(min), milliseconds(max)];
 
-/** A fault that comes again and again: short ones, with time to recover in between. */
+/**
+ * A short, recurring fault with time to recover in between. Default duration: 200 to 900 ms. Example: `often('kill')`.
+ */
 export const often = (nemesis: string, options: FaultRule['options'] = {}, lasts = within(200, 900)): FaultRule => ({
   nemesis,
   options,
@@ -25,7 +27,10 @@ export const often = (nemesis: string, options: FaultRule['options'] = {}, lasts
   gap: within(800, 2500),
 });
 
-/** Syncs take so long that somebody asks meanwhile, and then the power fails: whatever was said before a sync had ended may be gone. */
+/**
+ * Slows down syncs so that requests arrive during them, then cuts the power. Exposes responses sent before a sync
+ * completed.
+ */
 export const powerOnSlowDisk = (byMs: number, role?: string): readonly FaultRule[] => [
   { nemesis: 'disk-slow', options: { byMs, ...defined({ role }) }, first: within(500, 600), lasts: seconds(60) },
   {

@@ -8,7 +8,7 @@ const file = (values: readonly string[]): Uint8Array => {
   return new Uint8Array(records.flatMap((record) => [...record]));
 };
 
-test('whatever bit is flipped, all records but the one that it lies in are read, and none is altered', () => {
+test('a flipped bit loses only the record that contains it and alters no other', () => {
   fc.assert(
     fc.property(fc.array(fc.string(), { minLength: 1, maxLength: 8 }), fc.nat(), (values, place) => {
       const bytes = file(values);
@@ -22,7 +22,7 @@ test('whatever bit is flipped, all records but the one that it lies in are read,
   );
 });
 
-test('a torn end is no record, and without its checksum damage is served', () => {
+test('a torn tail is ignored, and corruption goes undetected without checksums', () => {
   const bytes = file(['a', 'b']);
   expect(unseal(bytes.subarray(0, -1), strict)).toEqual([[0, 'a']]);
   bytes[13] = 'x'.charCodeAt(0);

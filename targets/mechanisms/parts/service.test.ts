@@ -4,7 +4,7 @@ import { solitary } from './solitary.fixture.ts';
 
 const ms = 1_000_000;
 
-test('so many are served at a time, in their order, and each takes its time', () => {
+test('runs jobs in order, at most `workers` at a time, each for its cost', () => {
   const { environment, wait } = solitary();
   const service = createService(environment, { workers: 2 });
   const done: string[] = [];
@@ -18,7 +18,7 @@ test('so many are served at a time, in their order, and each takes its time', ()
   expect(service.busy()).toBe(0);
 });
 
-test('a full queue refuses, and takes again when there is room', () => {
+test('rejects jobs while the queue is full', () => {
   const { environment, wait } = solitary();
   const service = createService(environment, { workers: 1, queue: 1 });
   let done = 0;
@@ -30,7 +30,7 @@ test('a full queue refuses, and takes again when there is room', () => {
   expect(done).toBe(3);
 });
 
-test('work that nobody waits for any more costs nothing', () => {
+test('drops stale jobs at no cost', () => {
   const { environment, wait } = solitary();
   const service = createService(environment, { workers: 1 });
   const done: string[] = [];

@@ -1,27 +1,28 @@
 /**
- * Work that takes time: so many workers, and a queue before them. Handlers take no time in the simulator, and a container's
- * node is far faster than the service that it stands for; overload, hot keys and retry storms come from a capacity like this.
+ * Models limited capacity as a pool of workers with a queue. Handlers take no time in the simulator, and a node in a
+ * container is far faster than the service it represents, so overload, hot keys and retry storms need an explicit
+ * limit.
  */
 import type { Environment } from '../../../harness/core/model/node.ts';
 import type { Nanos } from '../../../harness/core/model/types.ts';
 
 export interface ServiceOptions {
   readonly workers: number;
-  /** How many may wait; without it the queue has no end. */
+  /** Maximum number of waiting jobs. Default: unbounded. */
   readonly queue?: number;
 }
 
 export interface Service {
   /**
-   * Does `done` when a worker has spent `cost` on it. False where the queue is full: nothing will be done. A request that is
-   * `stale` when its turn comes (its caller has given up) costs nothing and is dropped.
+   * Calls `done` after a worker has spent `cost` nanoseconds on the job. Returns false, and does nothing, if the queue
+   * is full. A job that is `stale` when it reaches a worker (its caller has given up) is dropped at no cost.
    */
   submit(cost: Nanos, done: () => void, stale?: () => boolean): boolean;
   waiting(): number;
   busy(): number;
 }
 
-interface Work {
+interface Job {
   readonly cost: Nanos;
   readonly done: () => void;
   readonly stale: (() => boolean) | undefined;
@@ -32,40 +33,40 @@ export function createService(
   { workers, queue = Number.POSITIVE_INFINITY }: ServiceOptions,
 ): Service {
   const idle = Array.from({ length: workers }, (_, worker) => worker);
-  // An index in place of `shift`: queues grow to thousands in an overload.
-  let line: Work[] = [];
+  // Use an index instead of `shift`, because the queue grows to thousands of jobs under overload.
+  let jobs: Job[] = [];
   let head = 0;
 
-  const next = (): Work | undefined => {
-    while (head < line.length) {
-      const work = line[head++] as Work;
-      if (work.stale?.() !== true) return work;
+  const next = (): Job | undefined => {
+    while (head < jobs.length) {
+      const job = jobs[head++] as Job;
+      if (job.stale?.() !== true) return job;
     }
-    line = [];
+    jobs = [];
     head = 0;
     return undefined;
   };
   const start = (worker: number): void => {
-    const work = next();
-    if (work === undefined) {
+    const job = next();
+    if (job === undefined) {
       idle.push(worker);
       return;
     }
-    timers.set(`worker ${worker}`, work.cost, () => {
-      work.done();
+    timers.set(`worker ${worker}`, job.cost, () => {
+      job.done();
       start(worker);
     });
   };
 
   return {
     submit(cost, done, stale) {
-      if (idle.length === 0 && line.length - head >= queue) return false;
-      line.push({ cost, done, stale });
+      if (idle.length === 0 && jobs.length - head >= queue) return false;
+      jobs.push({ cost, done, stale });
       const worker = idle.pop();
       if (worker !== undefined) start(worker);
       return true;
     },
-    waiting: () => line.length - head,
+    waiting: () => jobs.length - head,
     busy: () => workers - idle.length,
   };
 }

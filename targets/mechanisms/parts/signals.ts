@@ -1,48 +1,49 @@
-/** Alerts over what nodes export, as an operator's monitoring would have them. */
+/** Alerts on the metrics that nodes export, as a monitoring system would define them. */
+import { percent } from '../../../harness/core/measure/format.ts';
 import type { Signal } from '../../../harness/core/model/target.ts';
 import type { History, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 
 export interface Threshold {
   readonly metric: string;
   readonly limit: number;
-  /** What the metric counts, as the middle of a sentence: `queries waited`. */
+  /** Describes the metric in the alert text, after its value. Example: `queries waited`. */
   readonly what: string;
-  /** What happens before that is no reason for an alert. */
+  /** Ignore observations before this time. Default: 0. */
   readonly fromMs?: number;
 }
 
-/** Fires where a node shows more than `limit`. */
+/** Fires if a node's gauge exceeds `limit`. */
 export const above = (name: string, quote: string, { metric, limit, what, fromMs = 0 }: Threshold): Signal => ({
   name,
   quote,
   fires({ header, observations, endedAt }) {
-    // The last reads ask for everything at once.
+    // Ignore the final reads, which request everything at once.
     const until = header.load?.duration ?? endedAt;
-    const look = observations.find(
+    const sample = observations.find(
       ({ at, metrics }) => at >= fromMs * 1e6 && at <= until && (metrics[metric] ?? 0) > limit,
     );
-    return look && { at: look.at, because: `${Math.round(look.metrics[metric] ?? 0)} ${what} at ${look.node}` };
+    return sample && { at: sample.at, because: `${Math.round(sample.metrics[metric] ?? 0)} ${what} at ${sample.node}` };
   },
 });
 
-/** Fires where a counter of a node grows by more than `limit` a second, over about a second. */
+/** Fires if a node's counter grows by more than `limit` per second, measured over about one second. */
 export const faster = (name: string, quote: string, { metric, limit, what, fromMs = 0 }: Threshold): Signal => ({
   name,
   quote,
   fires(history) {
-    for (const { node, at, grown } of growthOf(history, [metric])) {
-      const [perSecond = 0] = grown;
+    for (const { node, at, rates } of ratesOf(history, [metric])) {
+      const [perSecond = 0] = rates;
       if (at >= fromMs * 1e6 && perSecond > limit)
-        return { at, because: `${Math.round(perSecond)} ${what} a second at ${node}` };
+        return { at, because: `${Math.round(perSecond)} ${what} per second at ${node}` };
     }
     return undefined;
   },
 });
 
-/** Fewer in a second say nothing about a share. */
-const fewest = 20;
+/** Minimum number of events per second for a meaningful ratio. */
+const minEvents = 20;
 
-/** Fires where more than `limit`, from 0 to 1, of what a node counts in `of` is counted in `metric` too, over about a second. */
+/** Fires if the ratio of the counter `metric` to the counter `of` exceeds `limit` (0 to 1) over about one second. */
 export const portion = (
   name: string,
   quote: string,
@@ -51,34 +52,37 @@ export const portion = (
   name,
   quote,
   fires(history) {
-    for (const { node, at, grown } of growthOf(history, [metric, of])) {
-      const [part = 0, whole = 0] = grown;
-      if (whole >= fewest && part > limit * whole)
-        return { at, because: `${Math.round((100 * part) / whole)} % of ${what} at ${node}` };
+    for (const { node, at, rates } of ratesOf(history, [metric, of])) {
+      const [part = 0, total = 0] = rates;
+      if (total >= minEvents && part > limit * total)
+        return { at, because: `${percent(part / total)} of ${what} at ${node}` };
     }
     return undefined;
   },
 });
 
-interface Growth {
+interface CounterRates {
   readonly node: NodeId;
   readonly at: Nanos;
-  /** By so much a second, counter by counter. */
-  readonly grown: readonly number[];
+  /** The increase per second of each counter. */
+  readonly rates: readonly number[];
 }
 
-/** Counters that fell were restarted with their process, and begin anew. */
-function* growthOf({ observations }: Pick<History, 'observations'>, counters: readonly string[]): Iterable<Growth> {
-  const looks = new Map<NodeId, readonly { readonly at: Nanos; readonly values: readonly number[] }[]>();
+/** Computes counter rates. A counter that decreases was reset by a restart, so its window starts over. */
+function* ratesOf(
+  { observations }: Pick<History, 'observations'>,
+  counters: readonly string[],
+): Iterable<CounterRates> {
+  const samples = new Map<NodeId, readonly { readonly at: Nanos; readonly values: readonly number[] }[]>();
   for (const { at, node, metrics } of observations) {
     const values = counters.map((name) => metrics[name] ?? 0);
-    const before = looks.get(node) ?? [];
-    const isNew = before.at(-1)?.values.some((value, place) => value > (values[place] ?? 0)) === true;
-    const recent = isNew ? [] : before.filter((look) => at - look.at < 1.3e9);
-    looks.set(node, [...recent, { at, values }]);
+    const before = samples.get(node) ?? [];
+    const wasReset = before.at(-1)?.values.some((value, index) => value > (values[index] ?? 0)) === true;
+    const recent = wasReset ? [] : before.filter((sample) => at - sample.at < 1.3e9);
+    samples.set(node, [...recent, { at, values }]);
     const [first] = recent;
     if (first === undefined || at - first.at < 0.7e9) continue;
     const seconds = (at - first.at) / 1e9;
-    yield { node, at, grown: values.map((value, place) => (value - (first.values[place] ?? 0)) / seconds) };
+    yield { node, at, rates: values.map((value, index) => (value - (first.values[index] ?? 0)) / seconds) };
   }
 }

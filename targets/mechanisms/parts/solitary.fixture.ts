@@ -1,22 +1,22 @@
 /**
- * The environment of a single node whose peers, time and disk are played by a test: timers run when the test lets time pass,
- * messages are kept, and the disk syncs when it is told to.
+ * A fake environment for unit tests of a single node. The test advances time, inspects the sent messages and decides
+ * when syncs complete.
  */
 import type { Disk, Environment } from '../../../harness/core/model/node.ts';
 import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { createRandom } from '../../../harness/core/util/random.ts';
 
-/** A disk that syncs when it is told to. `overwrites` allows what no log may do: to change what was written. */
+/** A disk whose syncs complete when the test calls `sync`. Changing written bytes throws unless `overwrites` is set. */
 export function slowDisk(files = new Map<string, Uint8Array>(), { overwrites = false } = {}) {
-  const asked: ((error?: Error) => void)[] = [];
+  const pendingSyncs: ((error?: Error) => void)[] = [];
   const bytesOf = (file: string): Uint8Array => files.get(file) ?? new Uint8Array();
   const disk: Disk = {
     read: (file) => files.get(file)?.slice(),
     append: (file, bytes) => void files.set(file, new Uint8Array([...bytesOf(file), ...bytes])),
     write(file, offset, bytes) {
-      const there = bytesOf(file).subarray(offset, offset + bytes.length);
-      const same = bytes.every((byte, at) => byte === there[at]);
-      if (!same && !overwrites) throw new Error('what was written is never overwritten');
+      const existing = bytesOf(file).subarray(offset, offset + bytes.length);
+      const same = bytes.every((byte, at) => byte === existing[at]);
+      if (!same && !overwrites) throw new Error('written bytes must not be overwritten');
       if (same) return;
       const after = new Uint8Array(Math.max(bytesOf(file).length, offset + bytes.length));
       after.set(bytesOf(file));
@@ -30,12 +30,12 @@ export function slowDisk(files = new Map<string, Uint8Array>(), { overwrites = f
     },
     remove: (file) => void files.delete(file),
     list: () => [...files.keys()].sort(),
-    sync: (_, done) => void asked.push(done),
-    syncDirectory: (done) => void asked.push(done),
+    sync: (_, done) => void pendingSyncs.push(done),
+    syncDirectory: (done) => void pendingSyncs.push(done),
   };
-  /** Until nothing more is asked for. */
+  /** Completes all pending syncs, including those that their callbacks start. */
   const sync = (): void => {
-    for (let done = asked.shift(); done !== undefined; done = asked.shift()) done();
+    for (let done = pendingSyncs.shift(); done !== undefined; done = pendingSyncs.shift()) done();
   };
   return { disk, sync, files };
 }
@@ -49,7 +49,7 @@ export function solitary<Message = Json>({
   readonly files?: Map<string, Uint8Array>;
   readonly overwrites?: boolean;
 } = {}) {
-  const { disk, sync, files: kept } = slowDisk(files, { overwrites });
+  const { disk, sync, files: diskFiles } = slowDisk(files, { overwrites });
   const timers = new Map<string, { readonly at: number; readonly handler: () => void }>();
   const sent: { readonly to: string; readonly message: Message }[] = [];
   let now = 1_000_000_000;
@@ -69,7 +69,7 @@ export function solitary<Message = Json>({
     mark: () => {},
     note: () => {},
   };
-  /** Lets time pass, timer by timer. */
+  /** Advances the clock, firing timers in order. */
   const wait = (ms: number): void => {
     const until = now + ms * 1e6;
     for (;;) {
@@ -82,5 +82,5 @@ export function solitary<Message = Json>({
     }
     now = until;
   };
-  return { environment, sent, sync, wait, files: kept, pending: () => timers.size };
+  return { environment, sent, sync, wait, files: diskFiles, pending: () => timers.size };
 }

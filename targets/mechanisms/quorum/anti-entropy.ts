@@ -1,6 +1,6 @@
 /**
- * How a node comes by what it has missed: hints are delivered, trees are compared with those of others, and a node whose disk is empty
- * asks them all before it answers anybody.
+ * How a node catches up on missed writes: hinted handoff, Merkle tree comparison, and recovery from its peers after
+ * starting with an empty disk.
  */
 import type { Environment } from '../../../harness/core/model/node.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
@@ -11,93 +11,99 @@ import type { Ring } from './ring.ts';
 import type { Settings } from './settings.ts';
 import type { Store } from './store.ts';
 
-export interface Parts {
+export interface NodeContext {
   readonly environment: Environment;
   readonly settings: Settings;
   readonly ring: Ring;
   readonly store: Store;
   readonly coordinator: Coordinator;
-  /** For each other node, over the keys that both keep. */
+  /** One Merkle tree per peer, over the keys that both nodes store. */
   readonly trees: ReadonlyMap<NodeId, Tree>;
-  /** Since this node found its disk empty: who was found to be as empty, and who has given it what it may have stored. */
+  /** During recovery: the peers that are also empty, and the recovered peers that have sent their data. */
   readonly empty: Set<NodeId>;
-  readonly givers: Set<NodeId>;
-  /** Who has told all that it keeps, recovered or not. */
-  readonly heard: Set<NodeId>;
-  /** Names the process: an answer to the one before is of no use. */
+  readonly donors: Set<NodeId>;
+  /** The peers that have sent their data, whether or not they have recovered themselves. */
+  readonly responders: Set<NodeId>;
+  /** Identifies this process, so that responses to a previous one are ignored. */
   readonly life: string;
 }
 
-const send = ({ environment }: Parts, to: NodeId, message: Message): void => environment.network.send(to, message);
+const send = ({ environment }: NodeContext, to: NodeId, message: Message): void =>
+  environment.network.send(to, message);
 
-export function compareNow(parts: Parts): void {
-  const { environment, settings, store, coordinator, trees } = parts;
-  environment.timers.set('compare', settings.compareMs * 1e6, () => compareNow(parts));
-  for (const hint of [...store.hints()]) coordinator.give(hint.to, hint.key, hint.cell, () => store.delivered(hint));
+export function runAntiEntropy(context: NodeContext): void {
+  const { environment, settings, store, coordinator, trees } = context;
+  environment.timers.set('compare', settings.compareMs * 1e6, () => runAntiEntropy(context));
+  for (const hint of [...store.hints()])
+    coordinator.sendCell(hint.to, hint.key, hint.cell, () => store.delivered(hint));
   environment.metrics.set('quorum_hints_waiting', [...store.hints()].length);
   if (!settings.compares || trees.size === 0) return;
   const peer = environment.random.pick([...trees.keys()]);
-  send(parts, peer, { type: 'compare', place: root, sum: (trees.get(peer) as Tree).at(root) });
+  send(context, peer, { type: 'compare', place: root, sum: (trees.get(peer) as Tree).at(root) });
 }
 
-export function onCompare(parts: Parts, from: NodeId, place: number, sum: number): void {
-  const tree = parts.trees.get(from) as Tree;
+export function onCompare(context: NodeContext, from: NodeId, place: number, sum: number): void {
+  const tree = context.trees.get(from) as Tree;
   if (tree.at(place) === sum) return;
-  if (isLeaf(place)) send(parts, from, { type: 'leaf', place, back: true, cells: cellsAt(parts, from, place) });
+  if (isLeaf(place)) send(context, from, { type: 'leaf', place, back: true, cells: cellsAt(context, from, place) });
   else
-    for (const below of [2 * place, 2 * place + 1])
-      send(parts, from, { type: 'compare', place: below, sum: tree.at(below) });
+    for (const child of [2 * place, 2 * place + 1])
+      send(context, from, { type: 'compare', place: child, sum: tree.at(child) });
 }
 
-export function onLeaf(parts: Parts, from: NodeId, place: number, back: boolean, cells: Cells): void {
-  const { store, environment } = parts;
+export function onLeaf(context: NodeContext, from: NodeId, place: number, back: boolean, cells: Cells): void {
+  const { store, environment } = context;
   environment.metrics.add('quorum_repaired_leaves_total');
-  if (back) send(parts, from, { type: 'leaf', place, back: false, cells: cellsAt(parts, from, place) });
+  if (back) send(context, from, { type: 'leaf', place, back: false, cells: cellsAt(context, from, place) });
   for (const [key, cell] of cells) store.put(key, cell, () => {});
 }
 
-/** What this node and the other one both keep, at one leaf or at all of them. */
-function cellsAt({ store, ring }: Parts, other: NodeId, place?: number): Cells {
+/** Returns the cells that this node shares with `other`, at one leaf or at all leaves. */
+function cellsAt({ store, ring }: NodeContext, other: NodeId, place?: number): Cells {
   return [...store.keys()]
-    .filter((key) => (place === undefined || leafOf(key) === place) && ring.homes(key).includes(other))
+    .filter((key) => (place === undefined || leafOf(key) === place) && ring.replicasOf(key).includes(other))
     .map((key) => [key, store.get(key)]);
 }
 
-/** Until then it may lack what it has acknowledged, and so answers no question. */
-export function recover(parts: Parts): void {
-  const { environment, store, givers, trees, life } = parts;
-  if (store.isRecovered || isWhole(parts)) return;
-  for (const node of trees.keys()) if (!givers.has(node)) send(parts, node, { type: 'recover', life });
-  environment.timers.set('recover', 50_000_000, () => recover(parts));
+/**
+ * Requests data from the peers until the node has recovered. Until then it may lack acknowledged writes and serves no
+ * reads.
+ */
+export function recover(context: NodeContext): void {
+  const { environment, store, donors, trees, life } = context;
+  if (store.isRecovered || tryFinishRecovery(context)) return;
+  for (const node of trees.keys()) if (!donors.has(node)) send(context, node, { type: 'recover', life });
+  environment.timers.set('recover', 50_000_000, () => recover(context));
 }
 
-function isWhole({ settings, trees, empty, givers, heard, store, environment }: Parts): boolean {
+function tryFinishRecovery({ settings, trees, empty, donors, responders, store, environment }: NodeContext): boolean {
   const others = trees.size;
-  // Of those who stored a write together with this node one is certainly among so many.
+  // Any set of this size includes a peer from each write quorum that this node was part of.
   const enough = Math.min(others, others + 2 - settings.write);
-  // Where all are empty nobody has stored anything yet. Nor where some had noticed that before the others died, and all of them keep nothing.
-  const isNew = empty.size === others || (heard.size === others && [...store.keys()].length === 0);
-  if (settings.recovers && !isNew && givers.size < enough) return false;
+  // The cluster is new if all peers are empty. It is also new if all have responded without data, which happens when
+  // some noticed that it was new before the others crashed.
+  const isNew = empty.size === others || (responders.size === others && [...store.keys()].length === 0);
+  if (settings.recovers && !isNew && donors.size < enough) return false;
   environment.note('recovered', { keys: [...store.keys()].length });
   store.recovered();
   return true;
 }
 
-export function onRecover(parts: Parts, from: NodeId, life: string): void {
-  const { isRecovered } = parts.store;
-  parts.empty.add(from);
-  send(parts, from, { type: 'recovery', life, isRecovered, cells: cellsAt(parts, from) });
+export function onRecover(context: NodeContext, from: NodeId, life: string): void {
+  const { isRecovered } = context.store;
+  context.empty.add(from);
+  send(context, from, { type: 'recovery', life, isRecovered, cells: cellsAt(context, from) });
 }
 
-export function onRecovery(parts: Parts, from: NodeId, isRecovered: boolean, cells: Cells): void {
-  const { store, empty, givers, heard } = parts;
-  let left = cells.length;
-  const one = (): void => {
-    if (left-- > 0) return;
-    (isRecovered ? givers : empty).add(from);
-    heard.add(from);
-    if (!store.isRecovered) isWhole(parts);
+export function onRecovery(context: NodeContext, from: NodeId, isRecovered: boolean, cells: Cells): void {
+  const { store, empty, donors, responders } = context;
+  let remaining = cells.length;
+  const onStored = (): void => {
+    if (remaining-- > 0) return;
+    (isRecovered ? donors : empty).add(from);
+    responders.add(from);
+    if (!store.isRecovered) tryFinishRecovery(context);
   };
-  for (const [key, cell] of cells) store.put(key, cell, one);
-  one();
+  for (const [key, cell] of cells) store.put(key, cell, onStored);
+  onStored();
 }

@@ -1,6 +1,7 @@
 /**
- * Clients of the quorum store. One of registers asks once and waits. One of sets merges, as Dynamo's shopping cart does: it reads all
- * siblings, adds its member to their union, and writes that with the context of what it has read.
+ * Clients of the quorum store. The register client sends one request per operation. The set client merges like Dynamo's
+ * shopping cart: it reads all siblings, adds its element to their union, and writes the result with the context of that
+ * read.
  */
 import type { ClientFactory } from '../../../harness/core/model/target.ts';
 import type { Completion, Json } from '../../../harness/core/model/types.ts';
@@ -25,10 +26,10 @@ const incomplete = (outcome: 'not-done' | 'unknown'): Completion => ({
 
 export const setClient: ClientFactory = (connection) => ({
   invoke({ action, input, key = '', node = connection.node }, done) {
-    const ask = (request: Request, then: (answer: Extract<Answer, { outcome: 'done' }>) => void): void =>
+    const send = (request: Request, then: (answer: Extract<Answer, { outcome: 'done' }>) => void): void =>
       connection.request(node, request, 2_000_000_000, (reply) => {
         if (reply.kind !== 'answer') {
-          // A read that was lost has changed nothing.
+          // A lost read has no effect.
           const { type, error } = unanswered(reply) as { readonly type: 'fail' | 'info'; readonly error: string };
           done({ type: request.action === 'read' ? 'fail' : type, error });
           return;
@@ -37,10 +38,11 @@ export const setClient: ClientFactory = (connection) => ({
         if (answer.outcome === 'done') then(answer);
         else done(incomplete(answer.outcome));
       });
-    ask({ action: 'read', key }, ({ values, context }) => {
+    send({ action: 'read', key }, ({ values, context }) => {
       const members = [...new Set((values as readonly (readonly Json[])[]).flat())];
       if (action === 'read') done({ type: 'ok', output: members });
-      else ask({ action: 'write', key, value: [...members, input], context }, () => done({ type: 'ok', output: null }));
+      else
+        send({ action: 'write', key, value: [...members, input], context }, () => done({ type: 'ok', output: null }));
     });
   },
   close() {},

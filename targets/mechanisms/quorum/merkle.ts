@@ -1,20 +1,20 @@
 /**
- * A hash tree over keys (Merkle, 1987): two nodes compare its root, and go down only where they differ. So nodes that agree send each
- * other a few bytes, and those that do not find the keys in a few steps.
+ * A Merkle tree over keys (Merkle, 1987). Two nodes compare their roots and descend only into subtrees that differ.
+ * Nodes that agree exchange a few bytes, and nodes that disagree find the differing keys in a few steps.
  */
 
 import { hashNumber } from '../parts/hash.ts';
 import { crc32, encodeJson, link } from '../parts/records.ts';
-import { type Cell, nothing } from './versions.ts';
+import { type Cell, emptyCell } from './versions.ts';
 
 const leaves = 64;
 
-/** Places are numbered from the root, 1; below `place` are `2 * place` and the one after it. */
+/** Tree nodes are numbered from the root, 1. The children of `place` are `2 * place` and `2 * place + 1`. */
 export const root = 1;
 export const isLeaf = (place: number): boolean => place >= leaves;
 export const leafOf = (key: string): number => leaves + (crc32(encodeJson(key).bytes) % leaves);
 
-/** Made once, for the trees of all who share the key. */
+/** The change to a leaf's hash. It is computed once and applied to the tree of each peer that shares the key. */
 export interface Change {
   readonly leaf: number;
   readonly by: number;
@@ -27,7 +27,7 @@ export const changeOf = (key: string, before: Cell, after: Cell): Change => ({
 
 export interface Tree {
   at(place: number): number;
-  /** A key has another cell than before. */
+  /** Updates the hashes after a key's cell has changed. */
   change(change: Change): void;
 }
 
@@ -43,6 +43,6 @@ export function createTree(): Tree {
   };
 }
 
-/** Mixed, since a CRC is linear: two cells that differ in the same way would cancel each other out. */
+/** Mixes the CRC, because it is linear: identical differences in two cells would cancel out. */
 const sumOf = (key: string, cell: Cell): number =>
-  cell === nothing ? 0 : hashNumber(encodeJson([key, cell]).checksum);
+  cell === emptyCell ? 0 : hashNumber(encodeJson([key, cell]).checksum);

@@ -1,4 +1,7 @@
-/** The target `quorum`: five nodes that keep every key, their clients, and the failure patterns of M6 (mechanism P6) of the document. */
+/**
+ * The `quorum` target: five nodes that each store every key, their clients, and the failure patterns of M6 (mechanism
+ * P6).
+ */
 import { defineTarget } from '../../../harness/core/model/define.ts';
 import { field } from '../parts/fields.ts';
 import { registerClient, setClient } from './client.ts';

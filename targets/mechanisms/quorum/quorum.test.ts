@@ -8,12 +8,12 @@ import { quorum } from './patterns.ts';
 
 provePatterns(quorum, [1, 2, 3]);
 
-test('a new cluster that falls apart before all have noticed that it is new serves in the end', async () => {
+test('a new cluster becomes available even if it fails before all nodes have noticed that it is new', async () => {
   const [pattern] = quorum.patterns;
   const [flaw] = pattern.flaws;
-  const circumstances = circumstancesOf({ target: quorum, pattern, flaw }, 'fixed', 'sim', {
+  const config = circumstancesOf({ target: quorum, pattern, flaw }, 'fixed', 'sim', {
     weather: presets.hurricane,
   });
-  const { valid } = await runOnce({ ...circumstances, seed: 7, registries: { workloads, nemeses } });
+  const { valid } = await runOnce({ ...config, seed: 7, registries: { workloads, nemeses } });
   expect(valid).toBe('valid');
 });

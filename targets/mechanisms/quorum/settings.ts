@@ -1,34 +1,38 @@
-/** Every setting of the quorum store, with the values that make the reference. What stands below the line is a prevention each. */
+/** Settings of the reference implementation. Those from `conflicts` on are safeguards. */
 import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
 import type { VariantSettings } from '../../../harness/core/model/types.ts';
 
 export const reference = {
-  /** The document's N, R and W: how many nodes keep a key, how many are asked for it, and how many have to store it. */
+  /** N, R and W: the number of replicas per key, the read quorum and the write quorum. */
   copies: 5,
   read: 3,
   write: 3,
-  /** How long a request waits for its quorum. */
+  /** Timeout for reaching a quorum. */
   patienceMs: 800,
-  /** A node that has not stored a write for so long is given it later (hinted handoff). */
+  /** Time after which a hint is stored for a replica that has not acknowledged a write (hinted handoff). */
   hintMs: 60,
-  /** How often a node compares what it keeps with another one (anti-entropy). */
+  /** Interval between anti-entropy rounds. */
   compareMs: 150,
 
-  /** Concurrent writes are kept side by side, as `siblings`, until a client merges them; or only the `latest`, so that a key is a register. */
+  /**
+   * `siblings` keeps concurrent writes until a client merges them. `latest` keeps one, which makes each key a register.
+   */
   conflicts: 'siblings',
-  /** What a read has found is stored by a write quorum before it is answered, so that no later read finds less. */
+  /** A read stores its result on a write quorum before responding, so no later read returns an older value. */
   writesBack: true,
-  /** Nodes that a read has found to be behind are given what they lack. */
+  /** A read updates the stale replicas that it finds (read repair). */
   repairs: true,
-  /** Versions are counted on from the newest that a read quorum knows; without it they are the coordinator's wall clock. */
+  /**
+   * A write's version is one more than the latest in a read quorum. If false, it is the coordinator's wall-clock time.
+   */
   countsVersions: true,
-  /** Only nodes that keep the key count; without it those who keep a write for another one do too (a sloppy quorum). */
+  /** Only a key's replicas count towards a quorum. If false, hint holders count too (a sloppy quorum). */
   strict: true,
-  /** Writes that are kept for others are on the disk. */
+  /** Hints are stored on disk. */
   keepsHints: true,
-  /** Nodes compare what they keep, and so find what every other way has missed. */
+  /** Nodes compare their Merkle trees, which repairs anything that hints and read repair have missed. */
   compares: true,
-  /** A node whose disk is empty answers nobody before it has heard from enough others what it may have stored. */
+  /** A node that starts with an empty disk serves no reads until it has recovered its data from enough peers. */
   recovers: true,
 } as const satisfies VariantSettings;
 

@@ -1,9 +1,9 @@
-/** What a node keeps, on its disk: cells of keys, writes that it keeps for others (hints), and that it has recovered. */
+/** A node's durable state: its cells, its hints (writes held for other nodes), and whether it has recovered. */
 import type { Disk } from '../../../harness/core/model/node.ts';
 import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { openJournal } from '../parts/journal.ts';
 import type { Settings } from './settings.ts';
-import { type Cell, latest, merge, nothing } from './versions.ts';
+import { type Cell, emptyCell, latest, merge } from './versions.ts';
 
 export interface Hint {
   readonly to: NodeId;
@@ -18,12 +18,12 @@ type Record =
   | { readonly kind: 'recovered' };
 
 export interface Store {
-  /** Only what is on the disk: what was read once may not be lost. */
+  /** Returns only durable data, because a value that has been read must not be lost. */
   get(key: string): Cell;
-  /** The same, and what is kept of it for others. */
-  held(key: string): Cell;
+  /** Like `get`, but merged with the hints for the key. */
+  getWithHints(key: string): Cell;
   keys(): Iterable<string>;
-  /** Merges, and says when the result is on the disk. */
+  /** Merges a cell into the store and calls `durable` once it is on disk. */
   put(key: string, cell: Cell, durable: () => void): void;
   hints(): Iterable<Hint>;
   keep(hint: Hint, durable: () => void): void;
@@ -32,7 +32,7 @@ export interface Store {
   recovered(): void;
 }
 
-/** @param changed told of every cell, also of those that were found */
+/** @param changed is called for every change to a cell, including during replay */
 export function openStore(
   disk: Disk,
   settings: Settings,
@@ -46,46 +46,46 @@ export function openStore(
   const write = (record: Record, durable: () => void): void =>
     opened.journal.append(record as unknown as Json, durable);
 
-  const together = (a: Cell, b: Cell): Cell => (settings.conflicts === 'latest' ? latest(merge(a, b)) : merge(a, b));
-  const get = (key: string): Cell => cells.get(key) ?? nothing;
-  const take = (key: string, cell: Cell): void => {
-    const [before, after] = [get(key), together(get(key), cell)];
+  const mergeCells = (a: Cell, b: Cell): Cell => (settings.conflicts === 'latest' ? latest(merge(a, b)) : merge(a, b));
+  const get = (key: string): Cell => cells.get(key) ?? emptyCell;
+  const apply = (key: string, cell: Cell): void => {
+    const [before, after] = [get(key), mergeCells(get(key), cell)];
     cells.set(key, after);
     changed(key, before, after);
   };
   const idOf = ({ to, key }: Omit<Hint, 'cell'>): string => `${to} ${key}`;
-  const remember = ({ to, key, cell }: Hint): void => {
-    const before = hints.get(idOf({ to, key }))?.cell ?? nothing;
-    hints.set(idOf({ to, key }), { to, key, cell: together(before, cell) });
+  const addHint = ({ to, key, cell }: Hint): void => {
+    const before = hints.get(idOf({ to, key }))?.cell ?? emptyCell;
+    hints.set(idOf({ to, key }), { to, key, cell: mergeCells(before, cell) });
   };
 
-  for (const found of opened.records) {
-    const record = found as unknown as Record;
-    if (record.kind === 'cell') take(record.key, record.cell);
-    else if (record.kind === 'hint') remember(record);
+  for (const stored of opened.records) {
+    const record = stored as unknown as Record;
+    if (record.kind === 'cell') apply(record.key, record.cell);
+    else if (record.kind === 'hint') addHint(record);
     else if (record.kind === 'delivered') hints.delete(idOf(record));
     else isRecovered = true;
   }
 
   return {
     get,
-    held: (key) =>
-      [...hints.values()].reduce((held, hint) => (hint.key === key ? together(held, hint.cell) : held), get(key)),
+    getWithHints: (key) =>
+      [...hints.values()].reduce((cell, hint) => (hint.key === key ? mergeCells(cell, hint.cell) : cell), get(key)),
     keys: () => cells.keys(),
     put(key, cell, durable) {
       write({ kind: 'cell', key, cell }, () => {
-        take(key, cell);
+        apply(key, cell);
         durable();
       });
     },
     hints: () => hints.values(),
     keep(hint, durable) {
-      remember(hint);
+      addHint(hint);
       if (settings.keepsHints) write({ kind: 'hint', ...hint }, durable);
       else durable();
     },
     delivered(hint) {
-      // Something may have come to it meanwhile.
+      // Keep the hint if another write was merged into it during delivery.
       if (hints.get(idOf(hint)) !== hint) return;
       hints.delete(idOf(hint));
       if (settings.keepsHints) write({ kind: 'delivered', to: hint.to, key: hint.key }, () => {});

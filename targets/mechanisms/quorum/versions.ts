@@ -1,25 +1,25 @@
 /**
- * Dotted version vectors (Preguiça et al., 2012): which writes a value replaces, and which it was concurrent with. Each write is a dot,
- * the how many-th of its coordinator; what somebody has seen is a set of dots.
+ * Dotted version vectors (Preguiça et al., 2012) track which writes a value supersedes and which are concurrent with
+ * it. Each write is identified by a dot: its coordinator and a sequence number. A context is a set of dots.
  */
 import type { Json } from '../../../harness/core/model/types.ts';
 
 export type Dot = readonly [coordinator: string, count: number];
 
-/** Of each coordinator: all up to the first number, and those that follow it. */
+/** For each coordinator, a list `[n, ...rest]` that stands for the sequence numbers 1 to n and those in `rest`. */
 export type Context = { readonly [coordinator: string]: readonly number[] };
 
 export type Version = {
   readonly dot: Dot;
-  /** Which of two concurrent writes is the later one, where only one is kept. */
+  /** Orders concurrent writes if only the latest is kept. */
   readonly number: number;
   readonly value: Json;
 };
 
-/** What is kept of a key. What its context has and its versions have not was replaced. */
+/** The stored state of a key. A dot that is in the context but not among the versions has been superseded. */
 export type Cell = { readonly context: Context; readonly versions: readonly Version[] };
 
-export const nothing: Cell = { context: {}, versions: [] };
+export const emptyCell: Cell = { context: {}, versions: [] };
 
 const has = (context: Context, [coordinator, count]: Dot): boolean => {
   const seen = context[coordinator];
@@ -28,19 +28,19 @@ const has = (context: Context, [coordinator, count]: Dot): boolean => {
 
 export function union(a: Context, b: Context): Context {
   const all = { ...a };
-  for (const name in b) all[name] = both(a[name] ?? [0], b[name] as readonly number[]);
+  for (const name in b) all[name] = unionOfCounts(a[name] ?? [0], b[name] as readonly number[]);
   const names = Object.keys(all);
-  // Stryker disable next-line ConditionalExpression: only quicker, as `a` is sorted already
+  // Stryker disable next-line ConditionalExpression: an optimisation only, since `a` is already sorted
   if (names.length === Object.keys(a).length) return all;
-  // Sorted, so that equal contexts have equal hashes.
+  // Sort the names so that equal contexts have equal hashes.
   return Object.fromEntries(names.sort().map((name) => [name, all[name] as readonly number[]]));
 }
 
-function both(a: readonly number[], b: readonly number[]): readonly number[] {
+function unionOfCounts(a: readonly number[], b: readonly number[]): readonly number[] {
   if (a.length === 1 && b.length === 1) return [Math.max(a[0] as number, b[0] as number)];
-  const [[first = 0, ...some], [second = 0, ...others]] = [a, b];
+  const [[first = 0, ...restOfA], [second = 0, ...restOfB]] = [a, b];
   let upTo = Math.max(first, second);
-  const beyond = [...new Set([...some, ...others])].sort((x, y) => x - y).filter((count) => count > upTo);
+  const beyond = [...new Set([...restOfA, ...restOfB])].sort((x, y) => x - y).filter((count) => count > upTo);
   while (beyond[0] === upTo + 1) upTo = beyond.shift() as number;
   return [upTo, ...beyond];
 }
@@ -50,27 +50,29 @@ export const sameDot = (a: Version, b: Version): boolean => a.dot[0] === b.dot[0
 const byDot = (a: Version, b: Version): number =>
   a.dot[0] === b.dot[0] ? a.dot[1] - b.dot[1] : a.dot[0] < b.dot[0] ? -1 : 1;
 
-/** What both know together: a version stays unless the other side has seen it and has it no more. */
+/** Merges two cells. A version is kept unless the other cell has superseded it. */
 export function merge(a: Cell, b: Cell): Cell {
-  if (a === nothing) return b;
-  const kept = a.versions.filter((one) => !has(b.context, one.dot) || b.versions.some((its) => sameDot(one, its)));
+  if (a === emptyCell) return b;
+  const kept = a.versions.filter(
+    (version) => !has(b.context, version.dot) || b.versions.some((candidate) => sameDot(version, candidate)),
+  );
   const versions = [...kept, ...b.versions.filter(({ dot }) => !has(a.context, dot))];
   return { context: union(a.context, b.context), versions: versions.sort(byDot) };
 }
 
-/** Of concurrent versions only the latest, and of equals the last by its dot: the others count as replaced. */
+/** Keeps only the latest of the concurrent versions, breaking ties by dot. The others count as superseded. */
 export const latest = ({ context, versions }: Cell): Cell => ({
   context,
   versions: versions.toSorted((a, b) => a.number - b.number).slice(-1),
 });
 
-/** A write that replaces what `seen` has. */
+/** Creates the cell for a write that supersedes everything in `seen`. */
 export const replacing = (seen: Context, version: Version): Cell => ({
   context: union(seen, { [version.dot[0]]: [0, version.dot[1]] }),
   versions: [version],
 });
 
-/** Whether a cell has all that the other one has. */
-export const covers = (cell: Cell, other: Cell): boolean =>
+/** Whether two cells have the same versions. */
+export const hasSameVersions = (cell: Cell, other: Cell): boolean =>
   cell.versions.length === other.versions.length &&
-  other.versions.every((one) => cell.versions.some((its) => sameDot(one, its)));
+  other.versions.every((version) => cell.versions.some((candidate) => sameDot(version, candidate)));

@@ -1,6 +1,6 @@
 /**
- * A client of the replicas: writes go to whoever is primary, reads to the node that it is bound to. It remembers the newest position
- * that it has seen, and no replica that is behind that answers it.
+ * A client that sends writes to the primary and reads to the node it is bound to. It tracks the latest log position it
+ * has seen, and a replica that is behind that position rejects its reads.
  */
 import type { ClientFactory } from '../../../harness/core/model/target.ts';
 import type { Invocation, Json, NodeId } from '../../../harness/core/model/types.ts';
@@ -8,9 +8,9 @@ import { followLeader, type Heard, sessionOf } from '../parts/clients.ts';
 import type { Answer, Request } from './messages.ts';
 import { settingsOf } from './settings.ts';
 
-/** @param seen what a row means to the workload */
+/** @param decode converts a row into the workload's value */
 const clientOf =
-  (seen: (row: Json) => Json): ClientFactory =>
+  (decode: (row: Json) => Json): ClientFactory =>
   (connection, variant) => {
     const { reads, leaseMs } = settingsOf(variant);
     const session = sessionOf(connection);
@@ -25,7 +25,7 @@ const clientOf =
       invoke(invocation, done) {
         const request = requestOf(invocation);
         const isRead = request.action === 'read';
-        // Where one node is asked for what it has, no other can answer.
+        // A read that targets a specific node must not be redirected.
         const isBound = isRead && invocation.node !== undefined;
         const options = {
           operationTimeout: 4 * leaseMs * 1e6,
@@ -36,8 +36,8 @@ const clientOf =
             const answer = body as Answer;
             if (answer.ok) newest = Math.max(newest, answer.position);
             else if ('primary' in answer) primary = answer.primary;
-            // A lost append is told with the primary that acknowledged it.
-            return heard(answer, isBound, isRead ? seen : () => (request.action === 'append' ? { by } : null));
+            // Record which primary acknowledged an append, for the report if it is lost.
+            return interpret(answer, isBound, isRead ? decode : () => (request.action === 'append' ? { by } : null));
           },
         };
         const near = invocation.node ?? connection.node;
@@ -48,8 +48,8 @@ const clientOf =
     };
   };
 
-function heard(answer: Answer, isBound: boolean, seen: (row: Json) => Json): Heard {
-  if (answer.ok) return { kind: 'done', completion: { type: 'ok', output: seen(answer.value) } };
+function interpret(answer: Answer, isBound: boolean, decode: (row: Json) => Json): Heard {
+  if (answer.ok) return { kind: 'done', completion: { type: 'ok', output: decode(answer.value) } };
   switch (answer.error) {
     case 'busy':
       return { kind: 'busy' };

@@ -1,49 +1,49 @@
 /**
- * The replicated log and what a node has promised of it, in one journal: entries are added, a part that no other node has is cut off,
- * and the epoch is never forgotten. Positions count from 1.
+ * The replicated log and the node's epoch, stored in one journal. Entries are appended, a conflicting suffix is
+ * truncated, and the epoch survives restarts. Positions start at 1.
  */
 import type { Disk } from '../../../harness/core/model/node.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { type Journal, openJournal } from '../parts/journal.ts';
 import type { Entry } from './messages.ts';
 
-export interface Pledge {
+export interface EpochState {
   readonly epoch: number;
-  /** It belongs to the cluster: without it its disk was empty, and what it promised before is not known yet. */
+  /** Whether the node has joined the cluster. False after starting with an empty disk, until it has caught up. */
   readonly belongs: boolean;
 }
 
-/** The how many-th write of a client, and where it stands. */
-export type Written = { readonly number: number; readonly position: number };
+/** The sequence number and log position of a client's write. */
+export type SessionWrite = { readonly number: number; readonly position: number };
 export type Start = readonly [position: number, epoch: number];
 
-type Record = { readonly entries: readonly Entry[] } | { readonly cut: number } | { readonly pledge: Pledge };
+type Record = { readonly entries: readonly Entry[] } | { readonly cut: number } | { readonly pledge: EpochState };
 
 export interface Log {
   readonly length: number;
-  /** Up to here it survives a power failure. */
+  /** Entries up to this position survive a power failure. */
   readonly durable: number;
-  readonly pledge: Pledge;
-  /** Where the entries of each epoch begin. */
+  readonly pledge: EpochState;
+  /** The first position of each epoch. */
   readonly starts: readonly Start[];
-  /** Of the entry at this position; 0 before the first one. */
+  /** Returns the epoch of the entry at `position`, or 0 if there is none. */
   epochAt(position: number): number;
-  behind(position: number, count: number): readonly Entry[];
-  /** The newest write of a client. */
-  lastOf(session: string): Written | undefined;
+  entriesAfter(position: number, count: number): readonly Entry[];
+  /** Returns the latest write of a session. */
+  lastOf(session: string): SessionWrite | undefined;
   append(entries: readonly Entry[], durable: () => void): void;
   cut(length: number): void;
-  promise(pledge: Pledge, durable: () => void): void;
+  saveEpoch(pledge: EpochState, durable: () => void): void;
 }
 
 export function openLog(disk: Disk, ready: () => void): Log {
   let entries: Entry[] = [];
   let starts: readonly Start[] = [];
-  let pledge: Pledge = { epoch: 0, belongs: false };
+  let pledge: EpochState = { epoch: 0, belongs: false };
   let durable = 0;
-  /** Positions are given again behind a cut: what was said of the former entries says nothing of these. */
-  let cuts = 0;
-  let sessions = new Map<string, Written>();
+  /** Counts truncations. Positions are reused afterwards, so an earlier sync says nothing about the new entries. */
+  let truncations = 0;
+  let sessions = new Map<string, SessionWrite>();
 
   const add = (entry: Entry): void => {
     entries.push(entry);
@@ -58,7 +58,7 @@ export function openLog(disk: Disk, ready: () => void): Log {
     sessions = new Map();
     for (const entry of kept) add(entry);
     durable = Math.min(durable, length);
-    cuts++;
+    truncations++;
   };
 
   const opened = openJournal(disk, 'log', () => {
@@ -67,8 +67,8 @@ export function openLog(disk: Disk, ready: () => void): Log {
   });
   const journal: Journal = opened.journal;
   const write = (record: Record, done: () => void): void => journal.append(record as Json, done);
-  for (const found of opened.records as readonly Json[]) {
-    const record = found as unknown as Record;
+  for (const stored of opened.records as readonly Json[]) {
+    const record = stored as unknown as Record;
     if ('entries' in record) for (const entry of record.entries) add(entry);
     else if ('cut' in record) cut(record.cut);
     else pledge = record.pledge;
@@ -88,13 +88,13 @@ export function openLog(disk: Disk, ready: () => void): Log {
       return starts;
     },
     epochAt: (position) => entries[position - 1]?.epoch ?? 0,
-    behind: (position, count) => entries.slice(position, position + count),
+    entriesAfter: (position, count) => entries.slice(position, position + count),
     lastOf: (session) => sessions.get(session),
-    append(fresh, done) {
-      for (const entry of fresh) add(entry);
-      const [length, before] = [entries.length, cuts];
-      write({ entries: fresh }, () => {
-        if (before === cuts) durable = Math.max(durable, length);
+    append(newEntries, done) {
+      for (const entry of newEntries) add(entry);
+      const [length, before] = [entries.length, truncations];
+      write({ entries: newEntries }, () => {
+        if (before === truncations) durable = Math.max(durable, length);
         done();
       });
     },
@@ -102,7 +102,7 @@ export function openLog(disk: Disk, ready: () => void): Log {
       cut(length);
       write({ cut: length }, () => {});
     },
-    promise(next, done) {
+    saveEpoch(next, done) {
       pledge = next;
       write({ pledge: next }, done);
     },

@@ -1,4 +1,4 @@
-/** One node's state, all of it in one place, and what primaries and replicas both do with it. */
+/** The state of one node, and the operations that primaries and replicas share. */
 import type { Environment } from '../../../harness/core/model/node.ts';
 import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import type { Log } from './log.ts';
@@ -8,26 +8,26 @@ import type { Table } from './table.ts';
 
 export interface Member {
   readonly environment: Environment;
-  /** An operator may change them. */
+  /** An operator can replace these at run time. */
   settings: Settings;
   readonly log: Log;
   readonly table: Table;
-  /** Moments of an earlier process go by another clock. */
+  /** Identifies this process. Clock readings from different processes are not comparable. */
   readonly life: number;
   readonly others: readonly NodeId[];
-  /** How long the log was when the process started; 0 once the table was made anew. */
+  /** The length of the log when the process started, or 0 after the table was rebuilt. */
   startedAt: number;
-  /** Whom it follows; itself where it leads. */
+  /** The current primary, which may be this node. */
   primary: NodeId | null;
-  /** Up to here the log may be shown. */
+  /** Entries up to this position are visible to clients. */
   visible: number;
-  /** When a primary was last heard, or promised a vote. */
-  heardAt: Nanos;
-  /** Everything that could be read anywhere at this moment is here. */
+  /** When this node last received a message from a primary or granted a vote. */
+  lastContactAt: Nanos;
+  /** This node has every write that was readable anywhere at this time. */
   freshAsOf: Nanos;
   campaign: Campaign | undefined;
-  reign: Reign | undefined;
-  /** What the others have said since this node found its disk empty. */
+  leadership: Leadership | undefined;
+  /** The peers' responses to this node's join request. */
   readonly welcomes: Map<NodeId, { readonly epoch: number; readonly length: number }>;
 }
 
@@ -38,24 +38,24 @@ export interface Campaign {
   readonly votes: Set<NodeId>;
 }
 
-export interface Reign {
-  /** The position with which it begins. */
+export interface Leadership {
+  /** The position of the first entry of this primary's epoch. */
   readonly first: number;
   readonly progress: ReadonlyMap<NodeId, Progress>;
-  /** Clients that wait until the log may be shown up to there. */
+  /** Clients waiting for a position to become visible. */
   waiting: { readonly position: number; readonly reply: (answer: Answer) => void }[];
 }
 
 export interface Progress {
-  /** What the replica has on its disk, and what it was sent. */
+  /** The last position that is durable on the replica, and the last position sent to it. */
   has: number;
   sent: number;
-  /** When it heard this primary for the last time, as far as it has said so. */
-  heardAt: Nanos;
-  /** When it was last told that it may answer reads, and what tells it so. */
+  /** The send time of the latest message that the replica has acknowledged. */
+  lastContactAt: Nanos;
+  /** When the replica's read lease was last renewed, and the replica's clock reading that is echoed to renew it. */
   readsSince: Nanos;
   said: Moment | null;
-  /** Its process, as far as it has answered. */
+  /** The replica's process id, once it has responded. */
   life: number | undefined;
 }
 
@@ -66,24 +66,24 @@ export const leaseOf = ({ settings }: Member): Nanos => settings.leaseMs * 1e6;
 
 export const majorityOf = ({ others }: Member): number => Math.floor((others.length + 1) / 2) + 1;
 
-/** So many entries are noted as performed before they are, where the position is not exact. */
-const inFlight = 8;
+/** Number of entries that a restarted replica skips if `exactPosition` is off. */
+const skippedEntries = 8;
 
-/** Performs what may be shown and is not in the table yet. */
-export function perform(member: Member, inOrder = member.settings.inOrder): void {
+/** Applies the visible entries that are not in the table yet. */
+export function apply(member: Member, inOrder = member.settings.inOrder): void {
   const { log, table, settings, environment } = member;
-  const entries = log.behind(table.position, member.visible - table.position);
-  const isMixed = !inOrder && member.reign === undefined;
-  for (const entry of isMixed ? environment.random.shuffle(entries) : entries) {
-    const left = member.startedAt - table.position;
-    const isSkipped = !settings.exactPosition && left > 0 && left <= inFlight;
-    table.perform(isSkipped ? { epoch: entry.epoch, command: null } : entry);
+  const entries = log.entriesAfter(table.position, member.visible - table.position);
+  const isShuffled = !inOrder && member.leadership === undefined;
+  for (const entry of isShuffled ? environment.random.shuffle(entries) : entries) {
+    const remaining = member.startedAt - table.position;
+    const isSkipped = !settings.exactPosition && remaining > 0 && remaining <= skippedEntries;
+    table.apply(isSkipped ? { epoch: entry.epoch, command: null } : entry);
   }
 }
 
-/** Makes the table anew from the log. */
+/** Rebuilds the table from the log. */
 export function rebuild(member: Member): void {
   member.startedAt = 0;
   member.table.clear();
-  perform(member, true);
+  apply(member, true);
 }

@@ -1,7 +1,7 @@
-/** What the nodes say to each other, what clients ask, and what the log holds. */
+/** Messages between nodes, client requests and responses, and log entries. */
 import type { Json, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 
-/** A client's write. `session` and `number` make a repeated one recognisable. */
+/** A client's write. `session` and `number` identify retries. */
 export type Command = {
   readonly action: 'write' | 'append';
   readonly key: string;
@@ -10,45 +10,45 @@ export type Command = {
   readonly number: number;
 };
 
-/** `command` is null in the entry with which a primary begins its epoch. */
+/** `command` is null in the no-op entry that starts a primary's epoch. */
 export type Entry = { readonly epoch: number; readonly command: Command | null };
 
-/** `seen`: the position of the newest write that this client knows of. */
+/** `seen` is the latest log position that the client has observed. */
 export type Read = { readonly action: 'read'; readonly key: string; readonly seen: number };
 
 export type Request = Read | Command;
 
 export type Answer =
   | { readonly ok: true; readonly value: Json; readonly position: number }
-  /** Nothing was done, and this node may know who does it. */
+  /** The request had no effect. `primary` is the node to try next, if known. */
   | { readonly ok: false; readonly error: 'not-primary' | 'behind'; readonly primary: NodeId | null }
-  /** Nothing was done yet. */
+  /** The request had no effect and can be retried at this node. */
   | { readonly ok: false; readonly error: 'busy' }
-  /** It is in the log of a primary that was deposed, or behind a later one of the same client. */
+  /** The outcome is unknown: the primary was deposed, or the session has already sent a later write. */
   | { readonly ok: false; readonly error: 'deposed' | 'outdated' };
 
-/** A moment by the clock of one process: it means nothing to any other. */
+/** A reading of one process's clock. `life` identifies the process, and other processes cannot interpret `at`. */
 export type Moment = { readonly life: number; readonly at: Nanos };
 
-/** From the primary: entries behind position `after`, or none (a heartbeat). */
+/** The primary sends the entries after position `after`. A heartbeat may have none. */
 export type Ship = {
   readonly type: 'ship';
   readonly epoch: number;
   readonly after: number;
   readonly afterEpoch: number;
   readonly entries: readonly Entry[];
-  /** How far the primary's log goes, and how much of it replicas may show. */
+  /** The length of the primary's log, and the position up to which replicas may expose it. */
   readonly length: number;
   readonly visible: number;
   readonly sentAt: Nanos;
-  /** When the replica had said what it has, the last time that this was enough. */
+  /** Echoes the replica's clock from its last acknowledgement that was up to date. */
   readonly heard: Moment | null;
 };
 
 export type Shipped = {
   readonly type: 'shipped';
   readonly epoch: number;
-  /** The logs agree up to `has`, which is on the disk; or they do not, and are to be compared from `has` on. */
+  /** If true, the logs match and are durable up to `has`. If false, the primary must resend from `has`. */
   readonly matches: boolean;
   readonly has: number;
   readonly sentAt: Nanos;
@@ -56,8 +56,11 @@ export type Shipped = {
   readonly table: { readonly position: number; readonly checksum: number };
 };
 
-/** A `trial` changes nothing: whoever was cut off would else come back with an epoch that deposes a healthy primary. */
-export type Stand = {
+/**
+ * A vote request. A pre-vote (`trial`) changes no state, so a partitioned node cannot return with a higher epoch and
+ * depose a healthy primary.
+ */
+export type VoteRequest = {
   readonly type: 'stand';
   readonly trial: boolean;
   readonly epoch: number;
@@ -72,7 +75,7 @@ export type Vote = {
   readonly granted: boolean;
 };
 
-/** From a node whose disk is empty: new, or robbed of all that it ever promised. */
+/** Sent by a node whose disk is empty, because it is new or was wiped. */
 export type Join = { readonly type: 'join'; readonly life: number };
 export type Welcome = {
   readonly type: 'welcome';
@@ -81,7 +84,7 @@ export type Welcome = {
   readonly length: number;
 };
 
-/** The replica's table is not what the log makes of it. */
+/** Tells a replica that its table has diverged from the log. */
 export type Rebuild = { readonly type: 'rebuild' };
 
-export type Message = Ship | Shipped | Stand | Vote | Join | Welcome | Rebuild;
+export type Message = Ship | Shipped | VoteRequest | Vote | Join | Welcome | Rebuild;

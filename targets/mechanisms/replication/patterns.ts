@@ -1,4 +1,4 @@
-/** The target `replication`: a primary and its replicas, their clients, and the failure patterns of M2 (mechanism P2) of the document. */
+/** The `replication` target: a primary with replicas, their clients, and the failure patterns of M2 (mechanism P2). */
 import { defineTarget } from '../../../harness/core/model/define.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { appendClient, registerClient } from './client.ts';
@@ -20,7 +20,7 @@ export const replication = defineTarget({
   node: replicationNode,
   clients: { register: registerClient, append: appendClient },
   leads: (state) => (field(state, 'role') === 'primary' ? { term: numberField(state, 'epoch', 0) } : undefined),
-  /** Only then does it vote again. */
+  /** A wiped node votes again only after it has caught up. */
   hasCaughtUp: (state, others) =>
     ['primary', 'replica'].includes(String(field(state, 'role'))) &&
     others.every((other) => numberField(state, 'length', 0) >= numberField(other, 'visible', 0)),

@@ -1,55 +1,58 @@
-/** The replica: takes over the primary's log, shows as much of it as it is told, and answers reads while it keeps up. */
-import { enter } from './election.ts';
-import { belong } from './joining.ts';
+/**
+ * A replica copies the primary's log, exposes it up to the position that the primary allows, and serves reads while it
+ * is up to date.
+ */
+import { completeJoin } from './join.ts';
 import type { Start } from './log.ts';
-import { leaseOf, type Member, perform, rebuild, send } from './member.ts';
+import { apply, leaseOf, type Member, rebuild, send } from './member.ts';
 import type { Answer, Entry, Read, Ship } from './messages.ts';
+import { enterEpoch } from './primary.ts';
 
 export function onShip(member: Member, from: string, message: Ship): void {
   const { log, environment } = member;
   const { epoch } = log.pledge;
-  if (message.epoch < epoch || (message.epoch === epoch && member.reign !== undefined)) {
-    answer(member, from, message, false, log.length);
+  if (message.epoch < epoch || (message.epoch === epoch && member.leadership !== undefined)) {
+    acknowledge(member, from, message, false, log.length);
     return;
   }
-  if (message.epoch > epoch) enter(member, message.epoch);
+  if (message.epoch > epoch) enterEpoch(member, message.epoch);
   member.primary = from;
   member.campaign = undefined;
-  member.heardAt = environment.clock.monotonic();
+  member.lastContactAt = environment.clock.monotonic();
   const { after, afterEpoch, entries } = message;
   if (log.epochAt(after) !== afterEpoch) {
-    answer(member, from, message, false, startOfEpoch(member, after));
+    acknowledge(member, from, message, false, startOfEpoch(member, after));
     return;
   }
   const end = after + entries.length;
-  takeOver(member, after, entries, () => {
-    if (log.pledge.epoch === message.epoch) answer(member, from, message, true, Math.min(end, log.durable));
+  appendEntries(member, after, entries, () => {
+    if (log.pledge.epoch === message.epoch) acknowledge(member, from, message, true, Math.min(end, log.durable));
   });
   member.visible = Math.max(member.visible, Math.min(end, message.visible));
-  perform(member);
-  const { heard } = message;
-  if (heard?.life === member.life && member.visible >= message.visible)
-    member.freshAsOf = Math.max(member.freshAsOf, heard.at);
+  apply(member);
+  const { heard: echo } = message;
+  if (echo?.life === member.life && member.visible >= message.visible)
+    member.freshAsOf = Math.max(member.freshAsOf, echo.at);
 }
 
-/** What stands there of this epoch is not the primary's: they are to be compared before it. */
+/** Returns the position from which to compare again after a mismatch: just before the conflicting epoch. */
 const startOfEpoch = ({ log }: Member, position: number): number =>
   position > log.length ? log.length : (log.starts.findLast(([start]) => start <= position) as Start)[0] - 1;
 
-/** Entries that are here already stay: the message may be an old one, overtaken by others. */
-function takeOver(member: Member, after: number, entries: readonly Entry[], durable: () => void): void {
+/** Keeps entries that already match, because the message may be an old one that arrived out of order. */
+function appendEntries(member: Member, after: number, entries: readonly Entry[], durable: () => void): void {
   const { log } = member;
-  const known = entries.findIndex(({ epoch }, place) => log.epochAt(after + place + 1) !== epoch);
-  if (known < 0) {
+  const firstNew = entries.findIndex(({ epoch }, index) => log.epochAt(after + index + 1) !== epoch);
+  if (firstNew < 0) {
     durable();
     return;
   }
-  const length = after + known;
+  const length = after + firstNew;
   if (length < log.length) rewind(member, length);
-  log.append(entries.slice(known), durable);
+  log.append(entries.slice(firstNew), durable);
 }
 
-/** No other node has what stands behind: it was never acknowledged, or this was an asynchronous primary. */
+/** Truncates a conflicting suffix. It was either never acknowledged or written by an asynchronous primary. */
 function rewind(member: Member, length: number): void {
   const { log, environment, table } = member;
   environment.note('rewound', { from: log.length, to: length });
@@ -59,9 +62,9 @@ function rewind(member: Member, length: number): void {
   if (table.position > length) rebuild(member);
 }
 
-function answer(member: Member, to: string, message: Ship, matches: boolean, has: number): void {
+function acknowledge(member: Member, to: string, message: Ship, matches: boolean, has: number): void {
   const { log, table, life, environment } = member;
-  if (matches && has >= message.length) belong(member, message.epoch);
+  if (matches && has >= message.length) completeJoin(member, message.epoch);
   send(member, to, {
     type: 'shipped',
     epoch: log.pledge.epoch,
@@ -73,26 +76,27 @@ function answer(member: Member, to: string, message: Ship, matches: boolean, has
   });
 }
 
-/** A late or repeated one costs work and does no harm. */
+/** A late or duplicate rebuild request wastes work but is harmless. */
 export function onRebuild(member: Member): void {
   member.environment.note('rebuilt', { position: member.table.position });
   rebuild(member);
 }
 
-export function readAtReplica(member: Member, read: Read, reply: (answer: Answer) => void): void {
+export function readAtReplica(member: Member, read: Read, reply: (acknowledge: Answer) => void): void {
   const { settings, environment, visible, primary } = member;
   const lag = environment.clock.monotonic() - member.freshAsOf;
-  if (settings.lagAware && (lag > leaseOf(member) || lacks(member, read))) {
+  if (settings.lagAware && (lag > leaseOf(member) || isMissingWrite(member, read))) {
     reply({ ok: false, error: 'behind', primary });
     return;
   }
-  // One that has never heard a primary cannot say how far it is behind.
+  // The lag is unknown until the first contact with a primary.
   if (Number.isFinite(lag)) environment.metrics.set('replication_lag_seconds', lag / 1e9);
   reply({ ok: true, value: member.table.read(read.key), position: visible });
 }
 
-/** Something that this client has seen, or that others may have read already. */
-function lacks({ settings, log, visible }: Member, { key, seen }: Read): boolean {
-  if (settings.mode === 'sync') return log.behind(visible, log.length).some(({ command }) => command?.key === key);
+/** Whether this replica is missing a write that the client has seen or that other clients may have read. */
+function isMissingWrite({ settings, log, visible }: Member, { key, seen }: Read): boolean {
+  if (settings.mode === 'sync')
+    return log.entriesAfter(visible, log.length).some(({ command }) => command?.key === key);
   return settings.mode === 'semi-sync' && seen > visible;
 }

@@ -1,35 +1,35 @@
-/** Every setting of replication, with the values that make the reference. What stands below the line is a prevention each. */
+/** Settings of the reference implementation. Those from `lagAware` on are safeguards. */
 import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
 import type { VariantSettings } from '../../../harness/core/model/types.ts';
 
 export const reference = {
   /**
-   * Who has a write before it is acknowledged. `async`: the primary's disk. `semi-sync`: a majority. `sync`: every replica that may
-   * answer reads, so that none of them is ever behind.
+   * Where a write must be durable before it is acknowledged. `async`: on the primary. `semi-sync`: on a majority.
+   * `sync`: on every replica that may serve reads, so that no read is stale.
    */
   mode: 'semi-sync',
-  /** Whom clients read from: the node that they are bound to (`near`), or the `primary`. */
+  /** Where clients read: from the node they are bound to (`near`) or from the `primary`. */
   reads: 'near',
   heartbeatMs: 50,
   /**
-   * A primary that no majority has heard for so long leads no more, and nobody votes for another one before. A replica that has not
-   * had all of the primary's writes for so long answers no reads.
+   * A primary steps down after this long without acknowledgements from a majority, and no node votes for another one
+   * sooner. A replica stops serving reads after this long without being up to date.
    */
   leaseMs: 300,
-  /** In one message to a replica. */
+  /** Maximum entries per message to a replica. */
   batchEntries: 64,
 
-  /** A replica that is too far behind, or behind what this client has seen, does not answer. */
+  /** A replica rejects a read if it lags by more than the lease or is behind what the client has seen. */
   lagAware: true,
-  /** A primary that hears no majority takes no writes; without it, it goes on with those that it hears, if need be alone. */
+  /** A primary without a majority rejects writes. If false, it continues with the replicas it can reach, or alone. */
   fenced: true,
-  /** A majority chooses the next primary; without it whoever misses the primary takes its place. */
+  /** A majority elects the next primary. If false, a replica promotes itself when the primary times out. */
   elected: true,
-  /** Replicas perform writes in the order of the log; without it several workers do, each at its own pace. */
+  /** Replicas apply writes in log order. If false, parallel workers apply them in any order. */
   inOrder: true,
-  /** A restarted replica goes on with the first write that it has not performed; without it a few further on. */
+  /** A restarted replica resumes at its first unapplied write. If false, it skips a few. */
   exactPosition: true,
-  /** Replicas compare checksums of their tables with the primary's, and one that differs is made anew. */
+  /** Table checksums are compared with the primary's, and a table that differs is rebuilt. */
   comparesTables: true,
 } as const satisfies VariantSettings;
 

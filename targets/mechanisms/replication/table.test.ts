@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { createTable } from './table.ts';
 
-test('two rows that are wrong in the same way change the checksum', () => {
+test('identical errors in two rows do not cancel out in the checksum', () => {
   const checksumWith = (value: number) => {
     const table = createTable();
     for (const key of ['k1', 'k2'])
-      table.perform({ epoch: 1, command: { action: 'write', key, value, session: key, number: 1 } });
+      table.apply({ epoch: 1, command: { action: 'write', key, value, session: key, number: 1 } });
     return table.checksumAt(2);
   };
   expect(checksumWith(3)).not.toBe(checksumWith(4));

@@ -1,21 +1,21 @@
-/** What the log comes to: a row for each key, and a checksum over all of them, whatever their order. */
+/** The state that results from applying the log: one row per key, and an order-independent checksum of all rows. */
 import type { Json } from '../../../harness/core/model/types.ts';
 import { hashNumber } from '../parts/hash.ts';
 import { encodeJson } from '../parts/records.ts';
 import type { Entry } from './messages.ts';
 
 export interface Table {
-  /** How much of the log was performed. */
+  /** Number of log entries applied. */
   readonly position: number;
-  /** The checksum at the newest positions; undefined for those of long ago. */
+  /** Returns the checksum at a recent position, or undefined for an older one. */
   checksumAt(position: number): number | undefined;
   read(key: string): Json;
-  perform(entry: Entry): void;
+  apply(entry: Entry): void;
   clear(): void;
 }
 
-/** So many positions a replica may be behind and still be compared. */
-const remembered = 1024;
+/** Number of positions whose checksums are kept. A replica that lags by more is not compared. */
+const checksumHistory = 1024;
 
 export function createTable(): Table {
   const rows = new Map<string, Json>();
@@ -27,9 +27,9 @@ export function createTable(): Table {
     get position() {
       return position;
     },
-    checksumAt: (asked) => checksums.get(asked),
+    checksumAt: (at) => checksums.get(at),
     read: (key) => rows.get(key) ?? null,
-    perform({ command }) {
+    apply({ command }) {
       if (command !== null) {
         const { key, action, value } = command;
         const before = rows.get(key);
@@ -39,7 +39,7 @@ export function createTable(): Table {
       }
       position++;
       checksums.set(position, checksum);
-      checksums.delete(position - remembered);
+      checksums.delete(position - checksumHistory);
     },
     clear() {
       rows.clear();
@@ -51,5 +51,5 @@ export function createTable(): Table {
   };
 }
 
-/** Mixed, since a CRC is linear: two rows that are wrong in the same way would cancel each other out. */
+/** Mixes the CRC, because it is linear: identical errors in two rows would cancel out. */
 const checksumOf = (key: string, row: Json): number => hashNumber(encodeJson([key, row]).checksum);

@@ -1,6 +1,6 @@
 /**
- * A bank of several branches (M14, P14). Each keeps its accounts in snapshots of its own state and a log, and is quickly back after a crash; a
- * snapshot of all branches is taken while money moves between them.
+ * A bank with several branches (M14, P14). Each branch stores its accounts as local snapshots plus a log, so it
+ * recovers quickly from a crash. A read takes a global snapshot of all branches while transfers are in flight.
  */
 import type { Node, NodeFactory } from '../../../harness/core/model/node.ts';
 import { readSettings } from '../../../harness/core/model/settings.ts';
@@ -9,35 +9,36 @@ import { field } from '../parts/fields.ts';
 import { type Balances, type Command, createBranch, type Entry } from './branch.ts';
 import { openSavedState } from './saved-state.ts';
 
-/** The last five are the preventions. */
+/** Settings of the reference implementation. The last five are safeguards. */
 export const reference = {
-  /** Over all branches. */
+  /** Total number of accounts across all branches. */
   accounts: 8,
-  /** What each has at first. */
+  /** Opening balance of each account. */
   balance: 100,
-  /** Commands in the log, and of so many snapshots one is whole. */
+  /** Number of logged commands between snapshots. */
   snapshotEvery: 20,
+  /** Every Nth snapshot is full. The others are incremental. */
   wholeEvery: 3,
-  /** A snapshot is compared with its checksum before it is used. */
+  /** A snapshot's checksum is verified before it is used. */
   checksum: true,
-  /** The old snapshots go when the new one is on the disk. */
+  /** Old snapshots are removed only after the new one is durable. */
   syncBeforeRemoving: true,
-  /** Where no snapshot can be read, it says so, and serves nobody. */
+  /** If no snapshot is readable, the branch reports an error instead of starting empty. */
   refusesToStartEmpty: true,
-  /** Changes are only applied to the snapshot that they were made from. */
+  /** An incremental snapshot is applied only to the snapshot that it was based on. */
   deltasOnTheirBase: true,
-  /** Money that was under way belongs to a snapshot of all branches. */
+  /** A global snapshot includes transfers that are in flight. */
   recordsQueues: true,
 } as const satisfies VariantSettings;
 
-/** So often what was not acknowledged is sent again. */
+/** Interval at which unacknowledged entries are resent. */
 const resendEvery = 60_000_000;
 
 export type Message =
   | { readonly kind: 'entries'; readonly first: number; readonly entries: readonly Entry[] }
   | { readonly kind: 'heard'; readonly number: number };
 
-const damaged: Node = {
+const corruptBranch: Node = {
   start() {},
   onMessage() {},
   onRequest: (_request, reply) => reply({ error: 'no snapshot can be read' }),
@@ -47,26 +48,26 @@ const damaged: Node = {
 export const bankNode: NodeFactory = ({ self, nodes, disk, network, timers, random, metrics }, variant) => {
   const settings = readSettings(reference, variant);
   const peers = nodes.filter((node) => node !== self);
-  const asked = new Map<string, (balances: Balances) => void>();
-  let open = false;
+  const pendingSnapshots = new Map<string, (balances: Balances) => void>();
+  let isOpen = false;
   const { state, log, redone } = openSavedState(
     disk,
     settings,
     (past, command) => void createBranch(past, { self, nodes, ...settings }).perform(command as unknown as Command),
     () => {
-      open = true;
+      isOpen = true;
       resend();
     },
   );
   const branch = createBranch(state, { self, nodes, ...settings });
   if (log === undefined) {
     metrics.set('snapshot_damaged', 1);
-    return damaged;
+    return corruptBranch;
   }
 
   const send = (to: NodeId): void => {
     const { first, entries } = branch.queued(to);
-    // Others may only hear of what no power failure can take back.
+    // Send only entries that a power failure cannot undo.
     if (entries.length > 0) log.settled(() => network.send(to, { kind: 'entries', first, entries } as unknown as Json));
   };
   const resend = (): void => {
@@ -82,33 +83,33 @@ export const bankNode: NodeFactory = ({ self, nodes, disk, network, timers, rand
     log.append(command as unknown as Json, durable);
     for (const [index, peer] of peers.entries()) if (branch.queued(peer) !== before[index]) send(peer);
     if (complete === undefined) return;
-    const answer = asked.get(complete.id);
-    asked.delete(complete.id);
-    if (answer !== undefined) log.settled(() => answer(complete.balances));
+    const respond = pendingSnapshots.get(complete.id);
+    pendingSnapshots.delete(complete.id);
+    if (respond !== undefined) log.settled(() => respond(complete.balances));
   };
 
   return {
     start() {},
     onMessage(from, body) {
-      if (!open) return;
+      if (!isOpen) return;
       const message = body as unknown as Message;
       if (message.kind === 'heard') return branch.acknowledged(from, message.number);
       for (const [index, entry] of message.entries.entries()) {
         const number = message.first + index;
-        if (number === branch.heard(from) + 1) perform({ do: 'hear', from, number, entry }, () => {});
+        if (number === branch.lastReceived(from) + 1) perform({ do: 'hear', from, number, entry }, () => {});
       }
-      const number = branch.heard(from);
+      const number = branch.lastReceived(from);
       log.settled(() => network.send(from, { kind: 'heard', number }));
     },
     onRequest(request, reply) {
-      if (!open) return reply({ error: 'starting' });
+      if (!isOpen) return reply({ error: 'starting' });
       if (field(request, 'action') === 'transfer') {
         const [from, to, amount] = field(request, 'input') as readonly [string, string, number];
         if (branch.balance(from) < amount) return reply({ error: 'not enough' });
         return perform({ do: 'transfer', from, to, amount }, () => reply({ value: null }));
       }
       const id = `${self} ${random.int(0, 2 ** 40)}`;
-      asked.set(id, (balances) => reply({ value: balances }));
+      pendingSnapshots.set(id, (balances) => reply({ value: balances }));
       perform({ do: 'snapshot', id }, () => {});
     },
     inspect: () => ({ role: 'branch', redone }),

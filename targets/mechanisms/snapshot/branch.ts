@@ -1,20 +1,21 @@
 /**
- * What a branch of the bank does with each command: a function of its state alone, so that the log can be done again after a crash.
+ * The state machine of a branch. It is deterministic, so the log can be replayed after a crash.
  *
- * Money that leaves for another branch stands in a queue until it is acknowledged, and queues keep their order. So a snapshot of all branches
- * can be taken while money is under way, as Chandy and Lamport (1985) describe it: whoever hears of one for the first time records its own
- * accounts and sends a marker down every queue; what comes from a branch before its marker was under way, and belongs to the snapshot.
+ * A transfer to another branch stays in a FIFO queue until it is acknowledged. This allows a global snapshot while
+ * transfers are in flight (Chandy and Lamport, 1985). On the first marker of a snapshot, a branch records its accounts
+ * and sends a marker on every queue. A credit that arrives from a peer before that peer's marker was in flight and
+ * belongs to the snapshot.
  */
 import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import type { State } from './saved-state.ts';
 
 export type Balances = Readonly<Record<string, number>>;
 
-/** What stands in the queue to another branch. */
+/** An entry in the queue to another branch. */
 export type Entry =
   | { readonly kind: 'credit'; readonly to: string; readonly amount: number }
   | { readonly kind: 'marker'; readonly id: string; readonly initiator: NodeId }
-  /** A branch's share of a finished snapshot, for whoever asked for it. */
+  /** A branch's part of a completed snapshot, sent to the initiator. */
   | { readonly kind: 'share'; readonly id: string; readonly balances: Balances };
 
 export type Command =
@@ -22,7 +23,7 @@ export type Command =
   | { readonly do: 'snapshot'; readonly id: string }
   | { readonly do: 'hear'; readonly from: NodeId; readonly number: number; readonly entry: Entry };
 
-/** A snapshot in which this branch has recorded its accounts, and whose markers it waits for. */
+/** A snapshot for which this branch has recorded its accounts and is waiting for markers. */
 interface Recording {
   readonly initiator: NodeId;
   readonly balances: Balances;
@@ -33,9 +34,9 @@ export interface BranchOptions {
   readonly self: NodeId;
   readonly nodes: readonly NodeId[];
   readonly accounts: number;
-  /** What each has at first. */
+  /** Opening balance of each account. */
   readonly balance: number;
-  /** What comes before a marker belongs to the snapshot. */
+  /** Whether credits that arrive before a marker are included in the snapshot. */
   readonly recordsQueues: boolean;
 }
 
@@ -44,12 +45,13 @@ export const ownerOf = (account: string, nodes: readonly NodeId[]): NodeId =>
 
 export interface Branch {
   balance(account: string): number;
-  /** Returns the balances of all accounts where this command has completed a snapshot that was asked for here. */
+  /** Applies a command. Returns all balances if the command completes a snapshot that this branch initiated. */
   perform(command: Command): { readonly id: string; readonly balances: Balances } | undefined;
-  /** What `peer` has not acknowledged yet, in order, with the number of the first. */
+  /** Returns the entries that `peer` has not acknowledged, in order, and the sequence number of the first. */
   queued(peer: NodeId): { readonly first: number; readonly entries: readonly Entry[] };
   acknowledged(peer: NodeId, number: number): void;
-  heard(peer: NodeId): number;
+  /** Returns the sequence number of the last entry received from `peer`. */
+  lastReceived(peer: NodeId): number;
 }
 
 export function createBranch(
@@ -57,10 +59,10 @@ export function createBranch(
   { self, nodes, accounts, balance: initial, recordsQueues }: BranchOptions,
 ): Branch {
   const peers = nodes.filter((node) => node !== self);
-  const own = Array.from({ length: accounts }, (_, index) => `a${index}`).filter(
+  const ownAccounts = Array.from({ length: accounts }, (_, index) => `a${index}`).filter(
     (name) => ownerOf(name, nodes) === self,
   );
-  const read = <T>(name: string, otherwise: T): T => (state.get(name) as T | undefined) ?? otherwise;
+  const read = <T>(name: string, fallback: T): T => (state.get(name) as T | undefined) ?? fallback;
   const write = (name: string, value: unknown): void => state.set(name, value as Json | undefined);
 
   const balance = (account: string): number => read(`balance ${account}`, initial);
@@ -73,7 +75,7 @@ export function createBranch(
   const recordings = (): readonly string[] => [...state.names()].filter((name) => name.startsWith('recording '));
 
   const record = (id: string, initiator: NodeId, waiting: readonly NodeId[]): void => {
-    const balances = Object.fromEntries(own.map((account) => [account, balance(account)]));
+    const balances = Object.fromEntries(ownAccounts.map((account) => [account, balance(account)]));
     write(`recording ${id}`, { initiator, balances, waiting });
     for (const peer of peers) send(peer, { kind: 'marker', id, initiator });
   };
@@ -86,7 +88,7 @@ export function createBranch(
       write(name, { ...recording, balances });
     }
   };
-  const mark = (from: NodeId, id: string, initiator: NodeId) => {
+  const onMarker = (from: NodeId, id: string, initiator: NodeId) => {
     if (state.get(`recording ${id}`) === undefined) record(id, initiator, peers);
     const recording = read<Recording | undefined>(`recording ${id}`, undefined) as Recording;
     const waiting = recording.waiting.filter((peer) => peer !== from);
@@ -96,16 +98,16 @@ export function createBranch(
     send(initiator, { kind: 'share', id, balances: recording.balances });
     return undefined;
   };
-  /** Shares come together at whoever has asked. */
+  /** Collects the branches' parts at the initiator. */
   const share = (id: string, balances: Balances) => {
     const { count, all } = read(`shares ${id}`, { count: 0, all: {} as Balances });
-    const together = { count: count + 1, all: { ...all, ...balances } };
-    const complete = together.count === nodes.length;
-    write(`shares ${id}`, complete ? undefined : together);
-    return complete ? { id, balances: together.all } : undefined;
+    const collected = { count: count + 1, all: { ...all, ...balances } };
+    const complete = collected.count === nodes.length;
+    write(`shares ${id}`, complete ? undefined : collected);
+    return complete ? { id, balances: collected.all } : undefined;
   };
-  const hear = (from: NodeId, entry: Entry) => {
-    if (entry.kind === 'marker') return mark(from, entry.id, entry.initiator);
+  const receive = (from: NodeId, entry: Entry) => {
+    if (entry.kind === 'marker') return onMarker(from, entry.id, entry.initiator);
     if (entry.kind === 'share') return share(entry.id, entry.balances);
     credit(from, entry.to, entry.amount);
     return undefined;
@@ -128,7 +130,7 @@ export function createBranch(
           return undefined;
         case 'hear':
           write(`heard ${command.from}`, command.number);
-          return hear(command.from, command.entry);
+          return receive(command.from, command.entry);
       }
     },
     queued,
@@ -137,6 +139,6 @@ export function createBranch(
       const done = number - first + 1;
       if (done > 0) write(`queue ${peer}`, { first: number + 1, entries: entries.slice(done) });
     },
-    heard: (peer) => read(`heard ${peer}`, 0),
+    lastReceived: (peer) => read(`heard ${peer}`, 0),
   };
 }

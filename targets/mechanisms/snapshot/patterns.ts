@@ -1,4 +1,4 @@
-/** The bank as a target, and its pattern: snapshots from which no state comes back that there ever was. */
+/** The `snapshot` target and its failure pattern: snapshots that restore a state that never existed. */
 
 import { backlog } from '../../../checkers/availability/backlog.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
@@ -24,8 +24,11 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   faults,
   checkers: [crashes()],
 });
-/** Where no more than one snapshot is damaged every branch serves, and keeps two whole snapshots with what follows them. */
-const tidy = (...faults: readonly FaultRule[]): Scenario => ({
+/**
+ * If at most one snapshot is corrupt, every branch must stay available and keep only two full snapshots and their
+ * successors.
+ */
+const strictScenario = (...faults: readonly FaultRule[]): Scenario => ({
   ...scenario(...faults),
   checkers: [
     crashes(),
@@ -34,27 +37,30 @@ const tidy = (...faults: readonly FaultRule[]): Scenario => ({
   ],
 });
 
-/** One bit of a snapshot, not of the log behind it. */
-const damage: FaultRule = {
+/** Flips bits in a snapshot file, but not in the log. */
+const snapshotCorruption: FaultRule = {
   nemesis: 'bit-flip',
   options: { file: '^snapshot-', unbounded: 'yes', bits: 4 },
   first: within(300, 900),
   lasts: within(50, 200),
   gap: within(900, 1500),
 };
-/** On containers a branch takes seconds to be back and write a new snapshot: hit again before that, it would rightly serve nobody. */
-const inTurn: Partial<Scenario> = {
+/**
+ * In containers a branch needs seconds to restart and write a new snapshot. A second corruption before then would
+ * rightly make it unavailable, so the branches take turns.
+ */
+const oneBranchAtATime: Partial<Scenario> = {
   duration: seconds(12),
   settle: seconds(2),
   faults: [1, 2, 3].map((branch) => ({
-    ...damage,
-    options: { ...damage.options, bits: 1, target: `b${branch}` },
+    ...snapshotCorruption,
+    options: { ...snapshotCorruption.options, bits: 1, target: `b${branch}` },
     first: seconds(2 * branch - 1),
     gap: seconds(5.5),
   })),
 };
 
-const ask = askOnce({
+const baseClient = askOnce({
   completion(body) {
     const error = field(body, 'error');
     return error === null ? { type: 'ok', output: field(body, 'value') } : { type: 'fail', error: String(error) };
@@ -74,49 +80,50 @@ const corruption = definePattern({
   flaws: [
     defineFlaw({
       name: 'no-checksum',
-      about: 'a snapshot is used as it is read, whatever its checksum says',
+      about: 'a snapshot is loaded without verifying its checksum',
       switches: { checksum: false },
       expect: ['wrong-total', 'wrong-balance', 'negative-balance', 'node-crashed'],
-      // Few files, so that the one is hit that is needed.
-      scenario: { ...scenario(damage), settings: { wholeEvery: 1, snapshotEvery: 3 } },
-      // Many accounts, so that most bytes are theirs: damage elsewhere only makes the branch stand still.
-      inDocker: { ...inTurn, workloadOptions: { accounts: 150 }, settings: { wholeEvery: 1, accounts: 150 } },
+      // Keep few files, so that the corruption affects one that recovery needs.
+      scenario: { ...scenario(snapshotCorruption), settings: { wholeEvery: 1, snapshotEvery: 3 } },
+      // Use many accounts, so that most bytes are balances. Corruption elsewhere only stalls the branch.
+      inDocker: { ...oneBranchAtATime, workloadOptions: { accounts: 150 }, settings: { wholeEvery: 1, accounts: 150 } },
     }),
     defineFlaw({
       name: 'removes-too-early',
       about:
-        'the old snapshots are removed before the new one is on the disk: a power failure takes all of them, and it starts with nothing',
+        'old snapshots are removed before the new one is durable, so after a power failure the branch starts empty',
       switches: { syncBeforeRemoving: false, refusesToStartEmpty: false },
       expect: ['wrong-total', 'wrong-balance'],
       scenario: { ...scenario(often('power'), often('torn-write')), settings: { snapshotEvery: 2 } },
     }),
     defineFlaw({
       name: 'changes-on-the-wrong-base',
-      about: 'where a snapshot cannot be read, the changes after it are applied to the one before',
+      about: 'if a snapshot is unreadable, the next incremental snapshot is applied to the one before it',
       switches: { deltasOnTheirBase: false },
       expect: ['wrong-total', 'wrong-balance'],
-      // Long chains of changes, so that one in the middle is hit; and many accounts, so that later ones do not make up for it.
+      // Long incremental chains make it likely that a middle snapshot is corrupted. Many accounts keep later snapshots
+      // from masking the loss.
       scenario: {
-        ...scenario(damage),
+        ...scenario(snapshotCorruption),
         workloadOptions: { accounts: 60 },
         settings: { snapshotEvery: 4, wholeEvery: 12, accounts: 60 },
       },
-      inDocker: inTurn,
+      inDocker: oneBranchAtATime,
     }),
     defineFlaw({
       name: 'forgets-what-is-under-way',
-      about: 'a snapshot of all branches has their accounts, and not the money that was under way between them',
+      about: 'a global snapshot includes the accounts but not the transfers in flight',
       switches: { recordsQueues: false },
       expect: ['wrong-total'],
-      scenario: tidy(),
+      scenario: strictScenario(),
     }),
   ],
   controls: [
     {
       name: 'dies-while-writing',
-      about: 'branches die in the middle of snapshots, lose messages, and come back to serve with all their money',
+      about: 'branches crash during snapshots and lose messages, then recover with the correct total',
       scenario: {
-        ...tidy(
+        ...strictScenario(
           ...[
             often('crash-loop', { everyMs: 60 }),
             often('loss', { target: 'all', share: 0.3 }),
@@ -125,20 +132,20 @@ const corruption = definePattern({
         ),
         settings: { snapshotEvery: 5 },
         rules: branchRules,
-        checkers: [...tidy().checkers, invariants()],
+        checkers: [...strictScenario().checkers, invariants()],
       },
     },
     {
       name: 'previous-snapshot',
-      about: 'one snapshot at a time is damaged, and the branch comes back from those before it',
-      scenario: tidy({
-        ...damage,
-        options: { ...damage.options, bits: 1 },
+      about: 'one snapshot at a time is corrupted, and the branch recovers from the earlier ones',
+      scenario: strictScenario({
+        ...snapshotCorruption,
+        options: { ...snapshotCorruption.options, bits: 1 },
         first: within(600, 700),
         gap: within(400, 450),
         times: 5,
       }),
-      inDocker: inTurn,
+      inDocker: oneBranchAtATime,
     },
   ],
 });
@@ -154,8 +161,8 @@ export const snapshot = defineTarget({
   node: bankNode,
   clients: {
     bank(connection, variant) {
-      const client = ask(connection, variant);
-      /** The branch that has the account from which money is taken; snapshots can be asked for anywhere. */
+      const client = baseClient(connection, variant);
+      /** A transfer goes to the branch that owns the source account. Any branch can take a snapshot. */
       const node = ({ action, input, node: bound = connection.node }: Invocation) =>
         action === 'transfer' ? ownerOf((input as readonly [string])[0], connection.nodes) : bound;
       return {

@@ -1,17 +1,17 @@
 /**
- * A state that outlives its process: snapshots of it, and a log of what was done since the last one. Every so often a snapshot is whole, and
- * those between hold what has changed (the document's T1, T2, T3). Where one cannot be read, the one before it and the logs since then say
- * the same; so two whole ones are kept.
+ * Durable state, stored as snapshots plus a log of the commands since the last one. Every Nth snapshot is full, and
+ * those in between are incremental. Two full snapshots are kept, so an unreadable snapshot can be replaced by an
+ * earlier one and the logs since then.
  */
 import type { Disk } from '../../../harness/core/model/node.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { durably } from '../parts/journal.ts';
 import { seal, unseal } from '../parts/sealed-records.ts';
-import { logFile, logsOn, openLog, readLog, secure, type WriteAheadLog } from '../parts/write-ahead-log.ts';
+import { logFile, logsOn, openLog, readLog, resyncLogs, type WriteAheadLog } from '../parts/write-ahead-log.ts';
 
 export interface SavingOptions {
   readonly snapshotEvery: number;
-  /** Of so many snapshots one is whole. */
+  /** Every Nth snapshot is full. */
   readonly wholeEvery: number;
   readonly checksum: boolean;
   readonly syncBeforeRemoving: boolean;
@@ -19,15 +19,15 @@ export interface SavingOptions {
   readonly refusesToStartEmpty: boolean;
 }
 
-/** Remembers what has changed since the last snapshot. */
+/** A key-value store that tracks the changes since the last snapshot. */
 export interface State {
   get(name: string): Json | undefined;
-  /** Undefined removes it. */
+  /** Setting undefined deletes the key. */
   set(name: string, value: Json | undefined): void;
   names(): Iterable<string>;
 }
 
-/** Null stands for what is no longer there. */
+/** A null value marks a deleted key. */
 type Entries = readonly (readonly [name: string, value: Json])[];
 type Content = readonly [isWhole: boolean, entries: Entries];
 
@@ -36,8 +36,8 @@ const snapshotsOn = (disk: Disk): readonly number[] =>
   disk.list().flatMap((file) => (file.startsWith('snapshot-') ? [Number(file.slice('snapshot-'.length))] : []));
 
 /**
- * @param redo does a record of the log again
- * @returns no log where too much is damaged to know the state; `redone` is the number of logs that were done again
+ * @param redo replays one log record
+ * @returns `log` is undefined if the state is too corrupt to recover. `redone` is the number of logs replayed.
  */
 export function openSavedState(
   disk: Disk,
@@ -45,8 +45,8 @@ export function openSavedState(
   redo: (state: State, record: Json) => void,
   ready: () => void,
 ): { readonly state: State; readonly log: WriteAheadLog | undefined; readonly redone: number } {
-  const found = restore(disk, options);
-  const values = found?.values ?? new Map<string, Json>();
+  const restored = restore(disk, options);
+  const values = restored?.values ?? new Map<string, Json>();
   let changed = new Set<string>();
   const state: State = {
     get: (name) => values.get(name),
@@ -57,27 +57,28 @@ export function openSavedState(
     },
     names: () => values.keys(),
   };
-  const logs = logsOn(disk).filter((number) => number >= (found?.number ?? 0));
+  const logs = logsOn(disk).filter((number) => number >= (restored?.number ?? 0));
   const past = logs.map((number) => readLog(disk, number));
   for (const record of past.flatMap(({ records }) => records)) redo(state, record);
-  if (found === undefined || past.some(({ whole }) => !whole)) return { state, redone: logs.length, log: undefined };
+  if (restored === undefined || past.some(({ isIntact }) => !isIntact))
+    return { state, redone: logs.length, log: undefined };
 
-  /** The whole ones that are kept; the first snapshot of a process is whole. */
+  /** The full snapshots that are kept. The first snapshot of a process is always full. */
   let kept = snapshotsOn(disk).filter((number) => read(disk, number, options)?.[0] === true);
   let since = options.wholeEvery;
   const checkpoint = (next: number, done: () => void): void => {
-    const isWhole = since >= options.wholeEvery;
-    since = isWhole ? 1 : since + 1;
-    const names = isWhole ? [...values.keys()] : [...changed];
-    const content: Content = [isWhole, names.map((name) => [name, values.get(name) ?? null])];
+    const isFull = since >= options.wholeEvery;
+    since = isFull ? 1 : since + 1;
+    const names = isFull ? [...values.keys()] : [...changed];
+    const content: Content = [isFull, names.map((name) => [name, values.get(name) ?? null])];
     changed = new Set();
-    // What a process left that died over it.
+    // Remove a partial file left by a crash.
     if (disk.list().includes('new')) disk.remove('new');
     disk.append('new', seal(next, content as Json));
     const replace = (): void => {
       disk.rename('new', snapshotFile(next));
-      if (isWhole) kept = [...kept.filter((number) => number !== next).slice(-1), next];
-      // Before there are two, the logs from the first on stand for the older one.
+      if (isFull) kept = [...kept.filter((number) => number !== next).slice(-1), next];
+      // Until there are two full snapshots, keep all logs as the fallback.
       const oldest = kept.at(-2) ?? 0;
       const remove = (): void => {
         for (const number of snapshotsOn(disk)) if (number < oldest) disk.remove(snapshotFile(number));
@@ -90,7 +91,7 @@ export function openSavedState(
     if (options.syncBeforeRemoving) disk.sync('new', durably(replace));
     else replace();
   };
-  const opened = (): void => secure(disk, logs, ready);
+  const opened = (): void => resyncLogs(disk, logs, ready);
   return {
     state,
     redone: logs.length,
@@ -98,7 +99,7 @@ export function openSavedState(
   };
 }
 
-/** The latest state that can be read; undefined where there were snapshots, and none can. */
+/** Returns the latest readable state, or undefined if snapshots exist but none is usable. */
 function restore(disk: Disk, options: SavingOptions): { number: number; values: Map<string, Json> } | undefined {
   const numbers = snapshotsOn(disk);
   if (numbers.length === 0) return { number: 0, values: new Map() };
@@ -114,8 +115,8 @@ function restore(disk: Disk, options: SavingOptions): { number: number; values: 
 function build(disk: Disk, number: number, options: SavingOptions): Map<string, Json> | undefined {
   const content = read(disk, number, options);
   if (content === undefined) return undefined;
-  const [isWhole, entries] = content;
-  const values = isWhole ? new Map<string, Json>() : baseOf(disk, number, options);
+  const [isFull, entries] = content;
+  const values = isFull ? new Map<string, Json>() : baseOf(disk, number, options);
   for (const [name, value] of entries) {
     if (value === null) values?.delete(name);
     else values?.set(name, value);

@@ -1,4 +1,4 @@
-/** Stream processing as a target, and its pattern: state that a crash takes, or makes count twice. */
+/** The `stream` target and its failure pattern: state that a crash loses or counts twice. */
 
 import { backlog } from '../../../checkers/availability/backlog.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
@@ -8,7 +8,7 @@ import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts'
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, usual } from '../parts/scenario.ts';
-import { checkpoints, watermarks } from './checkers/timely.ts';
+import { checkpoints, watermarks } from './checkers/timing.ts';
 import { windows } from './checkers/windows.ts';
 import { reference } from './settings.ts';
 import { streamNode } from './stream.ts';
@@ -18,7 +18,7 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   ...usual,
   workload: 'measurements',
   rate: 150,
-  // The last windows are given out when nothing has come for a while.
+  // The last windows are emitted only after the input has been idle for a while.
   settle: seconds(2),
   faults,
   checkers: [crashes()],
@@ -27,7 +27,7 @@ const restarts = [often('kill', { role: 'processor' }), often('power', { role: '
 
 const restarted: Scenario = { ...scenario(...restarts), checkers: [crashes(), onlyAsPlanned(checkpoints)] };
 
-const flowing: Scenario = {
+const faultFree: Scenario = {
   ...scenario(),
   checkers: [crashes(), onlyAsPlanned(watermarks), backlog({ stream_open_windows: 6 })],
 };
@@ -46,24 +46,25 @@ const stateLoss = definePattern({
   flaws: [
     defineFlaw({
       name: 'offset-before-state',
-      about: 'the offset is saved more often than the windows: after a crash the events between them are gone',
+      about: 'the offset is saved more often than the windows, so a crash loses the events in between',
       switches: { savesOffsetWithState: false },
       expect: ['lost-events'],
       scenario: restarted,
     }),
     defineFlaw({
       name: 'state-not-saved',
-      about: 'the checkpoint has the offset and not the windows: after a crash they begin empty',
+      about: 'a checkpoint has the offset but not the windows, so they are empty after a crash',
       switches: { savesWindows: false },
       expect: ['lost-events'],
       scenario: restarted,
     }),
     defineFlaw({
       name: 'barriers-not-aligned',
-      about: 'a checkpoint is taken when its barrier comes from the first source: it lacks events that lie before it',
+      about:
+        'a checkpoint is taken when its barrier arrives from the first source, so it misses events from the others',
       switches: { alignsBarriers: false },
       expect: ['lost-events'],
-      // The checkpoint is on the disk before the slower source is heard.
+      // Delay one source, so that the checkpoint is durable before its events arrive.
       scenario: scenario(...restarts, {
         nemesis: 'slow',
         options: { target: 'q2', meanMs: 20, jitterMs: 5 },
@@ -73,32 +74,31 @@ const stateLoss = definePattern({
     defineFlaw({
       name: 'timers-not-saved',
       about:
-        'a restored processor has its windows and not their timers: one that gets no more events is never given out',
+        'a checkpoint has the windows but not their timers, so a restored window without further events is never emitted',
       switches: { savesTimers: false },
       expect: ['lost-events'],
-      // Short windows that wait for long: many are complete and not yet given out.
+      // Short windows with a long allowed lateness, so that many are complete but not yet emitted.
       scenario: { ...restarted, settings: { windowMs: 100, slideMs: 100, latenessMs: 800 } },
     }),
     defineFlaw({
       name: 'adds-results-up',
-      about: 'the sink adds what it is given: a window that is given out again counts twice',
+      about: 'the sink adds up results instead of replacing them, so a re-emitted window counts twice',
       switches: { replacesResults: false },
       expect: ['counted-twice'],
       scenario: restarted,
     }),
     defineFlaw({
       name: 'drops-late-events',
-      about: 'an event that comes after its window was given out is dropped without a word',
+      about: 'an event that arrives after its window was emitted is silently dropped',
       switches: { correctsForLateEvents: false },
       expect: ['lost-events'],
-      scenario: flowing,
+      scenario: faultFree,
     }),
   ],
   controls: [
     {
       name: 'sessions',
-      about:
-        'session windows, which late events join after they were given out, with messages that overtake each other',
+      about: 'late events merge session windows that were already emitted, while messages are reordered',
       scenario: {
         ...scenario(...restarts, often('reorder', { target: 'all', byMs: 300 })),
         rate: 60,
@@ -107,7 +107,7 @@ const stateLoss = definePattern({
     },
     {
       name: 'all-faults',
-      about: 'source, processor and sink killed, without power, cut off, and dying at their disks',
+      about: 'sources, processor and sink are killed, lose power, are partitioned and crash during disk writes',
       scenario: {
         ...scenario(
           often('kill'),

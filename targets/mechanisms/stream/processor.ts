@@ -1,8 +1,10 @@
 /**
- * The processor: it sums events by windows of event time, and gives a window out when the watermark has passed it. Its checkpoints are
- * snapshots (`../snapshot`) of the windows, their timers and the barrier that was reached. Barriers are aligned (Carbone et al.,
- * "Lightweight Asynchronous Snapshots for Distributed Dataflows", 2015): nothing behind one is counted until it has come from every source.
- * So a checkpoint has just the events before its barrier, and after a crash the others are counted again, in the same order.
+ * The processor sums events in event-time windows and emits a window when the watermark passes it. Its checkpoints are
+ * snapshots (`../snapshot`) of the windows, their timers and the current barrier.
+ *
+ * Barriers are aligned (Carbone et al., "Lightweight Asynchronous Snapshots for Distributed Dataflows", 2015): no event
+ * after a barrier is processed until that barrier has arrived from every source. A checkpoint therefore contains
+ * exactly the events before its barrier, and after a crash the later ones are replayed in the same order.
  */
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
@@ -14,7 +16,7 @@ import { assign } from './windowing.ts';
 
 const pollEvery = 40_000_000;
 const sendEvery = 100_000_000;
-/** Without events for so long, all windows are over. */
+/** Number of empty polls after which all windows are closed. */
 const idlePolls = 12;
 
 export function createProcessor(
@@ -28,32 +30,32 @@ export function createProcessor(
   const { state, log } = openSavedState(
     disk,
     { ...saving, snapshotEvery: settings.checkpointEvery },
-    // The log has the barriers that were reached since the snapshot, and the windows know nothing of those events.
+    // The log holds the barriers reached since the snapshot. The restored windows do not include those events.
     (restored, reached) => {
       if (!settings.savesOffsetWithState) restored.set('barrier', reached);
     },
     () => {
       poll();
-      giveOut();
+      emit();
     },
   );
   const saved = (prefix: string) =>
     [...state.names()].filter((name) => name.startsWith(prefix)).map((name) => state.get(name));
   const windows = new Map((saved('window') as Result[]).map((window) => [window.start, window]));
-  /** The timers of event time: windows of which the sink has yet to hear, by their start. */
+  /** Event-time timers: the start of each window whose latest result the sink has not acknowledged. */
   const due = new Set(saved('timer') as number[]);
   let offset = Number(state.get('offset') ?? 0);
   let barrier = Number(state.get('barrier') ?? 0);
-  /** What has come with that barrier, by source. */
+  /** The events received for the current barrier, by source. */
   const arrived = new Map<NodeId, Events>();
   let latest = 0;
   let idle = 0;
   environment.note('restored', { offset });
 
-  const count = (event: Event): void => {
+  const processEvent = (event: Event): void => {
     latest = Math.max(latest, event.at);
     for (const window of assign(event, windows, settings)) {
-      if (!settings.correctsForLateEvents && isOver(window)) continue;
+      if (!settings.correctsForLateEvents && isClosed(window)) continue;
       const result: Result = { ...window, kind: 'result', offset };
       windows.set(window.start, result);
       due.add(window.start);
@@ -62,18 +64,18 @@ export function createProcessor(
     }
     state.set('offset', ++offset);
   };
-  /** The watermark has passed it. */
-  const isOver = ({ end }: Pick<Result, 'end'>): boolean => idle >= idlePolls || end <= latest - settings.latenessMs;
-  const giveOut = (): void => {
-    for (const window of windows.values()) if (due.has(window.start) && isOver(window)) network.send(sink, window);
+  /** Whether the watermark has passed the window. */
+  const isClosed = ({ end }: Pick<Result, 'end'>): boolean => idle >= idlePolls || end <= latest - settings.latenessMs;
+  const emit = (): void => {
+    for (const window of windows.values()) if (due.has(window.start) && isClosed(window)) network.send(sink, window);
     metrics.set('stream_open_windows', due.size);
-    timers.set('send', sendEvery, giveOut);
+    timers.set('send', sendEvery, emit);
   };
   const poll = (): void => {
     for (const source of sources) network.send(source, { kind: 'fetch', barrier } satisfies Fetch);
     timers.set('poll', pollEvery, poll);
   };
-  const take = (from: NodeId, message: Events): void => {
+  const onEvents = (from: NodeId, message: Events): void => {
     if (message.barrier !== barrier) return;
     arrived.set(from, message);
     if (arrived.size < sources.length) {
@@ -84,7 +86,7 @@ export function createProcessor(
     const events = inputs.flatMap((input) => input.events);
     arrived.clear();
     idle = events.length === 0 ? idle + 1 : 0;
-    for (const event of events) count(event);
+    for (const event of events) processEvent(event);
     barrier++;
     if (settings.alignsBarriers) checkpoint(barrier);
     metrics.set('stream_offset', offset);
@@ -94,7 +96,7 @@ export function createProcessor(
     state.set('barrier', next);
     log?.append(next, () => {});
   };
-  const stored = ({ start, offset: version }: Stored): void => {
+  const onStored = ({ start, offset: version }: Stored): void => {
     if (windows.get(start)?.offset !== version) return;
     due.delete(start);
     state.set(`timer ${start}`, undefined);
@@ -104,8 +106,8 @@ export function createProcessor(
     start() {},
     onMessage(from, body) {
       const message = body as Events | Stored;
-      if (message.kind === 'events') take(from, message);
-      else stored(message);
+      if (message.kind === 'events') onEvents(from, message);
+      else onStored(message);
     },
     onRequest() {},
     inspect: () => ({ role: 'processor', offset }),

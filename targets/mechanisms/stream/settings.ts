@@ -1,28 +1,28 @@
-/** The settings of the reference; those from `savesOffsetWithState` on are the preventions. */
+/** Settings of the reference implementation. Those from `savesOffsetWithState` on are safeguards. */
 import { readSettings, type SettingsOf } from '../../../harness/core/model/settings.ts';
 import type { JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
 
 export const reference = {
-  /** The length of a window in event time, and how often one begins: tumbling windows where both are equal, else sliding. */
+  /** Window length and slide, in event time. Windows are tumbling if the two are equal, and sliding otherwise. */
   windowMs: 500,
   slideMs: 500,
-  /** In place of those: session windows, which end where no event happens for so long. */
+  /** If above 0, use session windows instead. A session ends after this long without an event. */
   sessionGapMs: 0,
-  /** How far events may come out of order before their window is given out. */
+  /** How far the watermark trails the latest event time. */
   latenessMs: 200,
-  /** A source has so many events between two barriers at most, and there is a checkpoint after so many barriers. */
+  /** Maximum events per source between two barriers, and the number of barriers between checkpoints. */
   fetch: 20,
   checkpointEvery: 10,
-  /** A checkpoint holds the windows, and the offset up to which they have counted. */
+  /** A checkpoint contains the windows together with the offset that they reflect. */
   savesOffsetWithState: true,
   savesWindows: true,
-  /** It is taken when its barrier has come from all sources. */
+  /** A checkpoint is taken only after its barrier has arrived from all sources. */
   alignsBarriers: true,
-  /** It also holds which windows are still to be given out. */
+  /** A checkpoint records which windows have yet to be emitted. */
   savesTimers: true,
-  /** A window that is given out again takes the place of the earlier one. */
+  /** A re-emitted window replaces its earlier result. */
   replacesResults: true,
-  /** An event that comes after its window was given out corrects it. */
+  /** A late event updates a window that was already emitted. */
   correctsForLateEvents: true,
 } as const satisfies VariantSettings;
 

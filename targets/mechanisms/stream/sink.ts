@@ -1,4 +1,4 @@
-/** The sink: results by window, each in place of the one before. */
+/** The sink stores the latest result of each window. */
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import type { Journal } from '../parts/journal.ts';
 import { openJournal } from '../parts/journal.ts';
@@ -11,7 +11,7 @@ export function createSink({ disk, network, note }: Environment, { replacesResul
 
   const apply = (result: Result): void => {
     const known = windows.get(result.start);
-    // A processor that was restored gives out what it gave out before, and may know less than it did.
+    // A restored processor re-emits results, which may be older than the stored ones.
     if (known !== undefined && known.offset > result.offset) return;
     windows.set(result.start, replacesResults ? result : { ...result, sum: (known?.sum ?? 0) + (result.sum ?? 0) });
   };

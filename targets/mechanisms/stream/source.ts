@@ -1,6 +1,6 @@
 /**
- * A source: a log of events with numbered barriers between them, which can be read again from any barrier. One is put in when the
- * processor asks for it, or when a fetch is full.
+ * A source is a log of events with numbered barriers, and can be replayed from any barrier. It inserts a barrier when
+ * the processor requests one or when a fetch is full.
  */
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import { field } from '../parts/fields.ts';
@@ -9,7 +9,9 @@ import type { Event, Events, Fetch } from './messages.ts';
 import type { Settings } from './settings.ts';
 
 export function createSource({ disk, network }: Environment, { fetch }: Settings): Node {
-  /** The events before each barrier, and those behind the last. What is not on the disk is in neither: a barrier stays where it is. */
+  /**
+   * The events before each barrier, and those after the last. Both hold only durable events, so a barrier never moves.
+   */
   const closed: Event[][] = [];
   let open: Event[] = [];
   let journal: Journal | undefined;
@@ -35,9 +37,9 @@ export function createSource({ disk, network }: Environment, { fetch }: Settings
     },
     onMessage(from, body) {
       const { barrier } = body as Fetch;
-      const answer = (): void => {
+      const respond = (): void => {
         const events = closed[barrier];
-        if (events === undefined) write(body as Fetch, answer);
+        if (events === undefined) write(body as Fetch, respond);
         else
           network.send(from, {
             kind: 'events',
@@ -46,7 +48,7 @@ export function createSource({ disk, network }: Environment, { fetch }: Settings
             hasMore: barrier + 1 < closed.length,
           } satisfies Events);
       };
-      answer();
+      respond();
     },
     onRequest: (body, reply) => write(field(body, 'input') as Event, () => reply(null)),
     inspect: () => ({ role: 'source', barriers: closed.length }),

@@ -1,4 +1,4 @@
-/** Stream processing (M19, P19): sources that can be read again, a processor with windows, and a sink. */
+/** Stream processing (M19, P19): replayable sources, a windowing processor and a sink. */
 import type { NodeFactory } from '../../../harness/core/model/node.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import { createProcessor } from './processor.ts';

@@ -1,8 +1,8 @@
-/** Which windows an event changes: tumbling, sliding or session windows (Akidau et al., "The Dataflow Model", 2015). */
+/** Assigns events to tumbling, sliding or session windows (Akidau et al., "The Dataflow Model", 2015). */
 import type { Event, Window } from './messages.ts';
 import type { Settings } from './settings.ts';
 
-/** @returns them as they are with the event; of two with one start the later counts */
+/** Returns the windows that the event changes, with their new sums. If two have the same start, the later one wins. */
 export function assign(event: Event, windows: ReadonlyMap<number, Window>, settings: Settings): Window[] {
   const { windowMs, slideMs, sessionGapMs } = settings;
   if (sessionGapMs > 0) return merge(event, [...windows.values()], sessionGapMs);
@@ -12,7 +12,7 @@ export function assign(event: Event, windows: ReadonlyMap<number, Window>, setti
   return changed;
 }
 
-/** An event is a session of its own, and sessions that overlap are one. */
+/** Each event forms its own session, and overlapping sessions merge. */
 function merge({ at, amount }: Event, sessions: readonly Window[], gap: number): Window[] {
   const touched = sessions.filter(({ start, end, sum }) => sum !== null && start < at + gap && at < end);
   const merged = {

@@ -1,4 +1,4 @@
-/** What a pattern's claims come to in one run of a flaw or a control. */
+/** Measures a pattern's claims in one run of a flaw or control. */
 import type { Flaw, Target } from '../../../harness/core/model/target.ts';
 import { runOnce } from '../../../harness/run/run.ts';
 import { circumstancesOf, flawsOf, type VariantName } from '../../../harness/run/run-config.ts';
@@ -6,12 +6,14 @@ import { nemeses, workloads } from '../../catalogue.ts';
 
 type Measured = Readonly<Record<string, { readonly measured: string; readonly holds: boolean } | undefined>>;
 
-export async function measureClaims(target: Target, name: string, twin: VariantName = 'fixed'): Promise<Measured> {
+export async function measureClaims(target: Target, name: string, variant: VariantName = 'fixed'): Promise<Measured> {
   const [found] = target.patterns.flatMap((pattern) =>
     flawsOf(pattern).flatMap((flaw: Flaw) => (flaw.name === name ? [{ target, pattern, flaw }] : [])),
   );
-  if (found === undefined) throw new Error(`${target.name} has no ${name}`);
+  if (found === undefined) throw new Error(`${target.name} has no flaw or control named ${name}`);
   const registries = { workloads, nemeses };
-  const { history } = await runOnce({ ...circumstancesOf(found, twin, 'sim'), seed: 1, registries });
-  return Object.fromEntries((found.pattern.claims ?? []).map(({ id, measure }) => [id, measure({ [twin]: history })]));
+  const { history } = await runOnce({ ...circumstancesOf(found, variant, 'sim'), seed: 1, registries });
+  return Object.fromEntries(
+    (found.pattern.claims ?? []).map(({ id, measure }) => [id, measure({ [variant]: history })]),
+  );
 }

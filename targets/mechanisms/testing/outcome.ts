@@ -1,4 +1,4 @@
-/** What a checker makes of a history that a test has written, in one word. */
+/** Runs a checker on a test history and returns the first anomaly name, the verdict, or `abstained`. */
 import { historyOf } from '../../../checkers/lib/history.fixture.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 

@@ -1,4 +1,4 @@
-/** What batching promises beside one outcome for each item: when a batch goes, that it is sent again, and how much may wait. */
+/** Controls for the other guarantees of batching: flush timing, retries and back pressure. */
 
 import { backlog } from '../../../../checkers/availability/backlog.ts';
 import { unlessTooBusy } from '../../../../checkers/availability/busy-machine.ts';
@@ -14,14 +14,14 @@ import { field } from '../../parts/fields.ts';
 import { powerOnSlowDisk, usual, within } from '../../parts/scenario.ts';
 import { backPressure } from '../checkers/back-pressure.ts';
 
-/** Stored, or refused where it cannot be. */
-const hasItsOutcome = ({ input, completion }: Operation): boolean =>
+/** A valid item must succeed, and a poison item must fail. */
+const hasExpectedOutcome = ({ input, completion }: Operation): boolean =>
   completion.type === (field(input, 'isPoison') === true ? 'fail' : 'ok');
 
-const answered = (options: ServedOptions) => served({ isWell: hasItsOutcome, recoveryMs: 200, ...options });
+const availability = (options: ServedOptions) => served({ isWell: hasExpectedOutcome, recoveryMs: 200, ...options });
 
-/** Under a load of several items for each window. */
-const together = inCalm(
+/** Checks that items are batched. Needs a load of several items per batch window. */
+const batched = inCalm(
   'together',
   {},
   {
@@ -33,7 +33,7 @@ const together = inCalm(
         .map(({ at, node, metrics }) => ({
           from: at,
           to: at,
-          trouble: metrics.batch_size === 1 ? `${node} sent an item alone` : undefined,
+          trouble: metrics.batch_size === 1 ? `${node} sent a batch of one item` : undefined,
         })),
   },
 );
@@ -44,27 +44,26 @@ const noPoison = { poisonShare: 0 };
 export const controls: readonly Control[] = [
   {
     name: 'by-time',
-    about:
-      'a batch that does not fill goes when its first item has waited, and those that cannot be stored are told so',
+    about: 'a partial batch is flushed after the batch window, and invalid items are rejected',
     scenario: {
       ...light,
       settings: { batchMs: 60, batchItems: 100, storeMs: 1 },
       workloadOptions: { poisonShare: 0.3 },
-      checkers: [crashes(), answered({ medianMs: 100 }), together],
+      checkers: [crashes(), availability({ medianMs: 100 }), batched],
     },
   },
   {
     name: 'by-size',
-    about: 'a full batch goes at once',
+    about: 'a full batch is flushed immediately',
     scenario: {
       ...light,
       settings: { batchMs: 1000, batchItems: 3, bufferItems: 50 },
-      checkers: [crashes(), answered({ medianMs: 200 }), backlog({ batch_size: 3 })],
+      checkers: [crashes(), availability({ medianMs: 200 }), backlog({ batch_size: 3 })],
     },
   },
   {
     name: 'sent-again',
-    about: 'messages are lost and doubled, and every item is stored all the same',
+    about: 'every item is stored although messages are lost and duplicated',
     scenario: {
       ...light,
       settings: { attemptMs: 60, attempts: 20, storeMs: 0 },
@@ -74,19 +73,19 @@ export const controls: readonly Control[] = [
         first: within(100, 200),
         lasts: seconds(3),
       })),
-      checkers: [crashes(), answered({ despite: ['loss', 'duplicate'] })],
+      checkers: [crashes(), availability({ despite: ['loss', 'duplicate'] })],
     },
   },
   {
     name: 'sent-before-the-sync',
-    about: 'a batch comes again while its first copy waits for the disk, and the power fails',
+    about: 'a retry arrives while the first copy is being synced, and then the power fails',
     scenario: {
       ...light,
       rate: 40,
       settings: { attemptMs: 60, attempts: 20, storeMs: 0 },
       faults: [
         ...powerOnSlowDisk(300, 'store'),
-        // A process that takes over finds what the one before had not synced.
+        // After a kill, the next process reads data that the previous one had not synced.
         { nemesis: 'kill', options: { role: 'store' }, first: within(900, 1800), lasts: within(20, 40) },
       ],
       checkers: [crashes()],
@@ -94,8 +93,7 @@ export const controls: readonly Control[] = [
   },
   {
     name: 'store-hangs',
-    about:
-      'the store answers nobody: a few items wait until their attempts are used up, and the others are turned away',
+    about: 'the store hangs, so a few items wait until their retries run out and the rest are rejected',
     scenario: {
       ...light,
       settings: { bufferItems: 5, attempts: 1, attemptMs: 400 },

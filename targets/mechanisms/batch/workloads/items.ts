@@ -1,6 +1,6 @@
 /**
- * Items that are to be stored, a few of which cannot be. Actions: `submit` (input: `{ id, isPoison }`), and at the end `stored` (output: the
- * ids of all that is stored). Option: `poisonShare` (0.03).
+ * Submits items for storage, a few of which are invalid. Actions: `submit` (input: `{ id, isPoison }`) and a final
+ * `stored` (output: the ids of all stored items). Option: `poisonShare`, the share of invalid items. Default: 0.03.
  */
 
 import type { Generator } from '../../../../harness/core/generators/generator.ts';
@@ -14,7 +14,7 @@ import { outcomes } from '../checkers/outcomes.ts';
 
 export const items = defineWorkload({
   name: 'items',
-  about: 'items to be stored, a few of which cannot be: each has one outcome, and only its own',
+  about: 'submits items, a few of them invalid; each must have one outcome, independent of the others',
   generator: (plan) =>
     openLoop(plan.rate, itemsFrom(1, numberOption(plan.options, 'poisonShare', 0.03), nodesOf(plan, 'front'))),
   final: (plan) =>

@@ -1,11 +1,11 @@
-/** The sum of all results that an answer claims to hold, no more and no less. */
+/** Checks that each response's total is the sum of exactly the task results that it claims to include. */
 import type { History } from '../../../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, valid } from '../../../../harness/core/model/verdict.ts';
 import { resultOf } from '../tasks.ts';
 
 const name = 'aggregate';
 
-interface Answer {
+interface QueryResult {
   readonly total: number;
   readonly complete: boolean;
   readonly missing: readonly number[];
@@ -14,18 +14,20 @@ interface Answer {
 export const aggregate = ({ tasks = 8 }: { readonly tasks?: number } = {}): Checker => ({
   name,
   check({ operations }: History) {
-    const answered = operations.filter(({ completion }) => completion.type === 'ok');
-    if (answered.length === 0) return unknown(name, 'no query was answered');
+    const succeeded = operations.filter(({ completion }) => completion.type === 'ok');
+    if (succeeded.length === 0) return unknown(name, 'no query succeeded');
     let partial = 0;
-    const anomalies = answered.flatMap(({ index, input, node, completion, returnedAt }): Anomaly[] => {
-      const { total, complete, missing } = (completion.type === 'ok' ? completion.output : null) as unknown as Answer;
+    const anomalies = succeeded.flatMap(({ index, input, node, completion, returnedAt }): Anomaly[] => {
+      const { total, complete, missing } = (completion.type === 'ok'
+        ? completion.output
+        : null) as unknown as QueryResult;
       const { query } = input as { readonly query: number };
-      const there = Array.from({ length: tasks }, (_, task) => task).filter((task) => !missing.includes(task));
-      const expected = there.reduce((sum, task) => sum + resultOf(query, task), 0);
+      const included = Array.from({ length: tasks }, (_, task) => task).filter((task) => !missing.includes(task));
+      const expected = included.reduce((sum, task) => sum + resultOf(query, task), 0);
       if (!complete) partial++;
       if (total === expected && complete === (missing.length === 0)) return [];
-      const called = complete ? 'called whole' : `said to lack ${missing.length} parts`;
-      const because = `The answer of ${node} to query ${query} is ${called} and has the total ${total}, not ${expected}.`;
+      const status = complete ? 'complete' : `missing ${missing.length} tasks`;
+      const because = `Wrong aggregate: ${node} reported query ${query} as ${status} with the total ${total} (expected: ${expected}).`;
       return [
         {
           name: 'wrong-aggregate',
@@ -35,8 +37,8 @@ export const aggregate = ({ tasks = 8 }: { readonly tasks?: number } = {}): Chec
         },
       ];
     });
-    const text = `${answered.length} answers, ${partial} of them in part, ${anomalies.length} wrong`;
+    const text = `${succeeded.length} responses, ${partial} partial, ${anomalies.length} wrong`;
     if (anomalies.length > 0) return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`);
-    return partial === answered.length ? unknown(name, `no answer was whole: ${text}`) : valid(name, text);
+    return partial === succeeded.length ? unknown(name, `no response was complete: ${text}`) : valid(name, text);
   },
 });

@@ -1,4 +1,7 @@
-/** Queries that are worked on by many. Action: `query` (input: `{ query }`, a number; output: `{ total, complete, missing }`). */
+/**
+ * Sends queries that fan out to many workers. Action: `query` (input: `{ query }`, a number; output: `{ total,
+ * complete, missing }`).
+ */
 
 import type { Generator } from '../../../../harness/core/generators/generator.ts';
 import { openLoop } from '../../../../harness/core/generators/generators.ts';
@@ -8,7 +11,7 @@ import { aggregate } from '../checkers/aggregate.ts';
 
 export const queries = defineWorkload({
   name: 'queries',
-  about: 'queries that many workers answer together: the answer is whole, or says what is missing',
+  about: 'sends queries that fan out to many workers; each result must be complete or list the missing tasks',
   generator: (plan) => openLoop(plan.rate, queriesFrom(1, nodesOf(plan, 'coordinator'))),
   checkers: () => [aggregate()],
 });

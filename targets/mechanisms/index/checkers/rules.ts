@@ -1,4 +1,4 @@
-/** What each step of the indexed table has to keep to, beyond right answers: when it serves, what it writes, how tall its tree is. */
+/** Protocol rules for the indexed table: when it serves requests, what it writes, and the height of its tree. */
 
 import { readSettings } from '../../../../harness/core/model/settings.ts';
 import type { Json } from '../../../../harness/core/model/types.ts';
@@ -6,38 +6,41 @@ import { field } from '../../parts/fields.ts';
 import { appendsOf, eachStep, protocolRules, timerOf } from '../../parts/rules.ts';
 import { reference } from '../indexed-table.ts';
 
-type Asked = { readonly action: string; readonly key: string; readonly input: Json };
+type Request = { readonly action: string; readonly key: string; readonly input: Json };
 
 export const indexRules = protocolRules(
   (variant) => readSettings(reference, variant),
   ({ settings, demand }) => {
     let processes = 0;
     return () => {
-      /** What a later process finds is for the history to judge. */
+      /** Track the rows only for the first process. After a restart, the history checkers take over. */
       const rows = ++processes === 1 ? new Set<string>() : undefined;
       let isOpen = false;
       return eachStep<never, { readonly height: number }>((step) => {
         const { cause, answers, state } = step;
         if (!isOpen && cause.kind === 'sync' && cause.call.operation === 'sync-directory') {
           isOpen = true;
-          demand(timerOf(step, 'count') !== undefined, 'the online check begins when the pages are open');
+          demand(
+            timerOf(step, 'count') !== undefined,
+            'the online consistency check must start when the pages are open',
+          );
         }
         if (cause.kind !== 'request') return;
         demand(
           isOpen !== (field(answers[0]?.body ?? null, 'error') === 'starting'),
-          'it refuses just until what it has found is on the disk',
+          'requests must be rejected if and only if the recovered data is not yet durable',
         );
         if (!isOpen || rows === undefined) return;
-        const { action, key, input } = cause.body as Asked;
+        const { action, key, input } = cause.body as Request;
         if (action === 'find')
           demand(
             settings.fanout ** state.height >= rows.size && (rows.size > 1 || state.height === 1),
-            'the tree is as tall as its entries need',
+            'the height of the tree must match its number of entries',
           );
         if (action !== 'write') return;
         if (input !== null) rows.add(key);
         else if (!rows.delete(key) && rows.size > 0)
-          demand(appendsOf(step) === 0, 'what changes nothing writes nothing');
+          demand(appendsOf(step) === 0, 'a write that changes nothing must not be logged');
       });
     };
   },

@@ -1,10 +1,13 @@
-/** A consumer begins where the last commit says, also after a restart; and without a fault every commit is answered. */
+/**
+ * Checks that a consumer starts at the last committed offset, even after a restart, and that every commit gets a
+ * response in a fault-free run.
+ */
 
 import { breaches } from '../../../../checkers/lib/breaches.ts';
 import type { Operation } from '../../../../harness/core/model/types.ts';
 
-/** These may take the last commits with them. */
-const damages = ['bit-flip', 'cut-short', 'wipe', 'disk-ignores-sync'];
+/** These faults can destroy the latest commits. */
+const destructiveFaults = ['bit-flip', 'cut-short', 'wipe', 'disk-ignores-sync'];
 
 const offsetsOf = ({ completion }: Operation) =>
   (completion.type === 'ok' ? completion.output : {}) as Readonly<Record<string, number>>;
@@ -13,26 +16,31 @@ const isBefore = ({ returnedAt = Number.POSITIVE_INFINITY }: Operation, other: O
   returnedAt < other.calledAt;
 
 export const commits = breaches({
-  ...{ name: 'commits', anomaly: 'lost-commit', what: 'starts of consumers' },
+  name: 'commits',
+  anomaly: 'lost-commit',
+  what: 'consumer assignments',
   cases({ header, operations, faults }) {
-    if (faults.some(({ nemesis }) => damages.includes(nemesis))) return [];
+    if (faults.some(({ nemesis }) => destructiveFaults.includes(nemesis))) return [];
     const all = operations.filter(({ action }) => action === 'commit');
-    // What it holds the history does not say, so from then on any offset may be right.
-    const unanswered = all.find(({ completion }) => completion.type === 'info');
-    if (unanswered !== undefined && faults.length === 0 && header.world === 'sim')
+    // The history does not record the offsets of an indeterminate commit, so any offset may be valid after it.
+    const indeterminate = all.find(({ completion }) => completion.type === 'info');
+    if (indeterminate !== undefined && faults.length === 0 && header.world === 'sim')
       return [
         {
-          at: unanswered.calledAt,
-          operations: [unanswered.index],
-          breach: 'A commit was never answered, without any fault.',
+          at: indeterminate.calledAt,
+          operations: [indeterminate.index],
+          breach: 'Lost commit: a commit got no response although no fault was injected.',
         },
       ];
     return operations
-      .filter((one) => one.action === 'assign' && (unanswered === undefined || isBefore(one, unanswered)))
+      .filter(
+        (operation) =>
+          operation.action === 'assign' && (indeterminate === undefined || isBefore(operation, indeterminate)),
+      )
       .flatMap((assign) =>
         Object.entries(offsetsOf(assign)).map(([key, offset]) => {
-          const possible = possibleFor(assign, key, all);
-          const breach = `A consumer began ${key} at offset ${offset}, and ${possible.join(' or ')} was committed.`;
+          const possible = possibleOffsets(assign, key, all);
+          const breach = `Lost commit: a consumer started ${key} at offset ${offset} (committed: ${possible.join(' or ')}).`;
           return {
             at: assign.calledAt,
             operations: [assign.index],
@@ -43,8 +51,8 @@ export const commits = breaches({
   },
 });
 
-/** Of every commit that had begun, unless another one came wholly between it and the question. */
-function possibleFor(assign: Operation, key: string, all: readonly Operation[]): number[] {
+/** Returns the offsets of all commits that had started, except those that a later commit had certainly replaced. */
+function possibleOffsets(assign: Operation, key: string, all: readonly Operation[]): number[] {
   const begun = all.filter((commit) => key in offsetsOf(commit) && !isBefore(assign, commit));
   const last = begun.findLast((commit) => isBefore(commit, assign));
   const offsets = begun

@@ -1,6 +1,6 @@
 /**
- * A celebrity does not slow others down: requests for all keys but the most wanted one are answered in time, from a moment on at which the
- * hot partition has been split. Faults slow everybody down, and are left out.
+ * Checks that a hot key does not slow down other keys. From `fromMs` on, when the hot slot should have been isolated,
+ * requests for all other keys must complete in time. Requests that overlap a fault are ignored.
  */
 import { rates } from '../../../../checkers/traffic/rates.ts';
 import { isDisturbed } from '../../../../harness/core/measure/series.ts';
@@ -17,40 +17,42 @@ export const bystanders = ({ withinMs, fromMs, atLeast }: BystandersOptions): Ch
   rates({
     name: 'bystanders',
     anomaly: 'slowed-by-celebrity',
-    events: 'requests for other keys answered in time',
-    because: 'though only one key was hot',
+    events: 'timely requests for other keys',
+    because: 'although only one key was hot',
     claim: { atLeast },
     alpha: 1e-6,
     optional: true,
     samples(history) {
-      const late = fromMs * 1e6;
+      const start = fromMs * 1e6;
       const hot = hottestOf(history);
-      const asked = history.operations.filter(
+      const requests = history.operations.filter(
         ({ key, calledAt, returnedAt = history.endedAt, phase }) =>
           key !== hot &&
-          calledAt >= late &&
+          calledAt >= start &&
           phase !== 'final' &&
           !isDisturbed(history, { from: calledAt, to: returnedAt }, { after: 2_000_000_000 }),
       );
-      if (asked.length === 0) return [];
-      const slow = asked.filter(
+      if (requests.length === 0) return [];
+      const slow = requests.filter(
         ({ completion, calledAt, returnedAt = history.endedAt }) =>
-          isRefused(completion) || returnedAt - calledAt > withinMs * 1e6,
+          hasFailed(completion) || returnedAt - calledAt > withinMs * 1e6,
       );
       return [
         {
-          what: `From ${fromMs} ms on, with ${hot} as the celebrity`,
-          ...{ events: asked.length - slow.length, trials: asked.length, at: late },
+          what: `From ${fromMs} ms on, with hot key ${hot}`,
+          events: requests.length - slow.length,
+          trials: requests.length,
+          at: start,
           operations: slow.slice(0, 5).map(({ index }) => index),
         },
       ];
     },
   });
 
-const isRefused = (completion: Operation['completion']): boolean =>
+const hasFailed = (completion: Operation['completion']): boolean =>
   completion.type !== 'ok' && completion.error !== 'precondition';
 
-/** The key that was asked for most. */
+/** Returns the most requested key. */
 export function hottestOf({ operations }: History): string | undefined {
   const counts = new Map<string, number>();
   for (const { key = '' } of operations) counts.set(key, (counts.get(key) ?? 0) + 1);

@@ -1,12 +1,14 @@
-/** Percolator's rules for one row, wherever it lies: each answer follows from those before it. */
+/**
+ * A model of Percolator's rules for one row, on whichever shard it is. Each response must follow from the earlier ones.
+ */
 import type { Json, NodeId } from '../../../../harness/core/model/types.ts';
-import { areAlike } from '../../parts/rules.ts';
+import { jsonEquals } from '../../parts/rules.ts';
 import type { Lock, RowAction, RowAnswer } from '../versions.ts';
 import type { Context } from './step.ts';
 
 export interface RowRules {
   started(shard: NodeId): void;
-  did(key: string, action: RowAction, answer: Json): void;
+  applied(key: string, action: RowAction, answer: Json): void;
 }
 
 interface Row {
@@ -18,19 +20,19 @@ interface Row {
 export function rowRules({ demand, settings }: Context): RowRules {
   const rows = new Map<string, Row>();
   const started = new Set<NodeId>();
-  /** A shard that died may have done what it never answered: from then on only the history decides. */
-  let isKnown = true;
+  /** A crashed shard may have applied actions without responding, so the model is disabled after the first restart. */
+  let isModelValid = true;
   return {
     started(shard) {
-      isKnown &&= !started.has(shard);
+      isModelValid &&= !started.has(shard);
       started.add(shard);
     },
-    did(key, action, answer) {
-      if (!isKnown) return;
+    applied(key, action, answer) {
+      if (!isModelValid) return;
       const row = rows.get(key) ?? { lock: undefined, commits: [], aborts: new Set() };
       rows.set(key, row);
       const expected = action.do === 'look' ? seenAt(row, action.at ?? 0, settings.keptVersions) : change(row, action);
-      demand(areAlike(answer, expected), `a row answers a ${action.do} by its lock and its versions`);
+      demand(jsonEquals(answer, expected), `the response to a ${action.do} must match the row's lock and versions`);
     },
   };
 }

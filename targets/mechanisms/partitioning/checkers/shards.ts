@@ -1,74 +1,82 @@
-/** When a shard serves a slot, how it hands one over, and what it reports. */
+/** Protocol rules for shards: serving slots, handing them over, and reporting load. */
 
 import type { Json } from '../../../../harness/core/model/types.ts';
 import { field } from '../../parts/fields.ts';
-import { allSent, appendsOf, goTo, timerOf } from '../../parts/rules.ts';
+import { allSent, appendsOf, areSentTo, timerOf } from '../../parts/rules.ts';
 import type { Request } from '../messages.ts';
 import type { RowAction } from '../versions.ts';
 import type { RowRules } from './rows.ts';
-import type { Context, Move, Rule } from './step.ts';
+import type { Context, Rule, RuleStep } from './step.ts';
 
-export function serving({ demand, settings, owners, taken, given }: Context, rows: RowRules): Rule {
-  /** Null when it is answered. */
-  const asked = new Map<string, Request | null>();
+export function servingRules({ demand, settings, owners, taken, given }: Context, rows: RowRules): Rule {
+  /** The requests received so far. An entry becomes null when its response is sent. */
+  const requests = new Map<string, Request | null>();
   let isOpen = false;
 
-  return (move) => {
-    const { heard, peer, cause, node } = move;
-    const answers = allSent(move, 'answer');
+  return (step) => {
+    const { received, peer, cause, node } = step;
+    const answers = allSent(step, 'answer');
     if (cause.kind === 'start') rows.started(node);
-    isOpen ||= timerOf(move, 'report') !== undefined;
-    if (heard?.kind === 'request' && !asked.has(`${peer} ${heard.id}`)) asked.set(`${peer} ${heard.id}`, heard.request);
+    isOpen ||= timerOf(step, 'report') !== undefined;
+    if (received?.kind === 'request' && !requests.has(`${peer} ${received.id}`))
+      requests.set(`${peer} ${received.id}`, received.request);
     if (!isOpen) return demand(answers.length === 0, 'a shard must not respond before its journal is open');
-    const cost = timerOf(move, 'worker 0');
-    if (heard !== undefined && cost !== undefined)
+    const cost = timerOf(step, 'worker 0');
+    if (received !== undefined && cost !== undefined)
       demand(
-        cost === 1e6 * (heard.kind === 'request' ? settings.requestMs : settings.copyMs),
-        'work costs what the settings say',
+        cost === 1e6 * (received.kind === 'request' ? settings.requestMs : settings.copyMs),
+        'work must take the configured time',
       );
     for (const { to, body } of answers) {
-      const request = asked.get(`${to} ${body.id}`);
-      asked.set(`${to} ${body.id}`, null);
-      demand(Boolean(request), 'a request is answered once');
-      if (request) answered(move, request, 'value' in body.body ? body.body.value : undefined);
+      const request = requests.get(`${to} ${body.id}`);
+      requests.set(`${to} ${body.id}`, null);
+      demand(Boolean(request), 'a request must get at most one response');
+      if (request) checkResponse(step, request, 'value' in body.body ? body.body.value : undefined);
     }
   };
 
-  function answered({ node, cause }: Move, { slot, key, action, input }: Request, value: Json | undefined): void {
+  function checkResponse(
+    { node, cause }: RuleStep,
+    { slot, key, action, input }: Request,
+    value: Json | undefined,
+  ): void {
     const all = owners[slot] ?? [];
     demand(
       (action === 'read' || field(input, 'do') === 'look') === (cause.kind !== 'sync'),
-      'changes wait for the disk, and reads do not',
+      'writes must wait for a sync, and reads must not',
     );
     if (value === undefined) {
-      demand(all.at(-1) !== node || taken[slot] !== all.length - 1, 'the owner serves its slot');
+      demand(all.at(-1) !== node || taken[slot] !== all.length - 1, 'the owner of a slot must serve it');
       return;
     }
-    demand(all[given[slot] ?? 0] === node, 'nobody serves a slot that it has sent off, or never got');
-    if (action === 'row') rows.did(key, input as RowAction, value);
+    demand(all[given[slot] ?? 0] === node, 'a shard must not serve a slot that it does not own');
+    if (action === 'row') rows.applied(key, input as RowAction, value);
   }
 }
 
-export function moving({ demand, owners, taken, given }: Context): Rule {
-  /** The epoch of each slot, as far as this process has shown it. */
+export function handoverRules({ demand, owners, taken, given }: Context): Rule {
+  /** The latest epoch of each slot that this process has announced. */
   const epochs = new Map<number, number>();
-  return (move) => {
-    const { heard, node } = move;
-    if (heard !== undefined && 'epoch' in heard) {
-      const ahead = (epochs.get(heard.slot) ?? 0) - heard.epoch;
-      const works = timerOf(move, 'worker 0') !== undefined;
-      if (ahead >= 0 || heard.kind === 'forget')
+  return (step) => {
+    const { received, node } = step;
+    if (received !== undefined && 'epoch' in received) {
+      const ahead = (epochs.get(received.slot) ?? 0) - received.epoch;
+      const startsWork = timerOf(step, 'worker 0') !== undefined;
+      if (ahead >= 0 || received.kind === 'forget')
         demand(
-          appendsOf(move) === 0 && (!works || (heard.kind === 'give' && ahead === 0)),
-          'what is done is not done again',
+          appendsOf(step) === 0 && (!startsWork || (received.kind === 'give' && ahead === 0)),
+          'a completed move must not be repeated',
         );
-      if (ahead >= 0 && heard.kind === 'take')
-        demand(goTo(move.sent, ['m1']), 'the placement hears again that the slot has arrived');
+      if (ahead >= 0 && received.kind === 'take')
+        demand(areSentTo(step.sent, ['m1']), 'a duplicate handover must be acknowledged again');
     }
-    for (const { to, body } of move.sent) {
+    for (const { to, body } of step.sent) {
       if (body.kind !== 'take' && body.kind !== 'taken') continue;
       const { kind, slot, epoch } = body;
-      demand(owners[slot]?.[epoch] === (kind === 'take' ? to : node), 'a slot goes where the placement has said');
+      demand(
+        owners[slot]?.[epoch] === (kind === 'take' ? to : node),
+        'a slot must go to the shard that the placement service chose',
+      );
       const last = kind === 'take' ? given : taken;
       last[slot] = Math.max(last[slot] ?? 0, epoch);
       epochs.set(slot, Math.max(epochs.get(slot) ?? 0, epoch));
@@ -76,29 +84,31 @@ export function moving({ demand, owners, taken, given }: Context): Rule {
   };
 }
 
-export function reporting({ demand, settings }: Context): Rule {
-  const known = new Set<string>();
+export function loadReportRules({ demand, settings }: Context): Rule {
+  const seen = new Set<string>();
   let slots: number[] = [];
-  /** Requests that an earlier process has heard do not count either, and only the node knows those. */
+  /**
+   * The first reports are not checked: they exclude duplicates from before a restart, which only the node can identify.
+   */
   let reports = 0;
-  return (move) => {
-    const { heard, peer } = move;
-    if (heard?.kind === 'request' && !known.has(`${peer} ${heard.id}`)) {
-      known.add(`${peer} ${heard.id}`);
-      slots.push(heard.request.slot);
+  return (step) => {
+    const { received, peer } = step;
+    if (received?.kind === 'request' && !seen.has(`${peer} ${received.id}`)) {
+      seen.add(`${peer} ${received.id}`);
+      slots.push(received.request.slot);
     }
-    const period = timerOf(move, 'report');
+    const period = timerOf(step, 'report');
     if (period === undefined) return;
-    const sent = allSent(move, 'load');
-    const countOf = (slot: number): number => slots.filter((one) => one === slot).length;
-    const most = Math.max(0, ...slots.map(countOf));
-    demand(goTo(sent, ['m1']), 'a shard reports to the placement');
+    const sent = allSent(step, 'load');
+    const countOf = (slot: number): number => slots.filter((other) => other === slot).length;
+    const maxCount = Math.max(0, ...slots.map(countOf));
+    demand(areSentTo(sent, ['m1']), 'a shard must report its load to the placement service');
     for (const { body } of ++reports > 4 ? sent : [])
       demand(
         body.busy === Math.min(1, (slots.length * settings.requestMs) / (period / 1e6)) &&
-          countOf(body.hottest) === most &&
-          body.share === (most / slots.length || 0),
-        'a report says how busy the shard was, and with which slot',
+          countOf(body.hottest) === maxCount &&
+          body.share === (maxCount / slots.length || 0),
+        'a load report must state the utilisation and the hottest slot',
       );
     slots = [];
   };

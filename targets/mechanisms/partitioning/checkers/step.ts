@@ -1,4 +1,4 @@
-/** One step of a node of partitioning, as its rules see it. */
+/** Types and helpers that the protocol rules of partitioning share. */
 
 import type { NodeId } from '../../../../harness/core/model/types.ts';
 import type { RuleContext, Step } from '../../parts/rules.ts';
@@ -7,29 +7,30 @@ import type { Message } from '../messages.ts';
 import { hash } from '../ring.ts';
 import type { Settings } from '../settings.ts';
 
-export type Move<Shown = unknown> = Step<Message | GossipMessage, Shown>;
-export type Rule<Shown = unknown> = (move: Move<Shown>) => void;
+export type RuleStep<State = unknown> = Step<Message | GossipMessage, State>;
+export type Rule<State = unknown> = (step: RuleStep<State>) => void;
 
 export interface Context extends RuleContext<Settings> {
   readonly shards: readonly NodeId[];
   readonly routers: readonly NodeId[];
-  /** Of each slot its owners by epoch, as far as the placement has named them. */
+  /** For each slot, the owner that the placement service has assigned in each epoch. */
   readonly owners: readonly NodeId[][];
-  /** And the last epoch whose owner has said that it has the slot, or whose former owner has sent it off. */
+  /** For each slot, the latest epoch whose owner has confirmed the handover. */
   readonly taken: number[];
+  /** For each slot, the latest epoch for which the previous owner has sent the data. */
   readonly given: number[];
 }
 
-/** Consistent hashing by its definition: the shard with the nearest place from the slot's on. */
+/** A naive implementation of consistent hashing: each slot belongs to the shard with the next point on the ring. */
 export const onRing = (shards: readonly NodeId[], { slots, virtualNodes }: Settings): NodeId[] =>
   Array.from({ length: slots }, (_, slot) => {
-    const ways = shards.map((shard) =>
+    const distances = shards.map((shard) =>
       Math.min(
         ...Array.from(
           { length: virtualNodes },
-          (__, place) => (hash(`${shard} ${place}`) - hash(`slot ${slot}`)) >>> 0,
+          (__, point) => (hash(`${shard} ${point}`) - hash(`slot ${slot}`)) >>> 0,
         ),
       ),
     );
-    return shards[ways.indexOf(Math.min(...ways))] as NodeId;
+    return shards[distances.indexOf(Math.min(...distances))] as NodeId;
   });

@@ -1,23 +1,23 @@
-/** `partitioning/cross-shard-query`: queries that see half of a transfer, and queries that wait for the slowest shard. */
+/** `partitioning/cross-shard-query`: queries that see half of a transfer or wait for the slowest shard. */
 import { unlessTooBusy } from '../../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import type { Scenario } from '../../../../harness/core/model/target.ts';
 import { often, usual } from '../../parts/scenario.ts';
+import { colocatedByMs, colocateKeys, queryLimitMs, scatterGather } from '../alerts.ts';
 import { promptQueries } from '../checkers/prompt-queries.ts';
-import { gatheredByMs, gathering, promptQueryMs, scatterGather } from '../document.ts';
+import { lateTransfers } from './protocol-controls.ts';
 import { recovery, resizing } from './scenario.ts';
-import { lateTransfers } from './step-by-step.ts';
 
 export const accounts = [0, 1, 2, 3, 4, 5, 6, 7];
-/** Money moves between accounts that are spread over all shards, and queries ask for all of them. */
+/** Transfers between accounts on all shards, and queries that read every account. */
 const bank: Scenario = {
   ...usual,
   workload: 'bank',
   workloadOptions: { accounts: accounts.length },
   rate: 80,
-  // A query waits for an answer to each of its keys.
+  // A query uses one pool entry per key.
   settings: { pool: 64 },
   faults: [],
   checkers: [crashes()],
@@ -35,13 +35,12 @@ export const crossShard = definePattern({
       'Denormalize data for common access patterns; Implement read replicas with different partitioning; Use materialized views',
     ...recovery,
   },
-  resolution: gathering,
+  resolution: colocateKeys,
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({
       name: 'each-shard-as-it-is',
-      about:
-        'a query over several shards gets from each what is there when it is asked, and so sees half of a transfer',
+      about: 'a cross-shard query reads each shard at a different time, so it can see half of a transfer',
       switches: { consistentCut: false },
       expect: ['wrong-total'],
       scenario: bank,
@@ -49,7 +48,7 @@ export const crossShard = definePattern({
     defineFlaw({
       name: 'scattered-keys',
       about:
-        'keys that are always asked for together lie wherever their hashes put them, so each query waits for the slowest shard',
+        'keys that are always queried together are scattered by their hashes, so every query waits for the slowest shard',
       switches: { gathersKeys: false },
       expect: ['slowed-by-one-shard'],
       scenario: {
@@ -57,12 +56,12 @@ export const crossShard = definePattern({
         workloadOptions: { ...bank.workloadOptions, readShare: 0.9 },
         concurrency: 10,
         rate: 25,
-        settings: { ...bank.settings, slowQueryMs: promptQueryMs },
-        // Not the shard of the first account, where they are gathered.
+        settings: { ...bank.settings, slowQueryMs: queryLimitMs },
+        // Slow down a shard other than the first account's, which is where the keys are colocated.
         faults: [{ nemesis: 'slow', options: { target: 's3', meanMs: 150, jitterMs: 10 }, lasts: seconds(60) }],
         checkers: [
           crashes(),
-          onlyAsPlanned(unlessTooBusy(promptQueries({ withinMs: promptQueryMs, fromMs: gatheredByMs }))),
+          onlyAsPlanned(unlessTooBusy(promptQueries({ withinMs: queryLimitMs, fromMs: colocatedByMs }))),
         ],
       },
       signal: scatterGather,
@@ -72,7 +71,7 @@ export const crossShard = definePattern({
     lateTransfers,
     {
       name: 'transfers-under-faults',
-      about: 'money moves between shards that die, lose power and are cut off, while accounts move from shard to shard',
+      about: 'transfers run while accounts move between shards and nodes crash, lose power and are partitioned',
       scenario: {
         ...bank,
         duration: seconds(7),

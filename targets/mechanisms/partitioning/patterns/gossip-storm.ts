@@ -1,4 +1,4 @@
-/** `partitioning/gossip-storm`: news of members that costs more messages the more there are, just when some of them fail. */
+/** `partitioning/gossip-storm`: membership traffic that grows quadratically with the cluster size when nodes fail. */
 
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { breaches } from '../../../../checkers/lib/breaches.ts';
@@ -8,34 +8,36 @@ import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { Scenario } from '../../../../harness/core/model/target.ts';
 import { usual, within } from '../../parts/scenario.ts';
-import { helpers } from '../gossip.ts';
+import { indirectProbes } from '../gossip.ts';
 
 const gossipEveryMs = 200;
 
-/** A probe and its answer, and the same through each helper. */
-const messagesPerProbe = 2 + 4 * helpers;
+/** A probe and its acknowledgement, plus both relayed through each helper. */
+const messagesPerProbe = 2 + 4 * indirectProbes;
 
 const boundedTraffic = breaches({
-  ...{ name: 'gossip-traffic', anomaly: 'gossip-storm', what: 'seconds' },
+  name: 'gossip-traffic',
+  anomaly: 'gossip-storm',
+  what: 'seconds',
   cases(history) {
     const { length } = history.header.nodes;
-    // Probes that began just before the second, or before the look with which it begins, count into it.
-    const most = length * messagesPerProbe * (1000 / gossipEveryMs + 2);
+    // Allow two extra periods for probes that started just before the window or before its first observation.
+    const limit = length * messagesPerProbe * (1000 / gossipEveryMs + 2);
     const increases = increasesOf(history, 'gossip_messages_total');
-    return Array.from({ length: Math.ceil(history.endedAt / seconds(0.5)) }, (_, place) => {
-      const at = seconds(place / 2);
+    return Array.from({ length: Math.ceil(history.endedAt / seconds(0.5)) }, (_, index) => {
+      const at = seconds(index / 2);
       const sent = increases.reduce((sum, { from, to, by }) => sum + (from >= at && to <= at + seconds(1) ? by : 0), 0);
-      const breach = `${length} nodes sent ${sent} messages about who is alive within one second; their probes need ${most} at most.`;
-      return { at: Math.min(at + seconds(1), history.endedAt), breach: sent > most ? breach : undefined };
+      const breach = `Gossip storm: ${length} nodes sent ${sent} membership messages in one second (limit: ${limit}).`;
+      return { at: Math.min(at + seconds(1), history.endedAt), breach: sent > limit ? breach : undefined };
     });
   },
 });
 
-/** Probes go to whom chance says, and so does news: after this long most nodes have it. */
+/** Probe targets are random, so updates spread randomly. Most nodes have an update after this time. */
 const spreadMs = 2500;
 
-/** Nodes hold as many for dead as are. */
-const knowsTheDead = inCalm(
+/** Checks that each node's count of dead members matches the number of killed nodes. */
+const accurateMembership = inCalm(
   'members',
   { despite: ['kill'] },
   {
@@ -46,19 +48,19 @@ const knowsTheDead = inCalm(
         const changes = faults.flatMap(({ from, until = endedAt }) => [from, until]);
         if (changes.some((change) => change <= at && at < change + milliseconds(spreadMs))) return [];
         const dead = faults.find(({ from, until = endedAt }) => from <= at && at < until)?.nodes.length ?? 0;
-        const held = metrics.gossip_members_dead;
+        const reported = metrics.gossip_members_dead;
         return [
           {
             from: at,
             to: at,
-            trouble: held === dead ? undefined : `${node} held ${held} nodes for dead, and ${dead} were`,
+            trouble: reported === dead ? undefined : `${node} considered ${reported} nodes dead (actual: ${dead})`,
           },
         ];
       }),
   },
 );
 
-const shardsDie: Scenario = {
+const shardCrashes: Scenario = {
   ...usual,
   nodes: 20,
   workload: 'register',
@@ -69,7 +71,7 @@ const shardsDie: Scenario = {
   settle: seconds(5),
   settings: { gossipEveryMs, virtualNodes: 16 },
   faults: [{ nemesis: 'kill', options: { role: 'shard', count: 6 }, first: within(800, 1000), lasts: seconds(5) }],
-  checkers: [crashes(), onlyAsPlanned(boundedTraffic), knowsTheDead],
+  checkers: [crashes(), onlyAsPlanned(boundedTraffic), accurateMembership],
 };
 
 export const gossipStorm = definePattern({
@@ -85,11 +87,11 @@ export const gossipStorm = definePattern({
     defineFlaw({
       name: 'tells-everybody',
       about:
-        'whoever learns of a change tells all others all that it knows: messages grow with the square of the nodes',
+        'a node broadcasts its full member list on every change, so traffic grows quadratically with the cluster size',
       switches: { batchesGossip: false },
       expect: ['gossip-storm'],
-      scenario: shardsDie,
-      // As few containers as a storm takes.
+      scenario: shardCrashes,
+      // The smallest cluster that shows the storm.
       inDocker: { nodes: 16 },
     }),
   ],

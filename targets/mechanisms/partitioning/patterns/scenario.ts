@@ -1,4 +1,4 @@
-/** What the patterns of partitioning have in common. */
+/** Values that the partitioning patterns share. */
 
 export const recovery = { detectionTime: '30-60s', recoveryTime: '5-30 min' };
 

@@ -1,23 +1,23 @@
-/** One step of a node of the quorum store, as its rules see it. */
+/** Types that the protocol rules of the quorum store share. */
 
 import type { NodeId } from '../../../../harness/core/model/types.ts';
 import type { RuleContext, Step } from '../../parts/rules.ts';
 import type { Message } from '../messages.ts';
 import type { Settings } from '../settings.ts';
 
-export interface Shown {
+export interface NodeState {
   readonly role: 'starting' | 'recovering' | 'replica';
   readonly keys: number;
   readonly hints: number;
   readonly sums: Readonly<Record<NodeId, number>>;
 }
 
-export type Move = Step<Message, Shown>;
-export type Rule = (move: Move) => void;
+export type RuleStep = Step<Message, NodeState>;
+export type Rule = (step: RuleStep) => void;
 
 export interface Context extends RuleContext<Settings> {
-  /** Who keeps each key, as the first question about it has shown. */
-  readonly homes: Map<string, readonly NodeId[]>;
-  /** At which leaf of the hash trees it was first told. */
+  /** The replicas of each key, taken from the first request for it. */
+  readonly replicasOf: Map<string, readonly NodeId[]>;
+  /** The Merkle tree leaf under which each key was first sent. */
   readonly leaves: Map<string, number>;
 }

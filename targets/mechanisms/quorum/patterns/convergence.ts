@@ -1,4 +1,4 @@
-/** `quorum/lost-update` and `quorum/divergence`: what concurrent writes, and nodes that were away, come to in the end. */
+/** `quorum/lost-update` and `quorum/divergence`: convergence after concurrent writes and after outages. */
 
 import { backlog } from '../../../../checkers/availability/backlog.ts';
 import { crashes } from '../../../../checkers/availability/crashes.ts';
@@ -10,8 +10,8 @@ import { field } from '../../parts/fields.ts';
 import { roundsOf } from '../../parts/leaders.ts';
 import { changeSettings } from '../../parts/recovery.ts';
 import { often, within } from '../../parts/scenario.ts';
-import { mishaps, patient, sets } from './scenario.ts';
-import { stepByStep } from './step-by-step.ts';
+import { protocolControl } from './protocol-controls.ts';
+import { dockerTimeouts, mixedFaults, sets } from './scenario.ts';
 
 const card = {
   section: 'M6: Quorum (P6), Specification; the document has no failure pattern of this name',
@@ -22,146 +22,157 @@ const card = {
 
 export const lostUpdate = definePattern({
   id: 'quorum/lost-update',
-  title: 'Concurrent writes of which one is lost',
+  title: 'Lost concurrent writes',
   card,
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({
       name: 'last-writer-wins',
-      about: 'of concurrent writes one is kept, and the others are gone although they were acknowledged',
+      about: 'only one of several concurrent writes is kept, although all were acknowledged',
       switches: { conflicts: 'latest' },
       expect: ['lost-write'],
       scenario: { ...sets, faults: [often('partition')] },
-      inDocker: patient,
+      inDocker: dockerTimeouts,
     }),
   ],
   controls: [
-    stepByStep(sets, { copies: [3, 4], read: [2], writesBack: [false, true], repairs: [true, true, false] }),
+    protocolControl(sets, { copies: [3, 4], read: [2], writesBack: [false, true], repairs: [true, true, false] }),
     {
       name: 'forgets-nothing',
-      about: 'nodes lose their disks, their power and their peers, and every member that was added is there in the end',
+      about: 'no added element is lost while nodes lose their disks, lose power and are partitioned',
       scenario: {
         ...sets,
-        faults: mishaps,
+        faults: mixedFaults,
       },
-      inDocker: { ...patient, faults: [often('kill'), often('partition')] },
+      inDocker: { ...dockerTimeouts, faults: [often('kill'), often('partition')] },
     },
   ],
 });
 
-/** Longer than nodes are down or cut off. */
+/** Longer than any crash or partition in these scenarios. */
 const tolerated = seconds(2.5);
 
-/** When two nodes began to have different sums over the keys that both keep, look by look; undefined where none have. */
-function* apart(history: History): Iterable<{ readonly at: Nanos; readonly since?: Nanos; readonly who?: string }> {
-  const began = new Map<string, Nanos>();
+/**
+ * For each polling round, yields the pair of nodes whose Merkle roots have differed the longest, if any, and since
+ * when.
+ */
+function* divergences(
+  history: History,
+): Iterable<{ readonly at: Nanos; readonly since?: Nanos; readonly nodeNames?: string }> {
+  const divergedAt = new Map<string, Nanos>();
   for (const round of roundsOf(history)) {
     const at = round[0]?.at ?? 0;
     for (const [index, { node, state }] of round.entries())
       for (const other of round.slice(index + 1)) {
         const pair = `${node} and ${other.node}`;
         const isSame = field(field(state, 'sums'), other.node) === field(field(other.state, 'sums'), node);
-        if (isSame) began.delete(pair);
-        else began.set(pair, began.get(pair) ?? at);
+        if (isSame) divergedAt.delete(pair);
+        else divergedAt.set(pair, divergedAt.get(pair) ?? at);
       }
-    const [longest] = [...began].sort(([, a], [, b]) => a - b);
-    yield longest === undefined ? { at } : { at, since: longest[1], who: longest[0] };
+    const [longest] = [...divergedAt].sort(([, a], [, b]) => a - b);
+    yield longest === undefined ? { at } : { at, since: longest[1], nodeNames: longest[0] };
   }
 }
 
-const differentSums = defineSignal({
-  name: 'hash trees that differ',
+const treeMismatch = defineSignal({
+  name: 'Merkle tree mismatch',
   quote: 'Insufficient replicas',
   fires(history) {
-    for (const { at, since = at, who } of apart(history))
+    for (const { at, since = at, nodeNames } of divergences(history))
       if (at - since > tolerated)
-        return { at, because: `${who} have kept different things for ${((at - since) / 1e9).toFixed(1)} s` };
+        return { at, because: `${nodeNames} have had different data for ${((at - since) / 1e9).toFixed(1)} s` };
     return undefined;
   },
 });
 
-const comparing: Resolution = {
+const enableAntiEntropy: Resolution = {
   quote: 'Hinted handoff',
-  about: 'hints that are gone cannot be handed over, so nodes compare what they keep',
+  about: 'enable anti-entropy, because lost hints cannot be handed off',
   act: changeSettings({ compares: true }),
-  recoveredAt: (history, from) => [...apart(history)].find(({ at, since }) => at > from && since === undefined)?.at,
+  recoveredAt: (history, from) =>
+    [...divergences(history)].find(({ at, since }) => at > from && since === undefined)?.at,
 };
 
-/** One node answers and two have to store: what the others have is a matter of repair alone. */
-const eventually = { copies: 3, read: 1, write: 1, writesBack: false };
+/** With R = W = 1, the other replicas depend on repair to get a write. */
+const eventualConsistency = { copies: 3, read: 1, write: 1, writesBack: false };
 
-/** A node misses all the writes of some keys. */
-const away = (nodes: number, settings: VariantSettings): Scenario => ({
+/** One node is partitioned and misses all writes to some keys. */
+const missedWrites = (nodes: number, settings: VariantSettings): Scenario => ({
   ...sets,
   nodes,
   rate: 50,
   duration: seconds(3),
   settle: seconds(4),
   workloadOptions: { keys: 4, operationsPerKey: 4 },
-  settings: { ...eventually, repairs: false, ...settings },
+  settings: { ...eventualConsistency, repairs: false, ...settings },
   faults: [{ nemesis: 'partition', options: { shape: 'isolate-random' }, first: within(500, 700), lasts: seconds(3) }],
-  checkers: [crashes(), sameSums, backlog({ quorum_hints_waiting: 0 })],
+  checkers: [crashes(), converged, backlog({ quorum_hints_waiting: 0 })],
 });
 
-/** When nobody writes any more, nodes come to keep the same. */
-const sameSums = inCalm(
+/** Checks that the replicas converge after the writes stop. */
+const converged = inCalm(
   'same-sums',
   { recoveryMs: 2000 },
   {
     anomaly: 'not-converged',
     tolerated: 0,
     samples: (history) =>
-      [...apart(history)].map(({ at, who }) => ({ from: at, to: at, trouble: who && `${who} kept different things` })),
+      [...divergences(history)].map(({ at, nodeNames }) => ({
+        from: at,
+        to: at,
+        trouble: nodeNames && `${nodeNames} had different data`,
+      })),
   },
 );
 
 export const divergence = definePattern({
   id: 'quorum/divergence',
-  title: 'Nodes that never learn what they have missed',
+  title: 'Replicas that never catch up',
   card,
-  resolution: comparing,
+  resolution: enableAntiEntropy,
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({
       name: 'hints-forgotten',
-      about: 'writes that are kept for others are in memory only, and nobody compares what nodes have',
+      about: 'hints are kept only in memory, and anti-entropy is off',
       switches: { keepsHints: false, compares: false },
       expect: ['not-converged'],
       scenario: {
         ...sets,
         nodes: 3,
-        settings: eventually,
+        settings: eventualConsistency,
         faults: [
           often('kill', {}, within(400, 900)),
           often('partition', { shape: 'isolate-random' }, within(400, 900)),
         ],
       },
-      // Few runs, so nothing is left to chance: all are restarted while hints wait, of keys that nobody writes again.
+      // Containers get few runs, so make the failure certain: restart all nodes while they hold hints for keys that are
+      // never written again.
       inDocker: {
-        ...patient,
-        settings: { ...eventually, ...patient.settings },
+        ...dockerTimeouts,
+        settings: { ...eventualConsistency, ...dockerTimeouts.settings },
         workloadOptions: { keys: 4, operationsPerKey: 10 },
         faults: [
           { nemesis: 'partition', options: { shape: 'isolate-random' }, first: within(500, 700), lasts: seconds(4) },
           { nemesis: 'kill', options: { target: 'all' }, first: within(2500, 2700), lasts: within(100, 200) },
         ],
       },
-      signal: differentSums,
+      signal: treeMismatch,
     }),
   ],
-  // Together each hides what the other misses.
+  // Test each repair mechanism alone, because together they mask each other's bugs.
   controls: [
     {
       name: 'hints-alone',
-      about: 'a node that was cut off gets what it has missed from hints',
-      // Where every node keeps every key, hints stay with the coordinator, and no cut loses one.
-      // A coordinator may still die before it has kept one, so only quorums that overlap find every write.
-      scenario: away(3, { compares: false, read: 2, write: 2 }),
+      about: 'a partitioned node catches up through hinted handoff alone',
+      // If every node stores every key, hints stay on the coordinator, so a partition cannot drop them. A coordinator
+      // can still crash before storing a hint, so the quorums must overlap for reads to find every write.
+      scenario: missedWrites(3, { compares: false, read: 2, write: 2 }),
     },
     {
       name: 'trees-alone',
-      about: 'a node that was cut off gets what it has missed by comparing hash trees',
-      scenario: away(4, { hintMs: 60_000, compareMs: 50 }),
+      about: 'a partitioned node catches up through Merkle tree comparison alone',
+      scenario: missedWrites(4, { hintMs: 60_000, compareMs: 50 }),
     },
   ],
 });

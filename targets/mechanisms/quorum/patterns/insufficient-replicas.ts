@@ -1,8 +1,8 @@
-/** `quorum/insufficient-replicas`: too few have a write for the next read to find it. */
+/** `quorum/insufficient-replicas`: a write reaches too few replicas for the next read to find it. */
 import { defineFlaw, definePattern } from '../../../../harness/core/model/define.ts';
 import { often } from '../../parts/scenario.ts';
-import { mishaps, registers } from './scenario.ts';
-import { stepByStep } from './step-by-step.ts';
+import { protocolControl } from './protocol-controls.ts';
+import { mixedFaults, registers } from './scenario.ts';
 
 const wrongReads = ['nonlinearizable', 'stale-read'] as const;
 
@@ -19,18 +19,18 @@ export const insufficientReplicas = definePattern({
   flaws: [
     defineFlaw({
       name: 'no-overlap',
-      about: 'R + W is not more than N: a read may ask only such as the write did not reach',
+      about: 'R + W <= N, so a read can miss every replica that has the write',
       switches: { read: 2, write: 2 },
       expect: wrongReads,
       scenario: { ...registers, faults: [often('partition')] },
     }),
     defineFlaw({
       name: 'no-write-back',
-      about:
-        'a read answers what it has found, though fewer than W nodes may have it and the next read may not find it',
+      about: 'a read returns a value that fewer than W replicas have, so the next read can miss it',
       switches: { writesBack: false, repairs: false },
       expect: wrongReads,
-      // Each node reaches two others: too few to store a write, and for a read enough, now with and now without those that have it.
+      // Each node reaches two others. That is too few for a write but enough for a read, which may or may not include a
+      // replica with the partial write.
       scenario: {
         ...registers,
         workloadOptions: { casShare: 0, keys: 1, readShare: 0.7 },
@@ -40,10 +40,10 @@ export const insufficientReplicas = definePattern({
     }),
     defineFlaw({
       name: 'wall-clock-versions',
-      about: 'the last writer by the wall clock wins, and clocks are off',
+      about: 'last-writer-wins uses wall clocks, and the clocks are skewed',
       switches: { countsVersions: false },
       expect: wrongReads,
-      // Few keys: what is written in the future stays there for long.
+      // With few keys, a write with a future timestamp masks many later writes.
       scenario: {
         ...registers,
         workloadOptions: { casShare: 0, keys: 2 },
@@ -52,11 +52,11 @@ export const insufficientReplicas = definePattern({
     }),
   ],
   controls: [
-    stepByStep(registers, { copies: [3, 5] }),
+    protocolControl(registers, { copies: [3, 5] }),
     {
       name: 'one-register',
-      about: 'nodes lose their disks, their power and their peers, and every read is still the newest',
-      scenario: { ...registers, concurrency: 15, faults: mishaps },
+      about: 'every read returns the latest write while nodes lose their disks, lose power and are partitioned',
+      scenario: { ...registers, concurrency: 15, faults: mixedFaults },
       inDocker: { faults: [often('kill'), often('partition')] },
     },
   ],

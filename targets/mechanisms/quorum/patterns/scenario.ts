@@ -1,4 +1,4 @@
-/** What the scenarios of the quorum store have in common. */
+/** Values that the quorum scenarios share. */
 
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { served } from '../../../../checkers/availability/served.ts';
@@ -7,10 +7,10 @@ import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { FaultRule, Scenario } from '../../../../harness/core/model/target.ts';
 import { often, usual, within } from '../../parts/scenario.ts';
 
-/** Longer than requests wait for their quorum. */
+/** Longer than the quorum timeout. */
 const settle = milliseconds(1500);
 
-/** One value a key, and every read the newest. */
+/** One value per key. Every read must return the latest write. */
 export const registers: Scenario = {
   ...usual,
   settle,
@@ -21,13 +21,13 @@ export const registers: Scenario = {
   checkers: [crashes(), served({ medianMs: 30 })],
 };
 
-/** Containers on busy cores: a node may take as long to answer as a whole quorum does in the simulator. */
-export const patient = { settle: milliseconds(4000), settings: { patienceMs: 1600 } };
+/** On busy cores, one container can take as long to respond as a whole quorum does in the simulator. */
+export const dockerTimeouts = { settle: milliseconds(4000), settings: { patienceMs: 1600 } };
 
-/** Members that clients add to sets, each after what it has read: none may be lost, and all nodes have them in the end. */
+/** Clients add elements to sets by read-modify-write. No element may be lost, and all nodes must converge. */
 export const sets: Scenario = {
   ...usual,
-  // Several clients at each node: what one coordinator writes can be concurrent too.
+  // Several clients per node, so that writes through the same coordinator are concurrent too.
   concurrency: 15,
   settle,
   workload: 'set',
@@ -36,8 +36,8 @@ export const sets: Scenario = {
   checkers: [agreement(), crashes(), served({ medianMs: 30 })],
 };
 
-/** What nodes may lose: their disks (few at a time), what was not on them yet (all at once), and each other. */
-export const mishaps: readonly FaultRule[] = [
+/** Disk wipes (a few nodes at a time), power failures (all nodes at once), partitions and delays. */
+export const mixedFaults: readonly FaultRule[] = [
   often('wipe'),
   often('power', { target: 'all' }, within(50, 300)),
   often('disk-slow', { target: 'all', byMs: 30 }),

@@ -1,19 +1,19 @@
-/** `quorum/sloppy-quorum`: nodes that keep a write for others are counted as if the others had it. */
+/** `quorum/sloppy-quorum`: nodes that hold a hint count towards the quorum as if they were replicas. */
 import { defineFlaw, definePattern } from '../../../../harness/core/model/define.ts';
 import type { Claim } from '../../../../harness/core/model/target.ts';
 import type { History } from '../../../../harness/core/model/types.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { registers } from './scenario.ts';
 
-/** Reads of a value that another one had replaced before: that was written after it, and acknowledged before the read. */
+/** Counts stale reads: those that returned a value after a later write to the key had been acknowledged. */
 function missedWrites({ operations }: History): number {
   const writes = operations.filter(({ action, completion }) => action === 'write' && completion.type === 'ok');
   return operations.filter(({ action, key, completion, calledAt }) => {
     if (action !== 'read' || completion.type !== 'ok') return false;
-    const its = writes.filter((write) => write.key === key);
-    const seen = its.find(({ input }) => input === completion.output);
+    const keyWrites = writes.filter((write) => write.key === key);
+    const seen = keyWrites.find(({ input }) => input === completion.output);
     const since = completion.output === null ? 0 : (seen?.returnedAt ?? Number.POSITIVE_INFINITY);
-    return its.some((write) => write.calledAt >= since && (write.returnedAt ?? calledAt) < calledAt);
+    return keyWrites.some((write) => write.calledAt >= since && (write.returnedAt ?? calledAt) < calledAt);
   }).length;
 }
 
@@ -23,14 +23,14 @@ const overlap: Claim = {
   measure({ flawed, fixed }) {
     if (flawed === undefined || fixed === undefined) return undefined;
     const [sloppy, strict] = [missedWrites(flawed), missedWrites(fixed)];
-    const measured = `with N=3, R=2 and W=2 a strict quorum has missed ${strict} acknowledged writes, and a sloppy one ${sloppy}`;
+    const measured = `with N=3, R=2 and W=2, reads missed ${strict} acknowledged writes with a strict quorum and ${sloppy} with a sloppy one`;
     return { measured, holds: sloppy === 0 && strict === 0 };
   },
 };
 
 export const sloppyQuorum = definePattern({
   id: 'quorum/sloppy-quorum',
-  title: 'A sloppy quorum that is taken for a strict one',
+  title: 'Sloppy quorum mistaken for a strict one',
   card: {
     section: 'M6: Quorum (P6), Specification; the document has no failure pattern of this name',
     symptoms: 'Failure Mode: Insufficient replicas',
@@ -42,7 +42,7 @@ export const sloppyQuorum = definePattern({
   flaws: [
     defineFlaw({
       name: 'hints-counted',
-      about: 'whoever keeps a write for a node that does not answer counts as that node',
+      about: 'a node that holds a hint for an unresponsive replica counts towards the quorum',
       switches: { strict: false },
       expect: ['nonlinearizable', 'stale-read'],
       scenario: {

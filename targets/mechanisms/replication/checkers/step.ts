@@ -1,13 +1,13 @@
-/** One step of a node of replication, as its rules see it. */
+/** Types and helpers that the protocol rules of replication share. */
 
 import type { Nanos, NodeId } from '../../../../harness/core/model/types.ts';
 import type { RuleContext, Step } from '../../parts/rules.ts';
 import type { Message } from '../messages.ts';
-import type { Shown } from '../replication.ts';
+import type { NodeState } from '../replication.ts';
 import type { Settings } from '../settings.ts';
 
-export type Move = Step<Message, Shown>;
-export type Rule = (move: Move) => void;
+export type RuleStep = Step<Message, NodeState>;
+export type Rule = (step: RuleStep) => void;
 
 export interface Context extends RuleContext<Settings> {
   readonly others: readonly NodeId[];
@@ -15,12 +15,12 @@ export interface Context extends RuleContext<Settings> {
   readonly lease: Nanos;
 }
 
-export const epochAt = ({ starts, length }: Shown, position: number): number =>
+export const epochAt = ({ starts, length }: NodeState, position: number): number =>
   position > length ? 0 : (starts.findLast(([start]) => start <= position)?.[1] ?? 0);
 
-export const isFromPrimary = ({ heard, before }: Move): boolean =>
-  heard?.type === 'ship' && heard.epoch >= before.epoch;
+export const isFromPrimary = ({ received, before }: RuleStep): boolean =>
+  received?.type === 'ship' && received.epoch >= before.epoch;
 
-/** Also where the votes came so late that it has resigned at once. */
-export const hasWon = ({ heard, before, state }: Move): boolean =>
-  before.role !== 'primary' && heard?.type !== 'ship' && state.length > before.length;
+/** Also true if the votes arrived so late that the node stepped down in the same step. */
+export const hasWon = ({ received, before, state }: RuleStep): boolean =>
+  before.role !== 'primary' && received?.type !== 'ship' && state.length > before.length;

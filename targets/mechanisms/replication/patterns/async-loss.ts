@@ -1,8 +1,8 @@
-/** `replication/async-loss`: what a primary has acknowledged and not yet passed on dies with it. */
+/** `replication/async-loss`: acknowledged writes that were not yet replicated are lost with the primary. */
 
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { served } from '../../../../checkers/availability/served.ts';
-import { quantile } from '../../../../harness/core/measure/series.ts';
+import { percentile } from '../../../../harness/core/measure/latency.ts';
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import type { Claim, Scenario } from '../../../../harness/core/model/target.ts';
 import type { History } from '../../../../harness/core/model/types.ts';
@@ -19,8 +19,8 @@ const inDocker: Partial<Scenario> = {
   faults: [often('partition', { shape: 'isolate-primary' }, within(2500, 3000))],
 };
 
-const medianOf = (history: History | undefined): number | undefined =>
-  quantile(
+const medianWriteMs = (history: History | undefined): number | undefined =>
+  percentile(
     (history?.operations ?? []).flatMap(({ action, completion, calledAt, returnedAt }) =>
       action === 'append' && completion.type === 'ok' && returnedAt !== undefined
         ? [(returnedAt - calledAt) / 1e6]
@@ -33,16 +33,16 @@ const addedLatency: Claim = {
   id: 'replication/latency-same-dc',
   quote: 'Same-DC: +2ms',
   measure({ flawed, fixed }) {
-    const [asynchronous, semi] = [medianOf(flawed), medianOf(fixed)];
+    const [asynchronous, semi] = [medianWriteMs(flawed), medianWriteMs(fixed)];
     if (asynchronous === undefined || semi === undefined) return undefined;
-    const measured = `a write takes ${semi.toFixed(1)} ms at the median, and ${asynchronous.toFixed(1)} ms where it waits for no replica`;
+    const measured = `median write latency is ${semi.toFixed(1)} ms with semi-synchronous replication and ${asynchronous.toFixed(1)} ms with asynchronous replication`;
     return { measured, holds: semi - asynchronous <= 2 };
   },
 };
 
 export const asyncLoss = definePattern({
   id: 'replication/async-loss',
-  title: 'Writes that die with the primary',
+  title: 'Writes lost with the primary',
   card: {
     section:
       'M2: Replication (P2), Core Specification, and Failure Recovery Times; the document has no failure pattern of this name',
@@ -56,7 +56,7 @@ export const asyncLoss = definePattern({
   flaws: [
     defineFlaw({
       name: 'asynchronous',
-      about: 'a write is acknowledged when it is on the disk of the primary, before any replica has it',
+      about: "a write is acknowledged once it is on the primary's disk, before any replica has it",
       switches: { mode: 'async' },
       expect: ['lost-write'],
       scenario,
@@ -66,7 +66,7 @@ export const asyncLoss = definePattern({
   controls: [
     {
       name: 'takes-turns',
-      about: 'a replica loses its disk and is rebuilt; then the primary dies for good, and the two others serve',
+      about: 'a replica loses its disk and is rebuilt, then the primary is killed and the other two keep serving',
       scenario: {
         ...scenario,
         rate: 50,
@@ -81,11 +81,12 @@ export const asyncLoss = definePattern({
     },
     {
       name: 'bounded-loss',
-      about: 'asynchronous, and a failover costs no more than what the old primary acknowledged within its last lease',
+      about:
+        "with asynchronous replication, a failover loses only the writes acknowledged during the old primary's last lease",
       scenario: {
         ...scenario,
         settings: { mode: 'async' },
-        // What it takes at the end of its lease is acknowledged when a slow disk has it.
+        // Allow for a slow disk, which delays the acknowledgement of writes accepted at the end of the lease.
         workloadOptions: { linearizable: false, lossWithinMs: reference.leaseMs + 100 },
       },
       inDocker: {
@@ -97,10 +98,10 @@ export const asyncLoss = definePattern({
     {
       name: 'forgets-nothing',
       about:
-        'primaries are cut off, lose their power and their disks one after the other, and nothing acknowledged is lost',
+        'no acknowledged write is lost while successive primaries are partitioned, lose power and lose their disks',
       scenario: {
         ...scenario,
-        // Many wait at a primary that is cut off: its log grows longer than that of the next one.
+        // Many clients write to the partitioned primary, so its log grows longer than its successor's.
         concurrency: 25,
         rate: 150,
         faults: [
@@ -115,7 +116,7 @@ export const asyncLoss = definePattern({
     },
     {
       name: 'synchronous',
-      about: 'what is acknowledged is at every replica that answers reads: all of them together are one register',
+      about: 'every replica that serves reads has all acknowledged writes, so the cluster is linearizable',
       scenario: {
         ...scenario,
         workload: 'register',

@@ -1,4 +1,4 @@
-/** `replication/lag-spike`: replicas that answer reads although they are behind. */
+/** `replication/lag-spike`: replicas that serve reads while they are lagging. */
 import { defineFlaw, definePattern, defineSignal } from '../../../../harness/core/model/define.ts';
 import type { Resolution } from '../../../../harness/core/model/target.ts';
 import { often, within } from '../../parts/scenario.ts';
@@ -8,20 +8,23 @@ const detection = 'Monitor `seconds_behind_master` (MySQL) or `pg_stat_replicati
 
 const lagOf = (metrics: Readonly<Record<string, number>>): number => metrics.replication_lag_seconds ?? 0;
 
-const lagOfReads = defineSignal({
-  name: 'lag of a replica that answers',
+const replicationLag = defineSignal({
+  name: 'replication lag',
   quote: detection,
   fires({ observations }) {
-    const late = observations.find(({ metrics }) => lagOf(metrics) > 0.9);
+    const lagging = observations.find(({ metrics }) => lagOf(metrics) > 0.9);
     return (
-      late && { at: late.at, because: `${late.node} answers reads, and is ${lagOf(late.metrics).toFixed(2)} s behind` }
+      lagging && {
+        at: lagging.at,
+        because: `${lagging.node} is serving reads while ${lagOf(lagging.metrics).toFixed(2)} s behind`,
+      }
     );
   },
 });
 
 const rotation: Resolution = {
   quote: 'Implement read replica rotation',
-  about: 'replicas that are behind are taken out: they send their clients to the primary',
+  about: 'take lagging replicas out of rotation and redirect their clients to the primary',
   act: { nemesis: 'operator', options: { command: { lagAware: true } } },
   recoveredAt: ({ observations }, since) => {
     const last = observations.findLast(({ at, metrics }) => at >= since && lagOf(metrics) > 0.9)?.at ?? since;
@@ -45,7 +48,7 @@ export const lagSpike = definePattern({
   flaws: [
     defineFlaw({
       name: 'lag-ignored',
-      about: 'a replica answers reads however far behind it is, and whatever the client has seen elsewhere',
+      about: 'a replica serves reads regardless of its lag and of what the client has already seen',
       switches: { lagAware: false },
       expect: ['too-stale'],
       scenario: {
@@ -56,7 +59,7 @@ export const lagSpike = definePattern({
         ...nearReadsInDocker,
         faults: [{ ...often('partition', { shape: 'isolate-random', spare: 'primary' }), lasts: within(2500, 3000) }],
       },
-      signal: lagOfReads,
+      signal: replicationLag,
     }),
   ],
 });

@@ -1,4 +1,4 @@
-/** `replication/replica-drift`: replicas that have performed all of the log, and whose tables differ. */
+/** `replication/replica-drift`: replicas whose tables differ although they have applied the same log. */
 import { defineFlaw, definePattern, defineSignal } from '../../../../harness/core/model/define.ts';
 import type { Resolution, Scenario } from '../../../../harness/core/model/target.ts';
 import type { History, Nanos, NodeId } from '../../../../harness/core/model/types.ts';
@@ -7,7 +7,7 @@ import { roundsOf } from '../../parts/leaders.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { commonInDocker, nearReads, recoveryTimes } from './scenario.ts';
 
-/** Keys that are written a few times and then left alone: what is wrong with them stays wrong. */
+/** Each key is written only a few times, so later writes do not hide a wrong value. */
 const scenario: Scenario = {
   ...nearReads,
   workloadOptions: { consistency: 'eventual', keys: 4, operationsPerKey: 4, readShare: 0.1 },
@@ -15,7 +15,7 @@ const scenario: Scenario = {
 };
 const inDocker: Partial<Scenario> = { ...commonInDocker };
 
-/** Every time that two nodes had performed equally much, and told different checksums. */
+/** Yields each observation in which two nodes report different checksums for the same log position. */
 function* mismatches(history: History): Iterable<{ readonly at: Nanos; readonly because: string }> {
   for (const round of roundsOf(history)) {
     const known = new Map<number, { readonly node: NodeId; readonly checksum: number }>();
@@ -25,20 +25,20 @@ function* mismatches(history: History): Iterable<{ readonly at: Nanos; readonly 
       const other = known.get(position) ?? { node, checksum };
       known.set(position, other);
       if (other.checksum === checksum) continue;
-      yield { at, because: `${other.node} and ${node} have performed ${position} entries, and their tables differ` };
+      yield { at, because: `${other.node} and ${node} have different tables after applying ${position} entries` };
     }
   }
 }
 
-const differentTables = defineSignal({
-  name: 'checksums that differ',
+const checksumMismatch = defineSignal({
+  name: 'checksum mismatch',
   quote: 'Checksum mismatches, query result differences',
   fires: (history) => [...mismatches(history)][0],
 });
 
-const rebuilding: Resolution = {
+const rebuildReplicas: Resolution = {
   quote: '`pg_rewind` or rebuild replica',
-  about: 'replicas make their tables anew from the log',
+  about: "rebuild each replica's table from the log",
   act: { nemesis: 'operator', options: { command: { rebuild: true } } },
   recoveredAt(history, since) {
     const last = [...mismatches(history)].findLast(({ at }) => at > since)?.at ?? since;
@@ -57,32 +57,32 @@ export const replicaDrift = definePattern({
     resolution: 'MySQL: `RESET SLAVE; START SLAVE;`; PostgreSQL: `pg_rewind` or rebuild replica',
     ...recoveryTimes,
   },
-  resolution: rebuilding,
+  resolution: rebuildReplicas,
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({
       name: 'skipped-event',
-      about: 'a restarted replica leaves out the last events that it had, and nobody compares checksums',
+      about: 'a restarted replica skips its last few entries, and checksums are not compared',
       switches: { exactPosition: false, comparesTables: false },
       expect: ['not-converged'],
       scenario,
       inDocker,
-      signal: differentTables,
+      signal: checksumMismatch,
     }),
     defineFlaw({
       name: 'parallel-workers',
-      about: 'several workers perform what has come together, in no order, and nobody compares checksums',
+      about: 'parallel workers apply a batch of entries out of order, and checksums are not compared',
       switches: { inOrder: false, comparesTables: false },
       expect: ['not-converged'],
       scenario,
       inDocker,
-      signal: differentTables,
+      signal: checksumMismatch,
     }),
   ],
   controls: [
     {
       name: 'rebuilt',
-      about: 'restarted replicas leave events out, and checksums have their tables made anew',
+      about: 'restarted replicas skip entries, and the checksum comparison triggers a rebuild',
       scenario: { ...scenario, settings: { exactPosition: false } },
     },
   ],

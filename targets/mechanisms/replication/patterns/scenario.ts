@@ -1,4 +1,4 @@
-/** What the scenarios of replication have in common. */
+/** Values that the replication scenarios share. */
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { served } from '../../../../checkers/availability/served.ts';
 import { splitBrain } from '../../../../checkers/coordination/split-brain.ts';
@@ -7,40 +7,40 @@ import type { Scenario } from '../../../../harness/core/model/target.ts';
 import { usual } from '../../parts/scenario.ts';
 import { reference } from '../settings.ts';
 
-/** The document's table "Failure Recovery Times", row Replication. */
+/** From the specification's table "Failure Recovery Times". */
 export const recoveryTimes = { detectionTime: '10-30s', recoveryTime: '30-60s' } as const;
 
 export const common: Omit<Scenario, 'workload'> = {
   ...usual,
-  // Longer than clients go on trying.
+  // Longer than the clients' retry timeout.
   settle: milliseconds(1300),
   faults: [],
   checkers: [crashes(), splitBrain(), served({ medianMs: 30, recoveryMs: 1500 })],
 };
 
-/** Containers on two busy cores: a heartbeat may come late by what a whole election takes in the simulator. */
-const slowTimes = { heartbeatMs: 100, leaseMs: 800 };
+/** On two busy cores, a heartbeat between containers can be delayed by as long as a whole simulated election. */
+const dockerTimeouts = { heartbeatMs: 100, leaseMs: 800 };
 
 export const commonInDocker: Partial<Scenario> = {
-  settings: slowTimes,
+  settings: dockerTimeouts,
   settle: milliseconds(3400),
   duration: seconds(7),
 };
 
-/** Clients read at the replicas, which promise this much: to be behind by no more than a lease, and never behind the client. */
-const promise = (leaseMs: number) => ({ consistency: 'causal,session,eventual', staleWithinMs: leaseMs + 10 });
+/** The guarantee for reads from replicas: at most one lease stale, and never behind what the client has seen. */
+const readGuarantee = (leaseMs: number) => ({ consistency: 'causal,session,eventual', staleWithinMs: leaseMs + 10 });
 
 export const nearReads: Scenario = {
   ...common,
   workload: 'register',
-  workloadOptions: promise(reference.leaseMs),
+  workloadOptions: readGuarantee(reference.leaseMs),
 };
 export const nearReadsInDocker: Partial<Scenario> = {
   ...commonInDocker,
-  workloadOptions: promise(slowTimes.leaseMs),
+  workloadOptions: readGuarantee(dockerTimeouts.leaseMs),
 };
 
-/** Nothing that was acknowledged may be missing in the end. */
+/** Checks that the final read contains every acknowledged append. */
 export const appends: Scenario = {
   ...common,
   workload: 'append',

@@ -1,12 +1,12 @@
-/** `replication/split-brain`: two nodes take writes, and those of one of them are lost when they meet again. */
+/** `replication/split-brain`: two nodes accept writes, and one node's writes are lost when the partition heals. */
 import { defineFlaw, definePattern } from '../../../../harness/core/model/define.ts';
 import type { Claim, Resolution, Scenario } from '../../../../harness/core/model/target.ts';
 import { numberField } from '../../parts/fields.ts';
 import { leadersAtOnce } from '../../parts/leaders.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { reference } from '../settings.ts';
+import { protocolControl } from './protocol-controls.ts';
 import { appends, commonInDocker, recoveryTimes } from './scenario.ts';
-import { stepByStep } from './step-by-step.ts';
 
 const isolated = { shape: 'isolate-primary' };
 const scenario: Scenario = {
@@ -18,32 +18,34 @@ const inDocker: Partial<Scenario> = {
   faults: [{ ...often('partition', isolated), lasts: within(3000, 3500) }],
 };
 
-const designation: Resolution = {
+const demoteOldPrimaries: Resolution = {
   quote: 'Manual intervention to designate single primary',
-  about: 'all but the newest primary are told to follow',
+  about: 'demote all primaries except the newest',
   act: { nemesis: 'operator', options: { target: 'others', command: { follow: true } } },
-  /** From then on nobody else says that it leads. */
+  /** Recovery is the time from which only one node claims to be primary. */
   recoveredAt({ observations }, since) {
-    const signs = observations.filter(({ at, leads }) => leads !== undefined && at >= since);
-    const last = signs.at(-1);
-    return signs[signs.findLastIndex(({ node }) => node !== last?.node) + 1]?.at;
+    const claims = observations.filter(({ at, leads }) => leads !== undefined && at >= since);
+    const last = claims.at(-1);
+    return claims[claims.findLastIndex(({ node }) => node !== last?.node) + 1]?.at;
   },
 };
 
-/** What Patroni's leader key lives for where nothing is said (`ttl`). */
+/** Patroni's default lease (`ttl`), in seconds. */
 const patroniLease = 30;
 
 const failoverTime: Claim = {
   id: 'replication/failover-time',
   quote: 'Automated with Patroni in 30-60 seconds',
   measure({ fixed }) {
-    const cut = fixed?.faults.find(({ skipped }) => skipped === undefined);
-    const leader = fixed?.events.find(({ name, at }) => name === 'leader' && cut !== undefined && at > cut.from);
-    if (fixed === undefined || cut === undefined || leader === undefined) return undefined;
-    const took = (leader.at - cut.from) / 1e6;
+    const partition = fixed?.faults.find(({ skipped }) => skipped === undefined);
+    const leader = fixed?.events.find(
+      ({ name, at }) => name === 'leader' && partition !== undefined && at > partition.from,
+    );
+    if (fixed === undefined || partition === undefined || leader === undefined) return undefined;
+    const took = (leader.at - partition.from) / 1e6;
     const leases = took / numberField(fixed.header.facts ?? null, 'electionTimeoutMs', reference.leaseMs);
     const seconds = leases * patroniLease;
-    const measured = `another primary led after ${Math.round(took)} ms, ${leases.toFixed(1)} leases; with Patroni's lease of ${patroniLease} s that is ${Math.round(seconds)} s`;
+    const measured = `failover took ${Math.round(took)} ms, or ${leases.toFixed(1)} leases, which is ${Math.round(seconds)} s with Patroni's ${patroniLease} s lease`;
     return { measured, holds: seconds >= 30 && seconds <= 60 };
   },
 };
@@ -60,13 +62,14 @@ export const splitBrain = definePattern({
     resolution: 'Manual intervention to designate single primary',
     ...recoveryTimes,
   },
-  resolution: designation,
+  resolution: demoteOldPrimaries,
   claims: [failoverTime],
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({
       name: 'not-fenced',
-      about: 'a primary that is cut off goes on alone, as one that falls back from semi-synchronous to asynchronous',
+      about:
+        'a partitioned primary keeps accepting writes, as if it fell back from semi-synchronous to asynchronous replication',
       switches: { fenced: false },
       expect: ['two-primaries', 'lost-write'],
       scenario,
@@ -75,7 +78,7 @@ export const splitBrain = definePattern({
     }),
     defineFlaw({
       name: 'failover-by-timeout',
-      about: 'whoever misses the primary takes its place, without a majority that agrees',
+      about: 'a replica promotes itself when the primary times out, without a majority vote',
       switches: { elected: false, fenced: false },
       expect: ['split-brain', 'two-primaries', 'lost-write'],
       scenario,
@@ -83,5 +86,5 @@ export const splitBrain = definePattern({
       signal: leadersAtOnce('Multiple writable instances, conflicting data'),
     }),
   ],
-  controls: [3, 5].map(stepByStep),
+  controls: [3, 5].map(protocolControl),
 });

@@ -1,4 +1,4 @@
-/** What each step of a branch has to keep to where no file is damaged: the order of its work on the disk, and what it tells others. */
+/** Protocol rules for a branch whose files are not corrupted: the order of its disk operations, and its messages. */
 import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { field } from '../../parts/fields.ts';
 import { allSent, eachStep, protocolRules, type RuleContext, type Step, timerOf } from '../../parts/rules.ts';
@@ -8,23 +8,23 @@ type Rule = (step: Step<Message, { readonly redone: number }>) => void;
 
 export const branchRules = protocolRules(
   () => ({}),
-  (context) => () => eachStep(saving(context), telling(context)),
+  (context) => () => eachStep(diskRules(context), messageRules(context)),
 );
 
-const saving =
+const diskRules =
   ({ demand }: RuleContext<unknown>): Rule =>
   ({ cause, disk, state }) => {
     const synced = cause.kind === 'sync' ? cause.call : undefined;
-    demand(state.redone <= 1, 'a branch starts from its newest snapshot');
+    demand(state.redone <= 1, 'a branch must start from its latest snapshot');
     for (const { operation, file } of disk) {
-      if (operation === 'rename') demand(synced?.file === 'new', 'a snapshot gets its name when it is on the disk');
+      if (operation === 'rename') demand(synced?.file === 'new', 'a snapshot must be synced before it is renamed');
       if (operation === 'remove' && file !== 'new')
-        demand(synced?.operation === 'sync-directory', 'old files go when the name of the new one is on the disk');
+        demand(synced?.operation === 'sync-directory', 'old files must be removed only after the rename is durable');
     }
   };
 
-function telling({ demand }: RuleContext<unknown>): Rule {
-  /** Of each peer: the last entry that it was sent, and how often it was sent nothing newer. */
+function messageRules({ demand }: RuleContext<unknown>): Rule {
+  /** For each peer: the last entry sent to it, and the number of resends without a new entry. */
   const queues = new Map<NodeId, { last: number; repeats: number }>();
   let rounds = 0;
   return (step) => {
@@ -34,19 +34,19 @@ function telling({ demand }: RuleContext<unknown>): Rule {
     if (cause.kind === 'request')
       demand(
         isOpen !== (field(answers[0]?.body ?? null, 'error') === 'starting'),
-        'it refuses just until what it has found is on the disk',
+        'requests must be rejected if and only if the recovered state is not yet durable',
       );
-    demand(isOpen || sent.length === 0, 'it tells nothing before that');
+    demand(isOpen || sent.length === 0, 'a branch must not send messages before its recovered state is durable');
     for (const { to, body } of allSent(step, 'entries')) {
       const last = body.first + body.entries.length - 1;
       const queue = queues.get(to) ?? { last: 0, repeats: 0 };
       demand(
         body.entries.length > 0 && body.entries.every(({ kind }) => kind !== undefined),
-        'only what waits in a queue is sent',
+        'only queued entries may be sent',
       );
-      // A command queues a marker and a share at most.
-      if (queue.last > 0) demand(last - queue.last <= 2, 'what a command has queued is sent at once');
-      if (last === queue.last) demand(++queue.repeats <= rounds, 'a queue is sent again once in a round');
+      // One command queues at most a marker and a share.
+      if (queue.last > 0) demand(last - queue.last <= 2, 'newly queued entries must be sent immediately');
+      if (last === queue.last) demand(++queue.repeats <= rounds, 'a queue must be resent at most once per round');
       queues.set(to, { ...queue, last });
     }
   };

@@ -1,6 +1,6 @@
 /**
- * What a stream has made of its events is what a batch over all of them gives: no event is missing, none counts twice, and there are no
- * other windows. An event that nobody acknowledged may be in it or not.
+ * Checks that the stream's results equal a batch computation over all events: no event is missing or counted twice, and
+ * there are no extra windows. An unacknowledged event may or may not be included.
  */
 import type { Anomaly, Checker } from '../../../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../../../harness/core/model/verdict.ts';
@@ -8,31 +8,33 @@ import { numberField } from '../../parts/fields.ts';
 
 const name = 'windows';
 
-/** What is left out is as the target's settings of the same names say, else tumbling windows of 500 ms. */
+/** Each option defaults to the target's setting of the same name. Default: tumbling windows of 500 ms. */
 export interface WindowsOptions {
   readonly windowMs?: number;
   readonly slideMs?: number;
   readonly sessionGapMs?: number;
 }
 
-interface Sent {
+interface SentEvent {
   readonly at: number;
   readonly amount: number;
   readonly isCertain: boolean;
 }
 
-/** A window's events. A session falls apart where one of them never came: its parts then begin anywhere up to `lastStart`. */
+/**
+ * A window's events. A session splits if one of its events was never stored, so its parts may start up to `lastStart`.
+ */
 interface Expected {
   readonly start: number;
   readonly lastStart: number;
-  readonly events: readonly Sent[];
+  readonly events: readonly SentEvent[];
 }
 
 export const windows = (options: WindowsOptions = {}): Checker => ({
   name,
   check({ header, operations }) {
     const read = operations.findLast(({ action, completion }) => action === 'windows' && completion.type === 'ok');
-    if (read?.completion.type !== 'ok') return unknown(name, 'the windows were not read at the end');
+    if (read?.completion.type !== 'ok') return unknown(name, 'the final read of the windows did not succeed');
     const found = read.completion.output as readonly (readonly [start: number, sum: number])[];
     const sent = operations
       .filter(({ action, completion }) => action === 'event' && completion.type !== 'fail')
@@ -45,18 +47,16 @@ export const windows = (options: WindowsOptions = {}): Checker => ({
     const { windowMs = 500, slideMs = windowMs, sessionGapMs = 0 }: WindowsOptions = { ...header.variant, ...options };
     const expected = sessionGapMs > 0 ? sessionsOf(sent, sessionGapMs) : slidingOver(sent, windowMs, slideMs);
     const unexpected = found
-      .filter(([start]) => !expected.some((one) => beginsIn(one, start)))
+      .filter(([start]) => !expected.some((window) => beginsIn(window, start)))
       .map(([start]): Expected => ({ start, lastStart: start, events: [] }));
-    const anomalies = [...expected, ...unexpected].flatMap((one): Anomaly[] => {
-      const sum = found.reduce((all, [start, part]) => all + (beginsIn(one, start) ? part : 0), 0);
-      const [least, most] = [sumOf(one.events.filter(({ isCertain }) => isCertain)), sumOf(one.events)];
-      if (one.events.length > 0 && sum >= least && sum <= most) return [];
-      const should =
-        one.events.length === 0
-          ? 'no window begins there'
-          : `they add up to ${least === most ? least : `${least} to ${most}`}`;
-      const because = `The window of events from at=${one.start} on has the sum ${sum}, and ${should}.`;
-      return [{ name: sum < least ? 'lost-events' : 'counted-twice', because, operations: [read.index] }];
+    const anomalies = [...expected, ...unexpected].flatMap((window): Anomaly[] => {
+      const sum = found.reduce((all, [start, part]) => all + (beginsIn(window, start) ? part : 0), 0);
+      const [min, max] = [sumOf(window.events.filter(({ isCertain }) => isCertain)), sumOf(window.events)];
+      if (window.events.length > 0 && sum >= min && sum <= max) return [];
+      const expectation = window.events.length === 0 ? 'no such window' : `${min === max ? min : `${min} to ${max}`}`;
+      const [anomaly, title] = sum < min ? ['lost-events', 'Lost events'] : ['counted-twice', 'Events counted twice'];
+      const because = `${title}: the window starting at ${window.start} has the sum ${sum} (expected: ${expectation}).`;
+      return [{ name: anomaly, because, operations: [read.index] }];
     });
     const text = `${expected.length} windows, ${anomalies.length} wrong`;
     return anomalies.length > 0 ? invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`) : valid(name, text);
@@ -65,9 +65,9 @@ export const windows = (options: WindowsOptions = {}): Checker => ({
 
 const beginsIn = ({ start, lastStart }: Expected, at: number): boolean => start <= at && at <= lastStart;
 
-const sumOf = (events: readonly Sent[]): number => events.reduce((sum, { amount }) => sum + amount, 0);
+const sumOf = (events: readonly SentEvent[]): number => events.reduce((sum, { amount }) => sum + amount, 0);
 
-function slidingOver(sent: readonly Sent[], length: number, slide: number): Expected[] {
+function slidingOver(sent: readonly SentEvent[], length: number, slide: number): Expected[] {
   const expected: Expected[] = [];
   const first = Math.floor(((sent[0]?.at ?? 0) - length) / slide) * slide;
   for (let start = first; start <= (sent.at(-1)?.at ?? 0); start += slide) {
@@ -77,13 +77,13 @@ function slidingOver(sent: readonly Sent[], length: number, slide: number): Expe
   return expected;
 }
 
-function sessionsOf(sent: readonly Sent[], gap: number): Expected[] {
-  const firsts = sent.flatMap(({ at }, place) =>
-    at - (sent[place - 1]?.at ?? Number.NEGATIVE_INFINITY) < gap ? [] : [place],
+function sessionsOf(sent: readonly SentEvent[], gap: number): Expected[] {
+  const firsts = sent.flatMap(({ at }, index) =>
+    at - (sent[index - 1]?.at ?? Number.NEGATIVE_INFINITY) < gap ? [] : [index],
   );
-  return firsts.map((first, place) => {
-    const events = sent.slice(first, firsts[place + 1]);
-    const [start, last] = [(events[0] as Sent).at, (events.at(-1) as Sent).at];
+  return firsts.map((first, index) => {
+    const events = sent.slice(first, firsts[index + 1]);
+    const [start, last] = [(events[0] as SentEvent).at, (events.at(-1) as SentEvent).at];
     return { start, lastStart: events.every(({ isCertain }) => isCertain) ? start : last, events };
   });
 }

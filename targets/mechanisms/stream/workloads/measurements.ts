@@ -1,6 +1,6 @@
 /**
- * Measurements that come a little out of order, and a few of them late. Actions: `event` (input: `{ at, amount }`, the event time in milliseconds), and
- * at the end `windows` (output: `[start, sum]` of all that the sink has).
+ * Sends measurements slightly out of order, a few of them late. Actions: `event` (input: `{ at, amount }`, with the
+ * event time in milliseconds) and a final `windows` (output: `[start, sum]` for each window in the sink).
  */
 
 import type { Generator } from '../../../../harness/core/generators/generator.ts';
@@ -14,7 +14,7 @@ import { windows } from '../checkers/windows.ts';
 
 export const measurements = defineWorkload({
   name: 'measurements',
-  about: 'events with a time of their own, to be summed by windows of it: each counts once',
+  about: 'sends timestamped events that are summed in event-time windows; each must count once',
   generator: (plan) => stagger(plan.rate, eventsAt(nodesOf(plan, 'source'))),
   final: (plan) =>
     transform(

@@ -1,8 +1,8 @@
-/** What the document says of batches, held against what runs measured. */
+/** The specification's claim about batching, measured on a run. */
 import { increasesOf } from '../../../harness/core/measure/series.ts';
 import type { Claim } from '../../../harness/core/model/target.ts';
 
-/** A batch costs the store what a single item would. */
+/** A batch costs the store as much as a single item, so the mean batch size is the throughput gain. */
 export const improvement: Claim = {
   id: 'batch/improvement',
   quote: 'Improvement: 10-100x throughput',
@@ -11,10 +11,10 @@ export const improvement: Claim = {
     const sum = (metric: string): number => increasesOf(fixed, metric).reduce((all, { by }) => all + by, 0);
     const [items, flushes] = [sum('batch_items_total'), sum('batch_flushes_total')];
     if (flushes === 0) return undefined;
-    const each = items / flushes;
+    const meanSize = items / flushes;
     return {
-      measured: `${each.toFixed(1)} items came together for each request to the store, at the rate of this run`,
-      holds: each >= 10,
+      measured: `the mean batch had ${meanSize.toFixed(1)} items at this run's request rate`,
+      holds: meanSize >= 10,
     };
   },
 };

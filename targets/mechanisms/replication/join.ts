@@ -1,7 +1,7 @@
 /**
- * A node whose disk is empty. Either all of them are new, or this one has lost what it promised: votes, and entries that others count
- * on. So it takes over the log like any replica, and votes only when it has heard from all others and has all that they may have
- * acknowledged.
+ * Startup with an empty disk. Either the cluster is new, or this node has lost its votes and entries that others rely
+ * on. It replicates the log like any replica, but votes only after all peers have responded and it has every entry that
+ * may have been acknowledged.
  */
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import { type Member, send } from './member.ts';
@@ -13,7 +13,7 @@ export function join(member: Member): void {
   for (const node of others) if (!welcomes.has(node)) send(member, node, { type: 'join', life });
   environment.timers.set('join', settings.heartbeatMs * 1e6, () => join(member));
   const isNew = log.length === 0 && [...welcomes.values()].every(({ length }) => length === 0);
-  if (isNew) belong(member, Number.POSITIVE_INFINITY);
+  if (isNew) completeJoin(member, Number.POSITIVE_INFINITY);
 }
 
 export function onJoin(member: Member, from: NodeId, { life }: Join): void {
@@ -25,13 +25,13 @@ export function onWelcome(member: Member, from: NodeId, { life, epoch, length }:
   if (life === member.life) member.welcomes.set(from, { epoch, length });
 }
 
-/** @param epoch of the primary whose whole log is here */
-export function belong(member: Member, epoch: number): void {
+/** @param epoch the epoch of the primary whose entire log this node has */
+export function completeJoin(member: Member, epoch: number): void {
   const { log, welcomes, others, environment } = member;
   if (log.pledge.belongs || welcomes.size < others.length) return;
-  // A vote that it has forgotten was given in one of these.
-  const latest = Math.max(log.pledge.epoch, ...[...welcomes.values()].map((one) => one.epoch));
+  // Any vote that this node has lost was cast in one of these epochs.
+  const latest = Math.max(log.pledge.epoch, ...[...welcomes.values()].map((welcome) => welcome.epoch));
   if (epoch < latest) return;
   environment.note('joined', { position: log.length });
-  log.promise({ epoch: latest, belongs: true }, () => {});
+  log.saveEpoch({ epoch: latest, belongs: true }, () => {});
 }

@@ -1,4 +1,4 @@
-/** Controls in which each step of each node is held against the rules. Slots are few and messages late, so that rare steps are common. */
+/** Controls that check every step against the protocol rules. Few slots and delayed messages provoke rare steps. */
 
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { invariants } from '../../../../checkers/coordination/invariants.ts';
@@ -8,9 +8,12 @@ import { again, lateMessages } from '../../parts/rules.ts';
 import { often, usual, within } from '../../parts/scenario.ts';
 import { partitioningRules } from '../checkers/rules.ts';
 
-const stepByStep = (about: string, { settings, ...more }: Partial<Scenario> & Pick<Scenario, 'workload'>): Control => ({
+const protocolControl = (
+  about: string,
+  { settings, ...more }: Partial<Scenario> & Pick<Scenario, 'workload'>,
+): Control => ({
   name: 'late-messages',
-  about: `${about} while messages come late, twice or never: each step follows the rules`,
+  about: `${about} while messages are delayed, duplicated or lost; every step must follow the protocol rules`,
   scenario: {
     ...usual,
     duration: seconds(4),
@@ -31,11 +34,11 @@ const stepByStep = (about: string, { settings, ...more }: Partial<Scenario> & Pi
     checkers: [crashes(), invariants()],
     ...more,
   },
-  // Nobody sees the steps there: the history decides.
+  // Steps are not observable in containers, so only the history is checked.
   inDocker: { varied: {}, faults: [often('pause')] },
 });
 
-export const lateMoves = stepByStep('slots move and run hot', {
+export const lateMoves = protocolControl('slots move and become hot', {
   workload: 'register',
   workloadOptions: { keys: 6, distribution: 'hot', hotShare: 0.5 },
   concurrency: 20,
@@ -43,7 +46,7 @@ export const lateMoves = stepByStep('slots move and run hot', {
   varied: { settings: { requestMs: [1, 25], concurrentMoves: [1, 3], gossipEveryMs: [0, 120], pool: [16, 4] } },
 });
 
-export const lateTransfers = stepByStep('transactions meet', {
+export const lateTransfers = protocolControl('transactions conflict', {
   workload: 'bank',
   concurrency: 10,
   rate: 30,

@@ -1,4 +1,6 @@
-/** A control in which each step of each node is held against the rules. Leases are short and messages late, so that rare steps are common. */
+/**
+ * A control that checks every step against the protocol rules. Short leases and delayed messages provoke rare steps.
+ */
 
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { invariants } from '../../../../checkers/coordination/invariants.ts';
@@ -9,9 +11,10 @@ import { often, within } from '../../parts/scenario.ts';
 import { replicationRules } from '../checkers/rules.ts';
 import { common, commonInDocker } from './scenario.ts';
 
-export const stepByStep = (nodes: number): Control => ({
+export const protocolControl = (nodes: number): Control => ({
   name: `late-messages-of-${nodes}`,
-  about: 'primaries come and go in every mode, and what they said arrives epochs later: each step follows the rules',
+  about:
+    'primaries fail over in every mode while messages arrive epochs late; every step must follow the protocol rules',
   scenario: {
     ...common,
     nodes,
@@ -36,7 +39,7 @@ export const stepByStep = (nodes: number): Control => ({
     rules: replicationRules,
     checkers: [crashes(), invariants()],
   },
-  // Nobody sees the steps there: the history decides.
+  // Steps are not observable in containers, so only the history is checked.
   inDocker: {
     ...commonInDocker,
     varied: {},

@@ -1,4 +1,6 @@
-/** Controls in which each step of each node is held against the rules. Patience is short and messages late, so that rare steps are common. */
+/**
+ * Controls that check every step against the protocol rules. Short timeouts and delayed messages provoke rare steps.
+ */
 
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { invariants } from '../../../../checkers/coordination/invariants.ts';
@@ -7,15 +9,16 @@ import type { Control, Scenario } from '../../../../harness/core/model/target.ts
 import { again, lateMessages } from '../../parts/rules.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { quorumRules } from '../checkers/rules.ts';
-import { patient } from './scenario.ts';
+import { dockerTimeouts } from './scenario.ts';
 
-/** @param quorums the values of N, R and W that keep the promise of the workload */
-export const stepByStep = (
+/** @param quorums values of N, R and W that satisfy the workload's consistency model */
+export const protocolControl = (
   scenario: Scenario,
   quorums: Readonly<Record<string, readonly (number | boolean)[]>>,
 ): Control => ({
   name: 'late-messages',
-  about: 'answers come late, twice or never, and nodes lose their power and their disks: each step follows the rules',
+  about:
+    'messages are delayed, duplicated or lost, and nodes lose power and disks; every step must follow the protocol rules',
   scenario: {
     ...scenario,
     rate: 40,
@@ -37,6 +40,10 @@ export const stepByStep = (
     rules: quorumRules,
     checkers: [crashes(), invariants()],
   },
-  // Nobody sees the steps there: the history decides.
-  inDocker: { ...patient, settings: { ...scenario.settings, ...patient.settings }, faults: [often('partition')] },
+  // Steps are not observable in containers, so only the history is checked.
+  inDocker: {
+    ...dockerTimeouts,
+    settings: { ...scenario.settings, ...dockerTimeouts.settings },
+    faults: [often('partition')],
+  },
 });
