@@ -18,7 +18,7 @@ conclude(
 
 function ensureCompose() {
   if (PITCHPOLE_COMPOSE && PITCHPOLE_COMPOSE !== 'built-in') {
-    return isCompose(PITCHPOLE_COMPOSE) ? undefined : 'PITCHPOLE_COMPOSE does not name Docker Compose 2.20 or later';
+    return isCompose(PITCHPOLE_COMPOSE) ? undefined : 'PITCHPOLE_COMPOSE does not name Docker Compose 5 or later';
   }
   const cached = join(PREFIX, 'bin/docker-compose');
   if (isCompose(cached)) return undefined;
@@ -26,16 +26,16 @@ function ensureCompose() {
   rmSync(PREFIX, { recursive: true, force: true });
   if (isCompose('docker', 'compose') || isCompose('docker-compose')) return undefined;
   if (PITCHPOLE_INSTALL === '0')
-    return 'Docker Compose is not installed, and PITCHPOLE_INSTALL=0 forbids installing it';
-  if (!hasCommand('micromamba')) return 'neither Docker Compose nor micromamba is installed';
+    return 'Docker Compose 5 is not installed, and PITCHPOLE_INSTALL=0 forbids installing it';
+  if (!hasCommand('micromamba')) return 'neither Docker Compose 5 nor micromamba is installed';
   console.log('installing docker-compose');
-  const args = ['create', '-y', '-p', PREFIX, '--override-channels', '-c', 'conda-forge', 'docker-compose>=2.20'];
+  const args = ['create', '-y', '-p', PREFIX, '--override-channels', '-c', 'conda-forge', 'docker-compose>=5'];
   const { stderr, stdout } = spawnSync('micromamba', args, { encoding: 'utf8', timeout: 600_000 });
   return isCompose(cached) ? undefined : `docker-compose could not be installed (${lastLine(stderr || stdout)})`;
 }
 
-/** The same test as in harness/compose/resolve/docker-compose.ts. */
+/** Version 2.x is too old for the fixtures. conda-forge's build calls its version `dev`. */
 function isCompose(program, ...args) {
   const { status, stdout } = spawnSync(program, [...args, 'version'], { encoding: 'utf8' });
-  return status === 0 && /^Docker Compose version (?!v?(1|2\.1?\d)\.)/m.test(stdout);
+  return status === 0 && /^Docker Compose version (?!v?[12]\.)/m.test(stdout);
 }

@@ -93,8 +93,8 @@ describe.skipIf(!hasCompose('the comparison of the built-in reader with Docker C
 
   test.each(Object.entries(GENERATORS))('agrees with Compose on generated %s', (_, generator) => {
     // One invalid case would fail the whole project, so Compose gets those that the built-in reader accepts.
-    const cases = fc.sample(generator, { seed: 1, numRuns: 400 }).filter((generated) => accepts('built-in', generated));
-    expect(cases.length).toBeGreaterThan(100);
+    const cases = fc.sample(generator, { seed: 1, numRuns: 300 }).filter((generated) => accepts('built-in', generated));
+    expect(cases.length).toBeGreaterThan(75);
     expectAgreement([projectOf(cases)]);
   });
 

@@ -1,4 +1,5 @@
 /** The Compose projects in test/compose, and the Docker Compose that tests compare against. */
+import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -35,8 +36,13 @@ export function testEnvironment(): NodeJS.ProcessEnv {
 
 /** For `describe.skipIf(!hasCompose('the differential tests'))`. Prints why they are skipped, or throws if they are required. */
 export function hasCompose(tests: string): boolean {
-  if (findCompose(testEnvironment()) !== undefined) return true;
-  const reason = 'Docker Compose is not installed (`npm test -- compose` installs it if micromamba is available)';
+  const env = testEnvironment();
+  const [program, ...args] = findCompose(env) ?? [];
+  // The fixtures follow the current rules. Compose 2.x rejects a few of them and resolves others differently.
+  const isOld = (name: string) =>
+    / v?2\./.test(spawnSync(name, [...args, 'version'], { env, encoding: 'utf8' }).stdout);
+  if (program !== undefined && !isOld(program)) return true;
+  const reason = 'Docker Compose 5 is not installed (`npm test -- compose` installs it if micromamba is available)';
   const { PITCHPOLE_REQUIRE_COMPOSE, PITCHPOLE_REQUIRE_CONTAINERS } = process.env;
   if (PITCHPOLE_REQUIRE_COMPOSE === '1' || PITCHPOLE_REQUIRE_CONTAINERS === '1') {
     throw new Error(`Cannot run ${tests}, and skipping is forbidden: ${reason}.`);
