@@ -127,10 +127,13 @@ export function createHolder(environment: Environment, variant: VariantSettings)
       locks,
       (id) => ({ type: 'release', id, key, token: lease.token }),
       reply,
-      (response) =>
-        response.type === 'released' && response.held
+      (response) => {
+        if (response.type !== 'released' || response.held === null)
+          return { outcome: 'unknown', because: 'the lock service that replied did not grant the lease' };
+        return response.held
           ? { outcome: 'done', value: { token: lease.token } }
-          : { outcome: 'not-done', because: 'the lease had run out' },
+          : { outcome: 'not-done', because: 'the lease had run out' };
+      },
     );
   };
 

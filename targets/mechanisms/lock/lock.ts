@@ -86,8 +86,13 @@ export function createLock(
       }
       case 'release': {
         const { id, key, token: given } = message;
-        const held = leases.get(key)?.token === given;
-        if (held) end(key, 'released');
+        const isCurrent = leases.get(key)?.token === given;
+        if (isCurrent) {
+          completed.add(from, id);
+          end(key, 'released');
+        }
+        // If another process granted the lease, it may also have performed a copy of this request.
+        const held = completed.has(from, id) || (tokens.isOwn(given) ? false : null);
         send(from, { type: 'released', id, held });
         serve(key);
       }

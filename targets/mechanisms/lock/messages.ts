@@ -24,7 +24,8 @@ export type Message =
   /** Cancels an `acquire` request. */
   | { readonly type: 'forget'; readonly id: number; readonly key: string }
   | { readonly type: 'release'; readonly id: number; readonly key: string; readonly token: number }
-  | { readonly type: 'released'; readonly id: number; readonly held: boolean }
+  /** `held`: whether this request ended the lease. Null if the service cannot know, because it did not grant the lease. */
+  | { readonly type: 'released'; readonly id: number; readonly held: boolean | null }
   | { readonly type: 'write'; readonly id: number; readonly key: string; readonly token: number; readonly value: Json }
   /** `newest`: the largest token seen so far. */
   | { readonly type: 'written'; readonly id: number; readonly taken: boolean; readonly newest: number };

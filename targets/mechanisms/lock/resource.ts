@@ -14,6 +14,8 @@ export function createResource(environment: Environment, variant: VariantSetting
   const lists = new Map<string, (readonly [token: number, value: Json])[]>();
   const newest = new Map<string, number>();
   const taken = new Set<string>();
+  /** For each key whose latest write is not durable yet, the replies that wait for it. */
+  const unsynced = new Map<string, (() => void)[]>();
   let journal: Journal | undefined;
 
   const take = (key: string, token: number, value: Json): void => {
@@ -41,13 +43,22 @@ export function createResource(environment: Environment, variant: VariantSetting
       const seen = newest.get(key) ?? 0;
       if (settings.fencing && token < seen) {
         metrics.add('lock_fenced_writes_total');
-        network.send(from, { type: 'written', id, taken: false, newest: seen } satisfies Message);
+        const reject = (): void =>
+          network.send(from, { type: 'written', id, taken: false, newest: seen } satisfies Message);
+        // Until the newer token is durable, a power failure could erase it and let a duplicate of this write in.
+        const waiting = unsynced.get(key);
+        if (waiting === undefined) reject();
+        else waiting.push(reject);
         return;
       }
       metrics.add('lock_guarded_writes_total');
       take(key, token, value);
+      const rejections: (() => void)[] = [];
+      unsynced.set(key, rejections);
       journal.append([key, token, value], () => {
+        if (unsynced.get(key) === rejections) unsynced.delete(key);
         network.send(from, { type: 'written', id, taken: true, newest: newest.get(key) ?? 0 } satisfies Message);
+        for (const reject of rejections) reject();
       });
     },
     onRequest(body, reply) {

@@ -18,6 +18,8 @@ export interface Tokens {
   open(ready: () => void): void;
   /** The last token issued, or skipped by recovery. */
   last(): number;
+  /** Whether this process issued the token, rather than an earlier process or another server. */
+  isOwn(token: number): boolean;
   hasReserved(): boolean;
   /** Issues a reserved token. */
   next(): number;
@@ -30,6 +32,7 @@ export interface Tokens {
 export function createTokens({ clock }: Environment, store: TokenStore, blockSize: number): Tokens {
   let journal: Journal | undefined;
   let token = 0;
+  let recovered = 0;
   let reservedUpTo = 0;
   let reservedAt: Nanos = 0;
   let isReserving = false;
@@ -40,9 +43,11 @@ export function createTokens({ clock }: Environment, store: TokenStore, blockSiz
         ready();
       });
       reservedUpTo = opened.records.reduce<number>((highest, record) => Math.max(highest, Number(record)), 0);
+      recovered = reservedUpTo;
       token = reservedUpTo;
     },
     last: () => token,
+    isOwn: (given) => given > recovered && given <= token,
     hasReserved: () => token < reservedUpTo,
     next: () => ++token,
     reserve(done) {
