@@ -25,16 +25,20 @@ export function createStore(environment: Environment, { loadMs, workers }: Setti
       const opened = openJournal(countedDisk(environment), 'values', () => {
         journal = opened.journal;
       });
-      for (const record of opened.records) keep(record);
+      for (const record of opened.records) {
+        saved.add(String(field(record, 'request')));
+        keep(record);
+      }
     },
     onMessage(from, body) {
       const [type, key, id] = [field(body, 'type'), String(field(body, 'key')), numberField(body, 'id', 0)];
       const answer = (result: Json): void => network.send(from, { type: 'answer', id, answer: result });
       if (type === 'save') {
         // Ignore a duplicate, which could otherwise overwrite a later write.
-        if (saved.has(`${from} ${id}`)) return;
-        saved.add(`${from} ${id}`);
-        const record = { key, value: field(body, 'value') };
+        const request = `${from} ${id}`;
+        if (saved.has(request)) return;
+        saved.add(request);
+        const record = { key, value: field(body, 'value'), request };
         journal?.append(record, () => {
           keep(record);
           answer({});
