@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest';
+import { solitary } from '../parts/solitary.fixture.ts';
+import { reference } from './retry.ts';
+import { createService } from './service.ts';
+
+/** Starts the dependency and delivers two copies of one call. */
+function deliverTwice(files?: Map<string, Uint8Array>) {
+  const fixture = solitary({ ...(files && { files }) });
+  const service = createService(fixture.environment, reference);
+  service.start();
+  fixture.sync();
+  for (const id of [1, 1]) service.onMessage('c1', { type: 'call', id, key: 'k' });
+  fixture.wait(50);
+  fixture.sync();
+  return { files: fixture.files, state: service.inspect() };
+}
+
+test('duplicates of a call are performed once, during its sync and after a restart', () => {
+  const before = deliverTwice();
+  expect(before.state).toMatchObject({ performed: 1 });
+  expect(deliverTwice(before.files).state).toMatchObject({ performed: 1 });
+});
