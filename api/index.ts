@@ -1,37 +1,247 @@
 /**
- * What a project that tests its own system imports from `pitchpole`.
+ * `pitchpole`: what a config file needs to describe a system, its clients, its faults and its checks.
+ *
+ * Generators for your own workloads are in `pitchpole/generators`, the toolkit for simulated nodes is in `pitchpole/sim`,
+ * and the helper for test runners is in `pitchpole/test`.
  */
 
 export { composeFile } from '../harness/compose/compose-file.ts';
-export { type Config, defineConfig } from '../harness/config.ts';
-export type * from '../harness/core/faults/cluster.ts';
+export type { KnownFailure } from '../harness/config.ts';
+export type {
+  ActiveFault,
+  Cluster,
+  DefinedNemesis,
+  FaultContext,
+  Heal,
+  Nemesis,
+} from '../harness/core/faults/cluster.ts';
+/**
+ * Builders for fault plans: `fault`, `at`, `every`, `during`, `sequence`, `parallel`, `mix` and `swarm`.
+ *
+ * @example
+ * faultPlan.every(['2s', '5s'], faultPlan.fault('kill', '1s'));
+ */
 export * as faultPlan from '../harness/core/faults/fault-plan.ts';
-/** The name that `faultPlan` had. */
-export * as weather from '../harness/core/faults/fault-plan.ts';
-export type { Generator, GeneratorContext, Step } from '../harness/core/generators/generator.ts';
-export * from '../harness/core/generators/generators.ts';
-export { onlyAsPlanned } from '../harness/core/model/as-planned.ts';
-export * from '../harness/core/model/define.ts';
-export type * from '../harness/core/model/finding.ts';
-export type * from '../harness/core/model/former-names.ts';
-export type * from '../harness/core/model/node.ts';
-export type { Cause, DiskCall, NodeStep, Rules } from '../harness/core/model/rules.ts';
-export { readSettings } from '../harness/core/model/settings.ts';
-export type * from '../harness/core/model/target.ts';
-export type * from '../harness/core/model/types.ts';
-export * from '../harness/core/model/verdict.ts';
+export type { Capability, FaultSpec } from '../harness/core/faults/faults.ts';
+export {
+  defineChecker,
+  defineFlaw,
+  defineNemesis,
+  definePattern,
+  defineSignal,
+  defineTarget,
+  defineWorkload,
+  milliseconds,
+  promisedClient,
+  seconds,
+} from '../harness/core/model/define.ts';
+export type { Finding, FindingStatus, RunResult, SuiteResult } from '../harness/core/model/finding.ts';
+export type {
+  ContainerInput,
+  FaultPlanInput,
+  FlawInput,
+  PatternInput,
+  ScenarioInput,
+  SpanInput,
+  TargetInput,
+} from '../harness/core/model/inputs.ts';
+export type {
+  Client,
+  ClientFactory,
+  Connection,
+  Control,
+  FailurePattern,
+  FaultPlan,
+  FaultRule,
+  Flaw,
+  HealthCheck,
+  ImageRecipe,
+  Mount,
+  Scenario,
+  Signal,
+  Span,
+  System,
+  SystemContainer,
+  Target,
+  Workload,
+  WorkloadPlan,
+} from '../harness/core/model/target.ts';
+export type {
+  Completion,
+  Evidence,
+  Fault,
+  History,
+  HistoryHeader,
+  Invocation,
+  Json,
+  JsonObject,
+  Nanos,
+  NodeEvent,
+  NodeId,
+  Observation,
+  Operation,
+  VariantSettings,
+  WorldKind,
+} from '../harness/core/model/types.ts';
+export {
+  type Anomaly,
+  abstained,
+  type Checker,
+  invalid,
+  measured,
+  unknown,
+  type Validity,
+  type Verdict,
+  valid,
+  type Watch,
+} from '../harness/core/model/verdict.ts';
+export type { Duration, DurationText } from '../harness/core/util/duration.ts';
 export { HarnessError } from '../harness/core/util/errors.ts';
 export type { Random } from '../harness/core/util/random.ts';
-export * from '../harness/http-client.ts';
-export { type ClientProgramOptions, clientProgram } from '../harness/process/client-program.ts';
-export { type RunOptions, runOnce } from '../harness/run/run.ts';
-export { defineService, type Service } from '../harness/service.ts';
-export { loadLibrary } from '../harness/sim/library/library.ts';
-export { checkers, nemeses, workloads } from '../targets/catalogue.ts';
-// What mechanisms of one's own are put together from, as ours are.
-export { type Calls, createCalls } from '../targets/mechanisms/parts/calls.ts';
-export { askOnce, followLeader } from '../targets/mechanisms/parts/clients.ts';
-export { field, numberField } from '../targets/mechanisms/parts/fields.ts';
-export { durably, type Journal, openJournal } from '../targets/mechanisms/parts/journal.ts';
-export { often, usual, within } from '../targets/mechanisms/parts/scenario.ts';
-export { createService } from '../targets/mechanisms/parts/service.ts';
+export {
+  type HttpActions,
+  type HttpClient,
+  type HttpOperation,
+  type HttpOptions,
+  type HttpRequests,
+  httpClient,
+} from '../harness/http-client.ts';
+export type { ClientProgramOptions } from '../harness/process/client-program.ts';
+export type { RunOptions } from '../harness/run/run.ts';
+export type { Service } from '../harness/service.ts';
+export { nemeses, workloads } from '../targets/built-ins.ts';
+export { type Config, type ConfigInput, defineConfig } from './config.ts';
+// Deprecated names.
+export {
+  type Acquitted,
+  type Administration,
+  type Asked,
+  abstentionsOf,
+  askOnce,
+  type assembledNote,
+  type Calls,
+  type Cause,
+  type Changes,
+  type Claim,
+  type ClaimFinding,
+  type Clock,
+  type Corruption,
+  type Counterexample,
+  type Coverage,
+  type CrashMoment,
+  type CrashPoint,
+  type CycleStep,
+  concat,
+  type coreFault,
+  type crashMoments,
+  createCalls,
+  createService,
+  type Disk,
+  type DiskCall,
+  type DiskFault,
+  type DiskOperation,
+  type DiskSpoil,
+  type Disturbance,
+  type Documentation,
+  type DocumentCard,
+  type Door,
+  delay,
+  type diskOperations,
+  durably,
+  type Effect,
+  type Environment,
+  type FaultKind,
+  type FaultOf,
+  type FaultTable,
+  type FlawEvidence,
+  type FlawFinding,
+  type FutureMoment,
+  field,
+  type flawOf,
+  followLeader,
+  fromList,
+  type Generator,
+  type GeneratorContext,
+  type Grudge,
+  type Inject,
+  type Injury,
+  type Inspection,
+  type Invariants,
+  type injectFrom,
+  type injectionOf,
+  type invariantNote,
+  type isExpected,
+  type isUnjudged,
+  type Journal,
+  type judge,
+  type Limit,
+  type leastServed,
+  limit,
+  loadLibrary,
+  type Membership,
+  type Mend,
+  type Message,
+  type Metrics,
+  measuresOf,
+  mix,
+  type mostConnections,
+  type NemesisFacts,
+  type Network,
+  type Node,
+  type NodeFactory,
+  type NodeStep,
+  nothing,
+  numberField,
+  often,
+  once,
+  onlyAsPlanned,
+  openJournal,
+  openLoop,
+  phases,
+  type pointOfNoReturn,
+  type Range,
+  type Reply,
+  type Resolution,
+  type ResolvedRun,
+  type Rot,
+  type Rules,
+  readSettings,
+  repeat,
+  type runName,
+  type Sabotage,
+  type ScheduledFault,
+  type Script,
+  type ScriptOperation,
+  type Searched,
+  type Shard,
+  type ShownRuns,
+  type ShrunkRun,
+  type Stage,
+  type Stages,
+  type Step,
+  type Story,
+  type StoryOperation,
+  type Strike,
+  type sabotageNote,
+  type shardText,
+  sleep,
+  stagger,
+  type stallNote,
+  type Timers,
+  type Trap,
+  timeLimit,
+  together,
+  told,
+  transform,
+  type unknownNode,
+  usual,
+  type Variant,
+  type Varied,
+  type Violation,
+  type Weather,
+  weather,
+  within,
+  worst,
+  type worstStatus,
+} from './deprecated.ts';
+export { checkers, clientProgram, defineService, runOnce, type ServiceInput } from './wrappers.ts';

@@ -1,47 +1,40 @@
-/**
- * `pitchpole/test`: patterns in a test of one's own, whatever runs that. What fails there says what happened, where the report is, and
- * which command shows it again.
- */
+/** The implementation of `holds` from `pitchpole/test`: runs the CLI in this process and turns its result into an error. */
+import type { HoldsOptions } from '../api/test.ts';
 import type { Finding } from '../harness/core/model/finding.ts';
+import { defined } from '../harness/core/util/defined.ts';
+import type { Screen } from '../reports/reporter.ts';
 import { runProgram } from './program.ts';
 import { asExpected } from './running/outcome.ts';
 
-export interface HoldsOptions {
-  /** The config file; without it `pitchpole.config.ts` of the folder in which the tests run. */
-  readonly config?: string;
-  /** As on the command line: `{ world: 'docker', seeds: 5, nemesis: 'kill' }`. */
-  readonly settings?: Readonly<Record<string, string | number | boolean>>;
-  /** Ends the run, such as that of a test that took too long. */
-  readonly signal?: AbortSignal;
-}
-
-/**
- * Resolves when all is as expected, for patterns and targets by their names.
- *
- *     test('the store survives kills', () => holds('store/kill'), 120_000);
- *
- * @throws an error whose message is for a person
- */
-export async function holds(what: string | readonly string[], options: HoldsOptions = {}): Promise<void> {
+export async function runInTest(filters: readonly string[], options: HoldsOptions): Promise<void> {
   const { config, settings = {}, signal = new AbortController().signal } = options;
-  const told = { out: '', err: '' };
-  const screen = (to: 'out' | 'err') => ({
-    write(text: string) {
-      told[to] += text;
+  const output = { stdout: '', stderr: '' };
+  const capture = (stream: keyof typeof output): Screen => ({
+    write(text) {
+      output[stream] += text;
     },
-    ...{ live: false, columns: 100, colors: 0 as const, now: () => performance.now() },
+    live: false,
+    columns: 100,
+    colors: 0,
+    now: () => performance.now(),
   });
-  const all: NonNullable<HoldsOptions['settings']> = { ...settings, ...(config === undefined ? {} : { config }) };
-  const flags = Object.entries(all).flatMap(([name, value]) => {
-    const flag = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
-    return value === true ? [flag] : value === false ? [] : [flag, String(value)];
-  });
-  const code = await runProgram(['run', ...[what].flat(), '--json', ...flags], {
-    ...{ version: '', stdout: screen('out'), stderr: screen('err'), variables: process.env, folder: process.cwd() },
+  const flags = Object.entries<string | number | boolean>({ ...settings, ...defined({ config }) }).flatMap(toFlag);
+  const code = await runProgram(['run', ...filters, '--json', ...flags], {
+    version: '',
+    stdout: capture('stdout'),
+    stderr: capture('stderr'),
+    variables: process.env,
+    folder: process.cwd(),
     signal,
   });
   if (code === 0) return;
-  throw new Error(told.out === '' ? told.err.trim() : messageOf(JSON.parse(told.out) as Result));
+  throw new Error(output.stdout === '' ? output.stderr.trim() : describeFailures(JSON.parse(output.stdout) as Result));
+}
+
+function toFlag([name, value]: [string, string | number | boolean]): string[] {
+  const flag = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+  if (typeof value === 'boolean') return value ? [flag] : [];
+  return [flag, String(value)];
 }
 
 interface Result {
@@ -52,14 +45,14 @@ interface Result {
   })[];
 }
 
-function messageOf({ findings }: Result): string {
-  const bad = findings.filter((finding) => !asExpected(finding) || finding.status === 'unknown');
-  const told = bad.map(({ pattern, sentence, replay, report }) =>
+function describeFailures({ findings }: Result): string {
+  const failures = findings.filter((finding) => !asExpected(finding) || finding.status === 'unknown');
+  const paragraphs = failures.map(({ pattern, sentence, replay, report }) =>
     [
       `${pattern.id}: ${sentence}`,
       ...(report === undefined ? [] : [`report  ${report}`]),
       ...(replay === undefined ? [] : [`replay  ${replay}`]),
     ].join('\n'),
   );
-  return told.join('\n\n') || 'It was interrupted.';
+  return paragraphs.join('\n\n') || 'The run was interrupted.';
 }

@@ -1,29 +1,39 @@
-/**
- * From words to targets: loads the registry (with the config file's targets) and finds targets and patterns in it.
- */
+/** Loads the project (the config file and the registry), and finds targets, patterns and flaws in it by name. */
 
-import type { Config } from '../harness/config.ts';
+import type { ConfigInput } from '../api/config.ts';
 import type { FailurePattern, Flaw, Target } from '../harness/core/model/target.ts';
 import { HarnessError } from '../harness/core/util/errors.ts';
 import { flawsOf } from '../harness/run/run-config.ts';
 import { sabotagesOf } from '../harness/run/sabotage.ts';
+import { buildRegistry, loadBuiltInTargets, type Registry, registryUrl } from './build-registry.ts';
 import { findConfig, loadConfig } from './options/config.ts';
 import { suggestion } from './options/values.ts';
-import type { Registry } from './registry.ts';
 
 export interface Project {
   readonly registry: Registry;
-  /** What worker threads import. */
+  /** The URL from which worker threads import the registry. */
   readonly url: string;
-  readonly config: Config;
+  readonly config: ConfigInput;
   readonly configFile?: string;
 }
 
-export async function openProject(folder: string, askedConfig: string | undefined): Promise<Project> {
-  const file = findConfig(folder, askedConfig);
+/**
+ * @param names the targets and patterns that the command will look up, if they are known. If the config file defines all
+ *   of them, or if the list is empty, the built-in targets are not loaded.
+ */
+export async function openProject(
+  folder: string,
+  configOption: string | undefined,
+  names?: readonly string[],
+): Promise<Project> {
+  const file = findConfig(folder, configOption);
   const config = file === undefined ? {} : await loadConfig(file);
-  const { registryOf, registryUrl } = await import('./registry.ts');
-  const project = { registry: registryOf(config), url: registryUrl(file), config };
+  const ownNames = (config.targets ?? []).flatMap(({ name, patterns }) => [name, ...patterns.map(({ id }) => id)]);
+  const knownFailures = (config.knownFailures ?? []).map(({ pattern }) => pattern);
+  const isSelfContained = names !== undefined && [...names, ...knownFailures].every((name) => ownNames.includes(name));
+  const needsBuiltIns = config.builtIn !== false && !isSelfContained;
+  const registry = buildRegistry(config, await loadBuiltInTargets(needsBuiltIns));
+  const project = { registry, url: registryUrl(file, needsBuiltIns), config };
   return file === undefined ? project : { ...project, configFile: file };
 }
 
@@ -35,13 +45,13 @@ export interface Chosen {
 export const allPatterns = ({ targets }: Registry): Chosen[] =>
   Object.values(targets).flatMap((target) => target.patterns.map((pattern) => ({ target, pattern })));
 
-/** One pattern by its id, or by the part after the slash where that is enough. */
+/** @throws HarnessError that suggests a similar id. */
 export function findPattern(registry: Registry, id: string): Chosen {
   const all = allPatterns(registry);
   const exact = all.find(({ pattern }) => pattern.id === id);
   if (exact) return exact;
   const ids = all.map(({ pattern }) => pattern.id);
-  // Where a history is taken as well, its name was mistyped: no pattern has a dot.
+  // Pattern ids have no dots, so this is the mistyped path of a history.
   if (id.includes('.')) {
     throw new HarnessError({
       code: 'bad-input',
@@ -56,10 +66,10 @@ export function findPattern(registry: Registry, id: string): Chosen {
   });
 }
 
-/** As a filter: all real systems, unless a target has this name. */
+/** The filter that selects all real systems, unless a target has this name. */
 const allSystems = 'systems';
 
-/** The patterns that the filters name, each a target or a pattern; all where there are no filters. Untested targets only by name. */
+/** Each filter is a target or a pattern. Without filters, all patterns are selected except those of untested targets. */
 export function choosePatterns(registry: Registry, filters: readonly string[], grep: string | undefined): Chosen[] {
   const all = allPatterns(registry);
   const names = [allSystems, ...Object.keys(registry.targets), ...all.map(({ pattern }) => pattern.id)];
@@ -90,7 +100,7 @@ export function choosePatterns(registry: Registry, filters: readonly string[], g
   return chosen;
 }
 
-/** One of a pattern's flaws or controls by its name; its first where no name is given. */
+/** Finds a flaw or control of a pattern by name. Default: the first one. */
 export function flawNamed({ pattern }: Chosen, name: string | undefined): Flaw {
   const flaws = flawsOf(pattern);
   const found = name === undefined ? flaws[0] : [...flaws, ...sabotagesOf(pattern)].find((flaw) => flaw.name === name);

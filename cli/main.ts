@@ -1,10 +1,10 @@
 #!/usr/bin/env node
 /**
- * Where the process begins and ends: the only file that touches arguments, signals and exit codes.
+ * The process entry point, and the only file that handles arguments, signals and the exit code.
  *
- * A signal once stops the faults, heals, writes the report and ends with 128 and the signal's number, as shells tell it: 130
- * after Ctrl-C, 143 after SIGTERM, 129 where the terminal was closed, 141 where nobody reads any more. Twice: containers are
- * removed by label and the process ends at once.
+ * The first signal stops the run, heals faults and writes the report. The exit code is then 128 plus the signal number:
+ * 129 (terminal closed), 130 (Ctrl-C), 141 (broken pipe) or 143 (SIGTERM). A second signal removes the containers and
+ * exits immediately.
  */
 import { getEventListeners } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -14,50 +14,52 @@ import { exitCodes, wordsOf } from '../harness/core/util/errors.ts';
 import { createScreen } from './output/screen.ts';
 import { runProgram } from './program.ts';
 
-// Each thread compiles the simulator and the targets anew, and a short suite spends a third of its processor time on that. V8 is done
-// sooner when it puts fewer functions into each other, and long runs are hardly slower.
+// Each thread compiles the simulator and the targets again, which takes a third of the CPU time of a short suite.
+// Less inlining shortens that, and barely slows down long runs.
 setFlagsFromString('--max-inlined-bytecode-size=100');
 setFlagsFromString('--max-inlined-bytecode-size-cumulative=200');
 
 const interruption = new AbortController();
-let interrupted: number = exitCodes.interrupted;
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, interrupt);
+const brokenPipeExitCode = 128 + constants.signals.SIGPIPE;
+let signalExitCode: number = exitCodes.interrupted;
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, onSignal);
 
-// A reader that closes the pipe early (`| head`) has seen what it wanted. Where the terminal is gone, the report is still written.
+// EPIPE means that the reader is gone (`| head`), and EIO that the terminal is. The report must still be written.
 for (const stream of [process.stdout, process.stderr]) {
   stream.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code === 'EIO' || (error.code === 'EPIPE' && interruption.signal.aborted)) return;
+    if (error.code === 'EIO') return;
     if (error.code !== 'EPIPE') throw error;
-    // The signal of a terminal that closes may come a moment later than the end of its pipes.
-    setTimeout(() => setImmediate(endUnread), 100);
+    // A closing terminal may break its pipes slightly before it sends SIGHUP.
+    setTimeout(() => setImmediate(onBrokenPipe), 100).unref();
   });
 }
 
 const code = await runProgram(process.argv.slice(2), {
-  version: version(),
+  version: readVersion(),
   stdout: createScreen(process.stdout, process.env),
   stderr: createScreen(process.stderr, process.env),
   variables: process.env,
   folder: process.cwd(),
   signal: interruption.signal,
 });
-process.exitCode = code === exitCodes.interrupted ? interrupted : code;
+// A command that a broken pipe cut short has not passed.
+const wasCutShort = code === exitCodes.interrupted || (code === 0 && signalExitCode === brokenPipeExitCode);
+process.exitCode = wasCutShort ? signalExitCode : code;
 
-/** Only what would be interrupted in order has something to heal and a report to write. */
-function endUnread(): void {
+/** Stops a command that can be interrupted. Any other command runs to its end and keeps its own exit code. */
+function onBrokenPipe(): void {
   const { signal } = interruption;
-  if (signal.aborted) return;
-  if (getEventListeners(signal, 'abort').length === 0) process.exit(0);
-  interrupted = 128 + constants.signals.SIGPIPE;
+  if (signal.aborted || getEventListeners(signal, 'abort').length === 0) return;
+  signalExitCode = brokenPipeExitCode;
   interruption.abort();
 }
 
-function interrupt(signal: 'SIGINT' | 'SIGTERM' | 'SIGHUP'): void {
-  // A terminal that is closed says so itself, and its shell once more: that is nobody's impatience.
+function onSignal(signal: 'SIGINT' | 'SIGTERM' | 'SIGHUP'): void {
+  // A closed terminal and its shell each send SIGHUP. That is not a request to exit immediately.
   if (signal === 'SIGHUP' && interruption.signal.aborted) return;
-  interrupted = 128 + constants.signals[signal];
+  signalExitCode = 128 + constants.signals[signal];
   if (!interruption.signal.aborted) {
-    // A server has nothing to heal.
+    // `serve` has no faults to heal.
     if (process.argv[2] !== 'serve')
       process.stderr.write('\nStopping: healing faults and writing the report. Press Ctrl-C again to stop at once.\n');
     interruption.abort();
@@ -66,21 +68,10 @@ function interrupt(signal: 'SIGINT' | 'SIGTERM' | 'SIGHUP'): void {
   import('./running/force-cleanup.ts')
     .then(({ forceCleanup }) => forceCleanup())
     .catch((error: unknown) => process.stderr.write(`${wordsOf(error)}\n`))
-    .finally(() => process.exit(interrupted));
+    .finally(() => process.exit(signalExitCode));
 }
 
-/** From the package's own manifest, which lies one folder higher above the compiled file than above the source. */
-function version(): string {
-  for (const up of ['../package.json', '../../package.json']) {
-    try {
-      const manifest = JSON.parse(readFileSync(new URL(up, import.meta.url), 'utf8')) as {
-        name?: string;
-        version?: string;
-      };
-      if (manifest.name === 'pitchpole' && manifest.version !== undefined) return manifest.version;
-    } catch {
-      // Not there: the other one is.
-    }
-  }
-  return '0.0.0';
+function readVersion(): string {
+  const path = import.meta.url.endsWith('.ts') ? '../package.json' : '../../package.json';
+  return (JSON.parse(readFileSync(new URL(path, import.meta.url), 'utf8')) as { version: string }).version;
 }

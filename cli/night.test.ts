@@ -1,4 +1,4 @@
-/** What a suite needs that runs by itself: in parts, merged again, repeated where it failed, with failures that are known. */
+/** Features for unattended suites: sharding, merging, re-running failures and known failures. */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** A pattern that is well, and one whose flawed variant cannot be convicted. */
+/** One pattern that passes, and one whose flaw cannot be reproduced. */
 const config = (more = '') => `
 const node = () => ({ start() {}, onMessage() {}, onRequest: (_, reply) => reply({}), inspect: () => ({}) });
 const register = (connection) => ({
@@ -22,7 +22,7 @@ const register = (connection) => ({
   close() {},
 });
 const writesNothing = { workloadOptions: { readShare: 1 }, workload: 'register' };
-const scenario = { ...writesNothing, concurrency: 2, rate: 50, duration: 2e8, settle: 0, observeEvery: 0, faults: [], checkers: [] };
+const scenario = { ...writesNothing, concurrency: 2, rate: 50, duration: '200ms', settle: 0, observeEvery: 0, faults: [], checkers: [] };
 const card = { section: 'Mine', symptoms: 'None.' };
 const flaw = { name: 'harmless', about: 'nothing is missing', switches: {}, expect: ['lost-write'], scenario };
 const patterns = [
@@ -30,8 +30,8 @@ const patterns = [
   { id: 'mine/bad', title: 'Bad', card, worlds: ['sim'], flaws: [flaw] },
 ];
 const mine = {
-  ...{ name: 'mine', kind: 'mechanism', worlds: ['sim'], roles: () => ({ n1: 'only' }), defaultNodes: 1 },
-  ...{ reference: {}, node, clients: { register }, patterns },
+  name: 'mine', kind: 'mechanism', worlds: ['sim'], roles: () => ({ n1: 'only' }), defaultNodes: 1,
+  reference: {}, node, clients: { register }, patterns,
 };
 export default { targets: [mine], builtIn: false, workers: 0, seeds: 4, seed: 1, ${more} };
 `;
@@ -39,7 +39,7 @@ const writeConfig = (more?: string): void => writeFileSync(join(folder, 'pitchpo
 const statuses = (run: string) =>
   readSuite(join(folder, run), 'findings').findings.map(({ pattern, status }) => `${pattern.id} ${status}`);
 
-test('three shards merge into the whole suite, and one that is lost is named', async () => {
+test('three shards merge into the whole suite, and a missing shard is reported', async () => {
   writeConfig();
   expect((await typeIn(folder, ['run', '--results', 'whole'])).code).toBe(1);
   for (const part of ['1/3', '2/3', '3/3']) {
@@ -59,7 +59,7 @@ test('three shards merge into the whole suite, and one that is lost is named', a
   expect((await typeIn(folder, ['merge', 'whole'])).err).toContain('not made with --shard');
 }, 120_000);
 
-test('only what failed is run again, on its seeds', async () => {
+test('--last-failed re-runs only the failures', async () => {
   writeConfig();
   await typeIn(folder, ['run', '--seed', '9', '--seeds', '2']);
   const { out } = await typeIn(folder, ['run', '--last-failed', '--json']);
@@ -70,11 +70,11 @@ test('only what failed is run again, on its seeds', async () => {
   expect((await typeIn(folder, ['run', '--last-failed', '--results', 'fine'])).out).toContain('All was as expected');
 });
 
-describe('a failure that is known', () => {
+describe('a known failure', () => {
   const known = (until: string, pattern = 'mine/bad') =>
     writeConfig(`knownFailures: [{ pattern: '${pattern}', until: '${until}', because: 'ticket 7' }]`);
 
-  test('is accepted until its day, and told', async () => {
+  test('is tolerated until its date, and reported', async () => {
     known('2999-12-31');
     const { code, out } = await typeIn(folder, ['run', '--reporter', 'list', '--reporter', 'junit', '--results', 'r']);
     expect([code, out]).toEqual([0, expect.stringContaining('accepted until 2999-12-31: ticket 7')]);
@@ -82,22 +82,22 @@ describe('a failure that is known', () => {
   });
 
   test.each([
-    ['counts again when that day is over', '2020-01-31', 'mine/bad', 1, 'that day is over'],
-    ['is not forgotten once it is gone', '2999-12-31', 'mine/good', 1, 'take it out of `knownFailures`'],
-    ['needs a day', 'soon', 'mine/bad', 64, 'Give a day'],
+    ['fails again after its date', '2020-01-31', 'mine/bad', 1, 'that day is over'],
+    ['causes a reminder once it is fixed', '2999-12-31', 'mine/good', 1, 'take it out of `knownFailures`'],
+    ['needs a valid date', 'soon', 'mine/bad', 64, 'Give a day'],
     ['needs a pattern', '2999-12-31', 'mine/bda', 64, 'is no pattern'],
-  ])('%s', async (_, until, pattern, code, said) => {
+  ])('%s', async (_, until, pattern, code, message) => {
     known(until, pattern);
-    expect(await typeIn(folder, ['run'])).toMatchObject({ code, err: expect.stringContaining(said) });
+    expect(await typeIn(folder, ['run'])).toMatchObject({ code, err: expect.stringContaining(message) });
   });
 });
 
-test('what runs from no image runs from no other one', async () => {
+test('--image and --against are refused for a target without an image', async () => {
   writeConfig();
   for (const flag of ['--image', '--against']) expect((await typeIn(folder, ['run', flag, 'x'])).code).toBe(64);
 });
 
-test('programs of one’s own have no parts, and are told', async () => {
+test('flags for suites are refused for Maelstrom programs', async () => {
   const words = ['run', '-w', 'process', '--workload', 'echo', '--bin', 'true'];
   for (const more of [['--shard', '1/2'], ['--last-failed'], ['--repeat', '2']]) {
     expect(await typeIn(folder, [...words, ...more])).toMatchObject({
@@ -107,7 +107,7 @@ test('programs of one’s own have no parts, and are told', async () => {
   }
 });
 
-test('a folder that holds other things is not emptied', async () => {
+test('--results does not empty a folder that has other files', async () => {
   writeConfig();
   mkdirSync(join(folder, 'src'));
   writeFileSync(join(folder, 'src/main.c'), '');
@@ -115,12 +115,12 @@ test('a folder that holds other things is not emptied', async () => {
   expect(existsSync(join(folder, 'src/main.c'))).toBe(true);
 });
 
-test('in GitHub’s Actions failures are annotated, and the summary of the job tells them', async () => {
+test('on GitHub Actions, failures are annotated and listed in the job summary', async () => {
   writeConfig();
   const summary = join(folder, 'step.md');
   const github = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: summary, GITHUB_WORKSPACE: folder };
   const { err } = await typeIn(folder, ['run'], github);
-  // Whoever pastes the command has the repository somewhere else.
+  // The path is relative, because the user's clone is in a different place.
   const replay = 'npx pitchpole replay mine/bad --config pitchpole.config.ts ';
   expect(err).toMatch(/^::error title=mine\/bad not reproduced::/m);
   expect(err).toContain(`%0A${replay}`);
@@ -128,7 +128,7 @@ test('in GitHub’s Actions failures are annotated, and the summary of the job t
   expect(readFileSync(summary, 'utf8')).toContain(replay);
 });
 
-describe('which part this is', () => {
+describe('--shard auto', () => {
   const auto = { index: 'auto', of: 'auto' } as const;
   test.each([
     ['GitLab', { CI_NODE_INDEX: '3', CI_NODE_TOTAL: '8', CI_PIPELINE_ID: '77' }, auto, '77'],
@@ -138,14 +138,14 @@ describe('which part this is', () => {
       { index: 'auto', of: 8 } as const,
       'nightly-29',
     ],
-  ])('is said by %s, and so is what all parts share', (_, variables, asked, pipeline) => {
+  ])('reads the shard and the pipeline from %s', (_, variables, asked, pipeline) => {
     expect(shardOf(asked, variables)).toEqual({ index: 3, of: 8 });
     expect(pipelineOf(variables)).toBe(pipeline);
   });
 
-  test('has to be said where nothing says it, and so has the seed', async () => {
+  test('is refused outside CI, as is a shard beyond the total', async () => {
     writeConfig();
-    expect(() => shardOf(auto, {})).toThrow('Nothing here says which part');
+    expect(() => shardOf(auto, {})).toThrow('Cannot determine the shard');
     expect((await typeIn(folder, ['run', '--shard', '9/8'])).code).toBe(64);
   });
 });

@@ -1,46 +1,19 @@
 /**
- * Everything that can be named on the command line. Our own maps, and what the config file adds.
- *
- * The config file is part of the module's address (`registry.js?config=…`). So a worker thread that
- * imports the same address sees the same targets, without a function ever crossing a thread.
+ * The registry as a module, for worker threads. Functions cannot be sent to a thread, so the config file is part of this
+ * module's URL (`registry.js?config=…`), and each thread that imports the URL builds the same registry.
  */
 import type { Config } from '../harness/config.ts';
-import type { Checker } from '../harness/core/model/verdict.ts';
-import type { Registry as RunRegistry } from '../harness/run/registry.ts';
-import * as shipped from '../targets/catalogue.ts';
+import { buildRegistry, loadBuiltInTargets, type Registry } from './build-registry.ts';
 
-export interface Registry extends RunRegistry {
-  readonly checkers: Readonly<Record<string, (options: never) => Checker>>;
-}
+export { type Registry, registryUrl } from './build-registry.ts';
 
-/** What the config file brings, and after it what ships. */
-export function registryOf(config: Config): Registry {
-  const own = shipped.broughtBy(config.targets ?? []);
-  return {
-    targets: targetsOf(config),
-    workloads: { ...shipped.workloads, ...own.workloads, ...shipped.byName(config.workloads) },
-    nemeses: { ...shipped.nemeses, ...own.nemeses, ...shipped.byName(config.nemeses) },
-    checkers: { ...shipped.checkers, ...own.checkers },
-  };
-}
+const parameters = new URL(import.meta.url).searchParams;
+const builtInTargets = await loadBuiltInTargets(parameters.get('builtIn') !== 'false');
 
-/** Those of the config file come first, and replace those that ship under the same name. */
-function targetsOf({ targets: own, builtIn = true }: Config): Registry['targets'] {
-  const first = shipped.byName(own);
-  return builtIn ? { ...first, ...shipped.targets, ...first } : first;
-}
+export const registryOf = (config: Config): Registry => buildRegistry(config, builtInTargets);
 
-/** The address of this module for a worker thread that shall know the config file too. */
-export function registryUrl(configFile: string | undefined): string {
-  const address = new URL(import.meta.url);
-  address.search = '';
-  if (configFile !== undefined) address.searchParams.set('config', configFile);
-  return address.href;
-}
+// The config loader imports the option table. A thread that needs neither starts in half the time.
+const file = parameters.get('config');
+const config = file === null ? {} : await (await import('./options/config.ts')).loadConfig(file);
 
-const file = new URL(import.meta.url).searchParams.get('config');
-
-/** What reads config files also reads flags: a worker thread that needs neither starts in half the time. */
-const load = async (path: string): Promise<Config> => (await import('./options/config.ts')).loadConfig(path);
-
-export const { targets, workloads, nemeses } = registryOf(file === null ? {} : await load(file));
+export const { targets, workloads, nemeses } = registryOf(config);

@@ -1,65 +1,29 @@
-/**
- * What `pitchpole.config.ts` may say: targets of one's own, and defaults for the settings of the command line.
- */
+/** The part of `pitchpole.config.ts` that is not a command-line setting. `api/config.ts` adds the settings. */
 import type { Nemesis } from './core/faults/cluster.ts';
-import type { FaultPlan, Target, Workload } from './core/model/target.ts';
-import type { WorldKind } from './core/model/types.ts';
+import type { TargetInput } from './core/model/inputs.ts';
+import type { Workload } from './core/model/target.ts';
 
 export interface Config {
-  /** Systems and mechanisms of one's own; they stand beside those that ship with pitchpole, under their `name`. */
-  readonly targets?: readonly Target[];
+  /** Your own targets. A target with the name of a built-in target replaces it. */
+  readonly targets?: readonly TargetInput[];
+  /** Your own workloads. Their names must differ from those of the built-in workloads. */
   readonly workloads?: readonly Workload[];
+  /** Your own nemeses. Their names must differ from those of the built-in nemeses. */
   readonly nemeses?: readonly Nemesis[];
-  /** False leaves out the targets that ship with pitchpole: only the config file's own are run, listed and explained. */
+  /** Set to false to leave out the built-in targets. Default: true. */
   readonly builtIn?: boolean;
-  /** Defaults for the flags of the same names; times as on the command line, such as `'30s'`. */
-  readonly world?: WorldKind;
-  readonly grep?: string;
-  readonly seed?: number | string;
-  readonly seeds?: number;
-  readonly duration?: string;
-  readonly rate?: number;
-  readonly concurrency?: number;
-  readonly nodes?: number;
-  readonly workload?: string;
-  readonly nemesis?: string;
-  /** A preset, a file, JSON, or the data itself. */
-  readonly faultPlan?: string | readonly FaultPlan[];
-  readonly guided?: boolean;
-  /** The name that `faultPlan` had. */
-  readonly weather?: string | readonly FaultPlan[];
-  /** The name that `guided` had. */
-  readonly breed?: boolean;
-  readonly stopEarly?: boolean;
-  readonly bin?: string;
-  readonly consistency?: string;
-  readonly variant?: 'flawed' | 'fixed' | 'both';
-  readonly workers?: number;
-  readonly bail?: boolean;
-  readonly reporter?: string | readonly string[];
-  readonly out?: string;
-  readonly json?: boolean;
-  readonly failOn?: 'unknown';
-  readonly keepCluster?: boolean;
-  readonly shard?: string;
-  readonly repeat?: number;
-  readonly lastFailed?: boolean;
-  readonly results?: string;
-  readonly image?: string;
-  readonly offline?: boolean;
-  readonly against?: string;
-  /** Failures that are known, and no news until a day. */
+  /** Failures to tolerate until a given date. */
   readonly knownFailures?: readonly KnownFailure[];
 }
 
+/** A failure that does not affect the exit code until a given date. */
 export interface KnownFailure {
+  /** The id of the pattern that fails, such as `store/kill`. */
   readonly pattern: string;
-  /** The last day on which it is accepted, such as `2026-12-31`. */
+  /** The last day on which the failure is tolerated, such as `2026-12-31`. */
   readonly until: string;
-  /** Why, for those who read the report. */
+  /** The reason, which is shown in the report. */
   readonly because?: string;
-  /** Only this anomaly is known, such as `stale-read`; without it any failure. */
+  /** Tolerate only this anomaly, such as `stale-read`. Default: any failure. */
   readonly anomaly?: string;
 }
-
-export const defineConfig = (config: Config): Config => config;

@@ -1,82 +1,170 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Connection } from './core/model/target.ts';
-import type { Completion, Invocation } from './core/model/types.ts';
-import { type HttpActions, httpClient } from './http-client.ts';
+import type { Completion } from './core/model/types.ts';
+import { type HttpActions, type HttpOptions, httpClient } from './http-client.ts';
 
-/** Answers with the status that the path names, and keeps what is put. */
-const held = new Map<string, string>();
-const server = createServer((request, response) => {
-  const { url = '', method } = request;
-  const status = Number(/\d{3}/.exec(url)?.[0] ?? 200);
-  if (url.startsWith('/silent')) return;
-  if (url.startsWith('/broken')) {
-    request.socket.destroy();
+const stored = new Map<string, string>();
+const received: string[] = [];
+
+/** `/status/503?body=…&to=…` answers with that status, body and location. Other paths are a key-value store. */
+const server = createServer(async (request, response) => {
+  const { pathname, searchParams } = new URL(request.url ?? '', 'http://localhost');
+  received.push(`${request.method} ${pathname}`);
+  if (pathname === '/silent') return;
+  if (pathname === '/broken') return void request.socket.destroy();
+  if (pathname === '/headers') return void response.end(`${request.headers['x-a']} ${request.headers['x-b']}`);
+  const status = /^\/status\/(\d+)$/.exec(pathname)?.[1];
+  const location = searchParams.get('to');
+  if (status !== undefined) {
+    response.writeHead(Number(status), location === null ? {} : { location }).end(searchParams.get('body') ?? '');
     return;
   }
-  let body = '';
-  request
-    .on('data', (chunk) => {
-      body += chunk;
-    })
-    .on('end', () => {
-      if (method === 'PUT') held.set(url, body);
-      const known = held.get(url);
-      response.writeHead(method === 'GET' && known === undefined && status === 200 ? 404 : status).end(known ?? 'why');
-    });
+  if (request.method === 'PUT') stored.set(pathname, Buffer.concat(await request.toArray()).toString());
+  response.writeHead(stored.has(pathname) ? 200 : 404).end(stored.get(pathname));
 });
+
 let port = 0;
+let closedPort = 0;
 beforeAll(async () => {
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  port = (server.address() as AddressInfo).port;
+  const listen = async (listener: typeof server): Promise<number> => {
+    await new Promise<void>((resolve) => listener.listen(0, '127.0.0.1', resolve));
+    return (listener.address() as AddressInfo).port;
+  };
+  port = await listen(server);
+  const temporary = createServer();
+  closedPort = await listen(temporary);
+  await new Promise((resolve) => temporary.close(resolve));
 });
 afterAll(() => {
   server.closeAllConnections();
   server.close();
 });
 
-const actions: HttpActions = {
-  read: ({ key, get }) => get(`/${key}`),
-  write: ({ key, input, put }) => put(`/${key}`, input),
-  cas: async () => false,
-};
-const client = httpClient(actions, { timeoutMs: 60_000 });
-/** For a server that never answers. */
-const impatient = httpClient(actions, { timeoutMs: 20 });
+type Action = HttpActions[string];
 
-function ask(invocation: Invocation, at = port): Promise<Completion> {
-  const own = invocation.key === 'silent' ? impatient : client;
+function invoke(action: string, actions: HttpActions, options: HttpOptions = {}, at = port): Promise<Completion> {
   const connection = { node: 'n1', address: () => `127.0.0.1:${at}` } as unknown as Connection;
-  return new Promise((resolve) => own(connection, {}).invoke(invocation, resolve));
+  const client = httpClient(actions, { timeoutMs: '1m', ...options })(connection, {});
+  return new Promise((resolve) => client.invoke({ action, input: null }, resolve));
 }
-const read = (key: string) => ask({ action: 'read', input: null, key });
-const write = (key: string) => ask({ action: 'write', input: 7, key });
+const read = (action: Action, options?: HttpOptions) => invoke('read', { read: action }, options);
+const write = (action: Action, options?: HttpOptions) => invoke('write', { write: action }, options);
+const ignore = () => null;
 
-test('a value is written and read again, and one that is not there is null', async () => {
-  expect(await read('k1')).toEqual({ type: 'ok', output: null });
-  expect(await write('k1')).toEqual({ type: 'ok', output: null });
-  expect(await read('k1')).toEqual({ type: 'ok', output: 7 });
-});
+describe('a single request', () => {
+  test.each([7, false])('writes %j and reads it back; a missing key is null', async (value) => {
+    const path = `/key-${value}`;
+    expect(await read(({ get }) => get(path))).toEqual({ type: 'ok', output: null });
+    expect(await write(async ({ put }) => void (await put(path, value)))).toEqual({ type: 'ok', output: null });
+    expect(await read(({ get }) => get(path))).toEqual({ type: 'ok', output: value });
+  });
 
-test('what was refused did not happen, and of the rest nobody knows', async () => {
-  expect(await write('400')).toEqual({ type: 'fail', error: 'HTTP 400 7' });
-  expect(await write('412')).toEqual({ type: 'fail', error: 'precondition' });
-  expect(await write('503')).toMatchObject({ type: 'info' });
-  expect(await write('silent')).toEqual({ type: 'info', error: 'no answer within 20 ms' });
-  expect(await write('broken')).toMatchObject({ type: 'info' });
-  expect(await ask({ action: 'write', input: 7, key: 'k' }, 2)).toMatchObject({
-    type: 'fail',
-    error: expect.stringContaining('ECONNREFUSED'),
+  test.each([
+    ['ok', [200, 201, 204]],
+    ['fail', [400, 403, 404, 409, 412, 422, 429]],
+    ['info', [202, 207, 301, 302, 303, 307, 308, 408, 460, 499, 500, 503]],
+  ])('a write is %s after %j', async (type, statuses) => {
+    for (const status of statuses) {
+      expect([status, (await write(({ post }) => post(`/status/${status}`))).type]).toEqual([status, type]);
+    }
+  });
+
+  test('a write is info after a timeout or a broken connection, and fail after a refused connection', async () => {
+    const timedOut = await write(({ put }) => put('/silent'), { timeoutMs: '20ms' });
+    expect(timedOut).toEqual({ type: 'info', error: 'no answer within 20 ms' });
+    expect(await write(({ put }) => put('/broken'))).toMatchObject({ type: 'info' });
+    const refused = await invoke('write', { write: ({ put }) => put('/key') }, {}, closedPort);
+    expect(refused).toMatchObject({ type: 'fail', error: expect.stringContaining('ECONNREFUSED') });
+  });
+
+  test.each(['/status/202?body=queued', '/status/408', '/status/503', '/broken'])(
+    'a read of %s is fail',
+    async (path) => {
+      expect(await read(({ get }) => get(path))).toMatchObject({ type: 'fail' });
+    },
+  );
+
+  test('trustAccepted makes 202 a success', async () => {
+    expect(await write(({ post }) => post('/status/202'), { trustAccepted: true })).toMatchObject({ type: 'ok' });
+  });
+
+  test('the status and a bounded part of the body stay in the history', async () => {
+    expect(await write(({ post }) => post('/status/409?body=out of stock'))).toEqual({
+      type: 'fail',
+      error: 'precondition',
+      output: { status: 409, body: 'out of stock' },
+    });
+    expect(await write(({ post }) => post('/status/503?body=busy'))).toEqual({ type: 'info', error: 'HTTP 503 busy' });
+    const long = await write(({ post }) => post(`/status/400?body=${'x'.repeat(5000)}`));
+    expect(long).toMatchObject({ error: `HTTP 400 ${'x'.repeat(200)}`, output: { body: 'x'.repeat(200) } });
+  });
+
+  test('headers of the client and of the request are both sent', async () => {
+    const action: Action = async ({ send }) =>
+      (await send('/headers', { headers: new Headers({ 'X-B': '3' }) })).text();
+    expect(await read(action, { headers: { 'x-a': '1', 'x-b': '2' } })).toEqual({ type: 'ok', output: '1 3' });
+  });
+
+  test('a failed compare-and-set and an unknown action are fail', async () => {
+    expect(await invoke('cas', { cas: async () => false })).toEqual({ type: 'fail', error: 'precondition' });
+    expect(await invoke('append', {})).toMatchObject({ type: 'fail' });
+    expect(httpClient({ cas: async () => false }).actions).toEqual(['cas']);
   });
 });
 
-test('a read has no effect, whatever became of it', async () => {
-  for (const key of ['503', 'silent', 'broken']) expect(await read(key)).toMatchObject({ type: 'fail' });
+describe('redirects', () => {
+  test.each([301, 303, 307])('a write does not follow %i', async (status) => {
+    const completion = await write(({ post }) => post(`/status/${status}?to=/elsewhere`));
+    expect(completion).toEqual({ type: 'info', error: `HTTP ${status} to /elsewhere` });
+    expect(received.join()).not.toContain('/elsewhere');
+  });
+
+  test('a write that asks to follow redirects is info if the second request fails', async () => {
+    for (const to of ['/missing', `http://127.0.0.1:${closedPort}/`]) {
+      const action: Action = ({ send }) =>
+        send(`/status/303?to=${to}`, { method: 'POST', redirect: 'follow' }).then(ignore);
+      expect(await write(action)).toMatchObject({ type: 'info' });
+    }
+  });
+
+  test('a read follows a redirect only to the same path', async () => {
+    stored.set('/status/307/', '5').set('/login', 'Sign in');
+    expect(await read(({ get }) => get('/status/307?to=/status/307/'))).toEqual({ type: 'ok', output: 5 });
+    for (const to of ['/login', '/missing']) {
+      expect(await read(({ get }) => get(`/status/302?to=${to}`))).toMatchObject({ type: 'fail' });
+    }
+  });
 });
 
-test('a compare-and-set that did not swap, and an action that the client does not know, did not happen', async () => {
-  expect(await ask({ action: 'cas', input: [1, 2], key: 'k1' })).toEqual({ type: 'fail', error: 'precondition' });
-  expect(await ask({ action: 'append', input: 1 })).toEqual({ type: 'fail', error: 'the client has no `append`' });
-  expect(client.actions).not.toContain('append');
+describe('an action with several requests', () => {
+  test.each<[string, string, Action]>([
+    ['a write, then a 404', 'info', ({ put, post }) => put('/a', 1).then(() => post('/status/404'))],
+    ['a write, then a 409', 'info', ({ put, post }) => put('/a', 1).then(() => post('/status/409'))],
+    ['a write, then a rejected GET', 'info', ({ put, get }) => put('/a', 1).then(() => get('/status/403'))],
+    ['a GET, then a 412', 'fail', ({ get, put }) => get('/a').then(() => put('/status/412'))],
+    ['two rejections', 'fail', ({ post }) => post('/status/429').catch(() => post('/status/429'))],
+    ['a rejection, then a successful retry', 'ok', ({ put }) => put('/status/429').catch(() => put('/a', 1))],
+    ['a 503, then a rejected retry', 'info', ({ put }) => put('/status/503').catch(() => put('/status/409'))],
+    ['a 503, then a successful retry', 'info', ({ put }) => put('/status/503').catch(() => put('/a', 1))],
+    ['a 503 that is reported as no swap', 'info', ({ put }) => put('/status/503').catch(() => false)],
+    ['a 200 that is reported as no swap', 'fail', ({ post }) => post('/status/200').then(() => false)],
+    ['a rejection while a write is in flight', 'info', ({ put }) => Promise.all([put('/silent'), put('/status/400')])],
+    ['a write that is not awaited', 'info', async ({ put }) => void put('/silent').catch(ignore)],
+  ])('%s is %s', async (_, type, action) => {
+    expect(await write(action)).toMatchObject({ type });
+  });
+
+  test('nothing is sent after the outcome has been recorded', async () => {
+    let sendLate = ignore as () => unknown;
+    const completion = await write(({ put }) => {
+      sendLate = () => put('/late', 1);
+      return put('/status/400');
+    });
+    sendLate();
+    await write(({ put }) => put('/a', 1));
+    expect(completion.type).toBe('fail');
+    expect(received).not.toContain('PUT /late');
+  });
 });

@@ -1,33 +1,25 @@
 /**
- * Fault plan with a name, for whoever does not want to write their own.
- *
- * Times are shares of the run, so that the same name means as much fault plan in eight seconds of virtual
- * time as in ten minutes of containers.
+ * Named fault plans. Their times are shares of the run, so a preset injects as many faults into 8 s of simulated time as
+ * into 10 minutes on containers.
  */
 
 import { during, every, fault, mix, parallel, swarm } from '../harness/core/faults/fault-plan.ts';
 import type { FaultPlan, Span } from '../harness/core/model/target.ts';
 
-/** From one `least`-th to one `most`-th of the run. */
-const share = (least: number, most: number): Span => ({ share: [1 / least, 1 / most] });
+/** A range of the run's length: `share(12, 6)` is from a twelfth to a sixth. */
+const share = (shortest: number, longest: number): Span => ({ share: [1 / shortest, 1 / longest] });
 
 /**
- * In gusts, with quiet spells between them and at the end: what a storm has done shows when somebody is served again, and where nobody
- * ever is, nothing is put to the test.
+ * Confines a plan to two bursts, each followed by a fault-free interval. Damage becomes visible only when operations
+ * succeed again, and a run in which none succeeds tests nothing.
  */
-const gusts = (of: FaultPlan): FaultPlan =>
-  parallel(
-    ...[
-      [0, 0.35],
-      [0.5, 0.8],
-    ].map(([from = 0, to = 1]) => during({ share: [from, from] }, { share: [to, to] }, of)),
-  );
+const inBursts = (plan: FaultPlan): FaultPlan => parallel(during('0%', '35%', plan), during('50%', '80%', plan));
 
-/** Nothing goes wrong. What does not hold now will not hold later. */
-const calm: readonly FaultPlan[] = [];
+/** No faults: a baseline. */
+const none: readonly FaultPlan[] = [];
 
-/** One small thing at a time: a slow link, a short pause, one process restarted or one disk that fails; or nobody asks for anything. */
-const breeze: readonly FaultPlan[] = [
+/** One small fault at a time: a slow link, a short pause, a restart, a disk error or a pause in the load. */
+const light: readonly FaultPlan[] = [
   every(
     share(12, 6),
     mix(
@@ -41,8 +33,8 @@ const breeze: readonly FaultPlan[] = [
   ),
 ];
 
-/** What a bad week brings: partitions, processes that die and stall, slow links, disks that fail; one after the other. */
-const gale: readonly FaultPlan[] = [
+/** One fault at a time: partitions, killed and paused processes, slow links and failing disks. */
+const moderate: readonly FaultPlan[] = [
   every(
     share(12, 6),
     mix(
@@ -60,10 +52,10 @@ const gale: readonly FaultPlan[] = [
 ];
 
 /**
- * Everything at once, and whole machines going dark. Each class of fault is there in half of the runs only: a fault that
- * is always there hides what would happen without it.
+ * Many faults at once, including power loss. Each class of fault is used in only half of the runs, because a fault that
+ * is always present can hide bugs that appear only without it.
  */
-const hurricane: readonly FaultPlan[] = [
+const severe: readonly FaultPlan[] = [
   swarm(
     ...[
       every(share(20, 7), fault('partition', share(30, 8), { shape: 'random' })),
@@ -127,7 +119,7 @@ const hurricane: readonly FaultPlan[] = [
         ),
       ),
       every(share(15, 6), fault('membership', share(30, 5))),
-      // A skewed draw of keys is left out: where nobody is served nobody asks for a key, and the run would be unknown.
+      // Key skew is left out: during an outage it cannot be shown to take effect, which makes the run inconclusive.
       every(
         share(8, 4),
         mix(
@@ -138,8 +130,24 @@ const hurricane: readonly FaultPlan[] = [
       ),
       every(share(12, 6), mix([2, fault('crash-loop', share(20, 8))], [1, fault('torn-write', share(40, 12))])),
       every(share(6, 3), fault('lull', share(20, 8))),
-    ].map(gusts),
+    ].map(inBursts),
   ),
 ];
 
-export const presets = { calm, breeze, gale, hurricane } as const;
+export const presetNames = ['none', 'light', 'moderate', 'severe'] as const;
+
+/** The deprecated names are copies, so that a replay command can repeat the name that the user typed. */
+export const presets = {
+  none,
+  light,
+  moderate,
+  severe,
+  /** @deprecated Use `none`. */
+  calm: [...none],
+  /** @deprecated Use `light`. */
+  breeze: [...light],
+  /** @deprecated Use `moderate`. */
+  gale: [...moderate],
+  /** @deprecated Use `severe`. */
+  hurricane: [...severe],
+} as const;

@@ -1,4 +1,4 @@
-/** The mechanisms and compositions that ship with pitchpole, by name. A new one is one folder and one line here. */
+/** The built-in mechanisms and compositions, by name. To add one, create its folder and add a line here. */
 import { compositions } from './compositions/index.ts';
 import { batch } from './mechanisms/batch/patterns.ts';
 import { bulkhead } from './mechanisms/bulkhead/patterns.ts';

@@ -1,4 +1,4 @@
-/** The built program as a person meets it: exit codes, what is printed where, interruption, the files that are left. */
+/** End-to-end tests of the built CLI: exit codes, output streams, interruption and result files. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,12 +12,12 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 /** A single flaw, and short runs. */
 const quick = ['run', 'lock/starvation', '--seeds', '3', '--seed', '0x5eed1a7e'];
 
-/** Only root may, and not in every container. What is mounted is seen by that process alone. */
+/** Needs root, and is not permitted in every container. The mount is private to the process. */
 const mayMount = spawnSync('unshare', ['--mount', 'true']).status === 0;
-if (!mayMount) console.log('skipped: a disk that is full (nothing may be mounted here)');
+if (!mayMount) console.log('skipped: the full-disk test (mounting is not permitted)');
 
 describe('run', () => {
-  it('prints the seed first and the path of the report last, and ends with 0 where all is as expected', async () => {
+  it('prints the seed first and the report path last, and exits with 0 if everything passes', async () => {
     const { code, out } = await run(quick, folder);
     const lines = out.trimEnd().split('\n');
     expect(lines[0]).toContain('base seed 0x5eed1a7e');
@@ -28,7 +28,7 @@ describe('run', () => {
     expect(code).toBe(0);
   });
 
-  it('--json prints one document and nothing else, and the chatter goes to standard error', async () => {
+  it('--json prints only JSON to standard output', async () => {
     const { code, out } = await run([...quick, '--json'], folder);
     const document = JSON.parse(out) as { baseSeed: number; findings: { status: string }[]; reports: string[] };
     expect(document).toMatchObject({ baseSeed: 0x5eed1a7e, interrupted: false });
@@ -37,14 +37,14 @@ describe('run', () => {
     expect(code).toBe(0);
   });
 
-  it('without colours unless they are forced', async () => {
+  it('prints no colors to a pipe unless FORCE_COLOR is set', async () => {
     const words = [...quick, '--reporter', 'line'];
     const colour = '\u001b[';
     expect((await run(words, folder)).out).not.toContain(colour);
     expect((await run(words, folder, { FORCE_COLOR: '1' })).out).toContain(colour);
   });
 
-  it('a fixed variant alone is acquitted; a flawed one alone convicted; both are as expected', async () => {
+  it('exits with 0 for the fixed variant alone and for the buggy variant alone', async () => {
     for (const variant of ['fixed', 'flawed']) {
       expect({ variant, code: (await run([...quick, '--variant', variant], folder)).code }).toEqual({
         variant,
@@ -53,8 +53,8 @@ describe('run', () => {
     }
   });
 
-  it('a pattern that does not show is not reproduced: 1, and says so', async () => {
-    // It is over before the first fault would hit, and so nothing can go wrong.
+  it('exits with 1 if a flaw is not reproduced', async () => {
+    // The run ends before the first fault.
     const words = ['run', 'consensus/unsynced-log', '--seeds', '2', '--duration', '500ms', '--variant', 'both'];
     const { code, out } = await run(words, folder);
     expect(out).toContain('NOT REPRODUCED');
@@ -62,7 +62,7 @@ describe('run', () => {
     expect(code).toBe(1);
   });
 
-  it('writes JUnit where it is asked for', async () => {
+  it('writes a JUnit report on request', async () => {
     const { out } = await run([...quick, '--json', '--reporter', 'junit'], folder);
     const [path] = (JSON.parse(out) as { reports: string[] }).reports;
     expect(readFileSync(path as string, 'utf8')).toMatch(/<testcase classname="lock" name="lock\/starvation"/);
@@ -73,7 +73,7 @@ describe('an interruption', () => {
   it.each([
     ['SIGINT', 130],
     ['SIGTERM', 143],
-  ] as const)('once, by %s: the report is written all the same, and the exit code is %i', async (signal, expected) => {
+  ] as const)('by %s writes the report and exits with %i', async (signal, expected) => {
     const { child, ended, said } = start(['run', 'consensus', '--seeds', '100000'], folder);
     await said('base seed');
     child.kill(signal);
@@ -90,11 +90,11 @@ describe('an interruption', () => {
     expect(code).toBe(expected);
   });
 
-  it('by a terminal that is closed: nobody reads any more, and the report is written', async () => {
+  it('by a closed terminal writes the report', async () => {
     const out = join(folder, 'closed');
     const { child, ended, said } = start(['run', 'consensus', '--seeds', '100000', '--results', out], folder);
     await said('base seed');
-    // The signal first, as the kernel does it: a reader that is gone without one is another case, below.
+    // The kernel sends the signal first. The next test covers a broken pipe without a signal.
     child.kill('SIGHUP');
     child.kill('SIGHUP');
     child.stdout?.destroy();
@@ -103,9 +103,9 @@ describe('an interruption', () => {
     expect(existsSync(join(out, 'index.html'))).toBe(true);
   });
 
-  it('by a reader that is gone, as where a connection breaks: the report is written', async () => {
+  it('by a broken pipe writes the report', async () => {
     const out = join(folder, 'unread');
-    // The first has its result long before the others, and that is when it notices.
+    // The first pattern finishes long before the others, and printing its result detects the broken pipe.
     const words = ['run', 'lock/starvation', 'consensus', '--seeds', '40', '--results', out];
     const { child, ended, said } = start(words, folder);
     await said('base seed');
@@ -115,7 +115,7 @@ describe('an interruption', () => {
     expect(existsSync(join(out, 'index.html'))).toBe(true);
   });
 
-  it.skipIf(!mayMount)('by a full disk: the report tells what there was until then', async () => {
+  it.skipIf(!mayMount)('by a full disk writes a report of the results so far', async () => {
     const disk = join(folder, 'disk');
     mkdirSync(disk);
     const command = [
@@ -129,7 +129,7 @@ describe('an interruption', () => {
     expect(status).toBe(69);
   });
 
-  it('twice: it ends at once', async () => {
+  it('by a second signal exits immediately', async () => {
     const { child, ended, said } = start(['run', 'consensus', '--seeds', '100000'], folder);
     await said('base seed');
     child.kill('SIGINT');
@@ -139,15 +139,44 @@ describe('an interruption', () => {
   });
 });
 
+describe('a closed output pipe', () => {
+  const exitCodeOf = async (words: readonly string[]) => {
+    const { child, ended } = start(words, folder);
+    child.stdout?.destroy();
+    return (await ended).code;
+  };
+
+  it('keeps the exit code of `check`', async () => {
+    const history = (read: number) => `{:process 0 :type :invoke :f :write :value 1}
+{:process 0 :type :ok :f :write :value 1}
+{:process 0 :type :invoke :f :read :value nil}
+{:process 0 :type :ok :f :read :value ${read}}
+`;
+    writeFileSync(join(folder, 'good.edn'), history(1));
+    writeFileSync(join(folder, 'bad.edn'), history(2));
+    expect(await exitCodeOf(['check', 'good.edn'])).toBe(0);
+    expect(await exitCodeOf(['check', 'good.edn', 'bad.edn'])).toBe(1);
+  });
+
+  it.each([[[]], [['--json']]])('does not make a failing `run` %j exit with 0', async (flags) => {
+    const failing = ['run', 'consensus/unsynced-log', '--seeds', '1', '--duration', '500ms', ...flags];
+    expect([1, 141]).toContain(await exitCodeOf(failing));
+  });
+
+  it('does not make `list` fail', async () => {
+    expect(await exitCodeOf(['list'])).toBe(0);
+  });
+});
+
 describe('replay', () => {
   const words = ['replay', 'consensus/split-brain', '--flaw', 'stale-read', '--seed', '0x5eed1a7e'];
 
   it('gives the same history, byte for byte, twice', async () => {
     const histories: string[] = [];
     for (const out of ['one', 'two']) {
-      const { code, out: told } = await run([...words, '--out', out, '--json'], folder);
+      const { code, out: json } = await run([...words, '--out', out, '--json'], folder);
       expect(code).toBe(0);
-      const { file, valid, digest } = JSON.parse(told) as { file: string; valid: string; digest: string };
+      const { file, valid, digest } = JSON.parse(json) as { file: string; valid: string; digest: string };
       expect(valid).toBe('invalid');
       expect(digest).toMatch(/^[0-9a-f]{64}$/);
       histories.push(readFileSync(file, 'utf8'));
@@ -155,7 +184,7 @@ describe('replay', () => {
     expect(histories[0]).toBe(histories[1]);
   });
 
-  it('leaves a history that `check` judges alike, whole or cut short', async () => {
+  it('writes a history that `check` reads, even if it is truncated', async () => {
     const { out } = await run([...words, '--json'], folder);
     const { file } = JSON.parse(out) as { file: string };
     expect(await run(['check', file], folder)).toMatchObject({ code: 1, out: expect.stringMatching(/^invalid/) });
@@ -171,7 +200,7 @@ describe('replay', () => {
     expect(malformed.out).toMatch(/^unreadable/);
   });
 
-  it('the fixed variant on the same seed is acquitted', async () => {
+  it('passes for the fixed variant on the same seed', async () => {
     expect(await run([...words, '--variant', 'fixed'], folder)).toMatchObject({
       code: 0,
       out: expect.stringContaining('valid'),
@@ -180,7 +209,7 @@ describe('replay', () => {
 });
 
 describe('report', () => {
-  it('pours the same page again from what is stored', async () => {
+  it('regenerates the same page from a stored run', async () => {
     const { out } = await run([...quick, '--out', 'again', '--json'], folder);
     const { id } = JSON.parse(out) as { id: string };
     const page = join(folder, 'again', id, 'lock-starvation.html');
@@ -193,7 +222,7 @@ describe('report', () => {
   });
 });
 
-describe('whatever is wrong', () => {
+describe('errors', () => {
   it.each([
     [['run', 'nothing'], 3],
     [['run', '--seeds', 'x'], 64],
@@ -208,7 +237,7 @@ describe('whatever is wrong', () => {
     expect(err).toMatch(/^pitchpole: .+\n$/);
   });
 
-  it('no Docker: 69, and what to do', async () => {
+  it('without Docker: 69, and a hint', async () => {
     const environment = { DOCKER_HOST: 'unix:///nowhere/docker.sock' };
     const { code, out, err } = await run(['run', 'consensus', '-w', 'docker'], folder, environment);
     expect({ code, out }).toEqual({ code: 69, out: '' });

@@ -1,6 +1,6 @@
 /**
- * The pipelines of the docs, as far as a machine without GitHub, GitLab and Kubernetes can run them: their files are read, and what
- * they have pitchpole do is done, for each of the parallel jobs and then for the report.
+ * Tests the CI examples in the docs without GitHub, GitLab or Kubernetes: it parses their YAML and runs their pitchpole commands,
+ * first for each shard and then for the report.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -27,9 +27,29 @@ const [github, gitlab, kubernetes] = [...page.matchAll(/^```yaml\n(.*?)^```$/gms
   text,
   parsed: parse(text) as unknown,
 }));
-const afterwards = /`(npx pitchpole merge \/results [^`]+)`/.exec(page)?.[1] ?? '';
-/** What is asked of pitchpole, in its order: of each part, and then of the report. */
+const mergeCommand = /`(npx pitchpole merge \/results [^`]+)`/.exec(page)?.[1] ?? '';
+/** The pitchpole commands of an example: the one for each shard, then the one for the report. */
 const commandsOf = (text = ''): string[] => text.match(/npx pitchpole [^\n|]+/g) ?? [];
+
+it('the GitLab example uses an image that has npm', () => {
+  expect(gitlab?.parsed).toMatchObject({ default: { image: expect.stringMatching(/^node:2\d$/) } });
+});
+
+it('the Kubernetes example tests different seeds each night', async () => {
+  expect(kubernetes?.parsed).toMatchObject({
+    kind: 'CronJob',
+    spec: { jobTemplate: { spec: { completionMode: 'Indexed', completions: 4 } } },
+  });
+  // A CronJob names each job after its scheduled time in minutes.
+  const seedOf = async (job: string, index: number): Promise<number> => {
+    const variables = { JOB_COMPLETION_INDEX: String(index), HOSTNAME: `${job}-${index}` };
+    const { out } = await typeIn(folder, ['run', '--seeds', '1', '--shard', 'auto/4', '--json'], variables);
+    return (JSON.parse(out) as { baseSeed: number }).baseSeed;
+  };
+  const tonight = await seedOf('night-29000000', 0);
+  expect(await seedOf('night-29000000', 1)).toBe(tonight);
+  expect(await seedOf('night-29001440', 0)).not.toBe(tonight);
+}, 120_000);
 
 const jobs = [1, 2, 3, 4];
 it.each([
@@ -43,11 +63,11 @@ it.each([
   [
     'Kubernetes',
     kubernetes,
-    [...commandsOf(kubernetes?.text), afterwards],
-    (job: number) => ({ JOB_COMPLETION_INDEX: String(job - 1), HOSTNAME: `night-${job - 1}` }),
+    [...commandsOf(kubernetes?.text), mergeCommand],
+    (job: number) => ({ JOB_COMPLETION_INDEX: String(job - 1), HOSTNAME: `night-29000000-${job - 1}` }),
   ],
 ])(
-  '%s',
+  'the %s example runs four shards and merges them',
   async (_, file, [part = '', report = ''], variablesOf) => {
     expect(file?.parsed).toBeTypeOf('object');
     const paste = async (command: string, variables: Record<string, string>) => {
@@ -64,7 +84,7 @@ it.each([
     };
     for (const job of jobs) {
       expect(await paste(part, variablesOf(job))).toMatchObject({ code: 0 });
-      // As GitHub lays down the artifacts of its machines: each in a folder of its name.
+      // GitHub downloads each artifact into a folder with the artifact's name.
       if (!existsSync(join(folder, 'shard'))) continue;
       mkdirSync(join(folder, 'shards'), { recursive: true });
       renameSync(join(folder, 'shard'), join(folder, 'shards', `shard-${job}`));

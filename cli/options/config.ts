@@ -1,109 +1,92 @@
 /**
- * Finds and reads `pitchpole.config.ts`. It is loaded through jiti, so TypeScript needs no build; `import 'pitchpole'`
- * inside it means this very package, whatever is installed beside the file.
+ * Finds, loads and validates `pitchpole.config.ts`. It is loaded with jiti, so TypeScript needs no build step.
  */
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Config } from '../../harness/config.ts';
-import { HarnessError } from '../../harness/core/util/errors.ts';
-import { table } from './options.ts';
+import type { ConfigInput } from '../../api/config.ts';
+import { entryPoints } from '../../harness/core/util/entry-points.ts';
+import { HarnessError, wordsOf } from '../../harness/core/util/errors.ts';
 import type { Row } from './row.ts';
+import { table } from './table.ts';
 import { suggestion } from './values.ts';
 
-const names = ['pitchpole.config.ts', 'pitchpole.config.mts', 'pitchpole.config.js', 'pitchpole.config.mjs'];
-const brought = ['targets', 'workloads', 'nemeses'] as const;
+const fileNames = ['pitchpole.config.ts', 'pitchpole.config.mts', 'pitchpole.config.js', 'pitchpole.config.mjs'];
+const definitionKeys = ['targets', 'workloads', 'nemeses'] as const;
+const requiredTargetKeys = ['worlds', 'roles', 'defaultNodes', 'reference', 'clients', 'patterns'] as const;
 
-/** The config file's path: the one that was asked for, else one in `folder`, else undefined. */
-export function findConfig(folder: string, asked?: string): string | undefined {
-  const here = names.map((name) => resolve(folder, name)).find((file) => existsSync(file));
-  if (asked !== undefined) {
-    const file = resolve(folder, asked);
-    if (existsSync(file)) return file;
-    throw new HarnessError({
-      code: 'bad-usage',
-      message: `There is no config file \`${asked}\`.`,
-      hint:
-        here === undefined
-          ? 'Give --config the path of a file, or leave it out.'
-          : `Leave --config out: \`${here}\` is read then.`,
-    });
-  }
-  return here;
+/** Returns the path given with `--config`, or else that of the config file in `folder`, if there is one. */
+export function findConfig(folder: string, configOption?: string): string | undefined {
+  const inFolder = fileNames.map((name) => resolve(folder, name)).find((file) => existsSync(file));
+  if (configOption === undefined) return inFolder;
+  const file = resolve(folder, configOption);
+  if (existsSync(file)) return file;
+  throw new HarnessError({
+    code: 'bad-usage',
+    message: `There is no config file \`${configOption}\`.`,
+    hint: `Correct the path, or remove --config${inFolder === undefined ? '' : ` to use \`${inFolder}\``}.`,
+  });
 }
 
-export async function loadConfig(file: string): Promise<Config> {
+export async function loadConfig(file: string): Promise<ConfigInput> {
   const { createJiti } = await import('jiti');
-  const jiti = createJiti(import.meta.url, { alias: ownNames(), moduleCache: true });
+  const jiti = createJiti(import.meta.url, { alias: packageAliases(), moduleCache: true });
   let config: unknown;
   try {
     config = await jiti.import(file, { default: true });
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message.split('\n')[0] : String(cause);
     throw new HarnessError({
       code: 'bad-usage',
-      message: `The config file \`${file}\` cannot be loaded (${reason}).`,
-      hint: 'Correct the file, or name another one with --config.',
+      message: `The config file \`${file}\` cannot be loaded (${wordsOf(cause).split('\n')[0]}).`,
+      hint: cause instanceof HarnessError ? cause.hint : 'Correct the file, or choose another one with --config.',
       cause,
     });
   }
-  check(config, file);
+  validate(config, file);
   return config;
 }
 
-/** Every name that this package exports, with its file. */
-function ownNames(): Record<string, string> {
-  const main = fileURLToPath(
-    new URL(import.meta.url.endsWith('.ts') ? '../../api/index.ts' : '../../api/index.js', import.meta.url),
-  );
+/** Maps every subpath of this package to its file. */
+function packageAliases(): Record<string, string> {
   const { resolve } = createRequire(import.meta.url);
   const checkers = ['pitchpole/porcupine-ts', 'pitchpole/porcupine-ts/workers', 'pitchpole/elle-ts'];
-  return { pitchpole: main, ...Object.fromEntries(checkers.map((name) => [name, resolve(name)])) };
+  return Object.fromEntries([
+    ...Object.entries(entryPoints).map(([name, url]) => [name, fileURLToPath(url)]),
+    ...checkers.map((name) => [name, resolve(name)]),
+  ]);
 }
 
-function check(config: unknown, file: string): asserts config is Config {
-  if (typeof config !== 'object' || config === null || Array.isArray(config))
-    throw wrong(file, 'does not export a config as its default', 'Write `export default defineConfig({ … })`.');
-  const known = [...brought, 'builtIn', 'knownFailures', ...Object.keys(table)];
-  const former = Object.values(table).map((row) => (row as Row<unknown>).former);
-  for (const key of Object.keys(config)) {
-    if (known.includes(key) || former.includes(key)) continue;
-    throw wrong(
-      file,
-      `has a key \`${key}\` that means nothing`,
-      suggestion(key, known, `It may have ${known.join(', ')}.`),
+function validate(config: unknown, file: string): asserts config is ConfigInput {
+  const invalid = (problem: string, hint: string): HarnessError =>
+    new HarnessError({ code: 'bad-usage', message: `The config file \`${file}\` ${problem}.`, hint });
+  if (typeof config !== 'object' || config === null || Array.isArray(config)) {
+    throw invalid('does not export a config as its default', 'Write `export default defineConfig({ … })`.');
+  }
+  const keys = [...definitionKeys, 'builtIn', 'knownFailures', ...Object.keys(table)];
+  const deprecatedKeys = Object.values<Row<unknown>>(table).map(({ former }) => former);
+  const unknown = Object.keys(config).find((key) => !keys.includes(key) && !deprecatedKeys.includes(key));
+  if (unknown !== undefined) {
+    throw invalid(`has an unknown key \`${unknown}\``, suggestion(unknown, keys, `Valid keys: ${keys.join(', ')}.`));
+  }
+  const fields = config as ConfigInput;
+  if (!['boolean', 'undefined'].includes(typeof fields.builtIn)) {
+    throw invalid('has a `builtIn` that is not a boolean', 'Write `builtIn: false`, or remove the key.');
+  }
+  for (const key of definitionKeys) {
+    const list: unknown = fields[key];
+    if (list === undefined || (Array.isArray(list) && list.every(hasName))) continue;
+    throw invalid(
+      `has \`${key}\` that are not a list of named objects`,
+      'List the results of the `define…` functions.',
     );
   }
-  if (!['boolean', 'undefined'].includes(typeof (config as Config).builtIn)) {
-    throw wrong(file, 'has a `builtIn` that is neither true nor false', 'Write `builtIn: false`, or leave it out.');
+  for (const target of fields.targets ?? []) {
+    const missing = requiredTargetKeys.find((key) => !(key in target));
+    if (missing === undefined) continue;
+    throw invalid(`has a target \`${target.name}\` without \`${missing}\``, 'Add the field. See the type `Target`.');
   }
-  for (const kind of brought) {
-    const list = (config as Record<string, unknown>)[kind];
-    if (list === undefined) continue;
-    const wellFormed =
-      Array.isArray(list) &&
-      list.every(
-        (item: unknown) => typeof item === 'object' && item !== null && 'name' in item && typeof item.name === 'string',
-      );
-    if (!wellFormed)
-      throw wrong(
-        file,
-        `has \`${kind}\` that are not a list of named objects`,
-        'Give a list of what `define…` returned.',
-      );
-  }
-  for (const target of (config as Config).targets ?? []) checkTarget(target, file);
 }
 
-/** Without these nothing can be done with a target, not even list it. */
-const needed = ['worlds', 'roles', 'defaultNodes', 'reference', 'clients', 'patterns'] as const;
-
-function checkTarget(target: { readonly name: string }, file: string): void {
-  const lacking = needed.find((key) => !(key in target));
-  if (lacking === undefined) return;
-  throw wrong(file, `has a target \`${target.name}\` without \`${lacking}\``, 'Every target has that: see `Target`.');
-}
-
-const wrong = (file: string, what: string, hint: string): HarnessError =>
-  new HarnessError({ code: 'bad-usage', message: `The config file \`${file}\` ${what}.`, hint });
+const hasName = (item: unknown): boolean =>
+  typeof item === 'object' && item !== null && 'name' in item && typeof item.name === 'string';

@@ -1,94 +1,105 @@
 /**
- * Fault plan as a person gives it: the name of a preset, a JSON file, or JSON itself:
+ * Parses `--fault-plan`: the name of a preset, the path of a JSON file, or inline JSON.
  *
- *     --fault-plan gale
+ *     --fault-plan moderate
  *     --fault-plan '[{"every": ["2s", "5s"], "of": {"nemesis": "partition", "lasts": "10%"}}]'
  *
- * Times are text with a unit, or a share of the run; a bare number is nanoseconds, as in a config file
- * that says `seconds(2)`.
+ * A time is text with a unit or a share of the run. A bare number is nanoseconds, which is what `seconds(2)` returns in
+ * a config file.
  */
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
+import { mapSpans, parseShare, resolveFaultPlan, type SpanInput } from '../../harness/core/model/inputs.ts';
 import type { FaultPlan, Span } from '../../harness/core/model/target.ts';
 import type { Nanos } from '../../harness/core/model/types.ts';
-import { HarnessError } from '../../harness/core/util/errors.ts';
-import { presets } from '../../nemeses/presets.ts';
-import { duration, suggestion } from './values.ts';
+import { type Duration, parseDuration } from '../../harness/core/util/duration.ts';
+import { HarnessError, wordsOf } from '../../harness/core/util/errors.ts';
+import { decoded } from '../../harness/histories/formats/decode.ts';
+import { presetNames, presets } from '../../nemeses/presets.ts';
+import { suggestion } from './values.ts';
 
-/** @throws HarnessError `bad-usage`, naming the part that is wrong. */
+/** @throws HarnessError that names the invalid part. */
 export function readFaultPlan(text: string, name: string): readonly FaultPlan[] {
   if (Object.hasOwn(presets, text)) return presets[text as keyof typeof presets];
-  const isJson = /^\s*[[{]/.test(text);
-  const source = isJson ? text : readFile(text, name);
+  const source = /^\s*[[{]/.test(text) ? text.trim() : decoded(readFile(text, name), text);
   let value: unknown;
   try {
     value = JSON.parse(source);
   } catch (cause) {
-    throw refusal(`${name} is not JSON: ${(cause as Error).message}.`);
+    throw invalidPlan(`${name} is not JSON: ${wordsOf(cause)}.`);
   }
-  const parsed = z.array(one).safeParse(Array.isArray(value) ? value : [value]);
-  if (parsed.success) return parsed.data;
+  const parsed = z.array(planSchema).safeParse(Array.isArray(value) ? value : [value]);
+  if (parsed.success) return parsed.data.map(resolveFaultPlan);
   const [issue] = parsed.error.issues;
-  const where = issue?.path.join('.') ?? '';
-  throw refusal(`${name}${where === '' ? '' : ` at \`${where}\``}: ${issue?.message ?? 'it is no fault plan'}.`);
+  const path = issue?.path.join('.') ?? '';
+  throw invalidPlan(`${name}${path === '' ? '' : ` at \`${path}\``}: ${issue?.message ?? 'not a fault plan'}.`);
 }
 
-/** What `readWeather` takes: the name where it has one, for the JSON of a preset fills a screen. */
+/** The inverse of `readFaultPlan`. A preset is printed by name, because its JSON fills a screen. */
 export function faultPlanText(plan: readonly FaultPlan[]): string {
-  const text = JSON.stringify(plan);
-  return Object.entries(presets).find(([, preset]) => JSON.stringify(preset) === text)?.[0] ?? text;
+  const json = JSON.stringify(plan.map((part) => mapSpans(part, withUnitIfShort)));
+  const named = Object.entries(presets);
+  const preset = named.find(([, each]) => each === plan) ?? named.find(([, each]) => JSON.stringify(each) === json);
+  return preset?.[0] ?? json;
 }
 
-function readFile(path: string, name: string): string {
+/** A number this small was almost certainly meant as milliseconds or seconds. */
+const isSuspiciouslyShort = (value: unknown): value is number => typeof value === 'number' && value > 0 && value < 1e6;
+
+function withUnitIfShort(span: SpanInput): SpanInput {
+  const convert = (end: Duration): Duration => (isSuspiciouslyShort(end) ? `${end / 1e6}ms` : end);
+  if (Array.isArray(span)) return [convert(span[0]), convert(span[1])];
+  return typeof span === 'number' ? convert(span) : span;
+}
+
+function readFile(path: string, name: string): Uint8Array {
   try {
-    return readFileSync(path, 'utf8');
+    return readFileSync(path);
   } catch (cause) {
-    const names = Object.keys(presets);
     throw new HarnessError({
       code: 'bad-usage',
-      message: `${name}: there is no fault plan and no file \`${path}\`.`,
-      hint: suggestion(path, names, `There are ${names.join(', ')}; or give a JSON file, or JSON.`),
+      message: `${name}: \`${path}\` is neither a preset nor a readable file.`,
+      hint: suggestion(path, presetNames, `Give a preset (${presetNames.join(', ')}), a JSON file or inline JSON.`),
       cause,
     });
   }
 }
 
-const refusal = (message: string): HarnessError =>
+const invalidPlan = (message: string): HarnessError =>
   new HarnessError({
     code: 'bad-usage',
     message,
-    hint: 'A fault is {"nemesis": "kill", "lasts": "1s"}; around it stand "at", "every", "during", "sequence", "parallel", "mix" and "swarm".',
+    hint: 'A fault looks like {"nemesis": "kill", "lasts": "1s"}. Combine faults with "at", "every", "during", "sequence", "parallel", "mix" and "swarm".',
   });
 
-/** A time, or a share of the run; undefined where it is neither. */
-function timeOf(value: unknown): Nanos | { readonly share: number } | undefined {
-  if (typeof value === 'number' && value >= 0) return value;
-  if (typeof value !== 'string') return undefined;
-  const percent = /^(\d+(?:\.\d+)?)%$/.exec(value);
-  if (percent !== null) return { share: Number(percent[1]) / 100 };
-  try {
-    return duration(value, 'a time');
-  } catch {
-    return undefined;
-  }
+function parseTime(value: unknown): Nanos | undefined {
+  if (typeof value === 'number') return value >= 0 ? value : undefined;
+  return typeof value === 'string' ? parseDuration(value) : undefined;
 }
 
-// One schema and not a union: the error of a union says only that nothing fits.
-const span = z.unknown().transform((value, context): Span => {
-  if (isShares(value)) return value;
-  const ends = (Array.isArray(value) ? value : [value, value]).map(timeOf);
-  const [min, max] = ends;
-  if (ends.length === 2 && typeof min === 'number' && typeof max === 'number') {
-    return Array.isArray(value) ? [min, max] : min;
-  }
-  if (ends.length === 2 && typeof min === 'object' && typeof max === 'object') return { share: [min.share, max.share] };
-  const message = `\`${JSON.stringify(value)}\` is no time: give "500ms", "2s" or "10%", or two of a kind as a range`;
-  context.addIssue({ code: 'custom', message });
-  return z.NEVER;
-});
+const sharesSchema = z.strictObject({ share: z.tuple([z.number().min(0), z.number().min(0)]) });
 
-const isShares = (value: unknown): value is { share: [number, number] } =>
-  z.strictObject({ share: z.tuple([z.number().min(0), z.number().min(0)]) }).safeParse(value).success;
+// Not a union, because the error of a union does not say what is wrong.
+const span = z.unknown().transform((value, context): Span => {
+  const reject = (message: string): never => {
+    context.addIssue({ code: 'custom', message });
+    return z.NEVER;
+  };
+  const shares = sharesSchema.safeParse(value);
+  if (shares.success) return shares.data;
+  const ends: readonly unknown[] = Array.isArray(value) ? value : [value, value];
+  const short = ends.find(isSuspiciouslyShort);
+  if (short !== undefined) {
+    return reject(`${short} has no unit and would mean nanoseconds. Write "${short}ms" or "${short}s"`);
+  }
+  const [min, max] = ends.map(parseTime);
+  const [minShare, maxShare] = ends.map(parseShare);
+  if (ends.length === 2 && min !== undefined && max !== undefined) return Array.isArray(value) ? [min, max] : min;
+  if (ends.length === 2 && minShare !== undefined && maxShare !== undefined) return { share: [minShare, maxShare] };
+  return reject(
+    `\`${JSON.stringify(value)}\` is not a time. Write "500ms", "2s", "10%" or a range such as ["1s", "2s"]`,
+  );
+});
 
 const rule = z.strictObject({
   nemesis: z.string(),
@@ -99,7 +110,7 @@ const rule = z.strictObject({
   times: z.int().min(1).optional(),
 });
 
-const one: z.ZodType<FaultPlan> = z.lazy(() =>
+const planSchema: z.ZodType<FaultPlan> = z.lazy(() =>
   z.unknown().transform((value, context): FaultPlan => {
     const keys = typeof value === 'object' && value !== null ? Object.keys(value) : [];
     const kind = kinds.find(([key]) => keys.includes(key));
@@ -116,14 +127,14 @@ const one: z.ZodType<FaultPlan> = z.lazy(() =>
   }),
 );
 
-/** Told apart by the one key that each must have, so that an error speaks of what was meant. */
+/** Each kind is recognized by its required key, so that errors refer to the kind that the user meant. */
 const kinds: readonly (readonly [key: string, schema: z.ZodType])[] = [
   ['nemesis', rule],
-  ['at', z.strictObject({ at: span, of: one })],
-  ['every', z.strictObject({ every: span, of: one, times: z.int().min(1).optional() })],
-  ['sequence', z.strictObject({ sequence: z.array(one) })],
-  ['parallel', z.strictObject({ parallel: z.array(one) })],
-  ['mix', z.strictObject({ mix: z.array(z.tuple([z.number().positive(), one])) })],
-  ['during', z.strictObject({ during: z.tuple([span, span]), of: one })],
-  ['swarm', z.strictObject({ swarm: z.array(one), keep: z.number().min(0).max(1).optional() })],
+  ['at', z.strictObject({ at: span, of: planSchema })],
+  ['every', z.strictObject({ every: span, of: planSchema, times: z.int().min(1).optional() })],
+  ['sequence', z.strictObject({ sequence: z.array(planSchema) })],
+  ['parallel', z.strictObject({ parallel: z.array(planSchema) })],
+  ['mix', z.strictObject({ mix: z.array(z.tuple([z.number().positive(), planSchema])) })],
+  ['during', z.strictObject({ during: z.tuple([span, span]), of: planSchema })],
+  ['swarm', z.strictObject({ swarm: z.array(planSchema), keep: z.number().min(0).max(1).optional() })],
 ];

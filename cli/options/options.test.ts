@@ -9,12 +9,16 @@ describe('the table of settings', () => {
     for (const name of names) expect(optionOf(name).attributeName()).toBe(name);
   });
 
-  it('gives every setting a variable of its own', () => {
+  it('gives every setting its own environment variable', () => {
     expect(variableOf('failOn')).toBe('PITCHPOLE_FAIL_ON');
     expect(new Set(names.map(variableOf)).size).toBe(names.length);
   });
 
-  it('tells the default of every setting in its help', () => {
+  it('puts every setting in a group', () => {
+    expect(names.filter((name) => table[name].group === undefined)).toEqual([]);
+  });
+
+  it('shows the default of every setting in its help', () => {
     for (const name of names) {
       const { fallback, fallbackText } = table[name] as { fallback: unknown; fallbackText?: string };
       if (fallback !== false) expect(optionOf(name).description).toContain(`default: ${fallbackText ?? fallback}`);
@@ -23,7 +27,7 @@ describe('the table of settings', () => {
 });
 
 describe('settle', () => {
-  it('takes the flag over the environment over the config file over the default, and says which', () => {
+  it('takes the flag over the environment over the config file over the default, and records the origin', () => {
     const environment = { PITCHPOLE_SEEDS: '3', PITCHPOLE_WORLD: 'docker' };
     const config = { seeds: 4, world: 'sim', rate: 50 };
     const { settings, origins } = settle({ seeds: '2' }, environment, config);
@@ -36,7 +40,7 @@ describe('settle', () => {
     expect(settings).toMatchObject({ duration: 1_500_000_000, seed: 0x5eed, reporter: ['line', 'json', 'html'] });
   });
 
-  it("reads Maelstrom's spellings, and a time without a unit as seconds or milliseconds there", () => {
+  it("reads Maelstrom's flags, whose durations have no unit", () => {
     const spelled = { nodeCount: '25', timeLimit: '20', testCount: '3', latency: '100', concurrency: '2n' };
     const { settings, origins } = settle({ ...spelled, consistencyModels: 'PL-1,read-committed' }, {}, {});
     expect(settings).toMatchObject({ nodes: 25, duration: 20e9, seeds: 3, latency: 100e6, concurrency: '2n' });
@@ -45,7 +49,26 @@ describe('settle', () => {
     expect(overridesOf(settings)).toMatchObject({ nodes: 25, concurrency: 50 });
   });
 
+  it("counts Maelstrom's node names", () => {
+    const counts = ['n1', 'n1,n2,n3', 'n0,n1', 'n2,n1', '4'].map((nodes) => settle({ nodes }, {}, {}).settings.nodes);
+    expect(counts).toEqual([1, 3, 2, 2, 4]);
+    expect(settle({}, {}, { nodes: ['n1', 'n2'] }).settings.nodes).toBe(2);
+  });
+
+  it('reads offline from the flag, the environment and the config file', () => {
+    const all = [
+      settle({ offline: true }, {}, {}),
+      settle({}, { PITCHPOLE_OFFLINE: '1' }, {}),
+      settle({}, {}, { offline: true }),
+      settle({}, {}, {}),
+    ];
+    expect(all.map(({ settings }) => settings.offline)).toEqual([true, true, true, false]);
+  });
+
   it.each([
+    [{ nodes: 'a,b' }, '--nodes does not take `a,b`.', 'n1,n2,n3'],
+    [{ nodes: 'n1,n3' }, '--nodes does not take `n1,n3`.', 'consecutive'],
+    [{ nodes: 'n1,n1' }, '--nodes does not take `n1,n1`.', 'consecutive'],
     [{ nodeCount: 'n1,n2' }, '--node-count does not take `n1,n2`.', 'whole number'],
     [{ concurrency: 'n' }, '--concurrency does not take `n`.', '2n'],
     [
@@ -70,7 +93,7 @@ describe('settle', () => {
     expect(error.hint).toContain(hint);
   });
 
-  it('names the variable or the key where the mistake was made there', () => {
+  it('names the environment variable or config key that has the invalid value', () => {
     expect(thrownBy(() => settle({}, { PITCHPOLE_SEEDS: 'x' }, {})).message).toContain('PITCHPOLE_SEEDS');
     expect(thrownBy(() => settle({}, {}, { seeds: 'x' })).message).toContain('`seeds` in the config file');
     expect(thrownBy(() => settle({}, {}, { seeds: { a: 1 } })).message).toContain('{"a":1}');

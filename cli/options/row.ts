@@ -1,23 +1,37 @@
-/** One setting: its flag, its help, and how its text is read. Its key in the table names it in the config file. */
+/** A row of the option table: one setting, with its flag, help text and parser. */
 import type { Reader } from './values.ts';
 
+/** The heading under which `--help` and the reference list a setting. */
+export type Group = 'Selection' | 'Load and faults' | 'Execution' | 'Containers' | 'Output' | 'Maelstrom programs';
+
 export interface Row<T> {
-  /** As commander wants them: `-w, --world <world>`; a row without `<value>` is a switch. */
+  /** In commander's syntax, such as `-w, --world <world>`. A flag without `<value>` is a switch. */
   readonly flags: string;
-  /** How Maelstrom spells it, and reads it where that differs: understood too, and not in the help. */
+  /** Maelstrom's name for the flag, with its own parser if the format differs. Accepted, but not shown in the help. */
   readonly also?: { readonly flags: string; readonly read?: Reader<T> };
-  /** The name that it had before: flag, variable and key of that name are still understood. */
+  /** A deprecated name that is still accepted as a flag, environment variable and config key. */
   readonly former?: string;
   readonly about: string;
+  /** Set by `inGroup`. */
+  readonly group?: Group;
   readonly read: Reader<T>;
-  /** Where nothing was said; undefined leaves the choice to the run. */
+  /** The default. If it is undefined, the pattern or target decides. */
   readonly fallback: T | undefined;
-  /** What undefined comes to, in words. */
+  /** How the help describes a default of undefined. */
   readonly fallbackText?: string;
-  /** May be given more than once, or with commas between. */
+  /** The flag may be repeated, or given a comma-separated list. */
   readonly many?: boolean;
-  /** The config file may hold data in place of text; it is read as JSON. */
+  /** The config file may hold an object or array, which is passed to the parser as JSON. */
   readonly data?: boolean;
 }
 
 export const row = <T>(row: Row<T>): Row<T> => row;
+
+/** A setting that is undefined by default. `fallbackText` says what happens then. */
+export const optional = <T>(row: Omit<Row<T>, 'fallback'> & { readonly fallbackText: string }): Row<T | undefined> => ({
+  ...row,
+  fallback: undefined,
+});
+
+export const inGroup = <Rows extends Readonly<Record<string, Row<unknown>>>>(group: Group, rows: Rows): Rows =>
+  Object.fromEntries(Object.entries(rows).map(([name, row]) => [name, { ...row, group }])) as Rows;

@@ -1,4 +1,4 @@
-/** What flags and config files ask for is looked up before anything runs: a mistyped name costs nobody a run. */
+/** Validates settings and the names in scenarios before anything runs, so that a typo does not waste a run. */
 
 import { nemesesOf, rulesOf } from '../../harness/core/faults/fault-plan.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
@@ -14,7 +14,7 @@ export function refuseProgram(settings: Settings): void {
   if (given === undefined) return;
   throw new HarnessError({
     code: 'bad-usage',
-    message: `${longFlagOf(given)} is for programs of your own, which do not run in the world \`${settings.world}\`.`,
+    message: `${longFlagOf(given)} applies only to Maelstrom programs, which do not run with \`-w ${settings.world}\`.`,
     hint: 'Add `-w process`.',
   });
 }
@@ -23,32 +23,32 @@ export function refuseGuided({ world }: Settings): void {
   if (world === 'sim') return;
   throw new HarnessError({
     code: 'bad-usage',
-    message: `--guided is for the simulator: in the world \`${world}\` nobody sees which way a run took.`,
-    hint: 'Leave it out, or add `-w sim`.',
+    message: `--guided is for the simulator only: \`-w ${world}\` does not measure coverage.`,
+    hint: 'Remove --guided, or add `-w sim`.',
   });
 }
 
-/** What would be passed over in silence. */
+/** Refuses settings that a run of a Maelstrom program would ignore. */
 export function refuseForPrograms(settings: Settings): void {
   const names = ['shard', 'lastFailed', 'repeat', 'image', 'against'] as const;
   const given = names.find((name) => settings[name] !== table[name].fallback);
   if (given === undefined) return;
   throw new HarnessError({
     code: 'bad-usage',
-    message: `${longFlagOf(given)} is for patterns, and programs of your own have none.`,
-    hint: 'Leave it out.',
+    message: `${longFlagOf(given)} is for patterns and does not apply to Maelstrom programs.`,
+    hint: `Remove ${longFlagOf(given)}.`,
   });
 }
 
-/** What would say something else of a run than whether its lies were noticed. */
+/** A run with `--sabotage` only tests the checkers, so its results cannot be merged, compared or used to guide a search. */
 export function refuseWithSabotage(settings: Settings): void {
   const names = ['shard', 'lastFailed', 'against', 'guided'] as const;
   const given = settings.sabotage ? names.find((name) => settings[name] !== table[name].fallback) : undefined;
   if (given === undefined) return;
   throw new HarnessError({
     code: 'bad-usage',
-    message: `${longFlagOf(given)} and --sabotage do not go together.`,
-    hint: 'Leave one of them out.',
+    message: `${longFlagOf(given)} cannot be combined with --sabotage.`,
+    hint: 'Remove one of them.',
   });
 }
 
@@ -56,8 +56,8 @@ export function refuseRepeat({ world, repeat }: Settings): void {
   if (world === 'docker' || repeat === 1) return;
   throw new HarnessError({
     code: 'bad-usage',
-    message: '--repeat is for containers: in the simulator a seed is the same run each time.',
-    hint: 'Give more --seeds, or add `-w docker`.',
+    message: '--repeat is for containers only: in the simulator, the same seed always gives the same run.',
+    hint: 'Increase --seeds, or add `-w docker`.',
   });
 }
 
@@ -75,7 +75,7 @@ export function refuseNemeses(
   }
 }
 
-/** What a config file's patterns name is looked up before anything runs, as what flags name is. */
+/** Refuses scenarios that name an unknown nemesis, nemesis option or workload. */
 export function refuseScenarios(chosen: readonly Chosen[], project: Project): void {
   for (const { target, pattern } of chosen) {
     for (const { scenario, inDocker } of flawsOf(pattern)) {
@@ -94,11 +94,11 @@ export function refuseWorkload(
   if (!Object.hasOwn(registry.workloads, workload)) {
     throw noSuch('workload', workload, Object.keys(registry.workloads));
   }
-  const without = chosen.find(({ target }) => !Object.hasOwn(target.clients, workload))?.target;
-  if (without === undefined) return;
+  const unsupported = chosen.find(({ target }) => !Object.hasOwn(target.clients, workload))?.target;
+  if (unsupported === undefined) return;
   throw new HarnessError({
     code: 'bad-usage',
-    message: `The target \`${without.name}\` has no client for the workload \`${workload}\`.`,
-    hint: `It has ${Object.keys(without.clients).join(', ')}.`,
+    message: `The target \`${unsupported.name}\` has no client for the workload \`${workload}\`.`,
+    hint: `It supports ${Object.keys(unsupported.clients).join(', ')}.`,
   });
 }

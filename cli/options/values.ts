@@ -1,21 +1,30 @@
-/**
- * Words of the command line turned into values, and what to say when they cannot be: one sentence with the word as it
- * was typed, then the remedy.
- */
+/** Parsers for the values of settings. Each error quotes the value and says what is accepted. */
 import { closest, distance } from 'fastest-levenshtein';
 import type { Nanos } from '../../harness/core/model/types.ts';
+import { parseDuration } from '../../harness/core/util/duration.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 
-/** Reads one value; `name` is how the person spelled the setting (`--seeds`, `PITCHPOLE_SEEDS`). */
+/** Parses one value. `name` is the setting as the user wrote it, such as `--seeds` or `PITCHPOLE_SEEDS`. */
 export type Reader<T> = (text: string, name: string) => T;
 
 export const wholeNumber =
-  (least: number, most: number): Reader<number> =>
+  (min: number, max: number): Reader<number> =>
   (text, name) => {
     const value = /^\d+$/.test(text) ? Number(text) : Number.NaN;
-    if (value >= least && value <= most) return value;
-    throw badValue(text, name, `a whole number from ${least} to ${most}`);
+    if (value >= min && value <= max) return value;
+    throw badValue(text, name, `a whole number from ${min} to ${max.toLocaleString('en-US')}`);
   };
+
+export const maxNodes = 99;
+
+/** A number of nodes, or Maelstrom's list of node names. Targets name their own nodes, so only the length is used. */
+export const nodeCount: Reader<number> = (text, name) => {
+  if (/^\d+$/.test(text)) return wholeNumber(1, maxNodes)(text, name);
+  const names = text.split(/,\s*/);
+  const first = names.includes('n0') ? 0 : 1;
+  if (names.length <= maxNodes && names.every((_, index) => names.includes(`n${first + index}`))) return names.length;
+  throw badValue(text, name, `a whole number from 1 to ${maxNodes}, or consecutive names such as n1,n2,n3`);
+};
 
 export const positiveNumber: Reader<number> = (text, name) => {
   const value = Number(text);
@@ -30,37 +39,34 @@ export const seed: Reader<number> = (text, name) => {
   throw badValue(text, name, 'a number from 0 to 4294967295, such as 7 or 0x5eed1a7e');
 };
 
-const units: Readonly<Record<string, number>> = { ms: 1e6, s: 1e9, m: 60e9, h: 3600e9 };
-
 export const duration: Reader<Nanos> = (text, name) => {
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text);
-  const nanos = match === null ? 0 : Math.round(Number(match[1]) * (units[match[2] as string] as number));
+  const nanos = parseDuration(text) ?? 0;
   if (nanos > 0) return nanos;
-  throw badValue(text, name, 'a time with its unit, such as 500ms, 30s or 2m');
+  throw badValue(text, name, 'a duration with a unit, such as 500ms, 30s or 2m');
 };
 
-/** Maelstrom's times are plain numbers: here of seconds, or of milliseconds. */
-const plainOr =
+/** Maelstrom's flags take durations without a unit. */
+const withDefaultUnit =
   (unit: 's' | 'ms'): Reader<Nanos> =>
   (text, name) =>
     duration(/^\d+(\.\d+)?$/.test(text) ? `${text}${unit}` : text, name);
-export const secondsOrDuration = plainOr('s');
-export const millisecondsOrDuration = plainOr('ms');
+export const secondsOrDuration = withDefaultUnit('s');
+export const millisecondsOrDuration = withDefaultUnit('ms');
 
-/** So many, or so many for each node. */
+/** A total, or a number per node such as `2n`. */
 export type ClientCount = number | `${number}n`;
 
 export const clientCount: Reader<ClientCount> = (text, name) => {
   const match = /^(\d+)(n?)$/.exec(text);
   const count = Number(match?.[1] ?? 0);
-  if (count < 1 || count > 1000) throw badValue(text, name, 'a whole number from 1 to 1000, or 2n for two a node');
+  if (count < 1 || count > 1000) throw badValue(text, name, 'a whole number from 1 to 1,000, or 2n for two per node');
   return match?.[2] === 'n' ? `${count}n` : count;
 };
 
 export function clientsFor(count: ClientCount | undefined, nodes: number | undefined): number | undefined {
   if (typeof count !== 'string') return count;
   if (nodes !== undefined) return Number.parseInt(count, 10) * nodes;
-  throw badValue(count, '--concurrency', 'a number of clients, or say with --nodes how many nodes there are');
+  throw badValue(count, '--concurrency', 'a number of clients, or set the number of nodes with --nodes');
 }
 
 export const choice =
@@ -82,17 +88,17 @@ export const pattern: Reader<string> = (text, name) => {
 
 export const word: Reader<string> = (text, name) => {
   if (text !== '') return text;
-  throw badValue(text, name, 'a word');
+  throw badValue(text, name, 'a non-empty value');
 };
 
-/** A switch of the environment or of the config file; on the command line it takes no value. */
+/** The value of a switch in the environment or the config file. On the command line, a switch takes no value. */
 export const yesOrNo: Reader<boolean> = (text, name) => {
   if (['1', 'true', 'yes'].includes(text)) return true;
   if (['0', 'false', 'no', ''].includes(text)) return false;
   throw badValue(text, name, 'true or false');
 };
 
-/** What to say to a name that nothing has: the one that was meant, or all that there are. */
+/** The error for an unknown name. It suggests a similar name, or lists all of them. */
 export const noSuch = (
   kind: string,
   name: string,
@@ -102,10 +108,10 @@ export const noSuch = (
   new HarnessError({
     code,
     message: `There is no ${kind} \`${name}\`.`,
-    hint: suggestion(name, names, `There are ${names.join(', ')}.`),
+    hint: suggestion(name, names, `Available: ${names.join(', ')}.`),
   });
 
-/** `Did you mean "x"?`, or the other hint where no candidate is near. */
+/** Returns "Did you mean `x`?", or `otherwise` if no candidate is similar. */
 export function suggestion(text: string, candidates: readonly string[], otherwise: string): string {
   if (candidates.length === 0 || text === '') return otherwise;
   const lower = text.toLowerCase();
@@ -114,9 +120,9 @@ export function suggestion(text: string, candidates: readonly string[], otherwis
   return near.endsWith(`/${lower}`) || distance(lower, near) <= limit ? `Did you mean \`${near}\`?` : otherwise;
 }
 
-const badValue = (text: string, name: string, wanted: string, suggested = ''): HarnessError =>
+export const badValue = (text: string, name: string, expected: string, suggested = ''): HarnessError =>
   new HarnessError({
     code: 'bad-usage',
     message: `${name} does not take \`${text}\`.`,
-    hint: suggested === '' ? `Give ${wanted}.` : `${suggested} It takes ${wanted}.`,
+    hint: suggested === '' ? `Give ${expected}.` : `${suggested} It takes ${expected}.`,
   });

@@ -1,39 +1,38 @@
 /**
- * The two programs that run inside containers, each as one file: a container holds Node and nothing else, so they must
- * carry all that they import. From an installed package they lie ready in `dist/container`; from the sources they are
- * bundled when first asked for, which takes a tenth of a second.
+ * Bundles the two programs that run inside containers. A container has only Node.js, so each program is a single file.
+ * An installed package has them prebuilt in `dist/container`. From source, they are bundled on first use.
  */
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type { BuildFailure, Plugin } from 'esbuild';
+import { entryPoints } from '../core/util/entry-points.ts';
 import { HarnessError } from '../core/util/errors.ts';
 
-const built = import.meta.url.endsWith('.js');
+const isBuilt = import.meta.url.endsWith('.js');
 const cache = new Map<string, Promise<string>>();
 
 /** The program of the fault agent. */
 export const agentProgram = (): Promise<string> =>
-  built ? ready('agent') : bundled(fileURLToPath(new URL('./agent.ts', import.meta.url)));
+  isBuilt ? readPrebuilt('agent') : bundleOnce(fileURLToPath(new URL('./agent.ts', import.meta.url)));
 
 /**
  * The program that runs a mechanism's node.
- * @param file its source when it is not the one that knows all targets that ship with pitchpole
+ *
+ * @param file the entry file. Default: the one for the built-in mechanisms.
  */
 export const nodeProgram = (file?: string): Promise<string> =>
-  file === undefined && built
-    ? ready('entry')
-    : bundled(file ?? fileURLToPath(new URL('../../cli/container-entry.ts', import.meta.url)));
+  file === undefined && isBuilt
+    ? readPrebuilt('entry')
+    : bundleOnce(file ?? fileURLToPath(new URL('../../cli/container-entry.ts', import.meta.url)));
 
-const ready = (name: string): Promise<string> =>
+const readPrebuilt = (name: string): Promise<string> =>
   readFile(new URL(`../../container/${name}.js`, import.meta.url), 'utf8');
 
-function bundled(file: string): Promise<string> {
-  const known = cache.get(file);
-  if (known !== undefined) return known;
-  const made = bundle(file);
-  cache.set(file, made);
-  return made;
+function bundleOnce(file: string): Promise<string> {
+  const code = cache.get(file) ?? bundle(file);
+  cache.set(file, code);
+  return code;
 }
 
 async function bundle(file: string): Promise<string> {
@@ -46,34 +45,35 @@ async function bundle(file: string): Promise<string> {
     target: 'node20',
     format: 'esm',
     logLevel: 'silent',
-    // Libraries that still ask for modules in the old way need a `require`. It declares no name, for any may be taken below.
+    // CommonJS libraries need `require`. The banner declares no variable, because the bundle may use any name.
     banner: { js: "globalThis.require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
     plugins: [ownPackage, withoutNatives],
   }).catch((error: unknown) => {
-    throw unbundled(error as BuildFailure);
+    throw bundleError(error as BuildFailure);
   });
   return outputFiles[0]?.text ?? '';
 }
 
-/** A config file speaks of this package and its checkers by name, whatever is installed beside it. */
+/** Resolves `pitchpole` and its subpaths to this copy of the package. */
 const ownPackage: Plugin = {
   name: 'own package',
   setup({ onResolve }) {
     const { resolve } = createRequire(import.meta.url);
-    // From the sources nothing may be built.
-    const source = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
-    const sources: Readonly<Record<string, string>> = {
-      pitchpole: source('../../api/index.ts'),
-      'pitchpole/porcupine-ts': source('../../checkers/porcupine/src/index.ts'),
-      'pitchpole/elle-ts': source('../../checkers/elle/src/index.ts'),
+    // When running from source, the checker packages may not have been built.
+    const checkerSources: Readonly<Record<string, URL>> = {
+      'pitchpole/porcupine-ts': new URL('../../checkers/porcupine/src/index.ts', import.meta.url),
+      'pitchpole/elle-ts': new URL('../../checkers/elle/src/index.ts', import.meta.url),
     };
-    onResolve({ filter: /^pitchpole(\/|$)/ }, ({ path }) => ({
-      path: (built ? undefined : sources[path]) ?? resolve(path),
-    }));
+    onResolve({ filter: /^pitchpole(\/|$)/ }, ({ path }) => {
+      const url = entryPoints[path] ?? (isBuilt ? undefined : checkerSources[path]);
+      return { path: url === undefined ? resolve(path) : fileURLToPath(url) };
+    });
+    // `pitchpole/test` loads the CLI when it is called, which a node never does.
+    onResolve({ filter: /^\.\.\/cli\/in-test\.[jt]s$/ }, ({ path }) => ({ path, external: true }));
   },
 };
 
-/** What was compiled for this machine stays out of containers. Libraries that can do without are told so when they ask for it. */
+/** Native modules are compiled for the host, so requiring one throws. Libraries that have a fallback catch that. */
 const withoutNatives: Plugin = {
   name: 'without native modules',
   setup({ onResolve, onLoad }) {
@@ -85,12 +85,12 @@ const withoutNatives: Plugin = {
   },
 };
 
-function unbundled({ errors = [], message }: BuildFailure): HarnessError {
+function bundleError({ errors = [], message }: BuildFailure): HarnessError {
   const [first] = errors;
   const where = first?.location ? `${first.location.file}:${first.location.line}: ` : '';
   return new HarnessError({
     code: 'bad-usage',
-    message: `The program of the nodes cannot be put together for their containers (${where}${first?.text ?? message}).`,
-    hint: 'Containers hold Node and one file: the config file, with all that it imports.',
+    message: `The node code cannot be bundled for containers (${where}${first?.text ?? message}).`,
+    hint: 'The config file and all of its imports are bundled into one file. Correct or remove the import that fails.',
   });
 }

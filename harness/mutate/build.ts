@@ -1,32 +1,33 @@
 /**
- * One build of a target with all of its mutants: its own files are bundled, and everything else stays where it is, so that a target is
- * judged by the same harness as always.
+ * Builds a target with all of its mutants. Only the target's own files are bundled. Everything else stays external, so that
+ * the mutants are checked by the unmodified harness.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { dirname, extname, join, relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build, type Loader, type Plugin } from 'esbuild';
+import { entryPoints } from '../core/util/entry-points.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import { switchVariable } from './rewrite.ts';
 import { switchName } from './switch.ts';
 
-/** What is built: a module whose default export is a config with the target. */
+/** A module whose default export is a config that contains the target. */
 export interface Entry {
   readonly text: string;
-  /** Relative imports in it start here. */
+  /** The base of its relative imports. */
   readonly folder: string;
 }
 
 export interface BuildOptions {
   readonly entry: Entry;
-  /** In place of what is in the files, by their whole paths. */
+  /** Replacements for the contents of files, by absolute path. */
   readonly texts?: ReadonlyMap<string, string>;
 }
 
 export interface Built {
   readonly code: string;
-  /** The files of the project that are in it. */
+  /** The source files in the bundle. */
   readonly files: readonly string[];
 }
 
@@ -34,16 +35,21 @@ export async function bundle({ entry, texts = new Map() }: BuildOptions): Promis
   const files: string[] = [];
   const result = await build({
     stdin: { contents: entry.text, resolveDir: entry.folder, loader: 'ts' },
-    ...{ bundle: true, platform: 'node', target: 'node20', format: 'esm', write: false, logLevel: 'silent' },
+    bundle: true,
+    platform: 'node',
+    target: 'node20',
+    format: 'esm',
+    write: false,
+    logLevel: 'silent',
     banner: {
       js: `const ${switchVariable} = globalThis[Symbol.for(${JSON.stringify(switchName)})];`,
     },
-    plugins: [outside, sources(texts, files)],
+    plugins: [externals, sources(texts, files)],
   }).catch((cause: Error) => {
     throw new HarnessError({
       code: 'bad-input',
       message: `The target's code cannot be built: ${cause.message.split('\n').slice(0, 2).join(' ')}.`,
-      hint: 'Correct it, and see with `pitchpole list` whether it loads.',
+      hint: 'Correct the code, then run `pitchpole list` to check that it loads.',
       cause,
     });
   });
@@ -53,7 +59,7 @@ export async function bundle({ entry, texts = new Map() }: BuildOptions): Promis
 const compiled = fileURLToPath(new URL('../..', import.meta.url)).slice(0, -1);
 const isCompiled = import.meta.url.endsWith('.js');
 
-/** The folder of this package: in a clone the sources lie there, beside the folder of what runs. */
+/** The root of this package's sources in a clone, or else the root of its compiled code. */
 export const ownFolder =
   isCompiled && existsSync(join(compiled, '..', 'api', 'index.ts')) ? dirname(compiled) : compiled;
 
@@ -61,37 +67,39 @@ const isIn = (folder: string, file: string): boolean => file.startsWith(`${folde
 const folders = (...names: readonly string[]): string[] =>
   [ownFolder, compiled].flatMap((folder) => names.map((name) => join(folder, name)));
 
-/** Files of ours that a target may be made of: they are mutated, or import what is. */
+/** Built-in targets are bundled, because they are mutated or import code that is. */
 const targetFolders = folders('targets');
 const harnessFolders = folders('harness', 'cli', 'api', 'checkers', 'workloads', 'nemeses', 'reports');
-const catalogueFiles = folders(join('targets', 'catalogue.ts'), join('targets', 'catalogue.js'));
+const catalogueFiles = folders(
+  ...['catalogue', 'built-ins'].flatMap((name) => [join('targets', `${name}.ts`), join('targets', `${name}.js`)]),
+);
 
-function isOutside(file: string): boolean {
+function isExternal(file: string): boolean {
   if (catalogueFiles.includes(file)) return true;
   if (targetFolders.some((folder) => isIn(folder, file))) return false;
   return file.includes(`${sep}node_modules${sep}`) || harnessFolders.some((folder) => isIn(folder, file));
 }
 
-/** A source of ours as it runs. */
-function running(file: string): string {
+/** Maps a source file of this package to the file that is loaded at run time. */
+function runtimeFile(file: string): string {
   if (!isCompiled || isIn(compiled, file) || !isIn(ownFolder, file) || !file.endsWith('.ts')) return file;
   return join(compiled, relative(ownFolder, file).replace(/\.ts$/, '.js'));
 }
 
 const { resolve: resolvePackage } = createRequire(import.meta.url);
 
-/** What is not bundled is imported from where it is, whatever the folder of the build. */
-const outside: Plugin = {
-  name: 'outside',
-  setup(building) {
-    building.onResolve({ filter: /./ }, async ({ path, kind, importer, resolveDir, pluginData }) => {
-      if (pluginData === outside || isBuiltin(path)) return undefined;
+/** Imports external modules by absolute URL, so that the bundle can be loaded from any folder. */
+const externals: Plugin = {
+  name: 'externals',
+  setup(plugin) {
+    plugin.onResolve({ filter: /./ }, async ({ path, kind, importer, resolveDir, pluginData }) => {
+      if (pluginData === externals || isBuiltin(path)) return undefined;
       const external = (file: string) => ({ path: pathToFileURL(file).href, external: true });
-      if (path === 'pitchpole') return external(join(compiled, 'api', isCompiled ? 'index.js' : 'index.ts'));
+      if (Object.hasOwn(entryPoints, path)) return { path: String(entryPoints[path]), external: true };
       if (path.startsWith('pitchpole/')) return external(resolvePackage(path));
-      const found = await building.resolve(path, { kind, importer, resolveDir, pluginData: outside });
+      const found = await plugin.resolve(path, { kind, importer, resolveDir, pluginData: externals });
       if (found.errors.length > 0 || found.external) return found;
-      return isOutside(found.path) ? external(running(found.path)) : found;
+      return isExternal(found.path) ? external(runtimeFile(found.path)) : found;
     });
   },
 };
@@ -104,11 +112,11 @@ const loaders: Readonly<Record<string, Loader>> = {
   '.jsx': 'jsx',
 };
 
-/** Each file as it shall be, and it knows where it lies as if it ran from there. */
+/** Loads each file or its replacement, and keeps `import.meta.url` pointing at the original location. */
 const sources = (texts: ReadonlyMap<string, string>, files: string[]): Plugin => ({
   name: 'sources',
-  setup(building) {
-    building.onLoad({ filter: /\.[cm]?[jt]sx?$/ }, ({ path }) => {
+  setup(plugin) {
+    plugin.onLoad({ filter: /\.[cm]?[jt]sx?$/ }, ({ path }) => {
       files.push(path);
       const text = texts.get(path) ?? readFileSync(path, 'utf8');
       return {

@@ -1,42 +1,52 @@
 /**
- * A shorter way to write the schedule language (`FaultPlan`), for pattern files and config files:
+ * Builders for fault plans. They return the same plain data that `--fault-plan` accepts as JSON.
  *
- *     every([seconds(2), seconds(5)], mix([3, fault('partition', seconds(1))], [1, fault('kill', seconds(2))]))
- *
- * Plain data comes out: what is written here and what is given as JSON on the command line is the same.
+ *     every(['2s', '5s'], mix([3, fault('partition', '1s')], [1, fault('kill', '2s')]))
  */
-import type { FaultPlan, FaultRule, Span } from '../model/target.ts';
+import { type FaultPlanInput, resolveFaultPlan, resolveOptions, resolveSpan, type SpanInput } from '../model/inputs.ts';
+import type { FaultPlan, FaultRule } from '../model/target.ts';
 import type { JsonObject } from '../model/types.ts';
 
-/** One fault, at once. */
-export const fault = (nemesis: string, lasts: Span, options: JsonObject = {}): FaultRule => ({
+/** Injects one fault immediately and heals it after `duration`. */
+export const fault = (nemesis: string, duration: SpanInput, options: JsonObject = {}): FaultRule => ({
   nemesis,
-  lasts,
-  options,
+  lasts: resolveSpan(duration, 'lasts'),
+  options: resolveOptions(options),
 });
 
-export const at = (time: Span, of: FaultPlan): FaultPlan => ({ at: time, of });
+/** Starts `of` after a delay. */
+export const at = (delay: SpanInput, of: FaultPlanInput): FaultPlan => resolveFaultPlan({ at: delay, of });
 
-/** Again and again, at most `times`. */
-export const every = (time: Span, of: FaultPlan, times?: number): FaultPlan =>
-  times === undefined ? { every: time, of } : { every: time, of, times };
+/** Repeats `of` at an interval, at most `times` times. Default: until the load ends. */
+export const every = (interval: SpanInput, of: FaultPlanInput, times?: number): FaultPlan =>
+  resolveFaultPlan(times === undefined ? { every: interval, of } : { every: interval, of, times });
 
-export const sequence = (...all: readonly FaultPlan[]): FaultPlan => ({ sequence: all });
-export const parallel = (...all: readonly FaultPlan[]): FaultPlan => ({ parallel: all });
-export const mix = (...all: readonly (readonly [weight: number, of: FaultPlan])[]): FaultPlan => ({ mix: all });
-export const during = (from: Span, to: Span, of: FaultPlan): FaultPlan => ({ during: [from, to], of });
-export const swarm = (...all: readonly FaultPlan[]): FaultPlan => ({ swarm: all });
+/** Starts each plan when the previous one has ended. */
+export const sequence = (...plans: readonly FaultPlanInput[]): FaultPlan => resolveFaultPlan({ sequence: plans });
 
-/** The names of all nemeses that it could call, sorted. */
+/** Starts all plans at the same time. */
+export const parallel = (...plans: readonly FaultPlanInput[]): FaultPlan => resolveFaultPlan({ parallel: plans });
+
+/** Picks one of the plans at random, by weight. */
+export const mix = (...plans: readonly (readonly [weight: number, of: FaultPlanInput])[]): FaultPlan =>
+  resolveFaultPlan({ mix: plans });
+
+/** Starts `of` at `from` and stops it at `to`. */
+export const during = (from: SpanInput, to: SpanInput, of: FaultPlanInput): FaultPlan =>
+  resolveFaultPlan({ during: [from, to], of });
+
+/** Includes each plan in half of the runs (swarm testing). */
+export const swarm = (...plans: readonly FaultPlanInput[]): FaultPlan => resolveFaultPlan({ swarm: plans });
+
+/** Returns the sorted names of all nemeses that a plan can use. */
 export const nemesesOf = (plan: FaultPlan): string[] =>
   [...new Set(rulesOf(plan).map(({ nemesis }) => nemesis))].sort();
 
-/** All single faults in it. */
-export const rulesOf = (plan: FaultPlan): FaultRule[] => ('nemesis' in plan ? [plan] : partsOf(plan).flatMap(rulesOf));
+/** Returns all single faults in a plan. */
+export const rulesOf = (plan: FaultPlan): FaultRule[] =>
+  'nemesis' in plan ? [plan] : childrenOf(plan).flatMap(rulesOf);
 
-/** What it is made of; nothing for a single fault. */
-function partsOf(plan: FaultPlan): readonly FaultPlan[] {
-  if ('nemesis' in plan) return [];
+function childrenOf(plan: Exclude<FaultPlan, FaultRule>): readonly FaultPlan[] {
   if ('of' in plan) return [plan.of];
   if ('sequence' in plan) return plan.sequence;
   if ('parallel' in plan) return plan.parallel;

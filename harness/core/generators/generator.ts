@@ -1,43 +1,43 @@
 /**
- * The pure generator of Jepsen: asked for the next operation, it answers with one, with "not yet" or with "no more",
- * and with the generator that stands in its place afterwards. The combinators are in `generators.ts`.
+ * Pure generators, as in Jepsen. A generator returns the next operation, "not yet" or "done", together with the generator
+ * that replaces it. The combinators are in `generators.ts` and `generators-by-thread.ts`.
  */
 
 import type { Completion, Invocation, Nanos, NodeId } from '../model/types.ts';
 import type { Random } from '../util/random.ts';
 import type { Skew } from './skew.ts';
 
+/** The state of the run at the moment when a generator is asked for an operation. */
 export interface GeneratorContext {
   readonly now: Nanos;
   readonly random: Random;
-  /** Threads without an operation under way, ascending. Never empty when `next` is called. */
+  /** The idle threads, in ascending order. Never empty when `next` is called. */
   readonly free: readonly number[];
-  /** One more than the highest thread: the scenario's concurrency, and more while a fault brings more clients. */
+  /** The number of threads: the scenario's concurrency, plus any clients that a fault has added. */
   readonly threads: number;
   readonly nodes: readonly NodeId[];
-  /** How keys are to be drawn while a fault says so; else it is the workload's own business. */
+  /** The key distribution that an active fault imposes, if any. */
   readonly skew?: Skew | undefined;
 }
 
 /**
- * What a generator proposes. A `wait` is kept: its `next` stands in the old one's place from then on. An `invoke` in the
- * future is dropped when an operation completes before its time, and the old generator is asked again: what is drawn from
- * the seed and must not be drawn anew (a time of arrival) therefore belongs into the `next` of a `wait`.
+ * A generator's answer. The `next` of a `wait` always replaces the generator. An `invoke` in the future is only a proposal:
+ * if an operation completes first, it is discarded and the old generator is asked again. So a random value that must not be
+ * drawn again, such as an arrival time, belongs in the `next` of a `wait`.
  */
 export type Step =
-  /** Invoke at `at` (now where absent; never earlier than now), on `thread` (any free one where absent). */
+  /** Invoke at `at` (default and earliest: now) on `thread` (default: any idle thread). */
   | {
       readonly kind: 'invoke';
       readonly invocation: Invocation;
       readonly at?: Nanos | undefined;
       readonly thread?: number | undefined;
-      /** When it was to be asked for, where that does not depend on earlier operations: it may have waited for a client. */
+      /** In an open loop, the arrival time. It is earlier than `at` if the operation had to wait for a client. */
       readonly due?: Nanos | undefined;
       readonly next: Generator;
     }
   /**
-   * Nothing now: ask again at `until`, or when an operation completes. `open`: what comes at `until` does not wait for a client to be
-   * free, so one more is added where there is none.
+   * Ask again at `until`, or when an operation completes. With `open`, a client is added if none is idle at `until`.
    */
   | {
       readonly kind: 'wait';
@@ -47,13 +47,14 @@ export type Step =
     }
   | { readonly kind: 'done' };
 
+/** An immutable source of operations. */
 export interface Generator {
   next(context: GeneratorContext): Step;
-  /** Told of each completion; returns the generator to go on with. */
+  /** Called for each completion. Returns the generator to continue with. */
   update?(event: Completed): Generator;
 }
 
-/** An operation that came back: what was asked, what became of it, and which thread carried it. */
+/** A completed operation, with the thread that performed it. */
 export interface Completed {
   readonly invocation: Invocation;
   readonly completion: Completion;

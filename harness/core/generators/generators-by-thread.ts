@@ -1,30 +1,30 @@
 /**
- * Combinators that keep operations apart: by thread, by key, by node. And the read that is asked again until it is
- * answered, for the end of a run.
+ * Combinators that divide operations by thread, key or node, and `untilOk` for final reads.
  *
- * A generator that is confined to some threads sees a world of those threads alone, numbered from 0. So
- * confinements nest, and `phases` inside one waits for its own threads and not for everybody's.
+ * A generator that is confined to some threads sees only those, numbered from 0. So confinements can be nested, and
+ * `phases` inside one waits only for its own threads.
  */
 
 import type { Invocation, Nanos, NodeId } from '../model/types.ts';
+import { type Duration, toNanos } from '../util/duration.ts';
 import type { Completed, Generator, GeneratorContext, Step } from './generator.ts';
 import { nothing, told, transform } from './generators.ts';
 
-/** Whichever can go first; among those ready now, one drawn at random. Done when all are. */
+/** Takes each operation from the generator that is ready first, breaking ties at random. Ends when all are done. */
 export function any(...parts: readonly Generator[]): Generator {
   return {
     next(context): Step {
-      const asked = parts.map((part) => part.next(context));
-      const ready = asked.flatMap((step, index) => (isReady(step, context.now) ? [index] : []));
-      const chosen = ready.length > 0 ? context.random.pick(ready) : soonest(asked);
+      const steps = parts.map((part) => part.next(context));
+      const ready = steps.flatMap((step, index) => (isReady(step, context.now) ? [index] : []));
+      const chosen = ready.length > 0 ? context.random.pick(ready) : soonest(steps);
       if (chosen === undefined) return { kind: 'done' };
-      // A wait is kept, an invocation that was not chosen is not: it was a proposal.
-      const kept = asked.map((step, index) => {
+      // An invocation that was not chosen is discarded, so its generator does not advance.
+      const kept = steps.map((step, index) => {
         if (step.kind === 'done') return nothing;
         return step.kind === 'wait' || index === chosen ? step.next : (parts[index] as Generator);
       });
       const next = any(...kept.filter((part) => part !== nothing));
-      const step = asked[chosen] as Exclude<Step, { kind: 'done' }>;
+      const step = steps[chosen] as Exclude<Step, { kind: 'done' }>;
       return { ...step, next };
     },
     update: (event) => any(...parts.map((part) => told(part, event))),
@@ -33,7 +33,7 @@ export function any(...parts: readonly Generator[]): Generator {
 
 const isReady = (step: Step, now: Nanos): boolean => step.kind === 'invoke' && (step.at ?? now) <= now;
 
-/** Index of the step whose time comes first; a wait for a completion has no time and comes last. */
+/** The index of the earliest step. A wait for a completion has no time and comes last. */
 function soonest(steps: readonly Step[]): number | undefined {
   let best: number | undefined;
   let bestTime = Number.POSITIVE_INFINITY;
@@ -47,7 +47,7 @@ function soonest(steps: readonly Step[]): number | undefined {
   return best;
 }
 
-/** Confines a generator to the threads for which `admits` holds. Where there are none it has nothing to give. */
+/** Confines a generator to the threads that `admits` accepts. It ends if there are none. */
 export function onThreads(admits: (thread: number) => boolean, generator: Generator): Generator {
   return {
     next(context): Step {
@@ -64,7 +64,7 @@ export function onThreads(admits: (thread: number) => boolean, generator: Genera
 }
 
 interface Confinement {
-  /** As seen from outside, ascending; inside they are 0, 1, 2 … */
+  /** The outer thread numbers, in ascending order. The index is the inner number. */
   readonly threads: readonly number[];
   readonly context: GeneratorContext;
 }
@@ -90,8 +90,10 @@ function insideOf(event: Completed, admits: (thread: number) => boolean): Comple
 }
 
 /**
- * Gives the first threads to one generator, the next to another, and what is left to the last:
- * `reserve([[2, reads], [3, writes]], cas)`.
+ * Reserves a number of threads for each generator, and gives the remaining threads to `rest`.
+ *
+ * @example
+ * reserve([[2, reads], [3, writes]], cas);
  */
 export function reserve(
   shares: readonly (readonly [threads: number, generator: Generator])[],
@@ -110,7 +112,7 @@ export function reserve(
   );
 }
 
-/** A generator of its own for each thread. */
+/** Runs a separate generator on each thread. */
 export const eachThread = (make: (thread: number) => Generator): Generator => ({
   next: (context) =>
     any(
@@ -118,64 +120,64 @@ export const eachThread = (make: (thread: number) => Generator): Generator => ({
     ).next(context),
 });
 
-/** A generator of its own for each node, carried by any thread: each operation is asked of that node. For final reads. */
+/** Runs a separate generator for each node, on any thread, and sends its operations to that node. Useful for final reads. */
 export const eachNode = (make: (node: NodeId) => Generator): Generator => ({
   next: (context) =>
     any(...context.nodes.map((node) => transform((invocation) => ({ ...invocation, node }), make(node)))).next(context),
 });
 
+/** Options of `independent`. */
 export interface IndependentOptions {
-  /** In order; each is used once. */
+  /** The keys, in order. Each is used once. */
   readonly keys: readonly string[];
-  /** How many threads work on one key together; all of them, on all keys at once, where nothing is said. */
+  /** The number of threads that work on one key. Default: all threads work on all keys. */
   readonly threadsPerKey?: number;
 }
 
 /**
- * A generator of its own for each key, its operations marked with the key, so that each key has a history of its own
- * (Jepsen's `independent`). With `threadsPerKey` the threads work in groups: a group takes a key, works until its generator
- * is done, and takes the next one that nobody has had.
+ * Runs a separate generator for each key and tags its operations with the key, so that each key has its own history, as in
+ * `jepsen.independent`. With `threadsPerKey`, each group of threads finishes one key and then takes the next unused one.
  */
 export function independent(options: IndependentOptions, make: (key: string) => Generator): Generator {
   const { keys, threadsPerKey } = options;
-  const marked = (key: string): Generator => transform((invocation) => ({ ...invocation, key }), make(key));
-  if (threadsPerKey === undefined) return any(...keys.map(marked));
+  const forKey = (key: string): Generator => transform((invocation) => ({ ...invocation, key }), make(key));
+  if (threadsPerKey === undefined) return any(...keys.map(forKey));
   return {
     next(context) {
       const groups = Math.max(1, Math.floor(context.threads / threadsPerKey));
-      return inGroups({ size: threadsPerKey, marked }, new Array(groups).fill(undefined), keys).next(context);
+      return inGroups({ size: threadsPerKey, forKey }, new Array(groups).fill(undefined), keys).next(context);
     },
   };
 }
 
 interface Groups {
   readonly size: number;
-  marked(key: string): Generator;
+  forKey(key: string): Generator;
 }
 
 function inGroups(groups: Groups, working: readonly (Generator | undefined)[], keys: readonly string[]): Generator {
   const admits = (group: number) => (thread: number) => Math.floor(thread / groups.size) === group;
   return {
     next(context): Step {
-      const now = [...working];
+      const current = [...working];
       let left = keys;
       let wait = Number.POSITIVE_INFINITY;
       let waiting = false;
-      // Which group is asked first is drawn: were it always the first, the last would starve.
-      for (const group of context.random.shuffle(now.map((_, index) => index))) {
+      // A fixed order would starve the last group.
+      for (const group of context.random.shuffle(current.map((_, index) => index))) {
         const inside = confine(context, admits(group));
-        while (now[group] !== undefined || left.length > 0) {
+        while (current[group] !== undefined || left.length > 0) {
           if (inside.context.free.length === 0) {
             waiting = true;
             break;
           }
-          const generator = now[group] ?? groups.marked(left[0] as string);
-          if (now[group] === undefined) left = left.slice(1);
+          const generator = current[group] ?? groups.forKey(left[0] as string);
+          if (current[group] === undefined) left = left.slice(1);
           const step = generator.next(inside.context);
-          now[group] = step.kind === 'done' ? undefined : step.next;
+          current[group] = step.kind === 'done' ? undefined : step.next;
           if (step.kind === 'done') continue;
           if (step.kind === 'invoke') {
-            return { ...step, thread: threadOf(step, inside), next: inGroups(groups, now, left) };
+            return { ...step, thread: threadOf(step, inside), next: inGroups(groups, current, left) };
           }
           waiting = true;
           wait = Math.min(wait, step.until ?? wait);
@@ -183,7 +185,7 @@ function inGroups(groups: Groups, working: readonly (Generator | undefined)[], k
         }
       }
       if (!waiting) return { kind: 'done' };
-      return { kind: 'wait', ...(Number.isFinite(wait) ? { until: wait } : {}), next: inGroups(groups, now, left) };
+      return { kind: 'wait', ...(Number.isFinite(wait) ? { until: wait } : {}), next: inGroups(groups, current, left) };
     },
     update(event) {
       const group = Math.floor(event.thread / groups.size);
@@ -194,44 +196,45 @@ function inGroups(groups: Groups, working: readonly (Generator | undefined)[], k
   };
 }
 
+/** Options of `untilOk`. */
 export interface UntilOkOptions {
-  /** At most so many times in all. */
+  /** The maximum number of attempts. */
   readonly attempts: number;
   /** How long to wait after an attempt that was not ok. */
-  readonly pause: Nanos;
+  readonly pause: Duration;
 }
 
-/** Asks the same again, one at a time, until it is ok or the attempts are used up. Every attempt is in the history. */
-export const untilOk = (invocation: Invocation, options: UntilOkOptions): Generator =>
-  trying({ invocation, options }, options.attempts, { kind: 'idle', notBefore: 0 });
+/** Repeats an operation, one attempt at a time, until it is ok or no attempts remain. Every attempt is in the history. */
+export const untilOk = (invocation: Invocation, { attempts, pause }: UntilOkOptions): Generator =>
+  trying({ invocation, pause: toNanos(pause, 'pause') }, attempts, { kind: 'idle', notBefore: 0 });
 
 type Trying =
   | { readonly kind: 'idle'; readonly notBefore: Nanos }
-  | { readonly kind: 'asked'; readonly thread: number };
+  | { readonly kind: 'pending'; readonly thread: number };
 
 function trying(
-  plan: { readonly invocation: Invocation; readonly options: UntilOkOptions },
+  plan: { readonly invocation: Invocation; readonly pause: Nanos },
   left: number,
   state: Trying,
 ): Generator {
   return {
     next({ now, free, random }): Step {
-      if (state.kind === 'asked') return { kind: 'wait', next: this };
+      if (state.kind === 'pending') return { kind: 'wait', next: this };
       if (left <= 0) return { kind: 'done' };
       if (now < state.notBefore) return { kind: 'wait', until: state.notBefore, next: this };
-      // The thread is chosen here because it is how the answer is recognised: a thread carries one operation at a time.
+      // A thread has one operation at a time, so choosing it here identifies the completion.
       const thread = random.pick(free);
       return {
         kind: 'invoke',
         invocation: plan.invocation,
         thread,
-        next: trying(plan, left - 1, { kind: 'asked', thread }),
+        next: trying(plan, left - 1, { kind: 'pending', thread }),
       };
     },
     update({ thread, completion, at }) {
-      if (state.kind !== 'asked' || state.thread !== thread) return this;
+      if (state.kind !== 'pending' || state.thread !== thread) return this;
       if (completion.type === 'ok') return nothing;
-      return trying(plan, left, { kind: 'idle', notBefore: at + plan.options.pause });
+      return trying(plan, left, { kind: 'idle', notBefore: at + plan.pause });
     },
   };
 }

@@ -1,29 +1,29 @@
 /**
- * The combinators of the pure generators, in the manner of Jepsen's `jepsen.generator`: operations, then rates, then ends,
- * then order. Those that deal with threads, keys and nodes are in `generators-apart.ts`.
+ * Generator combinators, modeled on `jepsen.generator`. Those for threads, keys and nodes are in `generators-by-thread.ts`.
  *
- * Nothing here remembers anything. A combinator answers with the combinator that stands in its place
- * afterwards, so a generator may be asked twice, kept, or thrown away, and the same draws give the same steps.
+ * All of them are immutable: each step returns a new generator. So a generator can be asked twice, kept or discarded, and
+ * the same random draws give the same steps.
  */
 
 import type { Invocation, Nanos } from '../model/types.ts';
+import { type Duration, toNanos } from '../util/duration.ts';
 import type { Random } from '../util/random.ts';
 import type { Completed, Generator, GeneratorContext, Step } from './generator.ts';
 
 // ————— Operations
 
-/** No operation at all. */
+/** Generates no operations. */
 export const nothing: Generator = { next: () => ({ kind: 'done' }) };
 
-/** One operation. */
+/** Generates one operation. */
 export const once = (invocation: Invocation): Generator => ({
   next: () => ({ kind: 'invoke', invocation, next: nothing }),
 });
 
-/** These operations, in this order. */
+/** Generates the given operations in order. */
 export const fromList = (invocations: readonly Invocation[]): Generator => concat(...invocations.map(once));
 
-/** Operations without end, each made afresh; `make` must be pure but for the draws from the context's `random`. */
+/** Calls `make` for each operation, forever. `make` must be pure, except for its use of the context's `random`. */
 export function repeat(make: (context: GeneratorContext) => Invocation): Generator {
   const forever: Generator = {
     next: (context) => ({ kind: 'invoke', invocation: make(context), next: forever }),
@@ -31,7 +31,7 @@ export function repeat(make: (context: GeneratorContext) => Invocation): Generat
   return forever;
 }
 
-/** Changes each operation of a generator, such as to give it a key. The generator hears of what it made itself. */
+/** Changes each operation, for example to add a key. The inner generator's `update` receives the original operation. */
 export function transform(change: (invocation: Invocation) => Invocation, generator: Generator): Generator {
   return transforming(change, generator, new Map());
 }
@@ -39,21 +39,21 @@ export function transform(change: (invocation: Invocation) => Invocation, genera
 function transforming(
   change: (invocation: Invocation) => Invocation,
   inner: Generator,
-  asked: ReadonlyMap<Invocation, Invocation>,
+  originals: ReadonlyMap<Invocation, Invocation>,
 ): Generator {
   return {
     next(context) {
       const step = inner.next(context);
       if (step.kind === 'done') return step;
-      if (step.kind === 'wait') return { ...step, next: transforming(change, step.next, asked) };
+      if (step.kind === 'wait') return { ...step, next: transforming(change, step.next, originals) };
       const changed = change(step.invocation);
-      const next = transforming(change, step.next, new Map(asked).set(changed, step.invocation));
+      const next = transforming(change, step.next, new Map(originals).set(changed, step.invocation));
       return { ...step, invocation: changed, next };
     },
     update(event) {
-      const original = asked.get(event.invocation);
+      const original = originals.get(event.invocation);
       if (original === undefined) return this;
-      const rest = new Map(asked);
+      const rest = new Map(originals);
       rest.delete(event.invocation);
       return transforming(change, told(inner, { ...event, invocation: original }), rest);
     },
@@ -61,8 +61,8 @@ function transforming(
 }
 
 /**
- * Draws each operation from one of several generators, by weight. One that is done drops out. The weights hold exactly:
- * when the one drawn wants to wait, all wait for it; so rates belong around a mix, not into it.
+ * Takes each operation from a randomly chosen generator, by weight, until all are done. If the chosen generator waits, the
+ * whole mix waits, which keeps the weights exact. So apply a rate to the mix, not to its parts.
  */
 export function mix(...parts: readonly (readonly [weight: number, generator: Generator])[]): Generator {
   return mixing(parts, undefined);
@@ -99,37 +99,39 @@ function drawByWeight(parts: readonly (readonly [number, Generator])[], random: 
 // ————— Rates
 
 /**
- * About `rate` operations a second over all threads, the gaps drawn uniformly between nothing and twice the mean. A closed
- * loop: time lost while every thread was busy is not made up for.
+ * Paces a generator at about `rate` operations per second across all threads, with gaps uniform between zero and twice the
+ * mean. This is a closed loop: it does not catch up after all threads were busy.
  */
 export const stagger = (rate: number, generator: Generator): Generator =>
   paced({ gap: (random) => Math.round((random.unit() * 2e9) / rate), after: (_due, now) => now }, generator);
 
 /**
- * Operations that arrive as a Poisson process of `rate` a second, whatever becomes of the earlier ones: clients are added as it
- * takes them. Where there can be no more, arrivals wait in line, and the history tells when each was due.
+ * Paces a generator as a Poisson process of `rate` operations per second, regardless of latency. Clients are added as
+ * needed. At the client limit, operations queue up, and the history records when each was due.
  */
 export const openLoop = (rate: number, generator: Generator): Generator =>
   paced({ gap: (random) => Math.round(random.exponential(1e9 / rate)), after: (due) => due, open: true }, generator);
 
-/** Operations exactly `interval` apart, the first one at once; those that come late are caught up with. */
-export const delay = (interval: Nanos, generator: Generator): Generator =>
-  paced({ gap: () => interval, after: (due) => due }, generator, undefined, true);
+/** Spaces operations exactly `interval` apart, starting immediately. It catches up after a late operation. */
+export function delay(interval: Duration, generator: Generator): Generator {
+  const gap = toNanos(interval, 'delay');
+  return paced({ gap: () => gap, after: (due) => due }, generator, undefined, true);
+}
 
 interface Pace {
   gap(random: Random): Nanos;
-  /** From when the next gap counts: from when the last one was due, or from when it was made. */
+  /** The start of the next gap: when the last operation was due, or when it was invoked. */
   after(due: Nanos, now: Nanos): Nanos;
-  /** Operations come whether or not a client is free. */
+  /** Operations arrive even if no client is idle. */
   readonly open?: boolean;
 }
 
-/** It is around every operation of nearly every run, so it spreads no objects. */
-function paced(pace: Pace, inner: Generator, due?: Nanos, atOnce = false): Generator {
+/** This is on the hot path of nearly every run, so it avoids object spreads for invocations. */
+function paced(pace: Pace, inner: Generator, due?: Nanos, immediately = false): Generator {
   return {
     next(context): Step {
       const { now, random } = context;
-      const time = due ?? (atOnce ? now : now + pace.gap(random));
+      const time = due ?? (immediately ? now : now + pace.gap(random));
       if (time > now) return { kind: 'wait', until: time, open: pace.open, next: paced(pace, inner, time) };
       const step = inner.next(context);
       if (step.kind === 'done') return step;
@@ -141,14 +143,14 @@ function paced(pace: Pace, inner: Generator, due?: Nanos, atOnce = false): Gener
     },
     update(event) {
       const next = told(inner, event);
-      return next === inner ? this : paced(pace, next, due, atOnce);
+      return next === inner ? this : paced(pace, next, due, immediately);
     },
   };
 }
 
 // ————— Ends
 
-/** At most `count` operations. */
+/** Ends a generator after `count` operations. */
 export function limit(count: number, generator: Generator): Generator {
   return {
     next(context) {
@@ -161,11 +163,14 @@ export function limit(count: number, generator: Generator): Generator {
   };
 }
 
-/** No operation later than `duration` after it was first asked. */
-export const timeLimit = (duration: Nanos, generator: Generator): Generator => ({
-  next: (context) => timeLimited(context.now + duration, generator).next(context),
-  update: (event) => timeLimit(duration, told(generator, event)),
-});
+/** Ends a generator `duration` after it is first asked for an operation. */
+export function timeLimit(duration: Duration, generator: Generator): Generator {
+  const nanos = toNanos(duration, 'timeLimit');
+  return {
+    next: (context) => timeLimited(context.now + nanos, generator).next(context),
+    update: (event) => timeLimit(nanos, told(generator, event)),
+  };
+}
 
 function timeLimited(end: Nanos, generator: Generator): Generator {
   return {
@@ -185,7 +190,7 @@ function timeLimited(end: Nanos, generator: Generator): Generator {
 
 // ————— Order
 
-/** One after the other: each begins when the former has no more to give, though its last operations may be under way. */
+/** Runs generators in order. Each starts when the previous one is done, even if its last operations are still in flight. */
 export function concat(...parts: readonly Generator[]): Generator {
   return {
     next(context) {
@@ -202,7 +207,7 @@ export function concat(...parts: readonly Generator[]): Generator {
   };
 }
 
-/** Like `concat`, but each begins only when all operations of the former have completed: all threads are free. */
+/** Like `concat`, but each generator starts only after all earlier operations have completed. */
 export function phases(...parts: readonly Generator[]): Generator {
   return {
     next(context): Step {
@@ -221,15 +226,16 @@ export function phases(...parts: readonly Generator[]): Generator {
   };
 }
 
-/** Nothing for a while, then no more: a pause between others in `concat` or `phases`. */
-export const sleep = (duration: Nanos): Generator => ({
-  next: ({ now }) => sleepingUntil(now + duration, now),
-});
+/** Waits for `duration`, then ends. Use it as a pause in `concat` or `phases`. */
+export function sleep(duration: Duration): Generator {
+  const nanos = toNanos(duration, 'sleep');
+  return { next: ({ now }) => sleepingUntil(now + nanos, now) };
+}
 
 const sleepingUntil = (end: Nanos, now: Nanos): Step =>
   now >= end
     ? { kind: 'done' }
     : { kind: 'wait', until: end, next: { next: (context) => sleepingUntil(end, context.now) } };
 
-/** The generator that goes on after a completion; most do not care and stay as they are. */
+/** Passes a completion to a generator, and returns the generator to continue with. */
 export const told = (generator: Generator, event: Completed): Generator => generator.update?.(event) ?? generator;

@@ -1,17 +1,14 @@
-/**
- * How unevenly the keys of a workload are asked for. Keys are ranked from 0, the hottest; which key has which rank is the
- * workload's business.
- */
+/** Key distributions. Keys are ranked from 0 (the hottest), and each workload maps ranks to its own keys. */
 import type { Random } from '../util/random.ts';
 
 export type Skew =
   | { readonly kind: 'uniform' }
-  /** The key of rank r is asked for in proportion to 1 / (r + 1)^exponent: a few celebrities and a long tail. */
+  /** Rank r is drawn in proportion to 1 / (r + 1)^exponent: a few popular keys and a long tail. */
   | { readonly kind: 'zipf'; readonly exponent: number }
-  /** The first key gets this share of everything, the others share the rest evenly. */
+  /** Rank 0 gets this share of all draws, and the other ranks divide the rest evenly. */
   | { readonly kind: 'hot'; readonly share: number };
 
-/** The rank of the next key of `count`. Where nothing is skewed this is one draw, and the same as ever. */
+/** Draws a rank below `count`. Without skew, this is exactly one call of `random.int`. */
 export function drawRank(skew: Skew | undefined, count: number, random: Random): number {
   if (skew === undefined || skew.kind === 'uniform' || count < 2) return random.int(0, count - 1);
   if (skew.kind === 'hot') return random.chance(skew.share) ? 0 : random.int(1, count - 1);
@@ -26,21 +23,21 @@ export function drawRank(skew: Skew | undefined, count: number, random: Random):
   return low;
 }
 
-/** Which share of all draws falls on rank 0 in the long run. */
+/** The expected share of draws that return rank 0. */
 export function hottestShare(skew: Skew, count: number): number {
   if (count < 2) return 1;
   if (skew.kind === 'uniform') return 1 / count;
   return skew.kind === 'hot' ? skew.share : (zipfTable(skew.exponent, count)[0] as number);
 }
 
-let kept: { readonly exponent: number; readonly table: Float64Array } | undefined;
+let cached: { readonly exponent: number; readonly table: Float64Array } | undefined;
 
 /**
- * The cumulative shares, searched by inversion (Devroye, Non-Uniform Random Variate Generation, 1986, III.2). One table is
- * kept, since a run needs one; rejection-inversion (Hörmann and Derflinger 1996) would pay from millions of keys on only.
+ * The cumulative distribution, for sampling by inversion (Devroye, Non-Uniform Random Variate Generation, 1986, III.2). A run
+ * needs one table, so one is cached. Rejection-inversion (Hörmann and Derflinger 1996) pays off only for millions of keys.
  */
 function zipfTable(exponent: number, count: number): Float64Array {
-  if (kept?.exponent === exponent && kept.table.length === count) return kept.table;
+  if (cached?.exponent === exponent && cached.table.length === count) return cached.table;
   const table = new Float64Array(count);
   let sum = 0;
   for (let rank = 0; rank < count; rank++) {
@@ -48,12 +45,12 @@ function zipfTable(exponent: number, count: number): Float64Array {
     table[rank] = sum;
   }
   for (let rank = 0; rank < count; rank++) table[rank] = (table[rank] as number) / sum;
-  kept = { exponent, table };
+  cached = { exponent, table };
   return table;
 }
 
-/** For evidence: `zipf of exponent 1.2`, `70 % on one key`. */
+/** Describes a distribution: `zipf with exponent 1.2`, `70% on one key`. */
 export function skewText(skew: Skew): string {
   if (skew.kind === 'uniform') return 'uniform';
-  return skew.kind === 'zipf' ? `zipf of exponent ${skew.exponent}` : `${Math.round(skew.share * 100)} % on one key`;
+  return skew.kind === 'zipf' ? `zipf with exponent ${skew.exponent}` : `${Math.round(skew.share * 100)}% on one key`;
 }

@@ -1,43 +1,96 @@
 /**
- * `define…` is identity plus inference: it gives an object literal its type without widening what was written.
+ * The `define…` functions give an object literal its type without widening it, and convert durations that are written as
+ * text to numbers.
  */
 import { type DefinedNemesis, injectionOf, type Nemesis } from '../faults/cluster.ts';
+import {
+  type FlawInput,
+  type PatternInput,
+  resolveFlaw,
+  resolvePattern,
+  resolveTarget,
+  type TargetInput,
+} from './inputs.ts';
 import type { FailurePattern, Flaw, Signal, Target, Workload } from './target.ts';
 import type { Completion, Invocation, Nanos } from './types.ts';
 import type { Checker } from './verdict.ts';
 
-export const defineTarget = <const T extends Target>(target: T): T => target;
-/** Programs may call it by either name, whichever it was written with. */
+/**
+ * Defines a system under test: its nodes, its clients and its patterns. List it under `targets` in the config file.
+ * For a service that runs in containers, `defineService` is shorter.
+ */
+export function defineTarget<const T extends Target>(target: T): T;
+export function defineTarget(target: TargetInput): Target;
+export function defineTarget(target: TargetInput): Target {
+  return resolveTarget(target);
+}
+
+/** Defines a failure pattern: one kind of failure, with the flaws that cause it and the scenarios that expose it. */
+export function definePattern<const T extends FailurePattern>(pattern: T): T;
+export function definePattern(pattern: PatternInput): FailurePattern;
+export function definePattern(pattern: PatternInput): FailurePattern {
+  return resolvePattern(pattern);
+}
+
+/** Defines a flaw: a deliberate bug that is switched on by a setting, and the anomalies that it must cause. */
+export function defineFlaw<const T extends Flaw>(flaw: T): T;
+export function defineFlaw(flaw: FlawInput): Flaw;
+export function defineFlaw(flaw: FlawInput): Flaw {
+  return resolveFlaw(flaw);
+}
+
+/**
+ * Defines a kind of fault. List it under `nemeses` in the config file, then use its name in fault plans and `--nemesis`.
+ * The result has both `inject` and its deprecated alias `strike`.
+ */
 export function defineNemesis<const T extends Nemesis>(nemesis: T): DefinedNemesis<T> {
   const inject = injectionOf(nemesis);
   return { ...nemesis, inject, strike: inject };
 }
+
+/** Defines the operations that clients perform and the checkers for them. List it under `workloads` in the config file. */
 export const defineWorkload = <const T extends Workload>(workload: T): T => workload;
+
+/**
+ * Defines a check of a recorded history.
+ *
+ * @example
+ * defineChecker({
+ *   name: 'enough-operations',
+ *   check: ({ operations }) => (operations.length >= 100 ? valid : unknown)('enough-operations', `${operations.length} operations`),
+ * });
+ */
 export const defineChecker = <const T extends Checker>(checker: T): T => checker;
-export const definePattern = <const T extends FailurePattern>(pattern: T): T => pattern;
-export const defineFlaw = <const T extends Flaw>(flaw: T): T => flaw;
+
+/** Defines an alert over the metrics of a run. It must fire for the buggy variant and not for the fixed one. */
 export const defineSignal = <const T extends Signal>(signal: T): T => signal;
 
 /**
- * A client whose library speaks promises (real systems): what it throws unclassified is `info`, never `fail`. A mistake in its own
- * code, such as a call of something that is no function, ends the run with its stack.
+ * Creates a client from an async function. If the function throws, the operation is `info` (outcome unknown), never `fail`.
+ * A programming error, such as a TypeError or ReferenceError, ends the run with its stack trace.
+ *
+ * @example
+ * (connection) => promisedClient(async ({ key }) => ({ type: 'ok', output: await read(connection.address(connection.node), key) }))
  */
 export const promisedClient = (
-  carry: (invocation: Invocation) => Promise<Completion>,
+  perform: (invocation: Invocation) => Promise<Completion>,
   close: () => void = () => {},
 ): { invoke(invocation: Invocation, done: (completion: Completion) => void): void; close(): void } => ({
   invoke(invocation, done) {
-    return carry(invocation).then(done, (error: unknown) => {
-      if (isMistake(error)) throw error;
+    return perform(invocation).then(done, (error: unknown) => {
+      if (isProgrammingError(error)) throw error;
       done({ type: 'info', error: String(error) });
     });
   },
   close,
 });
 
-/** `fetch` throws a TypeError too where the network fails, and says of what. */
-const isMistake = (error: unknown): boolean =>
+/** `fetch` also throws a TypeError for a network failure, but sets its `cause`. */
+const isProgrammingError = (error: unknown): boolean =>
   error instanceof ReferenceError || (error instanceof TypeError && error.cause === undefined);
 
+/** Converts milliseconds to nanoseconds, the unit of all times in scenarios and histories. */
 export const milliseconds = (count: number): Nanos => count * 1_000_000;
+
+/** Converts seconds to nanoseconds, the unit of all times in scenarios and histories. */
 export const seconds = (count: number): Nanos => count * 1_000_000_000;

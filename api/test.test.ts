@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
-import { holds } from './in-test.ts';
+import { holds } from './test.ts';
 
-// The first one loads all that there is.
+// The first test loads the CLI and all targets.
 vi.setConfig({ testTimeout: 120_000 });
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-in-test-'));
@@ -13,11 +13,10 @@ writeFileSync(config, 'export default { workers: 0, seeds: 1, seed: 1 };');
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const out = join(folder, 'runs');
 
-test('one line is a test that passes when all is as expected', () =>
-  holds('lock/double-grant', { config, settings: { out } }));
+test('resolves if the pattern passes', () => holds('lock/double-grant', { config, settings: { out } }));
 
-test('one that fails says what happened, where the report is, and how to see it again', async () => {
-  // It is over before the first fault would hit, and so nothing can go wrong.
+test('rejects with the failure, the report and the replay command', async () => {
+  // The run ends before the first fault, so the flaw is not reproduced.
   const settings = { out, seeds: 1, duration: '500ms', variant: 'both' };
   const failing = holds('consensus/unsynced-log', { config, settings });
   await expect(failing).rejects.toThrow(
@@ -25,5 +24,5 @@ test('one that fails says what happened, where the report is, and how to see it 
   );
 });
 
-test('a name that nothing has is no failure of the system', () =>
+test('rejects an unknown name with a suggestion', () =>
   expect(holds('consensus/split-brian', { config })).rejects.toThrow('Did you mean `consensus/split-brain`?'));

@@ -1,0 +1,93 @@
+/** Public functions that convert durations from text to numbers and then call the harness. */
+import {
+  type Containers,
+  type FaultPlanInput,
+  type Replace,
+  resolveContainers,
+  resolveFaultPlan,
+  resolveScenario,
+  type ScenarioInput,
+} from '../harness/core/model/inputs.ts';
+import type { ClientFactory, Target } from '../harness/core/model/target.ts';
+import type { Checker } from '../harness/core/model/verdict.ts';
+import { defined } from '../harness/core/util/defined.ts';
+import { resolveMillis, type WithDurationText } from '../harness/core/util/duration.ts';
+import { type ClientProgramOptions, clientProgram as createClientProgram } from '../harness/process/client-program.ts';
+import { type FullRunResult, type RunOptions, runOnce as run } from '../harness/run/run.ts';
+import { defineService as createService, type Service } from '../harness/service.ts';
+import { checkers as builtInCheckers } from '../targets/built-ins.ts';
+
+/** A `Service` whose durations may be text. */
+export type ServiceInput = Replace<
+  Service,
+  Containers & {
+    faults: readonly string[] | Readonly<Record<string, readonly (string | FaultPlanInput)[]>>;
+    scenario: Partial<ScenarioInput>;
+  }
+>;
+
+/**
+ * Defines a target for a service that runs in containers. It gets one test for each workload and fault.
+ *
+ * @example
+ * defineService({
+ *   name: 'store',
+ *   nodes: 3,
+ *   container: () => ({ image: 'store:1.4', ports: [8080] }),
+ *   health: '/health',
+ *   clients: { register: httpClient({ read, write }) },
+ *   faults: ['kill', 'partition'],
+ *   scenario: { duration: '30s' },
+ * });
+ */
+export function defineService(service: ServiceInput): Target {
+  const { faults, scenario, ...rest } = service;
+  const { container, helpers } = resolveContainers(service);
+  return createService({
+    ...rest,
+    container,
+    ...defined({ helpers, faults: faults && resolveFaults(faults), scenario: scenario && resolveScenario(scenario) }),
+  } as Service);
+}
+
+function resolveFaults(faults: NonNullable<ServiceInput['faults']>): Service['faults'] {
+  if (Array.isArray(faults)) return faults;
+  const resolve = (plan: string | FaultPlanInput) => (typeof plan === 'string' ? plan : resolveFaultPlan(plan));
+  return Object.fromEntries(Object.entries(faults).map(([name, plans]) => [name, plans.map(resolve)]));
+}
+
+/**
+ * Creates a client that is a program in any language. It exchanges lines of JSON over standard input and output.
+ *
+ * @param command the program and its arguments. No shell is involved.
+ * @example
+ * clientProgram(['python3', 'client.py'], { timeoutMs: '2s' });
+ */
+export const clientProgram = (
+  command: readonly [program: string, ...args: string[]],
+  options: WithDurationText<ClientProgramOptions> = {},
+): ClientFactory => createClientProgram(command, resolveMillis<ClientProgramOptions>(options));
+
+/** Runs one scenario on one seed, and returns its history and verdicts. */
+export const runOnce = async (options: Replace<RunOptions, { scenario: ScenarioInput }>): Promise<FullRunResult> =>
+  run({ ...options, scenario: resolveScenario(options.scenario) });
+
+type AcceptingText<Create> = Create extends (...args: infer Args) => infer Result
+  ? (...args: { [Index in keyof Args]: WithDurationText<Args[Index]> }) => Result
+  : never;
+
+const acceptingText =
+  (create: (...args: never[]) => Checker) =>
+  (...args: unknown[]): Checker =>
+    create(...(args.map((options) => resolveMillis<object>(options as object)) as never[]));
+
+/**
+ * The built-in checkers by name. Each is a function that takes options and returns a `Checker`. An option whose name ends
+ * in `Ms` takes milliseconds, or text such as `'2s'`. The checker of a built-in target is named `<target>/<name>`.
+ *
+ * @example
+ * checkers.availability({ mustRecoverWithinMs: '5s' });
+ */
+export const checkers = Object.fromEntries(
+  Object.entries(builtInCheckers).map(([name, create]) => [name, acceptingText(create)]),
+) as { readonly [Name in keyof typeof builtInCheckers]: AcceptingText<(typeof builtInCheckers)[Name]> };

@@ -1,0 +1,181 @@
+/** The table of all settings. Each row defines a flag, an environment variable, a config key, a default and a help line. */
+
+import type { WorldKind } from '../../harness/core/model/types.ts';
+import { programRows } from '../maelstrom/options.ts';
+import { readShard } from './ci-options.ts';
+import { readFaultPlan } from './fault-plan.ts';
+import { inGroup, optional, type Row, row } from './row.ts';
+import * as read from './values.ts';
+
+const reporterNames = ['list', 'line', 'json', 'junit', 'html', 'github'] as const;
+export type ReporterName = (typeof reporterNames)[number];
+
+const toggle = (flags: string, about: string): Row<boolean> => ({ flags, about, read: read.yesOrNo, fallback: false });
+const fromPattern = 'set by the pattern';
+
+const selection = inGroup('Selection', {
+  world: row({
+    flags: '-w, --world <world>',
+    about: 'Run in the simulator (sim), in containers (docker), or as local Maelstrom programs (process, see --bin)',
+    read: read.choice('sim', 'docker', 'process'),
+    fallback: 'sim' as WorldKind,
+  }),
+  grep: optional({
+    flags: '-g, --grep <regexp>',
+    about: 'Run only the patterns whose id or title matches',
+    read: read.pattern,
+    fallbackText: 'all patterns',
+  }),
+  variant: row({
+    flags: '--variant <variant>',
+    about: 'Run the buggy variant (flawed), the fixed variant (fixed), or both',
+    read: read.choice('flawed', 'fixed', 'both'),
+    fallback: 'both' as 'flawed' | 'fixed' | 'both',
+  }),
+  lastFailed: toggle('--last-failed', 'Re-run only the failures of the last run, with the same seeds'),
+  shard: optional({
+    flags: '--shard <part>',
+    about: 'Run one shard of the suite, such as 3/8. Use `auto` to take the shard from the CI environment',
+    read: readShard,
+    fallbackText: 'the whole suite',
+  }),
+});
+
+const loadAndFaults = inGroup('Load and faults', {
+  duration: optional({
+    flags: '--duration <time>',
+    also: { flags: '--time-limit <seconds>', read: read.secondsOrDuration },
+    about: 'Apply the load for this long, such as 30s',
+    read: read.duration,
+    fallbackText: fromPattern,
+  }),
+  rate: optional({
+    flags: '--rate <number>',
+    about: 'Send this many operations per second, across all clients',
+    read: read.positiveNumber,
+    fallbackText: fromPattern,
+  }),
+  concurrency: optional({
+    flags: '--concurrency <count>',
+    about: 'Use this many concurrent clients. 2n means two per node',
+    read: read.clientCount,
+    fallbackText: fromPattern,
+  }),
+  nodes: optional({
+    flags: '--nodes <count>',
+    also: { flags: '--node-count <count>', read: read.wholeNumber(1, read.maxNodes) },
+    about: 'Start this many nodes. As in Maelstrom, n1,n2,n3 means three',
+    read: read.nodeCount,
+    fallbackText: 'set by the target',
+  }),
+  workload: optional({
+    flags: '--workload <name>',
+    about: 'Use this workload to generate the operations',
+    read: read.word,
+    fallbackText: fromPattern,
+  }),
+  nemesis: optional({
+    flags: '--nemesis <name>',
+    about: "Inject this kind of fault instead of the pattern's faults. Separate several names with commas",
+    read: read.word,
+    fallbackText: fromPattern,
+  }),
+  faultPlan: optional({
+    flags: '--fault-plan <plan>',
+    former: 'weather',
+    about: "Replace the pattern's faults with a preset (none, light, moderate, severe), a JSON file or inline JSON",
+    read: readFaultPlan,
+    fallbackText: fromPattern,
+    data: true,
+  }),
+});
+
+const execution = inGroup('Execution', {
+  seed: optional({
+    flags: '--seed <seed>',
+    about: 'Start from this seed. Run i uses seed + i',
+    read: read.seed,
+    fallbackText: 'random, printed at the start',
+  }),
+  seeds: optional({
+    flags: '--seeds <count>',
+    also: { flags: '--test-count <count>' },
+    about: 'Run each test with this many seeds',
+    read: read.wholeNumber(1, 1_000_000),
+    fallbackText: '8 in sim, 1 in docker',
+  }),
+  guided: {
+    ...toggle('--guided', 'Use coverage-guided search: mutate the faults of runs that reach new behavior (sim only)'),
+    former: 'breed',
+  } as Row<boolean>,
+  sabotage: toggle('--sabotage', 'Inject wrong client results to verify that the checkers detect them'),
+  stopEarly: toggle('--stop-early', 'End a run as soon as a checker finds a violation'),
+  bail: toggle('-x, --bail', 'Stop after the first pattern that fails'),
+  workers: optional({
+    flags: '-j, --workers <count>',
+    about: 'Use this many simulator threads, or 0 for the main thread only. In docker, 1 runs one cluster at a time',
+    read: read.wholeNumber(0, 256),
+    fallbackText: 'one per core',
+  }),
+});
+
+const containers = inGroup('Containers', {
+  image: optional({
+    flags: '--image <image>',
+    about: 'Run the nodes from this image, such as a release candidate',
+    read: read.word,
+    fallbackText: 'set by the target',
+  }),
+  against: optional({
+    flags: '--against <image>',
+    about: 'Repeat the suite with this image, such as the last release, and report the differences',
+    read: read.word,
+    fallbackText: 'no comparison',
+  }),
+  repeat: row({
+    flags: '--repeat <count>',
+    about: 'Run each seed this many times, because container runs are not deterministic',
+    read: read.wholeNumber(1, 10_000),
+    fallback: 1,
+  }),
+  offline: toggle('--offline', 'Never contact an image registry'),
+  keepCluster: toggle('--keep-cluster', 'Leave the last containers running for inspection'),
+});
+
+const output = inGroup('Output', {
+  reporter: optional({
+    flags: '--reporter <name>',
+    about: `Use this reporter: ${reporterNames.join(', ')}. May be repeated`,
+    read: read.choice(...reporterNames),
+    fallbackText: 'list and html, plus github on GitHub Actions',
+    many: true,
+  }),
+  json: toggle('--json', 'Print the result as JSON, and nothing else, to standard output'),
+  out: row({
+    flags: '--out <folder>',
+    about: 'Store each run in a new subfolder of this folder',
+    read: read.word,
+    fallback: '.pitchpole/runs',
+  }),
+  results: optional({
+    flags: '--results <folder>',
+    about: 'Write the results directly to this folder, after emptying it',
+    read: read.word,
+    fallbackText: 'a new subfolder of --out',
+  }),
+  failOn: optional({
+    flags: '--fail-on <status>',
+    about: 'With `unknown`, exit with code 2 if any result is inconclusive',
+    read: read.choice('unknown'),
+    fallbackText: 'only if most runs of a test are inconclusive',
+  }),
+});
+
+export const table = {
+  ...selection,
+  ...loadAndFaults,
+  ...execution,
+  ...containers,
+  ...output,
+  ...inGroup('Maelstrom programs', programRows),
+} as const;

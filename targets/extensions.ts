@@ -1,0 +1,66 @@
+/**
+ * The nemeses, workloads and checkers that belong to a single built-in target. They are imported here directly, so that
+ * `import 'pitchpole'` can offer them without loading every target. `test/conformance.test.ts` checks that this list matches
+ * what the targets declare.
+ */
+import { cascade } from './compositions/cascade/patterns.ts';
+import { multiTenant } from './compositions/multi-tenant/patterns.ts';
+import { syncShards } from './compositions/sync-shards/patterns.ts';
+import { outcomes } from './mechanisms/batch/checkers/outcomes.ts';
+import { items } from './mechanisms/batch/workloads/items.ts';
+import { poolSize } from './mechanisms/bulkhead/checkers/pool-size.ts';
+import { queueLength } from './mechanisms/bulkhead/checkers/queue-length.ts';
+import { hitRate } from './mechanisms/cache/checkers/hit-rate.ts';
+import { stampede } from './mechanisms/cache/checkers/stampede.ts';
+import { pages } from './mechanisms/cache/workloads/pages.ts';
+import { deposeAndRestart } from './mechanisms/consensus/nemeses/depose-and-restart.ts';
+import { expelMajority } from './mechanisms/consensus/nemeses/expel-majority.ts';
+import { figureEight } from './mechanisms/consensus/nemeses/figure-eight.ts';
+import { isolateAndRestart } from './mechanisms/consensus/nemeses/isolate-and-restart.ts';
+import { aggregate } from './mechanisms/fan-out/checkers/aggregate.ts';
+import { queries } from './mechanisms/fan-out/workloads/queries.ts';
+import { bystanders } from './mechanisms/partitioning/checkers/bystanders.ts';
+import { isolatedFailure } from './mechanisms/partitioning/checkers/isolated-failure.ts';
+import { capacity } from './mechanisms/proxy/checkers/capacity.ts';
+import { deadBackends } from './mechanisms/proxy/checkers/dead-backends.ts';
+import { flapping } from './mechanisms/proxy/checkers/flapping.ts';
+import { books } from './mechanisms/rate-limit/checkers/books.ts';
+import { shares } from './mechanisms/rate-limit/checkers/shares.ts';
+import { requests } from './mechanisms/rate-limit/workloads/requests.ts';
+import { answers } from './mechanisms/retry/checkers/answers.ts';
+import { effects } from './mechanisms/retry/checkers/effects.ts';
+import { backoff, retryLimits } from './mechanisms/retry/checkers/schedule.ts';
+import { estimate } from './mechanisms/sampling/checkers/estimate.ts';
+import { sampleSize } from './mechanisms/sampling/checkers/sample-size.ts';
+import { events } from './mechanisms/sampling/workloads/events.ts';
+import { comparison } from './mechanisms/shadow/checkers/comparison.ts';
+import { copies } from './mechanisms/shadow/checkers/copies.ts';
+import { windows } from './mechanisms/stream/checkers/windows.ts';
+import { measurements } from './mechanisms/stream/workloads/measurements.ts';
+import { deletions, pairs } from './systems/cassandra/workloads.ts';
+import { runningCounts } from './systems/flink/counts.ts';
+import { failover } from './systems/postgres/failover.ts';
+import { postgres } from './systems/postgres/patterns.ts';
+import { resilience4j } from './systems/resilience4j/patterns.ts';
+
+export const extensions = [
+  { name: 'consensus', nemeses: [isolateAndRestart, figureEight, deposeAndRestart, expelMajority] },
+  { name: 'retry', checkers: { effects, answers, backoff, 'retry-limits': retryLimits } },
+  { name: 'bulkhead', checkers: { 'pool-size': poolSize, 'queue-length': queueLength } },
+  { name: 'rate-limit', workloads: [requests], checkers: { books, shares } },
+  { name: 'cache', workloads: [pages], checkers: { stampede, 'hit-rate': hitRate } },
+  { name: 'proxy', checkers: { flapping, capacity, 'dead-backends': deadBackends } },
+  { name: 'sampling', workloads: [events], checkers: { estimate, 'sample-size': sampleSize } },
+  { name: 'shadow', checkers: { comparison, copies } },
+  { name: 'partitioning', checkers: { bystanders, 'isolated-failure': isolatedFailure } },
+  { name: 'batch', workloads: [items], checkers: { outcomes } },
+  { name: 'stream', workloads: [measurements], checkers: { windows } },
+  { name: 'fan-out', workloads: [queries], checkers: { aggregate } },
+  { name: 'cascade', nemeses: cascade.nemeses },
+  { name: 'multi-tenant', workloads: multiTenant.workloads },
+  { name: 'sync-shards', workloads: syncShards.workloads },
+  { name: 'postgres', nemeses: [failover], workloads: postgres.workloads },
+  { name: 'cassandra', workloads: [pairs, deletions] },
+  { name: 'flink', workloads: [runningCounts] },
+  { name: 'resilience4j', workloads: resilience4j.workloads },
+] as const;
