@@ -96,7 +96,7 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
     case 'listeners':
       return { listeners: await faults.listeners(request.node) };
     case 'disk':
-      return { device: await faults.disk(request.node, request.megabytes) };
+      return { device: await faults.disk(request.node, request.megabytes, request.files) };
     case 'power-cut':
       return { evidence: await faults.powerCut(request.node, request.folder) };
     case 'await-write':

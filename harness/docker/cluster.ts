@@ -19,6 +19,7 @@ import { impossible } from './agent/protocol.ts';
 import { ports } from './entry/settings.ts';
 import { capabilitiesOf } from './faults/capabilities.ts';
 import { connectionFaults } from './faults/connection-faults.ts';
+import { onNodesWithData } from './faults/data-faults.ts';
 import { type ClusterParts, createInjector } from './faults/injector.ts';
 import { createLimits } from './faults/limit-faults.ts';
 import { machineFaults } from './faults/machine-faults.ts';
@@ -97,7 +98,7 @@ export function createCluster(parts: ClusterParts): Cluster {
       });
     },
   };
-  const inject = injectFrom(table, cannot);
+  const inject = onNodesWithData(injectFrom(table, cannot), injector);
 
   return {
     world: 'docker',

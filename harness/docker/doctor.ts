@@ -12,9 +12,11 @@ import { diskFaultKinds, diskFaults } from './agent/disk/disk-faults.ts';
 import { type Abilities, type Ability, type AbilityName, impossible } from './agent/protocol.ts';
 import { startAgent } from './agent-link.ts';
 import { connectEngine, type Engine, reasonOf, requireEngine } from './engine/engine.ts';
+import { noCpuController, resourcesOf } from './engine/resources.ts';
 import { findLeavings, type Leaving, sweep } from './engine/sweep.ts';
 import { byEngine } from './faults/capabilities.ts';
-import { baseImage, foreignImage, targetImage } from './images/images.ts';
+import { baseImage, targetImage } from './images/images.ts';
+import { foreignImage } from './images/pull.ts';
 
 export interface Diagnosis {
   readonly name: string;
@@ -35,12 +37,14 @@ export interface ExamineOptions {
   readonly images?: readonly (ImageRecipe | string)[];
   /** Remove what dead runs left. */
   readonly clean?: boolean;
+  /** Never contact an image registry. Default: the value of `PITCHPOLE_OFFLINE`. */
+  readonly offline?: boolean | undefined;
   readonly progress?: (text: string) => void;
 }
 
 /** @returns one finding for each thing that container runs need, in the order in which they need them */
 export async function examineEngine(options: ExamineOptions = {}): Promise<Diagnosis[]> {
-  const { images = [], clean = false, progress } = options;
+  const { images = [], clean = false, progress, offline } = options;
   const findings: Diagnosis[] = [];
   const attempt = async <T>(
     name: string,
@@ -68,16 +72,17 @@ export async function examineEngine(options: ExamineOptions = {}): Promise<Diagn
   );
   if (reached === undefined) return findings;
   const { engine } = reached;
+  const imageOptions = { engine, progress, offline };
   const base = await attempt(
     'base image',
-    () => baseImage({ engine, progress }),
+    () => baseImage(imageOptions),
     (reference) => reference,
   );
   for (const image of images) {
     const isForeign = typeof image === 'string';
     await attempt(
       isForeign ? 'image' : `image of ${image.name}`,
-      () => (isForeign ? foreignImage(image, { engine, progress }) : targetImage(image, { engine, progress })),
+      () => (isForeign ? foreignImage(image, imageOptions) : targetImage(image, imageOptions)),
       (reference) => reference,
     );
   }
@@ -87,6 +92,7 @@ export async function examineEngine(options: ExamineOptions = {}): Promise<Diagn
 }
 
 const disks = 'Give the engine loop devices and ext4; without them, nemeses that need a disk of their own are skipped.';
+const cpuController = 'Delegate the `cpu` cgroup controller to your user; without it, this nemesis is skipped.';
 const queue =
   'Load the kernel modules `nfnetlink_queue` and `xt_NFQUEUE`; without them, nemeses that hold up packets are skipped.';
 const filters =
@@ -119,9 +125,15 @@ async function examineAgent(engine: Engine, image: string): Promise<Diagnosis[]>
     try {
       const { abilities = {} as Abilities } = await agent.ask({ do: 'examine' });
       const rows = Object.entries(abilities) as [AbilityName, Ability][];
+      const { canLimitCpu } = await resourcesOf(engine);
       return [
         { name: 'fault agent', ok: true, means: 'starts and answers' },
-        ...byEngine.map(([name, means]): Diagnosis => ({ name, ok: true, means, world: 'docker' })),
+        ...byEngine.map(
+          ([name, means]): Diagnosis =>
+            name === 'cpu' && !canLimitCpu
+              ? { name, ok: false, means: noCpuController, remedy: cpuController, world: 'docker' }
+              : { name, ok: true, means, world: 'docker' },
+        ),
         ...rows.map(([name, ability]): Diagnosis => {
           if ('means' in ability) return { name, ok: true, means: ability.means, world: 'docker' };
           const lacking: Diagnosis = { name, ok: false, means: ability.reason, world: 'docker' };

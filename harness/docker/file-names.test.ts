@@ -4,7 +4,8 @@ import { join, relative } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { damage } from './agent/disk/storage.ts';
 import { createFiles } from './entry/files.ts';
-import { dataFolder, nodeFolder } from './nodes/fleet.ts';
+import { nodeFolder } from './nodes/fleet.ts';
+import { defaultDataFolder as dataFolder } from './storage/mounts.ts';
 
 test('a fault finds a file by the name that its node has given it', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-files-'));

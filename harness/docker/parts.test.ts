@@ -10,8 +10,8 @@ import { createTimers } from './entry/timers.ts';
 import { exposition } from './entry.ts';
 import { isEnding, isTooLow } from './faults/limit-faults.ts';
 import { tarball } from './images/tarball.ts';
-import { isTaken } from './nodes/fleet.ts';
 import { lastOutputOf } from './nodes/last-output.ts';
+import { isTaken } from './nodes/network.ts';
 import { untilReady } from './nodes/readiness.ts';
 
 describe('an archive', () => {
@@ -179,7 +179,14 @@ describe('inside a node’s container', () => {
 
 test('who interrupts a run does not wait for a node that never serves', async () => {
   const silent = { lastOutput: () => '', lines: () => 0, health: async () => undefined };
-  const node = { id: 'n1', running: () => true, port: () => undefined, ...silent };
+  const node = {
+    id: 'n1',
+    setting: { image: 'toy', ports: [80] },
+    alive: () => true,
+    running: () => true,
+    port: () => undefined,
+    ...silent,
+  };
   const interruption = new AbortController();
   const waiting = untilReady(node, {
     ...{ target: { name: 'toy' }, http: new Agent(), mainPort: 80, listeners: async () => [] },

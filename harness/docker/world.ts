@@ -28,7 +28,6 @@ import { ports } from './entry/settings.ts';
 import { prepare } from './images/preparation.ts';
 import { untilAssembled, untilLinked } from './nodes/assembly.ts';
 import type { ContainerNode } from './nodes/container-node.ts';
-import { dataFolder } from './nodes/fleet.ts';
 import { ask } from './nodes/http.ts';
 import { createHearing } from './nodes/log-collector.ts';
 import { type Started, startUp } from './nodes/start-up.ts';
@@ -42,6 +41,8 @@ export interface DockerOptions {
   readonly entry?: string;
   /** Told what takes long: images that are made. */
   readonly progress?: (text: string) => void;
+  /** Never contact an image registry. Default: the value of `PITCHPOLE_OFFLINE`. */
+  readonly offline?: boolean | undefined;
   /** Leave containers and network in place after the run; the next sweep takes them when this process has ended. */
   readonly keep?: boolean;
 }
@@ -55,7 +56,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
   const { target, variant, roles, recorder, progress, entry, keep = false, powerCuttable: disks = false } = options;
   const engine = options.engine ?? connectEngine();
   await requireEngine(engine);
-  const prepared = await prepare(engine, options, progress);
+  const prepared = await prepare(options, { engine, progress, offline: options.offline });
   const run = randomBytes(4).toString('hex');
   const labels = { [runLabel]: run, [ownerLabel]: owner() };
   const http = new Agent({ keepAlive: true });
@@ -81,16 +82,27 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
   };
 
   try {
-    const hasAgent = (started: AgentLink): void => {
-      agent = started;
-    };
     const started = await startUp({
-      ...{ ...options, engine, run, labels, prepared, http, disks, entry, progress, logOf, hasAgent },
+      ...options,
+      engine,
+      run,
+      labels,
+      prepared,
+      http,
+      disks,
+      entry,
+      progress,
+      logOf,
       listener: hearing.listener,
+      isOver: clock.isOver,
+      onAgent(link) {
+        agent = link;
+      },
     });
-    const { nodes, setting } = started;
+    const { nodes } = started;
+    const byId = new Map(nodes.map((node) => [node.id, node]));
     standing = [...nodes, ...started.helpers];
-    const mainPort = (id: NodeId): number | undefined => setting(id).ports[0];
+    const mainPort = (id: NodeId): number | undefined => byId.get(id)?.setting.ports[0];
     const proof = await untilAssembled({ ...options, nodes, mainPort });
     await untilLinked({ ...options, nodes }, http);
     clock.begin();
@@ -101,9 +113,10 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     const cluster = createCluster({
       ...{ target, variant, roles, recorder, http, disks, now: clock.now, acted: clock.act, closed: clock.isOver },
       ...{ agent: started.agent, abilities: started.abilities, isBehind: prepared.isBehind },
-      nodes: new Map(nodes.map((node) => [node.id, node])),
+      nodes: byId,
+      resources: prepared.resources,
       portOf: mainPort,
-      folderOf: (id) => setting(id).dataFolder ?? dataFolder,
+      folderOf: (id) => byId.get(id)?.setting.dataFolder ?? '',
     });
     return {
       kind: 'docker',
@@ -130,13 +143,20 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
 /** How clients reach nodes and helpers: through their published ports on loopback. */
 function connectionsTo(
   { seed, roles }: WorldOptions,
-  { nodes, helpers, setting }: Started,
+  { nodes, helpers }: Started,
   { now, at, act, isOver }: RunClock,
   http: Agent,
 ): World['connection'] {
   const random = createRandom(seed);
   const ids = Object.keys(roles);
   const reachable = new Map([...nodes, ...helpers].map((node) => [node.id, node]));
+  /** A container by its name, or all that have the name as an alias, such as the replicas of a service. */
+  const containersNamed = (name: string): readonly ContainerNode[] => {
+    const exact = reachable.get(name);
+    return exact === undefined
+      ? [...reachable.values()].filter(({ setting }) => setting.aliases?.includes(name))
+      : [exact];
+  };
   return (process, node) => ({
     ...{ process, node, nodes: ids, now },
     random: random.split(`client:${process}`),
@@ -153,7 +173,12 @@ function connectionsTo(
       else ask({ agent: http, port, method: 'POST', path: '/request', body, timeoutMs: timeout / 1e6 }, finish);
     },
     // While a node is down this is a port on which nothing listens, and which fetch does not forbid, as it does 1.
-    address: (to, port = setting(to).ports[0] ?? 0) => `127.0.0.1:${reachable.get(to)?.port(port) ?? 2}`,
+    address(to, port) {
+      const named = containersNamed(to);
+      const running = named.filter((container) => container.running());
+      const chosen = running[process % running.length];
+      return `127.0.0.1:${chosen?.port(port ?? chosen.setting.ports[0] ?? 0) ?? 2}`;
+    },
   });
 }
 

@@ -1,6 +1,7 @@
 /** The image that pages of the docs build upon: pulled where there is a registry, else made of this Debian's packages. */
 import { connectEngine } from '../../harness/docker/engine/engine.ts';
-import { foreignImage, targetImage } from '../../harness/docker/images/images.ts';
+import { targetImage } from '../../harness/docker/images/images.ts';
+import { foreignImage } from '../../harness/docker/images/pull.ts';
 
 export async function pythonImage(): Promise<void> {
   const making = { engine: connectEngine(), progress: undefined };

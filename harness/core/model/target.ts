@@ -1,9 +1,11 @@
 /**
  * What is put to the test: a target with its nodes, clients and failure patterns, and the workloads that drive it.
  */
+
 import type { Nemesis } from '../faults/cluster.ts';
 import type { Generator } from '../generators/generator.ts';
 import type { Random } from '../util/random.ts';
+import type { SystemContainer } from './container.ts';
 import type { NodeFactory } from './node.ts';
 import type { FailurePattern } from './pattern.ts';
 import type {
@@ -19,6 +21,7 @@ import type {
 } from './types.ts';
 import type { Checker } from './verdict.ts';
 
+export type { HealthCheck, Mount, SystemContainer } from './container.ts';
 export type {
   Claim,
   Control,
@@ -71,57 +74,6 @@ export interface Client {
 }
 
 export type ClientFactory = (connection: Connection, variant: VariantSettings) => Client;
-
-/** A container of a real system: one of its nodes, or a helper. What is left out is as the image says. */
-export interface SystemContainer {
-  /** An image of ours, by the name of its recipe (see `image`), or any reference. */
-  readonly image: string;
-  readonly command?: readonly string[];
-  readonly entrypoint?: readonly string[];
-  readonly environment?: Readonly<Record<string, string>>;
-  /** By which the others reach it, beside its own name. */
-  readonly aliases?: readonly string[];
-  /** Container ports to publish on loopback; the first one is what `address(node)` gives. */
-  readonly ports: readonly number[];
-  /** Folder that holds the durable data: a volume. */
-  readonly dataFolder?: string;
-  readonly mounts?: readonly Mount[];
-  /** A name or a number, also with a group: `1000:1000`. */
-  readonly user?: string;
-  readonly workingFolder?: string;
-  /** Bytes (512 MiB). */
-  readonly memory?: number;
-  /** Says whether it serves, where `System.ready` does not. */
-  readonly healthCheck?: HealthCheck;
-  /** Nodes and helpers that have to serve before it is started; of a helper that works `once`: that it has ended well. */
-  readonly after?: readonly string[];
-  /** For helpers: it does its work and ends, as a migration does. */
-  readonly once?: boolean;
-  /** What asks it to end, such as `SIGINT`; by default what the image says, or SIGTERM. */
-  readonly stopSignal?: string;
-}
-
-/** A file or folder of this machine, or a volume that all containers of the run share which name it. */
-export type Mount = {
-  /** In the container. */
-  readonly to: string;
-  /** Others only read it. Volumes are always writable. */
-  readonly writable?: boolean;
-} & (
-  | {
-      /** Relative to the folder in which pitchpole is started; `new URL('./file', import.meta.url)` is beside the config file. */
-      readonly from: string | URL;
-    }
-  | { readonly volume: string }
-);
-
-export interface HealthCheck {
-  /** Words are run as they are, a text by the container's shell. Exit code 0 is healthy. */
-  readonly command: string | readonly string[];
-  /** How often (1 s), and how long it may take (5 s). */
-  readonly every?: Nanos;
-  readonly within?: Nanos;
-}
 
 /** How the image of a system is made: Debian packages, and what else it needs, upon the base image. */
 export interface ImageRecipe {

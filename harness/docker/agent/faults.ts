@@ -36,7 +36,7 @@ export interface Faults {
   reset(nodes: readonly NodeId[]): Promise<Evidence>;
   connections(node: NodeId, port: number): Promise<number>;
   listeners(node: NodeId): Promise<readonly Listener[]>;
-  disk(node: NodeId, megabytes: number): Promise<string>;
+  disk(node: NodeId, megabytes: number, files?: number): Promise<string>;
   powerCut(node: NodeId, folder: string): Promise<Evidence>;
   awaitWrite(node: NodeId, folder: string): Promise<Evidence>;
   tearWrite(node: NodeId, folder: string): Promise<Evidence>;
@@ -193,11 +193,11 @@ export function createFaults({ run, call, journal }: { run: string; call: Engine
       const pid = await pidOf(node);
       return pid === undefined ? [] : findListeners(pid);
     },
-    async disk(node, megabytes) {
+    async disk(node, megabytes, files) {
       const image = imageOf(run, node);
       // The device is not known yet; the image is what finds it again.
       journal.begin(diskLease++, { kind: 'disk', node, image, device: '' });
-      return (await makeDisk(image, megabytes)).device;
+      return (await makeDisk(image, megabytes, files)).device;
     },
     powerCut,
     async awaitWrite(node, folder) {

@@ -67,7 +67,7 @@ export type AgentRequest =
   /** Breaks all of the nodes' TCP connections. */
   | { readonly do: 'reset'; readonly nodes: readonly NodeId[] }
   /** Makes a disk whose power can be cut; answers with its device's path. */
-  | { readonly do: 'disk'; readonly node: NodeId; readonly megabytes: number }
+  | { readonly do: 'disk'; readonly node: NodeId; readonly megabytes: number; readonly files?: number }
   /** The file system stops where it is, then the processes die. */
   | { readonly do: 'power-cut'; readonly node: NodeId; readonly folder: string }
   /** Waits until the node writes to a file, for two seconds at most. */

@@ -2,7 +2,7 @@ import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Docker from 'dockerode';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { foreignImage } from '../images/images.ts';
+import { foreignImage } from '../images/pull.ts';
 import { type MockEngine, mockEngine } from '../testing/mock-engine.ts';
 import { credentialsFor, registryOf } from './credentials.ts';
 

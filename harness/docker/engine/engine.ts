@@ -79,6 +79,14 @@ export async function gone(removal: Promise<unknown>): Promise<void> {
   }
 }
 
+interface ProgressMessage {
+  readonly errorDetail?: { readonly message?: string };
+  /** Deprecated in API 1.48, in favour of `errorDetail`. */
+  readonly error?: string;
+  readonly stream?: string;
+  readonly status?: string;
+}
+
 /** Reads the engine's stream of progress messages to its end; rejects with the error among them. */
 export async function drain(stream: NodeJS.ReadableStream, progress?: (text: string) => void): Promise<void> {
   let failure: string | undefined;
@@ -88,8 +96,9 @@ export async function drain(stream: NodeJS.ReadableStream, progress?: (text: str
     rest = lines.pop() ?? '';
     for (const line of lines) {
       if (line.trim() === '') continue;
-      const message = JSON.parse(line) as { error?: string; stream?: string; status?: string };
-      if (message.error !== undefined) failure = message.error;
+      const message = JSON.parse(line) as ProgressMessage;
+      if (message.errorDetail !== undefined) failure = message.errorDetail.message ?? message.error ?? 'unknown error';
+      else failure = message.error ?? failure;
       const text = (message.stream ?? message.status)?.trim();
       if (text) progress?.(text);
     }

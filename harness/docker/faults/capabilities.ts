@@ -3,6 +3,7 @@ import type { Capability } from '../../core/faults/cluster.ts';
 import { membershipMeans } from '../../core/faults/membership.ts';
 import { diskFaultKinds, diskFaults } from '../agent/disk/disk-faults.ts';
 import type { Abilities, Ability } from '../agent/protocol.ts';
+import { noCpuController } from '../engine/resources.ts';
 import type { ClusterParts } from './injector.ts';
 
 /** What a run has to be given disks of its own for: see `DockerOptions.powerCuttable`. */
@@ -14,7 +15,7 @@ export const ownDiskNeeded: readonly Capability[] = [
 
 /** What needs no fault agent. */
 export const byEngine = [
-  ['stop', 'SIGTERM by the engine, and SIGKILL where that does not do in 10 s'],
+  ['stop', 'the engine sends the stop signal, and SIGKILL after the stop timeout (default: SIGTERM, 10 s)'],
   ['upgrade', 'the engine makes the container anew from the other image, with its volume and its address'],
   ['cpu', 'the engine updates the container (cgroup)'],
   ['memory', 'the engine updates the container (cgroup)'],
@@ -30,6 +31,10 @@ export function capabilitiesOf(parts: ClusterParts) {
     if (lacking !== undefined) cannot.set(name, lacking);
     else if ('means' in ability) can.set(name, ability.means);
     else cannot.set(name, ability.reason);
+  }
+  if (!parts.resources.canLimitCpu) {
+    can.delete('cpu');
+    cannot.set('cpu', noCpuController);
   }
   if (target.node === undefined && target.system?.control === undefined) {
     cannot.set('control', `${target.name} takes no commands of ours`);

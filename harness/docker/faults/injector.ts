@@ -9,6 +9,7 @@ import type { Target } from '../../core/model/target.ts';
 import type { Evidence, Nanos, NodeEvent, NodeId, VariantSettings } from '../../core/model/types.ts';
 import type { Abilities, Fault } from '../agent/protocol.ts';
 import type { AgentLink } from '../agent-link.ts';
+import type { EngineResources } from '../engine/resources.ts';
 import { ports } from '../entry/settings.ts';
 import type { NodeReport } from '../entry.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';
@@ -21,7 +22,8 @@ export interface ClusterParts {
   readonly nodes: ReadonlyMap<NodeId, ContainerNode>;
   readonly agent: AgentLink;
   readonly abilities: Abilities;
-  /** Of the node's durable data. */
+  readonly resources: EngineResources;
+  /** The node's data folder. `onNodesWithData` keeps faults that need one away from nodes without one. */
   folderOf(id: NodeId): string;
   /** Each node has a disk of its own there. */
   readonly disks: boolean;

@@ -22,7 +22,7 @@ function container() {
 
 test('a container that an upgrade puts in the place of another has the same limits', async () => {
   const old = container();
-  const node = { container: old, memory: 512 };
+  const node = { container: old, limits: { Memory: 512, NanoCpus: 1e9 } };
   const activeFault: Injector['activeFault'] = (evidence, heal) => ({ evidence, heal });
   const { faults, putAgain } = createLimits({ nodeOf: () => node as unknown as ContainerNode, activeFault });
   expect(await putAgain('n1')).toEqual([]);

@@ -5,7 +5,6 @@ import type { FaultOf, FaultTable, Limit } from '../../core/faults/faults.ts';
 import type { Evidence, NodeId } from '../../core/model/types.ts';
 import { reasonOf } from '../engine/engine.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';
-import { limits as ample } from '../nodes/container-options.ts';
 import { type Injector, join } from './injector.ts';
 
 type EngineLimit = Extract<Limit, { kind: 'cpu' | 'memory' }>;
@@ -24,7 +23,8 @@ export function createLimits({ nodeOf, activeFault }: Pick<Injector, 'nodeOf' | 
     join(
       await Promise.all(
         [...new Set(ids)].map(async (id): Promise<Evidence> => {
-          const { container, memory: most } = nodeOf(id);
+          const { container, limits: ample } = nodeOf(id);
+          const most = ample.Memory;
           const least = (kind: EngineLimit['kind'], usual: number): number =>
             Math.min(usual, ...(limited.get(id) ?? []).filter((each) => each.kind === kind).map(amountOf));
           const wanted = { NanoCpus: least('cpu', ample.NanoCpus), Memory: least('memory', most) };

@@ -6,11 +6,9 @@ import { wordsOf } from '../../core/util/errors.ts';
 import { reasonOf } from '../engine/engine.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';
 import { createLives } from '../nodes/lifecycle.ts';
+import { hasData } from './data-faults.ts';
 import { type ClusterParts, type Injector, join } from './injector.ts';
 import type { Limits } from './limit-faults.ts';
-
-/** As `docker stop`: who has not ended by then is killed. */
-const stopWithinSeconds = 10;
 
 type LifeFaults = Pick<FaultTable, 'upgrade' | 'kill' | 'stop' | 'wipe' | 'power' | 'disk-rot' | 'pause'>;
 
@@ -48,7 +46,7 @@ export function lifeFaults(
     const before = await container.inspect();
     if (!before.State.Running) return { took: true, how: `${id} did not run` };
     const began = performance.now();
-    await container.stop({ t: stopWithinSeconds });
+    await container.stop();
     const { Running, ExitCode } = (await container.inspect()).State;
     const how = `${id}: asked to end, it ${Running ? 'runs on' : `ended after ${Math.round(performance.now() - began)} ms with code ${ExitCode}`}`;
     return { took: !Running, how };
@@ -119,7 +117,7 @@ export function lifeFaults(
   return {
     life,
     async restart(ids) {
-      const dead = [...new Set(ids)].map(nodeOf).filter((node) => !node.running() && (down.get(node.id) ?? 0) === 0);
+      const dead = [...new Set(ids)].map(nodeOf).filter((node) => !node.alive() && (down.get(node.id) ?? 0) === 0);
       if (dead.length === 0) return undefined;
       const restarted = dead.map(async (node) => {
         const words = node.lastOutput();
@@ -131,6 +129,7 @@ export function lifeFaults(
       return evidence;
     },
     async tearWrite(id) {
+      if (!hasData(injector, id)) return undefined;
       if (!(await agent.prove({ do: 'await-write', node: id, folder: folderOf(id) })).took) return undefined;
       const ran = nodeOf(id).running();
       const dark = await darken([id], 'tear-write');

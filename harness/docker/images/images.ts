@@ -9,14 +9,14 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import type { ImageRecipe, System } from '../../core/model/target.ts';
 import { HarnessError } from '../../core/util/errors.ts';
-import { credentialsFor, registryOf } from '../engine/credentials.ts';
-import { drain, type Engine, imageLabel, reasonOf, statusOf } from '../engine/engine.ts';
+import { drain, type Engine, imageLabel, reasonOf } from '../engine/engine.ts';
+import { packAsRoot } from './archive.ts';
 import { inFolder } from './build-folder.ts';
 import { backportsSource, copyNode, download, furnish, mergedFolders, unpack } from './debian-root.ts';
 import { fetchPrograms, programsOf } from './programs.ts';
+import { type ImageOptions, imageExists, pull } from './pull.ts';
 import { tarball } from './tarball.ts';
 
 /** Changes when the way of making images changes, so that old ones are not mistaken for new. */
@@ -30,17 +30,13 @@ const basePackages = [
 /** What the Node binary is linked against; the official image has them already. */
 const nodeLibraries = ['libc6', 'libstdc++6', 'libgcc-s1'];
 
-export interface ImageOptions {
-  readonly engine: Engine;
-  readonly progress?: ((text: string) => void) | undefined;
-}
-
 /** Reference of the base image, made where it is missing. Nodes of mechanisms and the fault agent run on it. */
-export async function baseImage({ engine, progress }: ImageOptions): Promise<string> {
+export async function baseImage(options: ImageOptions): Promise<string> {
+  const { engine, progress } = options;
   const reference = baseReference();
-  if (await exists(engine, reference)) return reference;
+  if (await imageExists(engine, reference)) return reference;
   const from = `node:${process.versions.node.split('.')[0]}-bookworm-slim`;
-  const refusal = await pull(engine, from, progress);
+  const refusal = await pull(from, options);
   try {
     if (refusal === undefined) {
       const run = `RUN ${installLine(basePackages)}`;
@@ -83,13 +79,14 @@ export function targetImage(recipe: ImageRecipe, options: ImageOptions): Promise
   return build;
 }
 
-async function findOrBuild(recipe: ImageRecipe, { engine, progress }: ImageOptions): Promise<string> {
-  const base = await baseImage({ engine, progress });
+async function findOrBuild(recipe: ImageRecipe, options: ImageOptions): Promise<string> {
+  const { engine, progress } = options;
+  const base = await baseImage(options);
   const reference = referenceOf(recipe);
-  if (await exists(engine, reference)) return reference;
+  if (await imageExists(engine, reference)) return reference;
   const { published } = recipe;
-  if (published !== undefined && (await pull(engine, published, progress)) === undefined) return published;
-  const below = recipe.upon === undefined ? base : await targetImage(recipe.upon, { engine, progress });
+  if (published !== undefined && (await pull(published, options)) === undefined) return published;
+  const below = recipe.upon === undefined ? base : await targetImage(recipe.upon, options);
   const contents = [...recipe.packages, ...programsOf(recipe)];
   progress?.(`making the image of ${recipe.name}${contents.length === 0 ? '' : ` (${contents.join(', ')})`}`);
   try {
@@ -98,21 +95,6 @@ async function findOrBuild(recipe: ImageRecipe, { engine, progress }: ImageOptio
     throw imageError(recipe.name, cause);
   }
   return reference;
-}
-
-/** Sees to it that the engine has an image which is none of ours, such as a user's own. */
-export async function foreignImage(reference: string, { engine, progress }: ImageOptions): Promise<string> {
-  const refusal = await pull(engine, reference, progress);
-  if (refusal === undefined) return reference;
-  const registry = registryOf(reference);
-  const login = `Log in with \`docker login${registry.includes('://') ? '' : ` ${registry}`}\``;
-  throw new HarnessError({
-    code: 'missing',
-    message: `The engine has no image \`${reference}\`, and no registry gives it (${refusal}).`,
-    hint: /toomanyrequests|rate limit/i.test(refusal)
-      ? `${login}, which raises the limit, or wait.`
-      : `Build it with \`docker build -t ${reference} .\`, or name another one in the target's \`container\`. ${login} where it is private.`,
-  });
 }
 
 /** The tag that a target's image has on this machine, whether or not it is there. */
@@ -132,33 +114,6 @@ const hashOf = (...parts: readonly string[]): string =>
 const installLine = (packages: readonly string[]): string =>
   `apt-get update && apt-get install -y --no-install-recommends ${packages.join(' ')} && rm -rf /var/lib/apt/lists/*`;
 
-async function exists(engine: Engine, reference: string): Promise<boolean> {
-  try {
-    await engine.getImage(reference).inspect();
-    return true;
-  } catch (error) {
-    if (statusOf(error) === 404) return false;
-    throw error;
-  }
-}
-
-/** Undefined once the engine has the image; otherwise why it is not to be had, in the registry's own words. */
-async function pull(engine: Engine, reference: string, progress?: (text: string) => void): Promise<string | undefined> {
-  if (await exists(engine, reference)) return undefined;
-  let without = '';
-  // A public image needs none, and helpers are often named where they are not installed.
-  const authconfig = await credentialsFor(reference).catch((error: unknown) => {
-    without = `; ${reasonOf(error)}`;
-    return undefined;
-  });
-  try {
-    await drain(await engine.pull(reference, authconfig === undefined ? {} : { authconfig }), progress);
-    return undefined;
-  } catch (error) {
-    return `${reasonOf(error)}${without}`;
-  }
-}
-
 /** An image bootstrapped by us has no package manager of its own, and says so in this label. */
 const bootstrapLabel = 'pitchpole.bootstrapped';
 
@@ -170,7 +125,7 @@ async function bootstrapBase(engine: Engine, reference: string, progress?: (text
     await furnish(root);
     await copyNode(root);
     const archive = join(folder, 'root.tar');
-    await execa('tar', ['-C', root, '--owner=0', '--group=0', '--numeric-owner', '-cf', archive, '.']);
+    await packAsRoot(archive, root, ['.']);
     const [repo, tag] = reference.split(':');
     const names = packages.map((file) => file.split('/').pop() as string);
     const changes = [
@@ -211,7 +166,7 @@ async function layerUpon(
     }
     for (const fetched of await fetchPrograms(recipe, folder, progress)) {
       // As an archive, which keeps links and modes.
-      await execa('tar', ['-C', folder, '--owner=0', '--group=0', '-cf', join(folder, `${fetched}.tar`), fetched]);
+      await packAsRoot(join(folder, `${fetched}.tar`), folder, [fetched]);
       src.push(`${fetched}.tar`);
       lines.push(`ADD ${fetched}.tar /opt/${recipe.name}/`);
     }
@@ -228,7 +183,7 @@ async function packLayer(packages: readonly string[], folder: string): Promise<v
   // Only what lies below the merged folders: a layer that brought `/bin` as a link would replace the folder.
   const folders = (await readdir(root)).filter((name) => !mergedFolders.includes(name));
   const archive = join(folder, 'layer.tar');
-  await execa('tar', ['-C', root, '--owner=0', '--group=0', '--numeric-owner', '-cf', archive, ...folders]);
+  await packAsRoot(archive, root, folders);
 }
 
 async function buildUpon(

@@ -1,52 +1,76 @@
-/** What has to be there before a run makes anything: the images of all its containers, and nothing that dead runs have left. */
+/** Everything that happens before a run creates anything: validating its containers, fetching their images, and cleaning up. */
+import type { SystemContainer } from '../../core/model/container.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import type { WorldOptions } from '../../core/model/world.ts';
-import type { Engine } from '../engine/engine.ts';
+import { HarnessError } from '../../core/util/errors.ts';
+import { type EngineResources, resourcesOf } from '../engine/resources.ts';
 import { sweep } from '../engine/sweep.ts';
 import { type Helpers, helpersOf } from '../nodes/helpers.ts';
-import { baseImage, foreignImage, recipesOf, targetImage } from './images.ts';
+import { completeMounts } from '../storage/mounts.ts';
+import { baseImage, recipesOf, targetImage } from './images.ts';
+import { foreignImage, type ImageOptions } from './pull.ts';
 
 export interface Preparation {
-  /** Reference of the image on which the fault agent runs. */
+  /** The reference of the image that the fault agent runs on. */
   readonly base: string;
-  /** Reference of the image that a container's setting names. */
+  /** Resolves the `image` of a setting to a reference. */
   imageOf(name: string): string;
+  /** Pulls another image if necessary, for an upgrade. */
+  requireImage(reference: string): Promise<unknown>;
+  readonly resources: EngineResources;
+  /** The nodes and helpers of a real system, with complete mounts. Empty for a mechanism. */
+  readonly settings: ReadonlyMap<NodeId, SystemContainer>;
   readonly helpers: Helpers;
-  /** Nodes, and after them helpers. */
+  /** The nodes, then the helpers. */
   readonly all: readonly NodeId[];
-  /** Whether no client asks it, as a database behind a service. */
+  /** Whether clients do not use this container directly, as with a database behind an API. */
   isBehind(id: NodeId): boolean;
 }
 
-/** How long a run waits for what others left. */
-const strangersLimitMs = 3000;
+/** How long a run spends on removing the leftovers of dead runs. */
+const sweepLimitMs = 3000;
+/** The addresses .11 to .254 of the run's network. */
+const maxContainers = 244;
 
 export async function prepare(
-  engine: Engine,
   { target, variant, roles }: Pick<WorldOptions, 'target' | 'variant' | 'roles'>,
-  progress: ((text: string) => void) | undefined,
+  images: ImageOptions,
 ): Promise<Preparation> {
+  const { engine, progress } = images;
   const { system, clientRole } = target;
-  const making = { engine, progress };
-  const base = await baseImage(making);
   const ids = Object.keys(roles);
   const helpers = helpersOf(target, ids, variant);
-  const systems = ids.flatMap((id) => system?.container(id, ids, variant) ?? []);
-  const references = new Map<string, string>();
-  for (const name of new Set([...systems, ...Object.values(helpers)].map((setting) => setting.image))) {
-    const recipe = recipesOf(system).find((one) => one.name === name);
-    references.set(name, await (recipe === undefined ? foreignImage(name, making) : targetImage(recipe, making)));
+  const all = [...ids, ...Object.keys(helpers)];
+  if (all.length > maxContainers) {
+    const message = `\`${target.name}\` has ${all.length} containers, but a run can have at most ${maxContainers}.`;
+    throw new HarnessError({ code: 'bad-usage', message, hint: 'Use fewer nodes or replicas.' });
   }
-  for (const { run, stuck } of await sweep(engine, strangersLimitMs)) {
-    const told = `something of the dead run ${run} stays: \`pitchpole doctor --clean\` says why`;
-    if (stuck !== undefined) progress?.(told);
+  const base = await baseImage(images);
+  const references = new Map<string, string>();
+  const settings = new Map<NodeId, SystemContainer>();
+  for (const id of system === undefined ? [] : all) {
+    const setting = (helpers[id] ?? system?.container(id, ids, variant)) as SystemContainer;
+    const recipe = recipesOf(system).find(({ name }) => name === setting.image);
+    const reference =
+      references.get(setting.image) ??
+      (await (recipe === undefined ? foreignImage(setting.image, images, setting) : targetImage(recipe, images)));
+    references.set(setting.image, reference);
+    const { Config } = await engine.getImage(reference).inspect();
+    settings.set(id, completeMounts(id, setting, Object.keys(Config.Volumes ?? {})));
+  }
+  for (const { run, stuck } of await sweep(engine, sweepLimitMs)) {
+    if (stuck !== undefined)
+      progress?.(`could not remove all of the dead run ${run}: see \`pitchpole doctor --clean\``);
   }
   return {
     base,
-    // Our own nodes run on the base.
+    // The nodes of a mechanism run on the base image.
     imageOf: (name) => references.get(name) ?? base,
+    requireImage: (reference) => foreignImage(reference, images),
+    resources: await resourcesOf(engine),
+    settings,
     helpers,
-    all: [...ids, ...Object.keys(helpers)],
+    all,
     isBehind: (id) => id in helpers || (system !== undefined && clientRole !== undefined && roles[id] !== clientRole),
   };
 }

@@ -7,14 +7,16 @@ export interface PackedFile {
   readonly name: string;
   readonly bytes: Uint8Array | string;
   readonly mode?: number;
+  readonly uid?: number;
+  readonly gid?: number;
 }
 
 /** Folders on the way are made by whoever unpacks. */
 export function tarball(files: readonly PackedFile[]): Buffer {
   const blocks: Buffer[] = [];
-  for (const { name, bytes, mode = 0o644 } of files) {
-    const content = Buffer.from(bytes);
-    blocks.push(header(name, mode, content.length), content, Buffer.alloc(padding(content.length)));
+  for (const file of files) {
+    const content = Buffer.from(file.bytes);
+    blocks.push(header(file, content.length), content, Buffer.alloc(padding(content.length)));
   }
   blocks.push(Buffer.alloc(1024));
   return Buffer.concat(blocks);
@@ -22,7 +24,7 @@ export function tarball(files: readonly PackedFile[]): Buffer {
 
 const padding = (length: number): number => (512 - (length % 512)) % 512;
 
-function header(name: string, mode: number, size: number): Buffer {
+function header({ name, mode = 0o644, uid = 0, gid = 0 }: PackedFile, size: number): Buffer {
   if (Buffer.byteLength(name) > 100) throw new Error(`name too long for a ustar archive: ${name}`);
   const block = Buffer.alloc(512);
   const octal = (value: number, offset: number, width: number): void => {
@@ -30,8 +32,8 @@ function header(name: string, mode: number, size: number): Buffer {
   };
   block.write(name, 0);
   octal(mode, 100, 8);
-  octal(0, 108, 8);
-  octal(0, 116, 8);
+  octal(uid, 108, 8);
+  octal(gid, 116, 8);
   octal(size, 124, 12);
   octal(0, 136, 12);
   block.fill(' ', 148, 156);

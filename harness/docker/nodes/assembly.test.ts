@@ -9,7 +9,7 @@ const targetWith = (assemble: NonNullable<NonNullable<Target['system']>['assembl
   system: { container: () => ({ image: 'store', ports: [80] }), assemble },
 });
 const node = (runs: boolean) =>
-  ({ id: 'n1', running: () => runs, port: () => 4000, lastOutput: () => 'no quorum' }) as unknown as ContainerNode;
+  ({ id: 'n1', alive: () => runs, port: () => 4000, lastOutput: () => 'no quorum' }) as unknown as ContainerNode;
 
 test('nodes are asked until they say by what it is proven that they work together', async () => {
   let asked = 0;

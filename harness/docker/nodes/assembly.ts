@@ -49,7 +49,7 @@ export async function untilAssembled(assembly: Assembly): Promise<string | undef
     const { proof, reason } = await Promise.race([asked, late]);
     if (proof !== undefined) return proof;
     lacking = reason;
-    const dead = nodes.find((node) => !node.running());
+    const dead = nodes.find((node) => !node.alive());
     if (dead !== undefined) throw apart(name, `${dead.id} ended: ${dead.lastOutput()}`);
     if (signal?.aborted === true) {
       const message = `The run was interrupted before the nodes of \`${name}\` worked together.`;

@@ -1,225 +1,207 @@
 /**
- * One node as its container: created once, started and hit many times. Its output is read as it comes, so that what
- * a node noted before it was killed is in the history.
+ * The container of one node or helper: created once, then started and stopped many times. Its output is read as it arrives, so
+ * that the history has what a node logged before it was killed.
  *
- * Its published port changes with every start, and while it is down it has none at all; a port that it
- * had may by then belong to another node.
+ * A published port changes with every start. While the container is down it has none, and its old port may belong to another node.
  */
-import { once } from 'node:events';
-import { connect } from 'node:net';
-import { createInterface } from 'node:readline';
-import { type Duplex, PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
+import type { SystemContainer } from '../../core/model/container.ts';
 import type { NodeId } from '../../core/model/types.ts';
-import type { Engine } from '../engine/engine.ts';
-import { foreignImage } from '../images/images.ts';
-import { lastOutputOf, remembered } from './last-output.ts';
+import { type Engine, reasonOf } from '../engine/engine.ts';
+import type { ResourceLimits } from '../engine/resources.ts';
+import { type Attachment, createOutput } from './output.ts';
+import { createRestartPolicy } from './restart-policy.ts';
 
 export interface ContainerNode {
   readonly id: NodeId;
-  /** Another one after `remake`. */
+  readonly setting: SystemContainer;
+  /** Changes with `remake`. */
   readonly container: Docker.Container;
-  /** Bytes that it has where no fault takes any away. */
-  readonly memory: number;
-  /** On the private network. */
+  readonly limits: ResourceLimits;
+  /** The address on the run's network. */
   readonly address: string;
-  /** Counts starts: a command given to one process is not in force in the next. */
+  /** The number of starts. A command that was given to one process does not apply to the next. */
   incarnation(): number;
   running(): boolean;
-  /** Host port on loopback for a container port; undefined while the node is down. */
+  /** Whether it runs, or its restart policy may yet bring it back. */
+  alive(): boolean;
+  /** The loopback port on which a container port is published, or undefined while the container is down. */
   port(containerPort: number): number | undefined;
   start(): Promise<void>;
-  /** While it is down: the same on another image, with its data and its address. */
+  /** Sets the function that the restart policy calls. Default: `start`. */
+  restartWith(restart: () => Promise<unknown>): void;
+  /** Replaces the stopped container with one from another image. It keeps its volumes and its address. */
   remake(image: string): Promise<void>;
-  /** What its health check says; undefined where it has none. */
+  /** The status of the health check, or undefined if there is none. */
   health(): Promise<string | undefined>;
-  /** From now on its end is our doing, not a crash. */
+  /** Marks the next exit as caused by a fault: it is not a crash, and the restart policy does not apply. */
   expectEnd(): void;
-  /** Resolves when the engine knows that it has ended. */
+  /** Resolves when the engine knows that the container has exited. */
   ended(): Promise<void>;
-  /** It goes on without us: nothing more is heard of it. */
+  /** The code of the last exit that no fault caused. */
+  exitCode(): Promise<number | undefined>;
+  /** Stops following the container and leaves it running. */
   detach(): void;
-  /** What it said of its end; empty where it said nothing. */
+  /** The log line that best explains the last exit, or an empty string. */
   lastOutput(): string;
-  /** How many lines it has written since it was created. */
+  /** The number of lines that the container has written. */
   lines(): number;
 }
 
-export interface NodeListener {
-  /** A line on stdout. */
-  line(node: NodeId, text: string): void;
-  /** Any line, as it is to be kept. */
-  output(node: NodeId, text: string): void;
-  /** It ended at this time of the machine's monotonic clock, and nobody had expected it to. */
-  crashed(node: NodeId, at: bigint, lastOutput: string): void;
+/** An exit that no fault caused. */
+export interface Exit {
+  /** On the host's monotonic clock. */
+  readonly at: bigint;
+  readonly code: number;
+  readonly lastOutput: string;
+  readonly restarts: boolean;
 }
 
-export interface ContainerNodeParts extends Pick<ContainerNode, 'id' | 'address' | 'memory'> {
+export interface NodeListener {
+  /** Receives each line of stdout. */
+  line(node: NodeId, text: string): void;
+  /** Receives each line of stdout and stderr, with secrets removed. */
+  output(node: NodeId, text: string): void;
+  exited(node: NodeId, setting: SystemContainer, exit: Exit): void;
+}
+
+export interface ContainerNodeParts extends Pick<ContainerNode, 'id' | 'setting' | 'address' | 'limits'> {
   readonly engine: Engine;
   readonly listener: NodeListener;
-  /** Takes out what must not be kept. */
-  readonly redact?: (text: string) => string;
-  /** Makes its container, on that image. */
+  redact(text: string): string;
+  /** Pulls the image if necessary. */
+  requireImage(image: string): Promise<unknown>;
   create(image: string): Promise<Docker.Container>;
+  /** Whether the run is being torn down. */
+  isOver(): boolean;
 }
 
 export function createContainerNode(parts: ContainerNodeParts, first: Docker.Container): ContainerNode {
-  const { engine, id, address, memory, listener, redact = (text) => text, create } = parts;
+  const { id, setting, address, limits, listener } = parts;
+  const output = createOutput(parts.engine, setting.tty === true, parts.redact, {
+    line: (text) => listener.line(id, text),
+    output: (text) => listener.output(id, text),
+  });
+  // A job that has succeeded is finished, whatever its policy says.
+  const restartDelay = createRestartPolicy(
+    setting.once === true && setting.restart !== undefined ? { ...setting.restart, on: 'failure' } : setting.restart,
+  );
   let container = first;
   let incarnation = 0;
-  let written = 0;
+  /** `starting` lasts until the engine confirms the start; the process may exit before that. */
+  let state: 'starting' | 'running' | 'restarting' | 'down' = 'down';
   let expected = true;
-  let running = false;
-  let mapping = new Map<number, number>();
-  let last: string[] = [];
-  let ended: Promise<void> = Promise.resolve();
-  let detach = (): void => {};
-  /** It goes on without us, and its ports with it. */
-  let isLeft = false;
-  /** The current process has ended, though perhaps the engine has not yet told us that it had started. */
-  let over = true;
-  /** It is being found out why it ended. */
-  let exitCheck: Promise<void> = Promise.resolve();
+  let ports = new Map<number, number>();
+  let attachment: Attachment | undefined;
+  let exitCode: Promise<number | undefined> = Promise.resolve(undefined);
+  let restart = (): Promise<unknown> => start();
+  let restartTimer: NodeJS.Timeout | undefined;
 
-  const listen = async (): Promise<void> => {
-    const stream = await container.attach({ stream: true, stdout: true, stderr: true });
-    const [out, err] = [new PassThrough(), new PassThrough()];
-    engine.modem.demuxStream(stream, out, err);
-    stream.on('error', () => {});
-    detach = () => {
-      isLeft = true;
-      expected = true;
-      (stream as Duplex).destroy();
+  const onUnexpectedExit = async (drained: Promise<unknown>, uptimeMs: number): Promise<number> => {
+    const at = process.hrtime.bigint();
+    await drained;
+    const { ExitCode: code, OOMKilled } = await exitStateOf(container);
+    const delayMs = expected || parts.isOver() ? undefined : restartDelay(code, uptimeMs);
+    // A container that runs out of memory is killed without a chance to log.
+    const lastOutput = OOMKilled ? 'killed by the kernel: out of memory' : output.summary();
+    const report = (restarts: boolean, text: string): void => {
+      if (!restarts) state = 'down';
+      listener.exited(id, setting, { at, code, lastOutput: text, restarts });
     };
-    const lines = [out, err].map((source) => createInterface({ input: source }));
-    // It may have ended before the readers have handed out its last lines.
-    const read = Promise.all(lines.map((reader) => once(reader, 'close')));
-    lines[0]?.on('line', (text) => listener.line(id, text));
-    for (const reader of lines) {
-      reader.on('line', (text) => {
-        const kept = redact(text);
-        written++;
-        last = [...last.slice(1 - remembered), kept];
-        listener.output(id, kept);
-      });
-    }
-    ended = new Promise((resolve) => {
-      const end = (): void => {
-        out.end();
-        err.end();
-        resolve();
-        if (isLeft) return;
-        running = false;
-        over = true;
-        mapping = new Map();
-      };
-      stream.once('end', end).once('close', end);
-    });
+    report(delayMs !== undefined, lastOutput);
+    if (delayMs === undefined) return code;
+    restartTimer = setTimeout(() => {
+      if (!parts.isOver()) restart().catch((error: unknown) => report(false, `restart failed: ${reasonOf(error)}`));
+    }, delayMs);
+    return code;
+  };
+
+  async function start(): Promise<void> {
+    await exitCode;
+    clearTimeout(restartTimer);
+    const startedAt = performance.now();
+    const current = await output.attach(container);
+    attachment = current;
     incarnation++;
-    over = false;
-    void ended.then(() => {
-      if (!expected) exitCheck = inquire(process.hrtime.bigint(), read);
+    state = 'starting';
+    void current.ended.then(() => {
+      if (current.isDetached()) return;
+      ports = new Map();
+      state = expected || setting.restart === undefined ? 'down' : 'restarting';
+      if (!expected) exitCode = onUnexpectedExit(current.drained, performance.now() - startedAt);
     });
-  };
+    // Before the start, because another fault may stop the container before the engine has confirmed that it runs.
+    expected = false;
+    await container.start().catch((error: unknown) => {
+      state = 'down';
+      throw error;
+    });
+    if (state === 'starting') state = 'running';
+    const published = await publishedPorts(container);
+    if (state === 'running') ports = published;
+  }
 
-  const inquire = async (at: bigint, read: Promise<unknown>): Promise<void> => {
-    await read;
-    listener.crashed(id, at, (await killedByKernel()) ? 'killed by the kernel: out of memory' : lastOutputOf(last));
-  };
-
-  /** Who asks for more memory than its container has dies without a word. */
-  const killedByKernel = async (): Promise<boolean> => {
-    try {
-      await container.wait();
-      return (await container.inspect()).State.OOMKilled;
-    } catch {
-      // It was removed meanwhile.
-      return false;
-    }
+  const expectEnd = (): void => {
+    expected = true;
+    clearTimeout(restartTimer);
+    if (state === 'restarting') state = 'down';
   };
 
   return {
     id,
+    setting,
     get container() {
       return container;
     },
     address,
-    memory,
+    limits,
     incarnation: () => incarnation,
-    running: () => running,
-    port: (containerPort) => mapping.get(containerPort),
-    async start() {
-      await exitCheck;
-      last = [];
-      await listen();
-      // From before the start: another fault may hit it before the engine has told us that it runs.
-      expected = false;
-      await container.start();
-      running = !over;
-      const { NetworkSettings, State } = await container.inspect();
-      if (!State.Running) return;
-      mapping = new Map();
-      for (const [name, bound] of Object.entries(NetworkSettings.Ports ?? {})) {
-        const host = bound?.[0]?.HostPort;
-        if (host !== undefined) mapping.set(Number.parseInt(name, 10), Number(host));
-      }
+    running: () => state === 'running',
+    alive: () => state !== 'down',
+    port: (containerPort) => ports.get(containerPort),
+    start,
+    restartWith(action) {
+      restart = action;
     },
     async remake(image) {
-      await exitCheck;
-      // Before there is no way back.
-      await foreignImage(image, { engine });
-      await container.remove({ force: true });
-      container = await create(image);
+      await exitCode;
+      // First, because removing the container cannot be undone.
+      await parts.requireImage(image);
+      await container.remove({ force: true, v: true });
+      container = await parts.create(image);
     },
-    async health() {
-      const { State } = await container.inspect();
-      return State.Health?.Status;
-    },
-    expectEnd() {
-      expected = true;
-    },
+    health: async () => (await container.inspect()).State.Health?.Status,
+    expectEnd,
     async ended() {
-      await ended;
+      await attachment?.ended;
       await container.wait();
     },
-    detach: () => detach(),
-    lastOutput: () => lastOutputOf(last),
-    lines: () => written,
+    exitCode: () => exitCode,
+    detach() {
+      expectEnd();
+      attachment?.detach();
+    },
+    lastOutput: output.summary,
+    lines: output.count,
   };
 }
 
-/** The engine itself takes connections for a port on which nobody listens, and ends them at once. */
-const heldMs = 100;
-
-/** Whether somebody takes connections there, and keeps them. */
-export function isServed(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect({ host: '127.0.0.1', port });
-    const finish = (served: boolean): void => {
-      clearTimeout(held);
-      socket.destroy();
-      resolve(served);
-    };
-    let held: NodeJS.Timeout | undefined;
-    socket.setTimeout(1000, () => finish(false));
-    socket.once('connect', () => {
-      held = setTimeout(finish, heldMs, true);
-    });
-    socket.once('error', () => finish(false)).once('end', () => finish(false));
-    // Without a reader its end is not noticed.
-    socket.resume();
-  });
+async function exitStateOf(container: Docker.Container): Promise<{ ExitCode: number; OOMKilled: boolean }> {
+  try {
+    await container.wait();
+    return (await container.inspect()).State;
+  } catch {
+    // The container has been removed.
+    return { ExitCode: -1, OOMKilled: false };
+  }
 }
 
-/** Whether anybody accepts connections there. */
-export function isRefused(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect({ host: '127.0.0.1', port });
-    const finish = (refused: boolean): void => {
-      socket.destroy();
-      resolve(refused);
-    };
-    socket.setTimeout(500, () => finish(false));
-    socket.once('connect', () => finish(false)).once('error', () => finish(true));
-  });
+async function publishedPorts(container: Docker.Container): Promise<Map<number, number>> {
+  const { NetworkSettings } = await container.inspect();
+  const ports = new Map<number, number>();
+  for (const [name, bindings] of Object.entries(NetworkSettings.Ports ?? {})) {
+    const hostPort = bindings?.[0]?.HostPort;
+    if (hostPort !== undefined) ports.set(Number.parseInt(name, 10), Number(hostPort));
+  }
+  return ports;
 }

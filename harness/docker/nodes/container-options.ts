@@ -1,56 +1,58 @@
-/** What the engine is told of one container: a node of ours, a real system's, or a helper. */
-import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+/** Translates the settings of a container into the engine's options for creating it. */
 import type Docker from 'dockerode';
-import type { HealthCheck, Mount, SystemContainer } from '../../core/model/target.ts';
+import type { SystemContainer } from '../../core/model/container.ts';
 import type { NodeId } from '../../core/model/types.ts';
-import { HarnessError } from '../../core/util/errors.ts';
+import { defined } from '../../core/util/defined.ts';
 import { partLabel } from '../engine/engine.ts';
+import type { ResourceLimits } from '../engine/resources.ts';
 
-/** Memory and processor share of one node; enough for all that we run, small enough for a laptop. */
-export const limits = {
-  Memory: 512 * 1024 * 1024,
-  MemorySwap: 512 * 1024 * 1024,
-  NanoCpus: 1_000_000_000,
-  PidsLimit: 512,
-};
-
-export interface Place {
+/** What the run decides about a container. */
+export interface Placement {
   readonly id: NodeId;
   readonly run: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly network: string;
   readonly address: string;
-  /** Of its durable data. */
-  readonly volume: string;
-  readonly folder: string;
+  readonly binds: readonly string[];
+  readonly limits: ResourceLimits;
 }
 
-export function containerOptions(setting: SystemContainer, image: string, place: Place): Docker.ContainerCreateOptions {
-  const { id, run, labels, network, address, volume, folder } = place;
-  const { memory: Memory = limits.Memory, ports } = setting;
+export function containerOptions(
+  setting: SystemContainer,
+  image: string,
+  { id, run, labels, network, address, binds, limits }: Placement,
+): Docker.ContainerCreateOptions {
+  const byPort = <T>(value: T): Record<string, T> =>
+    Object.fromEntries(setting.ports.map((port) => [`${port}/tcp`, value]));
   return {
     Image: image,
     name: `pitchpole-${run}-${id}`,
-    Hostname: id,
-    ...(setting.command === undefined ? {} : { Cmd: [...setting.command] }),
-    ...(setting.entrypoint === undefined ? {} : { Entrypoint: [...setting.entrypoint] }),
-    ...(setting.user === undefined ? {} : { User: setting.user }),
-    ...(setting.stopSignal === undefined ? {} : { StopSignal: setting.stopSignal }),
-    ...(setting.workingFolder === undefined ? {} : { WorkingDir: setting.workingFolder }),
+    Hostname: setting.hostname ?? id,
+    ...defined({
+      platform: setting.platform,
+      Cmd: setting.command?.slice(),
+      Entrypoint: setting.entrypoint?.slice(),
+      User: setting.user,
+      WorkingDir: setting.workingFolder,
+      StopSignal: setting.stopSignal,
+      StopTimeout: setting.stopTimeout === undefined ? undefined : Math.ceil(setting.stopTimeout / 1e9),
+      Tty: setting.tty,
+      OpenStdin: setting.stdinOpen,
+    }),
     Env: Object.entries(setting.environment ?? {}).map(([name, value]) => `${name}=${value}`),
     Labels: { ...labels, [partLabel]: id },
-    ExposedPorts: Object.fromEntries(ports.map((port) => [`${port}/tcp`, {}])),
-    Healthcheck: healthOf(setting.healthCheck),
+    ExposedPorts: byPort({}),
+    Healthcheck: healthCheckOf(setting),
     HostConfig: {
       ...limits,
-      ...{ Memory, MemorySwap: Memory },
+      ...defined({ Init: setting.init }),
+      MemorySwap: limits.Memory,
       NetworkMode: network,
+      // The controller applies `setting.restart` itself, because active faults must be applied to each new process.
       RestartPolicy: { Name: 'no' },
-      CapDrop: ['SYS_TIME', 'NET_RAW', 'SYS_ADMIN'],
-      PortBindings: Object.fromEntries(ports.map((port) => [`${port}/tcp`, [{ HostIp: '127.0.0.1', HostPort: '' }]])),
-      Binds: [`${volume}:${folder}`, ...(setting.mounts ?? []).map((mount) => bindOf(mount, run))],
+      CapDrop: ['SYS_TIME', 'SYS_ADMIN', ...(setting.dockerDefaults === true ? [] : ['NET_RAW'])],
+      PortBindings: byPort([{ HostIp: '127.0.0.1', HostPort: '' }]),
+      Binds: [...binds],
     },
     NetworkingConfig: {
       EndpointsConfig: {
@@ -60,33 +62,18 @@ export function containerOptions(setting: SystemContainer, image: string, place:
   };
 }
 
-/** The volumes that containers name to share them; a run has its own. */
-export const sharedVolumesOf = (settings: readonly SystemContainer[], run: string): readonly string[] => [
-  ...new Set(
-    settings
-      .flatMap(({ mounts = [] }) => mounts)
-      .flatMap((mount) => ('volume' in mount ? [sharedVolume(mount.volume, run)] : [])),
-  ),
-];
-
-const sharedVolume = (name: string, run: string): string => `pitchpole-${run}-shared-${name}`;
-
-/** Images say how often they are looked at, and often that is every half a minute: nobody waits for that here. */
-function healthOf(check: HealthCheck | undefined): Docker.HealthConfig {
-  const { command = [], every = 1e9, within = 5e9 } = check ?? {};
-  const Test = typeof command === 'string' ? ['CMD-SHELL', command] : command.length === 0 ? [] : ['CMD', ...command];
-  return { Test, Interval: every, Timeout: within };
-}
-
-function bindOf(mount: Mount, run: string): string {
-  if ('volume' in mount) return `${sharedVolume(mount.volume, run)}:${mount.to}`;
-  const { from } = mount;
-  const path = typeof from === 'string' ? resolve(from) : fileURLToPath(from);
-  // The engine would make an empty folder of that name.
-  if (existsSync(path)) return `${path}:${mount.to}${mount.writable === true ? '' : ':ro'}`;
-  throw new HarnessError({
-    code: 'bad-usage',
-    message: `There is no \`${path}\`, which is to be mounted at \`${mount.to}\`.`,
-    hint: 'Relative paths begin where pitchpole is started; `new URL("./file", import.meta.url)` is beside the config file.',
-  });
+/** The interval defaults to 1 s even for an image's own check: Docker's 30 s would delay every start and every heal. */
+function healthCheckOf({ healthCheck, dockerDefaults }: SystemContainer): Docker.HealthConfig {
+  if (healthCheck?.disabled === true) return { Test: ['NONE'] };
+  const { command = [], every = 1e9, within = dockerDefaults === true ? undefined : 5e9 } = healthCheck ?? {};
+  return {
+    Test: typeof command === 'string' ? ['CMD-SHELL', command] : command.length === 0 ? [] : ['CMD', ...command],
+    Interval: every,
+    ...defined({
+      Timeout: within,
+      Retries: healthCheck?.retries,
+      StartPeriod: healthCheck?.startPeriod,
+      StartInterval: healthCheck?.startInterval,
+    }),
+  };
 }

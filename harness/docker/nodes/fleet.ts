@@ -1,173 +1,109 @@
 /**
- * Brings the containers of a run up: the private network, the disks, one container a node.
+ * Creates the containers of a run and starts them in dependency order.
  *
- * Whatever fails, everything that was begun is waited for before the failure is told. Otherwise a container
- * could come up after the run was removed.
+ * If one fails, the error is thrown only after all the others have settled. Otherwise a container could appear after the run has
+ * been removed.
  */
-import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import type Docker from 'dockerode';
-import type { SystemContainer } from '../../core/model/target.ts';
+import type { SystemContainer } from '../../core/model/container.ts';
 import type { NodeId } from '../../core/model/types.ts';
-import { defined } from '../../core/util/defined.ts';
-import type { AgentLink } from '../agent-link.ts';
-import { type Engine, reasonOf } from '../engine/engine.ts';
+import { type EngineResources, limitsOf } from '../engine/resources.ts';
 import { type NodeSettings, ports, settingsVariable } from '../entry/settings.ts';
-import { tarball } from '../images/tarball.ts';
-import { type ContainerNode, createContainerNode, type NodeListener } from './container-node.ts';
-import { containerOptions, limits, sharedVolumesOf } from './container-options.ts';
+import { type PackedFile, tarball } from '../images/tarball.ts';
+import { defaultDataFolder } from '../storage/mounts.ts';
+import { type ContainerNode, type ContainerNodeParts, createContainerNode } from './container-node.ts';
+import { containerOptions } from './container-options.ts';
 import { createRedactor } from './secrets.ts';
 
-/** Of a node's own disk; what is not written takes no room. etcd alone sets 128 aside before it serves. */
-const diskMegabytes = 512;
-/** Where durable data is, and within it the files of a mechanism's node. */
-export const dataFolder = '/data';
-export const nodeFolder = '/data/node';
+/** The files of a mechanism's node, inside its data folder. */
+export const nodeFolder = `${defaultDataFolder}/node`;
 
-/** The container of one of our own mechanisms' nodes. */
+/** The container for a node of a mechanism. */
 export const mechanismContainer = (settings: NodeSettings): SystemContainer => ({
   image: 'base',
   command: ['node', '/node.mjs'],
   environment: { [settingsVariable]: JSON.stringify(settings), NODE_OPTIONS: '--max-old-space-size=256' },
   ports: [ports.clients],
-  dataFolder,
+  dataFolder: defaultDataFolder,
 });
 
-export interface FleetOptions {
-  readonly engine: Engine;
+export interface FleetOptions extends Pick<ContainerNodeParts, 'engine' | 'listener' | 'requireImage' | 'isOver'> {
   readonly run: string;
   readonly labels: Record<string, string>;
-  readonly ids: readonly NodeId[];
   readonly network: string;
+  readonly resources: EngineResources;
+  readonly settings: ReadonlyMap<NodeId, SystemContainer>;
   readonly addresses: Readonly<Record<NodeId, string>>;
-  /** Reference of the image that a setting names. */
+  readonly binds: ReadonlyMap<NodeId, readonly string[]>;
+  /** Resolves the `image` of a setting to a reference. */
   imageOf(name: string): string;
-  setting(id: NodeId): SystemContainer;
-  /** What our own nodes run. */
+  /** The program that the nodes of a mechanism run. */
   readonly program: string | undefined;
-  /** Names of the nodes' volumes, where they have disks of their own. */
-  readonly volumes: ReadonlyMap<NodeId, string> | undefined;
-  readonly listener: NodeListener;
-  /** Resolves when it serves: others wait for that. */
-  served(node: ContainerNode): Promise<void>;
+  /** Resolves when containers that depend on this one may start. */
+  untilReady(node: ContainerNode, condition: 'healthy' | undefined): Promise<void>;
 }
 
-/** All nodes, started in the order that they ask for. */
 export async function launchFleet(options: FleetOptions): Promise<ContainerNode[]> {
-  const { engine, run, labels, ids } = options;
-  const settings = ids.map((id) => options.setting(id));
-  for (const Name of sharedVolumesOf(settings, run)) await engine.createVolume({ Name, Labels: labels });
   const launches = new Map<NodeId, Promise<ContainerNode>>();
-  const turn = async (others: readonly NodeId[]): Promise<void> => {
-    await Promise.all(others.map(async (other) => options.served((await launches.get(other)) as ContainerNode)));
+  const launch = async (id: NodeId, setting: SystemContainer): Promise<ContainerNode> => {
+    const node = await createNode(id, setting, options);
+    const dependencies = (setting.after ?? []).map(async (name) => {
+      const dependency = (await launches.get(name)) as ContainerNode;
+      const condition = setting.conditions?.[name];
+      if (condition !== 'started') await options.untilReady(dependency, condition);
+    });
+    await Promise.all(dependencies);
+    await node.start();
+    return node;
   };
-  for (const id of ids) launches.set(id, launch(id, options, turn));
+  for (const [id, setting] of options.settings) launches.set(id, launch(id, setting));
   await Promise.allSettled(launches.values());
   return Promise.all(launches.values());
 }
 
-async function launch(
-  id: NodeId,
-  options: FleetOptions,
-  turn: (others: readonly NodeId[]) => Promise<void>,
-): Promise<ContainerNode> {
-  const { engine, run, labels, addresses, program, listener } = options;
-  const setting = options.setting(id);
-  const volume = options.volumes?.get(id) ?? (await makeVolume(engine, run, labels, id));
-  const address = addresses[id] as string;
-  const place = { id, run, labels, network: options.network, address, volume };
+async function createNode(id: NodeId, setting: SystemContainer, options: FleetOptions): Promise<ContainerNode> {
+  const { engine, program } = options;
+  const address = options.addresses[id] as string;
+  const limits = limitsOf(setting, options.resources);
+  const placement = { ...options, id, address, limits, binds: options.binds.get(id) ?? [] };
+  const files: PackedFile[] = [
+    ...(program === undefined ? [] : [{ name: 'node.mjs', bytes: program }]),
+    ...(setting.mounts ?? []).flatMap((mount) =>
+      'content' in mount ? [{ mode: 0o444, ...mount, name: mount.to.slice(1), bytes: mount.content }] : [],
+    ),
+  ];
   const create = async (image: string): Promise<Docker.Container> => {
-    const folder = setting.dataFolder ?? dataFolder;
-    const container = await engine.createContainer(containerOptions(setting, image, { ...place, folder }));
-    if (program !== undefined) {
-      await container.putArchive(tarball([{ name: 'node.mjs', bytes: program }]), { path: '/' });
-    }
+    const container = await engine.createContainer(containerOptions(setting, image, placement));
+    if (files.length > 0) await container.putArchive(tarball(files), { path: '/' });
     return container;
   };
   const container = await create(options.imageOf(setting.image));
-  // Our own nodes are given no secrets, and what they note has to arrive as it is.
-  const redact = program === undefined ? createRedactor(await environmentOf(container)) : undefined;
-  const { memory = limits.Memory } = setting;
-  const node = createContainerNode(
-    { engine, id, address, memory, listener, create, ...defined({ redact }) },
-    container,
-  );
-  await turn(setting.after ?? []);
-  await node.start();
-  return node;
+  // The nodes of a mechanism have no secrets, and their output must reach the history unchanged.
+  const redact = program === undefined ? createRedactor(await secretsOf(container, setting)) : (text: string) => text;
+  return createContainerNode({ ...options, id, setting, address, limits, create, redact }, container);
 }
 
-const volumeOf = (run: string, id: NodeId): string => `pitchpole-${run}-${id}`;
-
-/**
- * A place for the data of a node without a disk of its own. Of a volume every engine says where it is, also while the node is
- * down; of the layer that a container writes to not all do (Docker 29 with containerd's images).
- */
-async function makeVolume(engine: Engine, run: string, Labels: Record<string, string>, id: NodeId): Promise<string> {
-  const Name = volumeOf(run, id);
-  await engine.createVolume({ Name, Labels });
-  return Name;
-}
-
-/** What its process is given, also by its image; and ours, of which clients may have told it. */
-async function environmentOf(container: Docker.Container): Promise<(readonly [string, string | undefined])[]> {
+/** Candidates for redaction: the container's environment and mounted secrets, and our environment, which clients may pass on. */
+async function secretsOf(container: Docker.Container, { mounts = [] }: SystemContainer) {
   const { Config } = await container.inspect();
-  const own = (Config.Env ?? []).map((line) => {
+  const variables = (Config.Env ?? []).map((line) => {
     const [name = '', ...value] = line.split('=');
     return [name, value.join('=')] as const;
   });
-  return [...own, ...Object.entries(process.env)];
+  const files = mounts
+    .filter(({ to }) => to.startsWith('/run/secrets/'))
+    .map(
+      (mount) => ['SECRET', 'content' in mount ? mount.content : 'from' in mount ? textOf(mount.from) : ''] as const,
+    );
+  return [...variables, ...files, ...Object.entries(process.env)];
 }
 
-/** A file system of its own for each node, which the engine mounts like any volume; names of the volumes. */
-export async function makeDisks(
-  engine: Engine,
-  agent: AgentLink,
-  run: string,
-  labels: Record<string, string>,
-  ids: readonly NodeId[],
-): Promise<ReadonlyMap<NodeId, string>> {
-  const volumes = new Map<NodeId, string>();
-  for (const id of ids) {
-    const { device = '' } = await agent.ask({ do: 'disk', node: id, megabytes: diskMegabytes });
-    const Name = volumeOf(run, id);
-    // Without its kindness to programs that forget to sync before they rename.
-    const DriverOpts = { type: 'ext4', device, o: 'noauto_da_alloc' };
-    await engine.createVolume({ Name, Driver: 'local', DriverOpts, Labels: labels });
-    volumes.set(id, Name);
+function textOf(path: string | URL): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    // A folder, or a file that only the container may read.
+    return '';
   }
-  return volumes;
 }
-
-/**
- * A network of our own, with addresses from the range that is set aside for benchmarks (RFC 2544), so that no laptop's
- * own networks are shadowed. Nodes keep their addresses over restarts, which only a chosen subnet allows.
- */
-export async function createNetwork(
-  engine: Engine,
-  name: string,
-  Labels: Record<string, string>,
-): Promise<{ name: string; prefix: string }> {
-  const first = randomBytes(1)[0] as number;
-  for (let attempt = 0; attempt < 256; attempt++) {
-    const prefix = `198.19.${(first + attempt) % 256}`;
-    try {
-      await engine.createNetwork({
-        ...{ Name: name, Driver: 'bridge', Labels, CheckDuplicate: true },
-        IPAM: { Driver: 'default', Config: [{ Subnet: `${prefix}.0/24` }] },
-        // Nobody beyond this machine answers nodes. The machine itself does, where something listens on all its addresses.
-        Options: {
-          'com.docker.network.bridge.enable_ip_masquerade': 'false',
-          // So that the machine's interfaces and the engine's rules tell whose they are.
-          'com.docker.network.bridge.name': name.replace('pitchpole-', 'pp-'),
-        },
-      });
-      return { name, prefix };
-    } catch (error) {
-      if (!isTaken(reasonOf(error))) throw error;
-    }
-  }
-  throw new Error('all 256 networks of 198.19.0.0/16 are in use');
-}
-
-/** Docker's words for a subnet that is in use, and Podman's (netavark, CNI). Exported for its test. */
-export const isTaken = (refusal: string): boolean => /overlap|is already (being )?used|is being used by/i.test(refusal);

@@ -3,6 +3,7 @@
  * of one that does not live.
  */
 
+import { setTimeout as pause } from 'node:timers/promises';
 import type { SystemContainer, Target } from '../../core/model/target.ts';
 import type { NodeId, VariantSettings } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
@@ -39,16 +40,36 @@ export function helpersOf({ name, system }: Target, nodes: readonly NodeId[], va
   return helpers;
 }
 
-/** Resolves when it serves; of one that works `once`, when it has ended well. */
-export async function untilHelped(
-  node: ContainerNode,
-  { once, ports }: SystemContainer,
-  waiting: Waiting,
-): Promise<void> {
-  if (once !== true) return untilReady(node, { ...waiting, mainPort: ports[0] });
-  const { StatusCode } = (await node.container.wait()) as { StatusCode: number };
-  if (StatusCode !== 0) throw helperEnded(waiting.target.name, node.id, `with code ${StatusCode}`, node.lastOutput());
+/** How long a job may keep failing and being restarted. */
+const retryJobForMs = 120_000;
+
+/** Resolves when the container is ready, or when a job has succeeded. */
+export async function untilHelperReady(node: ContainerNode, waiting: Waiting): Promise<void> {
+  if (node.setting.once !== true) {
+    return untilReady(node, { ...waiting, mainPort: node.setting.ports[0] }).catch(async (error: unknown) => {
+      if (!mayFinish(node.setting) || node.alive() || (await node.exitCode()) !== 0) throw error;
+    });
+  }
+  let failingSince: number | undefined;
+  for (;;) {
+    if (waiting.signal?.aborted === true) {
+      const message = `The run was interrupted before ${node.id} had finished.`;
+      throw new HarnessError({ code: 'interrupted', message, hint: 'Run it again.' });
+    }
+    const isAlive = node.alive();
+    const code = await node.exitCode();
+    if (code === 0) return;
+    if (code !== undefined) failingSince ??= performance.now();
+    if (!isAlive || performance.now() - (failingSince ?? Number.POSITIVE_INFINITY) > retryJobForMs) {
+      throw helperEnded(waiting.target.name, node.id, `with code ${code}`, node.lastOutput());
+    }
+    await pause(20);
+  }
 }
+
+/** Whether a helper may exit with code 0. Compose files often have setup jobs that no other service waits for. */
+export const mayFinish = ({ once, dockerDefaults }: SystemContainer): boolean =>
+  once === true || dockerDefaults === true;
 
 /** Nothing can be said of a system whose helper is gone. */
 export const helperEnded = (target: string, id: string, how: string, lastOutput: string): HarnessError =>

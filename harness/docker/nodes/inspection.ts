@@ -5,7 +5,8 @@ import type { System } from '../../core/model/target.ts';
 import type { Json, NodeId } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
 import type { ClusterParts, Injector } from '../faults/injector.ts';
-import { type ContainerNode, isServed } from './container-node.ts';
+import type { ContainerNode } from './container-node.ts';
+import { isServed } from './ports.ts';
 import { isHealthy } from './readiness.ts';
 
 export function inspectionOf({ target, isBehind }: ClusterParts, { nodeOf, publishedPort, report }: Injector) {

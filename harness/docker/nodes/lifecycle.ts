@@ -8,7 +8,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Inspection } from '../../core/faults/cluster.ts';
 import type { Evidence, NodeEvent, NodeId } from '../../core/model/types.ts';
 import { type ClusterParts, type Injector, join } from '../faults/injector.ts';
-import { type ContainerNode, isRefused } from './container-node.ts';
+import type { ContainerNode } from './container-node.ts';
+import { isRefused } from './ports.ts';
 
 /** Whether a node that should serve does, and how long that may take: a real system may have much to recover. */
 const answerWithin = { ours: 10_000, system: 30_000 };
@@ -52,6 +53,20 @@ export function createLives(
     return turn;
   };
 
+  /** @returns false if a fault holds the node down */
+  const startUnlessDown = (node: ContainerNode): Promise<boolean> =>
+    inTurn(node.id, async () => {
+      if ((down.get(node.id) ?? 0) > 0) return false;
+      // Another heal, or the restart policy, may have been first.
+      if (node.running()) return true;
+      const at = now();
+      await begin(node);
+      record(node.id, 'started', at);
+      if ((still.get(node.id) ?? 0) > 0) record(node.id, 'paused');
+      return true;
+    });
+  for (const node of parts.nodes.values()) node.restartWith(() => startUnlessDown(node));
+
   /** Brings a node back when nothing holds it down any more. */
   const revive = async (node: ContainerNode, proof: () => Promise<Evidence[]>): Promise<Evidence> => {
     const { id } = node;
@@ -65,23 +80,11 @@ export function createLives(
     const began = performance.now();
     const killedAgain = (): boolean => (down.get(id) ?? 0) > 0;
     const again: Evidence = { took: true, how: `${id}: another fault has hit it down again` };
-    const started = await inTurn(id, async () => {
-      if (killedAgain()) return false;
-      // Two heals may both have found it down.
-      if (node.running()) return true;
-      const at = now();
-      await begin(node);
-      record(id, 'started', at);
-      return true;
-    });
-    if (!started) return again;
-    if ((still.get(id) ?? 0) > 0) {
-      record(id, 'paused');
-      return { took: true, how: `${id}: started, and stopped at once by another fault` };
-    }
+    if (!(await startUnlessDown(node))) return again;
+    if ((still.get(id) ?? 0) > 0) return { took: true, how: `${id}: started, and stopped at once by another fault` };
     const more = killedAgain() ? [] : await proof();
     const runsSince = performance.now();
-    while (performance.now() - runsSince < answerWithinMs && node.running()) {
+    while (performance.now() - runsSince < answerWithinMs && node.alive()) {
       if (killedAgain()) return again;
       if ((await inspect(id, 500)) !== undefined) {
         const took = Math.round(performance.now() - began);

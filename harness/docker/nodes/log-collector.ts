@@ -9,7 +9,7 @@ import type { NodeReport } from '../entry.ts';
 import type { Preparation } from '../images/preparation.ts';
 import type { RunClock } from '../run-clock.ts';
 import type { ContainerNode, NodeListener } from './container-node.ts';
-import { helperEnded } from './helpers.ts';
+import { helperEnded, mayFinish } from './helpers.ts';
 import { asking } from './http.ts';
 import { createNodeLog } from './node-log.ts';
 
@@ -42,14 +42,15 @@ export function createHearing(
       heard.set(node, (heard.get(node) ?? 0) + 1);
       recorder.event({ at: clock.sinceBegin(BigInt(at)), node, kind: 'note', name, data });
     },
-    crashed(node, at, lastOutput) {
-      const helper = helpers[node];
-      if (helper !== undefined) {
-        if (helper.once !== true && !clock.isOver())
-          trouble ??= helperEnded(target.name, node, 'by itself', lastOutput);
+    exited(node, setting, { at, code, lastOutput, restarts }) {
+      if (node in helpers) {
+        const isExpected = restarts || (code === 0 && mayFinish(setting)) || clock.isOver();
+        if (!isExpected) trouble ??= helperEnded(target.name, node, 'by itself', lastOutput);
         clock.act();
         return;
       }
+      // Restarting until a dependency is up is part of a normal start.
+      if (restarts && clock.now() === 0) return;
       const name = lastOutput === '' ? 'the process ended without a word' : lastOutput;
       if (!clock.isOver()) recorder.event({ at: clock.sinceBegin(at), node, kind: 'crashed', name });
     },

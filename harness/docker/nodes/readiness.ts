@@ -9,8 +9,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { System } from '../../core/model/target.ts';
 import { type ErrorCode, HarnessError, wordsOf } from '../../core/util/errors.ts';
 import type { Listener } from '../agent/protocol.ts';
-import { type ContainerNode, isServed } from './container-node.ts';
+import type { ContainerNode } from './container-node.ts';
 import { asking } from './http.ts';
+import { isServed } from './ports.ts';
 
 /** Programs for the JVM take a minute on a busy machine. */
 const readyWithinMs = 120_000;
@@ -37,7 +38,7 @@ export interface Waiting {
   readonly signal?: AbortSignal | undefined;
 }
 
-type Node = Pick<ContainerNode, 'id' | 'running' | 'port' | 'lastOutput' | 'lines' | 'health'>;
+type Node = Pick<ContainerNode, 'id' | 'setting' | 'alive' | 'running' | 'port' | 'lastOutput' | 'lines' | 'health'>;
 
 /** @throws HarnessError where it ends, listens elsewhere, does not serve in time, or is no longer waited for */
 export async function untilReady(node: Node, waiting: Waiting): Promise<void> {
@@ -46,9 +47,17 @@ export async function untilReady(node: Node, waiting: Waiting): Promise<void> {
   const look = createLook(node, waiting);
   let told = false;
   let answer = '';
-  while (performance.now() - began < readyWithinMs && node.running()) {
-    const state = await isReady(node, waiting);
+  const { every, retries, within = 0, startPeriod = 0 } = node.setting.healthCheck ?? {};
+  const limitMs = Math.max(readyWithinMs, (startPeriod + (retries ?? 3) * ((every ?? 0) + within)) / 1e6);
+  const mayGiveUp = every !== undefined && retries !== undefined;
+  while (performance.now() - began < limitMs && node.alive()) {
+    const state = node.running() ? await isReady(node, waiting) : 'it keeps exiting and being restarted';
     if (state === true) return;
+    if (mayGiveUp && node.running() && (await node.health()) === 'unhealthy') {
+      const hint =
+        'Look at its log and its health check. If it only needs longer, raise the retries or the start period.';
+      throw notUp(node, waiting, { code: 'broken', reason: `it failed its health check ${retries} times`, hint });
+    }
     answer = state;
     if (signal?.aborted === true) {
       const message = `The run was interrupted before ${node.id} served.`;
@@ -65,13 +74,13 @@ export async function untilReady(node: Node, waiting: Waiting): Promise<void> {
     // Each question takes processor time from a node that is slow to start.
     await pause(Math.min(500, Math.max(20, (performance.now() - began) / 25)));
   }
-  if (!node.running()) {
+  if (!node.alive()) {
     const hint = `Look at the command and the environment that \`container\` gives it.`;
     throw notUp(node, waiting, { code: 'broken', reason: 'it ended while it started', hint });
   }
   const { elsewhere } = await look();
   const where = mainPort === undefined ? '' : ` on port ${mainPort}`;
-  const reason = `it does not serve${where} after ${readyWithinMs / 1000} s: ${answer}`;
+  const reason = `it does not serve${where} after ${Math.round(limitMs / 1000)} s: ${answer}`;
   const hint = 'Look at what `ready` asks for, or at the log, which says how far the node came.';
   throw notUp(node, waiting, elsewhere ?? { code: 'broken', reason, hint });
 }

@@ -1,6 +1,6 @@
-/** How a run's containers come up: the fault agent and the network at the same time, then helpers and nodes, until all of them serve. */
+/** Starts the fault agent, the network, the volumes and the containers of a run, and waits until all of them are ready. */
 import type { Agent } from 'node:http';
-import type { SystemContainer } from '../../core/model/target.ts';
+import type { SystemContainer } from '../../core/model/container.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import type { WorldOptions } from '../../core/model/world.ts';
 import { defined } from '../../core/util/defined.ts';
@@ -9,9 +9,11 @@ import { type AgentLink, startAgent } from '../agent-link.ts';
 import { nodeProgram } from '../bundle.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { Preparation } from '../images/preparation.ts';
+import { createVolumes } from '../storage/volumes.ts';
 import type { ContainerNode, NodeListener } from './container-node.ts';
-import { createNetwork, launchFleet, makeDisks, mechanismContainer, nodeFolder } from './fleet.ts';
-import { untilHelped } from './helpers.ts';
+import { launchFleet, mechanismContainer, nodeFolder } from './fleet.ts';
+import { untilHelperReady } from './helpers.ts';
+import { createNetwork } from './network.ts';
 import { untilReady, type Waiting } from './readiness.ts';
 
 export interface StartUpOptions extends Pick<WorldOptions, 'target' | 'variant' | 'roles' | 'seed' | 'signal'> {
@@ -21,13 +23,14 @@ export interface StartUpOptions extends Pick<WorldOptions, 'target' | 'variant' 
   readonly prepared: Preparation;
   readonly http: Agent;
   readonly listener: NodeListener;
-  /** Nodes have disks of their own. */
+  /** Give each node a disk that can lose power, if the engine can. */
   readonly disks: boolean;
   readonly entry: string | undefined;
   readonly progress: ((text: string) => void) | undefined;
   readonly logOf: ((node: NodeId) => string) | undefined;
-  /** Told as soon as it is there: it has to be ended whatever comes after. */
-  hasAgent(agent: AgentLink): void;
+  isOver(): boolean;
+  /** Called as soon as the agent runs, so that the caller can stop it even if start-up fails. */
+  onAgent(agent: AgentLink): void;
 }
 
 export interface Started {
@@ -35,67 +38,84 @@ export interface Started {
   readonly abilities: Abilities;
   readonly nodes: readonly ContainerNode[];
   readonly helpers: readonly ContainerNode[];
-  setting(id: NodeId): SystemContainer;
 }
 
+type ExaminedAgent = Pick<Started, 'agent' | 'abilities'>;
+
 export async function startUp(options: StartUpOptions): Promise<Started> {
-  const { engine, run, prepared, disks, hasAgent } = options;
-  const powered = startAgent({ engine, run, image: prepared.base, disks }).then(async (agent) => {
-    hasAgent(agent);
-    return { agent, ...(await agent.ask({ do: 'examine' })) };
+  const { engine, run, prepared, disks } = options;
+  const examined = startAgent({ engine, run, image: prepared.base, disks }).then(async (agent) => {
+    options.onAgent(agent);
+    const { abilities } = await agent.ask({ do: 'examine' });
+    if (abilities === undefined) throw new Error('the fault agent did not report its abilities');
+    return { agent, abilities };
   });
-  const launching = launch(options, powered);
-  // Both to their ends, also where one fails: nothing may come up after everything was removed.
-  await Promise.allSettled([powered, launching]);
-  const [{ agent, abilities }, { setting, launched }] = [await powered, await launching];
-  if (abilities === undefined) throw new Error('the fault agent did not say what it can');
-  const nodes = launched.filter(({ id }) => !(id in prepared.helpers));
+  const launching = launch(options, examined);
+  // Wait for both even if one fails: nothing may appear after the run has been removed.
+  await Promise.allSettled([examined, launching]);
+  const [{ agent, abilities }, containers] = [await examined, await launching];
+  const nodes = containers.filter(({ id }) => !(id in prepared.helpers));
   const places = nodes.map(({ id, container, address }) => [id, { container: container.id, address }] as const);
   await agent.ask({ do: 'adopt', nodes: Object.fromEntries(places) });
   const listeners = async (node: NodeId) => (await agent.ask({ do: 'listeners', node })).listeners ?? [];
   await Promise.all(
     nodes.map((node) => {
-      const [mainPort, ...otherPorts] = setting(node.id).ports;
-      return untilReady(node, { ...waitingFor(options, node.id), mainPort, otherPorts, listeners });
+      const [mainPort, ...otherPorts] = node.setting.ports;
+      return untilReady(node, { ...waitingFor(options, prepared.isBehind(node.id)), mainPort, otherPorts, listeners });
     }),
   );
-  return { agent, abilities, nodes, helpers: launched.filter((node) => !nodes.includes(node)), setting };
+  return { agent, abilities, nodes, helpers: containers.filter((node) => !nodes.includes(node)) };
 }
 
-/** Resolves when all are started, and helpers serve. */
-async function launch(options: StartUpOptions, powered: Promise<{ readonly agent: AgentLink }>) {
-  const { engine, run, labels, target, variant, roles, seed, prepared, disks, entry, listener } = options;
-  const { helpers, all, imageOf } = prepared;
-  const ids = Object.keys(roles);
-  const { name, prefix } = await createNetwork(engine, `pitchpole-${run}`, labels);
-  const addresses = Object.fromEntries(all.map((id, index) => [id, `${prefix}.${index + 11}`]));
+/** Resolves when all containers have started and the helpers are ready. */
+async function launch(options: StartUpOptions, examined: Promise<ExaminedAgent>): Promise<ContainerNode[]> {
+  const { engine, run, labels, target, variant, roles, seed, prepared } = options;
+  const { name: network, prefix } = await createNetwork(engine, `pitchpole-${run}`, labels);
+  const addresses = Object.fromEntries(prepared.all.map((id, index) => [id, `${prefix}.${index + 11}`]));
   const wallEpoch = Date.now();
-  const setting = (self: NodeId): SystemContainer =>
-    helpers[self] ??
-    target.system?.container(self, ids, variant) ??
+  const settingOf = (self: NodeId): SystemContainer =>
+    prepared.settings.get(self) ??
     mechanismContainer({ target: target.name, variant, self, addresses, roles, seed, wallEpoch, folder: nodeFolder });
-  const program = target.node === undefined ? undefined : await nodeProgram(entry);
-  const volumes = disks ? await makeDisks(engine, (await powered).agent, run, labels, ids) : undefined;
-  const serving = new Map<NodeId, Promise<void>>();
-  const served = (node: ContainerNode): Promise<void> => {
-    const known = serving.get(node.id) ?? untilHelped(node, setting(node.id), waitingFor(options, node.id));
-    serving.set(node.id, known);
-    return known;
+  const settings = new Map(prepared.all.map((id) => [id, settingOf(id)]));
+  const program = target.node === undefined ? undefined : await nodeProgram(options.entry);
+  const disks = options.disks ? disksOf(await examined, Object.keys(roles)) : undefined;
+  const binds = await createVolumes({ ...options, image: prepared.base, settings, disks });
+
+  const waits = new Map<string, Promise<void>>();
+  const untilDependencyReady = (node: ContainerNode, condition?: 'healthy'): Promise<void> => {
+    const isBehind = condition === 'healthy' || prepared.isBehind(node.id);
+    const key = `${node.id} ${isBehind}`;
+    const wait = waits.get(key) ?? untilHelperReady(node, waitingFor(options, isBehind));
+    waits.set(key, wait);
+    return wait;
   };
-  const launched = await launchFleet({
-    ...{ engine, run, labels, network: name, addresses, setting, program, volumes, listener },
-    ...{ ids: all, imageOf, served },
+  const containers = await launchFleet({
+    ...options,
+    ...prepared,
+    network,
+    addresses,
+    settings,
+    binds,
+    program,
+    untilReady: untilDependencyReady,
   });
-  await Promise.all(launched.filter(({ id }) => id in helpers).map(served));
-  return { setting, launched };
+  await Promise.all(containers.filter(({ id }) => id in prepared.helpers).map((node) => untilDependencyReady(node)));
+  return containers;
 }
 
-/** What clients do not ask is not asked here as they would. */
-function waitingFor({ target, http, prepared, progress, signal, logOf }: StartUpOptions, id: NodeId): Waiting {
+/** Without loop devices, as on a rootless engine, nodes get plain volumes and the faults that need a disk are skipped. */
+export const disksOf = ({ agent, abilities }: ExaminedAgent, nodes: readonly NodeId[]) =>
+  'means' in abilities.power ? { agent, nodes } : undefined;
+
+/** `System.ready` applies only to nodes that clients use. Those behind them are ready when their health check or port says so. */
+function waitingFor({ target, http, progress, signal, logOf }: StartUpOptions, isBehind: boolean): Waiting {
   return {
-    target: prepared.isBehind(id) ? { name: target.name, system: {} } : target,
-    ...{ http, mainPort: undefined, progress, signal },
-    // The agent knows nothing of them yet.
+    target: isBehind ? { name: target.name, system: {} } : target,
+    http,
+    mainPort: undefined,
+    progress,
+    signal,
+    // The agent does not know the containers yet.
     listeners: async () => undefined,
     ...defined({ log: logOf }),
   };

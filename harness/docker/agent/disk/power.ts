@@ -21,14 +21,17 @@ export interface LoopDisk {
 /** Where a node's image will be: known before it is made, so that it can be journalled. */
 export const imageOf = (run: string, node: string): string => join(imageFolder, `pitchpole-${run}-${node}.img`);
 
-export async function makeDisk(image: string, megabytes: number): Promise<LoopDisk> {
+/** @param files how many files will be copied onto the disk before the node starts */
+export async function makeDisk(image: string, megabytes: number, files = 0): Promise<LoopDisk> {
   mkdirSync(imageFolder, { recursive: true });
   await execa('truncate', ['-s', `${megabytes}M`, image]);
   // Nothing may be left for later: a lazy initialisation would write to the disk in the background.
   const whole = ['-E', 'lazy_itable_init=0,lazy_journal_init=0'];
   // Of both it would make more on a larger disk, and fill it before anybody writes.
-  const small = ['-N', '32768', '-J', 'size=4'];
+  const small = ['-N', String(32_768 + files), '-J', 'size=4'];
   await execa('mkfs.ext4', ['-q', '-F', ...whole, ...small, image]);
+  // The disk must be as empty as a new volume: otherwise initdb refuses it, and the engine does not copy the image's files to it.
+  await execa('debugfs', ['-w', '-R', 'rmdir lost+found', image]);
   const { stdout } = await execa('losetup', ['--find', '--show', image]);
   return { image, device: stdout.trim() };
 }

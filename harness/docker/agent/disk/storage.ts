@@ -2,7 +2,7 @@
  * Work on a node's durable data, found through its own root (`/proc/PID/root`), or where the engine keeps it while the
  * node is down: the disk that we made for it, or the layer that its container writes to.
  *
- * A disk is filled by one large file in `lost+found`, where no program looks, and made read-only by way of a
+ * A disk is filled by one large hidden file, and made read-only by way of a
  * second mount of ours, since what is read-only is the file system and not the place where somebody sees it.
  */
 import { randomInt } from 'node:crypto';
@@ -28,8 +28,7 @@ import type { AgentContext } from '../context.ts';
 import { reason } from '../tool-errors.ts';
 import { canary, devicesBehind } from './power.ts';
 
-const spare = 'lost+found';
-const ballast = join(spare, 'pitchpole-ballast');
+const ballast = '.pitchpole-ballast';
 /** Where we mount disks for ourselves. */
 const ours = '/disk';
 
@@ -99,11 +98,29 @@ export async function onceMountable<T>(attempt: () => Promise<T>, limitMs = 5000
 }
 
 export async function empty(place: string): Promise<Evidence> {
-  const names = (): string[] => readdirSync(place).filter((name) => name !== spare);
-  const before = names().length;
-  for (const name of names()) rmSync(join(place, name), { recursive: true, force: true });
-  const left = names().length;
-  return { took: left === 0, how: `${before} entries of its data folder are gone, ${left} are left` };
+  const mounts = mountsBelow(place);
+  /** The largest subtrees that contain no other mount. */
+  const removable = (folder: string): string[] =>
+    readdirSync(folder)
+      .map((name) => join(folder, name))
+      .filter((path) => path !== join(place, ballast) && !mounts.includes(path))
+      .flatMap((path) => (mounts.some((mount) => mount.startsWith(`${path}/`)) ? removable(path) : [path]));
+  const before = removable(place);
+  for (const path of before) rmSync(path, { recursive: true, force: true });
+  const left = removable(place).length;
+  return { took: left === 0, how: `${before.length} entries of its data folder are gone, ${left} are left` };
+}
+
+/** Other mounts inside the data folder of a running node, such as a configuration file. They are not part of its data. */
+function mountsBelow(place: string): string[] {
+  const [root, pid] = /^\/proc\/(\d+)\/root/.exec(place) ?? [];
+  if (root === undefined) return [];
+  const unescaped = (path: string): string =>
+    path.replace(/\\(\d{3})/g, (_, octal) => String.fromCharCode(Number.parseInt(octal, 8)));
+  return readFileSync(`/proc/${pid}/mountinfo`, 'utf8')
+    .split('\n')
+    .map((line) => `${root}${unescaped(line.split(' ')[4] ?? '')}`)
+    .filter((path) => path.startsWith(`${place}/`));
 }
 
 export async function damage(place: string, corruption: Corruption): Promise<Evidence> {
@@ -155,19 +172,17 @@ async function flip(file: string, offset: number, bit: number): Promise<void> {
 }
 
 export function filesIn(place: string): { file: string; size: number }[] {
+  const mounts = mountsBelow(place);
   return readdirSync(place, { withFileTypes: true, recursive: true })
-    .filter((entry) => entry.isFile() && entry.name !== canary)
+    .filter((entry) => entry.isFile() && entry.name !== canary && entry.name !== ballast)
     .map((entry) => join(entry.parentPath, entry.name))
-    .filter((file) => !file.slice(place.length + 1).startsWith(spare))
+    .filter((file) => !mounts.some((mount) => `${file}/`.startsWith(`${mount}/`)))
     .map((file) => ({ file, size: statSync(file).size }))
     .filter(({ size }) => size > 0);
 }
 
 /** Takes what room there is, also what is set aside for root; a program's last block has room still. */
 export async function fill(place: string): Promise<Evidence> {
-  const folder = join(place, spare);
-  // Not `recursive`: below the root of a process that has just died Node 20 tries for ever, and hears nobody meanwhile.
-  if (!existsSync(folder)) mkdirSync(folder);
   const file = join(place, ballast);
   const { bfree, bsize } = statfsSync(place);
   for (let chunk = 2 ** Math.ceil(Math.log2(Math.max(bsize, bfree * bsize))); chunk >= 1024; ) {

@@ -1,0 +1,124 @@
+/** The settings of one container in the `docker` world, written by hand or derived from a Compose file. */
+import type { Nanos } from './types.ts';
+
+/** A node or a helper of a real system. Omitted settings come from the image. */
+export interface SystemContainer {
+  /** An image reference, or the name of one of the system's image recipes. */
+  readonly image: string;
+  /** When to pull the image. Default: if the engine does not have it. */
+  readonly pull?: 'always' | 'never';
+  /** The platform of the image, such as `linux/amd64`. Default: the engine's. */
+  readonly platform?: string;
+  readonly command?: readonly string[];
+  readonly entrypoint?: readonly string[];
+  readonly environment?: Readonly<Record<string, string>>;
+  /** The container's own host name. Default: the name of the node. */
+  readonly hostname?: string;
+  /** More names by which the other containers reach it. A name that several containers share resolves to all of them. */
+  readonly aliases?: readonly string[];
+  /** TCP ports to publish on loopback. Clients use the first one by default. */
+  readonly ports: readonly number[];
+  /** The folder with the durable data. It is a volume of its own, and the target of `wipe`, `power` and disk faults. */
+  readonly dataFolder?: string;
+  /** Set instead of `dataFolder` if several folders could hold the data. A fault on the data is then refused. */
+  readonly dataFolderCandidates?: readonly string[];
+  readonly mounts?: readonly Mount[];
+  /** A user name or id, optionally with a group: `1000:1000`. */
+  readonly user?: string;
+  readonly workingFolder?: string;
+  /** The memory limit in bytes. Default: 512 MiB. */
+  readonly memory?: number;
+  /** The CPU limit in cores. Default: 1. */
+  readonly cpus?: number;
+  /** The maximum number of processes and threads. Default: 512. */
+  readonly pids?: number;
+  /**
+   * Use Docker's defaults instead of pitchpole's: no resource limits, Docker's capabilities and health check timeout, and the
+   * image's only volume instead of `/data` as the data folder. `composeFile` sets this.
+   */
+  readonly dockerDefaults?: boolean;
+  /** Decides when the container is ready, unless `System.ready` does. */
+  readonly healthCheck?: HealthCheck;
+  /** Nodes and helpers that must be ready before this container starts. */
+  readonly after?: readonly string[];
+  /** For names in `after`: wait only until that container has `started`, or until its health check says `healthy`. */
+  readonly conditions?: Readonly<Record<string, 'started' | 'healthy'>>;
+  /** For helpers: a job, such as a migration. It is ready when it has exited with code 0. */
+  readonly once?: boolean;
+  /** Restart the container when it exits by itself. Default: never. */
+  readonly restart?: RestartPolicy;
+  /** The signal that asks the container to stop, such as `SIGINT`. Default: the image's, or SIGTERM. */
+  readonly stopSignal?: string;
+  /** How long the container may take to stop before it is killed. Default: 10 s. */
+  readonly stopTimeout?: Nanos;
+  /** Run an init process that forwards signals and reaps children. */
+  readonly init?: boolean;
+  /** Allocate a pseudo-terminal. */
+  readonly tty?: boolean;
+  /** Keep standard input open. */
+  readonly stdinOpen?: boolean;
+}
+
+export interface RestartPolicy {
+  /** `failure` restarts only after an exit code other than 0. */
+  readonly on: 'exit' | 'failure';
+  /** Default: no limit. */
+  readonly maxAttempts?: number;
+}
+
+/** Something that appears at a path in a container. A run never writes to the host's files. */
+export type Mount = HostMount | CopyMount | VolumeMount | FileMount;
+
+interface MountPoint {
+  /** The path in the container. */
+  readonly to: string;
+  /** Default: false for `from`, true for `copy` and `volume`. */
+  readonly writable?: boolean;
+}
+
+/** A file or folder of the host, read-only. With `writable`, it is the same as `copy`. */
+export interface HostMount extends MountPoint {
+  /** A string is relative to the working directory. `new URL('./file', import.meta.url)` is relative to the config file. */
+  readonly from: string | URL;
+}
+
+/**
+ * A copy of a file or folder of the host, made for each run. Containers that copy the same path share the copy, unless it is their
+ * `dataFolder`. A path that does not exist gives an empty folder.
+ */
+export interface CopyMount extends MountPoint {
+  readonly copy: string | URL;
+  /** The run is refused if the source is larger. Default: 1 GiB. */
+  readonly maxBytes?: number;
+}
+
+/** A volume that starts empty in each run. Containers that name the same volume share it. */
+export interface VolumeMount extends MountPoint {
+  readonly volume: string;
+}
+
+/** A file with the given text. */
+export interface FileMount extends MountPoint {
+  readonly content: string;
+  /** Default: 0o444. */
+  readonly mode?: number;
+  readonly uid?: number;
+  readonly gid?: number;
+}
+
+export interface HealthCheck {
+  /** A list is executed directly, a string by the container's shell. An empty list uses the image's command. */
+  readonly command: string | readonly string[];
+  /** Turn the image's health check off. */
+  readonly disabled?: boolean;
+  /** The time between checks. Default: 1 s. */
+  readonly every?: Nanos;
+  /** The timeout of one check. Default: 5 s. */
+  readonly within?: Nanos;
+  /** How many checks in a row must fail. With `every`, start-up fails as soon as they have. */
+  readonly retries?: number;
+  /** Failures during this time after the start do not count. */
+  readonly startPeriod?: Nanos;
+  /** The time between checks during `startPeriod`. Needs Docker Engine 25; older engines use `every`. */
+  readonly startInterval?: Nanos;
+}

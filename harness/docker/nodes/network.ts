@@ -1,0 +1,40 @@
+/** The private network of a run. */
+import { randomBytes } from 'node:crypto';
+import { type Engine, reasonOf } from '../engine/engine.ts';
+
+/**
+ * The addresses come from the range that RFC 2544 reserves for benchmarks, so they do not shadow a network of the host. Choosing
+ * the subnet also lets nodes keep their addresses across restarts.
+ */
+export async function createNetwork(
+  engine: Engine,
+  name: string,
+  Labels: Record<string, string>,
+): Promise<{ name: string; prefix: string }> {
+  const first = randomBytes(1)[0] as number;
+  for (let attempt = 0; attempt < 256; attempt++) {
+    const prefix = `198.19.${(first + attempt) % 256}`;
+    try {
+      await engine.createNetwork({
+        Name: name,
+        Driver: 'bridge',
+        Labels,
+        CheckDuplicate: true,
+        IPAM: { Driver: 'default', Config: [{ Subnet: `${prefix}.0/24` }] },
+        Options: {
+          // Nodes cannot reach other hosts. They can still reach services of this host that listen on all addresses.
+          'com.docker.network.bridge.enable_ip_masquerade': 'false',
+          // Identifies the run in the host's interfaces and firewall rules.
+          'com.docker.network.bridge.name': name.replace('pitchpole-', 'pp-'),
+        },
+      });
+      return { name, prefix };
+    } catch (error) {
+      if (!isTaken(reasonOf(error))) throw error;
+    }
+  }
+  throw new Error('all 256 networks of 198.19.0.0/16 are in use');
+}
+
+/** Matches the errors of Docker and Podman (netavark, CNI) for a subnet that is in use. Exported for its test. */
+export const isTaken = (refusal: string): boolean => /overlap|is already (being )?used|is being used by/i.test(refusal);

@@ -1,0 +1,74 @@
+/** Follows the output of a container across its restarts. */
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
+import { type Duplex, PassThrough } from 'node:stream';
+import type Docker from 'dockerode';
+import type { Engine } from '../engine/engine.ts';
+import { lastOutputOf, remembered } from './last-output.ts';
+
+/** The output of one process. */
+export interface Attachment {
+  /** Resolves when the process has exited. */
+  readonly ended: Promise<void>;
+  /** Resolves when its last line has been delivered, which may be later. */
+  readonly drained: Promise<unknown>;
+  detach(): void;
+  isDetached(): boolean;
+}
+
+export interface Output {
+  /** Call this before each start. */
+  attach(container: Docker.Container): Promise<Attachment>;
+  /** The line that best explains an exit. */
+  summary(): string;
+  count(): number;
+}
+
+export function createOutput(
+  engine: Engine,
+  isTty: boolean,
+  redact: (text: string) => string,
+  listener: { line(stdout: string): void; output(redacted: string): void },
+): Output {
+  let count = 0;
+  let last: string[] = [];
+  return {
+    summary: () => lastOutputOf(last),
+    count: () => count,
+    async attach(container) {
+      const stream = await container.attach({ stream: true, stdout: true, stderr: true });
+      const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+      if (isTty) stream.pipe(stdout, { end: false });
+      else engine.modem.demuxStream(stream, stdout, stderr);
+      stream.on('error', () => {});
+      last = [];
+      const readers = [stdout, stderr].map((input) => createInterface({ input }));
+      readers[0]?.on('line', listener.line);
+      for (const reader of readers) {
+        reader.on('line', (text) => {
+          const redacted = redact(text);
+          count++;
+          last = [...last.slice(1 - remembered), redacted];
+          listener.output(redacted);
+        });
+      }
+      let isDetached = false;
+      return {
+        drained: Promise.all(readers.map((reader) => once(reader, 'close'))),
+        ended: new Promise((resolve) => {
+          const end = (): void => {
+            stdout.end();
+            stderr.end();
+            resolve();
+          };
+          stream.once('end', end).once('close', end);
+        }),
+        detach() {
+          isDetached = true;
+          (stream as Duplex).destroy();
+        },
+        isDetached: () => isDetached,
+      };
+    },
+  };
+}

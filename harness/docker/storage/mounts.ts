@@ -1,0 +1,73 @@
+/** Completes and validates the mounts of a container before anything is created. */
+import { statSync } from 'node:fs';
+import { posix, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Mount, SystemContainer } from '../../core/model/container.ts';
+import type { NodeId } from '../../core/model/types.ts';
+import { defined } from '../../core/util/defined.ts';
+import { HarnessError } from '../../core/util/errors.ts';
+
+export const defaultDataFolder = '/data';
+
+export const hostPath = (path: string | URL): string =>
+  typeof path === 'string' ? resolve(path) : fileURLToPath(path);
+
+/**
+ * Decides the data folder, and replaces each writable mount of the host with a copy.
+ *
+ * @param imageVolumes the folders that the image declares with `VOLUME`
+ * @throws HarnessError if a host path is missing, or is neither a file nor a folder
+ */
+export function completeMounts(id: NodeId, setting: SystemContainer, imageVolumes: readonly string[]): SystemContainer {
+  const mounts = (setting.mounts ?? []).map(checked);
+  const isFree = (folder: string): boolean => !mounts.some(({ to }) => to === folder);
+  if (setting.dockerDefaults !== true) {
+    const dataFolder = setting.dataFolder ?? (isFree(defaultDataFolder) ? defaultDataFolder : undefined);
+    return { ...setting, mounts, ...defined({ dataFolder }) };
+  }
+  const given = setting.dataFolder;
+  const unmounted = imageVolumes.map(normalFolder).filter((folder) => folder !== given && isFree(folder));
+  // An image volume inside the given folder hides it, so that is where the data goes: PostgreSQL's, if the parent is mounted.
+  const inner = unmounted.filter((folder) => given === undefined || folder.startsWith(`${given}/`));
+  const dataFolder = inner.length === 1 && setting.dataFolderCandidates === undefined ? inner[0] : given;
+  // Named, so that they keep their content when an upgrade replaces the container.
+  const others = unmounted
+    .filter((folder) => folder !== dataFolder)
+    .map((to, index) => ({ volume: `${id}.image-${index}`, to }));
+  const candidates = dataFolder === undefined && inner.length > 1 ? { dataFolderCandidates: inner } : {};
+  return { ...candidates, ...setting, mounts: [...mounts, ...others], ...defined({ dataFolder }) };
+}
+
+/** Without `..` and a trailing slash, so that two spellings of one path in a container are equal. */
+export const normalFolder = (path: string): string => posix.resolve('/', path);
+
+function checked(mount: Mount): Mount {
+  const to = normalFolder(mount.to);
+  if (!('from' in mount || 'copy' in mount)) return { ...mount, to };
+  const path = hostPath('from' in mount ? mount.from : mount.copy);
+  const kind = kindOf(path);
+  if (kind === 'special') {
+    throw new HarnessError({
+      code: 'bad-usage',
+      message: `\`${path}\` cannot be mounted at \`${to}\`: it is a socket or a device, and the container could change the host through it.`,
+      hint: 'Remove the mount for the test, or leave out the service that needs it.',
+    });
+  }
+  if ('copy' in mount) return { ...mount, to };
+  // The engine would create an empty folder on the host.
+  if (kind === 'missing') {
+    throw new HarnessError({
+      code: 'bad-usage',
+      message: `\`${path}\` does not exist, so it cannot be mounted at \`${to}\`.`,
+      hint: 'Create it. A relative path starts in the working directory; `new URL("./file", import.meta.url)` starts beside the config file.',
+    });
+  }
+  return mount.writable === true ? { copy: path, to } : { from: path, to };
+}
+
+export function kindOf(path: string): 'file' | 'folder' | 'special' | 'missing' {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) return 'missing';
+  if (stats.isDirectory()) return 'folder';
+  return stats.isFile() || path === '/dev/null' ? 'file' : 'special';
+}
