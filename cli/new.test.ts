@@ -1,4 +1,4 @@
-/** What `pitchpole new` writes is a config file that the program reads, and in which every fault is a pattern. */
+/** `pitchpole new` writes a config file that loads, with one pattern for each fault. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { workloadsOfTemplates } from './commands/new.ts';
 import { typeIn } from './testing/type.ts';
 
-// The first one loads all that there is.
+// The first test compiles the whole CLI.
 vi.setConfig({ testTimeout: 120_000 });
 
 let folder = '';
@@ -39,7 +39,7 @@ test('for services of a compose file', async () => {
   expect(await patterns()).toEqual([{ name: 'shop', nodes: 1, ids: ['shop/kill', 'shop/pause'] }]);
 });
 
-test('of a compose file all services that stay are nodes, and clients ask those that have a port', async () => {
+test('all long-running services become nodes, and clients use those that have a port', async () => {
   writeFileSync(
     join(folder, 'compose.yaml'),
     `services:
@@ -54,7 +54,19 @@ test('of a compose file all services that stay are nodes, and clients ask those 
   expect(text).toContain("nodes: ['api', 'db'],\n  clientNodes: ['api'],");
 });
 
-test('it takes nothing away from a file that is there', async () => {
+test.each([
+  [['--nodes', 'n1,n2', '--port', '7411'], '{ ports: { n1: [7411], n2: [7411] } }'],
+  [['--nodes', 'n1,n2'], '{ ports: { n1: [8080], n2: [8080] } }'],
+  [['--port', '81'], "clientNodes: ['front']"],
+])('%j gives the client nodes a port', async (flags, expected) => {
+  const services = 'services: { n1: { image: s }, n2: { image: s }, front: { image: p, ports: [80, 81] } }';
+  writeFileSync(join(folder, 'compose.yaml'), services);
+  await typeIn(folder, ['new', 'shop', '--compose', 'compose.yaml', ...flags]);
+  expect(readFileSync(join(folder, 'pitchpole.config.ts'), 'utf8')).toContain(expected);
+  expect(await patterns()).toMatchObject([{ name: 'shop' }]);
+});
+
+test('never overwrites a config file', async () => {
   writeFileSync(join(folder, 'pitchpole.config.ts'), 'export default {};');
   expect(await typeIn(folder, ['new', 'store'])).toMatchObject({ code: 64, err: expect.stringContaining('already') });
   expect((await typeIn(folder, ['new', 'My Store'])).code).toBe(64);

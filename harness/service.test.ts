@@ -3,22 +3,39 @@ import { defineService } from './service.ts';
 
 const service = (clientNodes?: readonly string[]) =>
   defineService({
-    ...{ name: 'shop', nodes: ['api', 'db'], container: () => ({ image: 'shop', ports: [80] }), clients: {} },
+    name: 'shop',
+    nodes: ['api', 'db'],
+    container: () => ({ image: 'shop', ports: [80] }),
+    clients: {},
     ...(clientNodes === undefined ? {} : { clientNodes }),
   });
 
-test('clients ask all nodes, or those that are named', () => {
+test('each replica of a service is a node', () => {
+  const { roles, defaultNodes, patterns } = defineService({
+    name: 'shop',
+    nodes: ['api'],
+    replicas: (name) => (name === 'api' ? ['api-1', 'api-2'] : [name]),
+    container: () => ({ image: 'shop', ports: [80] }),
+    clients: { register: () => ({}) as never },
+  });
+  expect(roles(defaultNodes)).toEqual({ 'api-1': 'node', 'api-2': 'node' });
+  expect(patterns.map(({ id }) => id)).toContain('shop/partition');
+});
+
+test('clients use all nodes, or only the client nodes', () => {
   expect(service().clientRole).toBeUndefined();
   const { clientRole, roles } = service(['api']);
   expect(Object.entries(roles(2)).filter(([, role]) => role === clientRole)).toEqual([['api', 'node']]);
   expect(() => service(['web'])).toThrow('The service `shop` has no node `web`.');
-  expect(() => service([])).toThrow('no node that clients ask');
+  expect(() => service([])).toThrow('no node for clients');
 });
 
-test('faults are named alone, together, or planned', () => {
+test('a test can combine nemeses and fault plans', () => {
   const planned = { nemesis: 'pause', first: 1, lasts: 1 };
   const { patterns } = defineService({
-    ...{ name: 'shop', container: () => ({ image: 'shop', ports: [80] }), clients: { register: () => ({}) as never } },
+    name: 'shop',
+    container: () => ({ image: 'shop', ports: [80] }),
+    clients: { register: () => ({}) as never },
     faults: { calm: [], storm: ['kill', planned] },
   });
   expect(patterns.map(({ id }) => id)).toEqual(['shop/calm', 'shop/storm']);

@@ -1,8 +1,6 @@
 /**
- * A service of one's own in a few lines: what its nodes are and how a client asks them. Everything else that a target needs
- * (patterns, faults, a load) is put together here.
- *
- * It has no known bug, so there is nothing to reproduce. Each fault is a pattern of its own, which the service must hold.
+ * Builds a target for the user's own service from its containers and clients. The service has no known bug to reproduce, so each
+ * combination of workload and fault becomes a pattern that it must pass.
  */
 import { milliseconds, seconds } from './core/model/define.ts';
 import type { ClientFactory, FailurePattern, FaultPlan, Scenario, System, Target } from './core/model/target.ts';
@@ -14,64 +12,105 @@ import type { HttpClient } from './http-client.ts';
 
 export interface Service extends Pick<System, 'container' | 'helpers' | 'image' | 'inspect' | 'ready'> {
   readonly name: string;
-  /** How many there are, called `n1`, `n2` …, or their names (1). */
+  /** The names of the nodes, or their number, which gives `n1`, `n2` and so on. Default: 1. */
   readonly nodes?: number | readonly NodeId[];
-  /** Those that clients ask, where the others stand behind them, as a database does (all). */
+  /** The nodes that clients send requests to, such as the API but not its database. Default: all. */
   readonly clientNodes?: readonly NodeId[];
-  /** A path that answers with 2xx once a node serves, such as `/health`. */
+  /** Expands a name in `nodes` and `clientNodes` to its replicas. `composeFile` provides it. */
+  replicas?(name: string): readonly NodeId[];
+  /** An HTTP path that returns 2xx when a node is ready, such as `/health`. */
   readonly health?: string;
-  /** By workload: `register`, `append`, `set` … */
+  /** A client for each workload, such as `register`, `append` or `set`. */
   readonly clients: Readonly<Record<string, ClientFactory | HttpClient>>;
   /**
-   * Each a test: nemeses without options, or by a name what goes wrong at the same time: nemeses and fault plans (`kill`, `pause`,
-   * and `partition` where there are several nodes). `calm` is none.
+   * One test for each entry. Give a list of nemeses, or map a test's name to the nemeses and fault plans that run together in it.
+   * `none` is a test without faults. Default: `kill`, `pause`, and `partition` if there are several nodes.
    */
   readonly faults?: readonly string[] | Readonly<Record<string, readonly (string | FaultPlan)[]>>;
-  /** Beyond those of the workload, such as `checkers.limits(…)`. */
+  /** Checkers in addition to the workload's. */
   readonly checkers?: readonly Checker[];
-  /** What of the load is to be otherwise: its `rate`, its `duration`, its `workloadOptions` … */
+  /** Overrides for the load, such as `rate`, `duration` and `workloadOptions`. */
   readonly scenario?: Partial<Scenario>;
-  /** Settings that `container` and clients are given. */
+  /** Settings that are passed to `container` and to the clients. */
   readonly reference?: VariantSettings;
 }
 
 const load = { concurrency: 6, rate: 100, duration: seconds(10), settle: seconds(1), observeEvery: milliseconds(250) };
 
+/**
+ * Defines a target for a service that runs in containers.
+ *
+ * @example
+ * defineService({
+ *   name: 'store',
+ *   container: () => ({ image: 'store', ports: [8080], dataFolder: '/data' }),
+ *   clients: {
+ *     register: httpClient({
+ *       read: ({ key, get }) => get(`/keys/${key}`),
+ *       write: ({ key, input, put }) => put(`/keys/${key}`, input),
+ *     }),
+ *   },
+ * });
+ */
 export function defineService(service: Service): Target {
   const { name, nodes = 1, clientNodes, clients, reference = {}, health } = service;
-  const names = typeof nodes === 'number' ? undefined : nodes;
-  const count = typeof nodes === 'number' ? nodes : nodes.length;
-  const { container, helpers, image, inspect, ready = health === undefined ? undefined : answers(health) } = service;
-  const several = Object.keys(clients).length > 1;
-  const all = names ?? numbered(count);
-  const stranger = clientNodes?.find((node) => !all.includes(node));
-  if (stranger !== undefined || clientNodes?.length === 0) {
+  const {
+    container,
+    helpers,
+    image,
+    inspect,
+    ready = health === undefined ? undefined : isHealthyAt(health),
+  } = service;
+  const declared = typeof nodes === 'number' ? numbered(nodes) : nodes;
+  const expand = (names: readonly string[]): readonly NodeId[] => [
+    ...new Set(names.flatMap((node) => service.replicas?.(node) ?? node)),
+  ];
+  const all = orElse(() => expand(declared), declared);
+  const unknown = clientNodes?.find((node) => !declared.includes(node) && !all.includes(node));
+  if (unknown !== undefined || clientNodes?.length === 0) {
     throw new HarnessError({
       code: 'bad-usage',
-      message: `The service \`${name}\` has no node ${stranger === undefined ? 'that clients ask' : `\`${stranger}\``}.`,
-      hint: `Name some of ${all.join(', ')} in \`clientNodes\`, or leave it out.`,
+      message: `The service \`${name}\` has no node ${unknown === undefined ? 'for clients' : `\`${unknown}\``}.`,
+      hint: `List one or more of ${declared.join(', ')} in \`clientNodes\`, or leave it out.`,
     });
   }
+  const hasSeveralWorkloads = Object.keys(clients).length > 1;
   return {
-    ...{ name, kind: 'system', worlds: ['docker'], defaultNodes: count, reference, clients },
-    roles: (asked) =>
-      Object.fromEntries(
-        (names ?? numbered(asked)).map((node) => [node, clientNodes?.includes(node) === false ? 'behind' : 'node']),
-      ),
+    name,
+    kind: 'system',
+    worlds: ['docker'],
+    defaultNodes: typeof nodes === 'number' ? nodes : all.length,
+    reference,
+    clients,
+    roles(count) {
+      const ids = expand(typeof nodes === 'number' ? numbered(count) : nodes);
+      const forClients = clientNodes === undefined ? ids : expand(clientNodes);
+      return Object.fromEntries(ids.map((id) => [id, forClients.includes(id) ? 'node' : 'behind']));
+    },
     ...(clientNodes === undefined ? {} : { clientRole: 'node' }),
     system: { container, ...defined({ helpers, image, inspect, ready }) },
     patterns: Object.keys(clients).flatMap((workload) =>
-      Object.entries(faultsOf(service, count)).map(([fault, faults]) =>
-        patternOf(service, workload, several ? `${workload}-${fault}` : fault, faults),
+      Object.entries(faultsOf(service, all.length)).map(([fault, plans]) =>
+        patternOf(service, workload, hasSeveralWorkloads ? `${workload}-${fault}` : fault, plans),
       ),
     ),
   };
 }
 
+/** An invalid Compose file must not prevent the config file's other targets from running. `roles` reports it for this one. */
+function orElse<T>(attempt: () => T, fallback: T): T {
+  try {
+    return attempt();
+  } catch (error) {
+    if (error instanceof HarnessError) return fallback;
+    throw error;
+  }
+}
+
 const numbered = (count: number): readonly NodeId[] => Array.from({ length: count }, (_, index) => `n${index + 1}`);
 
-/** One fault after the other, with time between in which the service has to recover. */
-const againAndAgain = (nemesis: string): FaultPlan => ({
+/** Injects the fault repeatedly, with gaps in which the service must recover. */
+const repeated = (nemesis: string): FaultPlan => ({
   nemesis,
   first: [seconds(1), seconds(2)],
   lasts: [seconds(1), seconds(2)],
@@ -81,10 +120,10 @@ const againAndAgain = (nemesis: string): FaultPlan => ({
 function faultsOf({ faults }: Service, nodes: number): Readonly<Record<string, readonly FaultPlan[]>> {
   const chosen = faults ?? ['kill', 'pause', ...(nodes > 1 ? ['partition'] : [])];
   const byName = isList(chosen)
-    ? chosen.map((fault) => [fault, fault === 'calm' ? [] : [fault]] as const)
+    ? chosen.map((fault) => [fault, fault === 'none' || fault === 'calm' ? [] : [fault]] as const)
     : Object.entries(chosen);
   return Object.fromEntries(
-    byName.map(([name, plans]) => [name, plans.map((plan) => (typeof plan === 'string' ? againAndAgain(plan) : plan))]),
+    byName.map(([name, plans]) => [name, plans.map((plan) => (typeof plan === 'string' ? repeated(plan) : plan))]),
   );
 }
 
@@ -93,7 +132,7 @@ const isList = (faults: NonNullable<Service['faults']>): faults is readonly stri
 function patternOf(
   { name, clients, checkers = [], scenario }: Service,
   workload: string,
-  what: string,
+  test: string,
   faults: readonly FaultPlan[],
 ): FailurePattern {
   const client = clients[workload] as ClientFactory & Partial<HttpClient>;
@@ -102,25 +141,25 @@ function patternOf(
     ...scenario?.workloadOptions,
   };
   return {
-    id: `${name}/${what}`,
-    title: faults.length === 0 ? `${name} without faults` : `${name} under ${what}`,
+    id: `${name}/${test}`,
+    title: faults.length === 0 ? `${name} without faults` : `${name} under ${test}`,
     card: { section: name, symptoms: `What the workload \`${workload}\` promises does not hold.` },
     worlds: ['docker'],
     flaws: [],
     controls: [
       {
-        name: what,
-        about: faults.length === 0 ? 'the load alone' : `the load, and ${what} again and again`,
+        name: test,
+        about: faults.length === 0 ? 'The workload without faults' : `The workload under ${test}`,
         scenario: { ...load, workload, faults, checkers, ...scenario, workloadOptions },
       },
     ],
   };
 }
 
-const answers =
+const isHealthyAt =
   (path: string) =>
   async (address: string): Promise<boolean> => {
     const response = await fetch(`http://${address}${path}`, { signal: AbortSignal.timeout(1000) });
     if (response.ok) return true;
-    throw new Error(`${path} answers with HTTP ${response.status}`);
+    throw new Error(`${path} returned HTTP ${response.status}`);
   };

@@ -18,7 +18,7 @@ const targets = ['random', 'primary', 'others', 'minority', 'majority', 'all'] a
  * Reads the options that all of these nemeses share, and chooses.
  *
  * - `target`: `random` (the default; `count` nodes, 1), `primary`, `others` (all but the primary), `minority`, `majority`, `all`,
- *   or the name of a node.
+ *   the name of a node, or the name of a service with replicas (`api` chooses `count` of `api-1`, `api-2` and so on).
  * - `spare`: `primary` leaves the primary out of a random choice.
  * - `role`: only nodes of this role.
  * - `patienceMs` (2000): how long to wait for a primary.
@@ -29,6 +29,10 @@ export async function aim(context: FaultContext, options: JsonObject): Promise<r
   const { random } = context;
   const named = context.cluster.nodes.find((node) => node === options.target);
   if (named !== undefined) return [named];
+  const replicas = context.cluster.nodes.filter((node) => /^(.*)-\d+$/.exec(node)?.[1] === (options.target ?? null));
+  if (replicas.length > 0 && !targets.some((name) => name === options.target)) {
+    return inOrder(replicas, random.shuffle(replicas).slice(0, numberOption(options, 'count', 1, 1)));
+  }
   const target = choiceOption(options, 'target', targets, 'random');
   const spare = choiceOption(options, 'spare', ['nobody', 'primary'], 'nobody');
   const members = membersOf(context.cluster);

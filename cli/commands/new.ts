@@ -1,7 +1,4 @@
-/**
- * `pitchpole new`: a config file for a service of one's own. It is short and runs as it is; what differs from service to service
- * stands in it as a line to change.
- */
+/** `pitchpole new`: writes a short config file for the user's own service, which runs as it is and shows which lines to change. */
 import { writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { composeFile } from '../../harness/compose/compose-file.ts';
@@ -13,84 +10,112 @@ import * as read from '../options/values.ts';
 
 interface Flags {
   readonly image?: string;
-  readonly compose?: string;
+  /** The flag may be repeated. */
+  readonly compose?: string | readonly string[];
   readonly port?: string;
   readonly nodes?: string;
   readonly workload?: string;
 }
 
+const defaultPort = 8080;
+
 export async function create(context: Context, name: string, flags: Flags): Promise<number> {
   if (!/^[a-z][a-z0-9-]*$/.test(name)) {
-    throw new HarnessError({
-      code: 'bad-usage',
-      message: `A service cannot be called \`${name}\`.`,
-      hint: 'Give a name of small letters, digits and hyphens, such as `store`.',
-    });
+    throw usageError(
+      `\`${name}\` is not a valid service name.`,
+      'Use lowercase letters, digits and hyphens, such as `store`.',
+    );
   }
-  const there = findConfig(context.folder);
-  if (there !== undefined) {
-    throw new HarnessError({
-      code: 'bad-usage',
-      message: `There is a config file already: \`${there}\`.`,
-      hint: 'Add the service to it with `defineService`, or go to another folder.',
-    });
+  const existing = findConfig(context.folder);
+  if (existing !== undefined) {
+    throw usageError(
+      `A config file already exists: \`${existing}\`.`,
+      'Add the service to it with `defineService`, or run this in another folder.',
+    );
   }
   const workload = read.choice('register', 'append', 'set')(flags.workload ?? 'register', '--workload');
-  const port = read.wholeNumber(1, 65_535)(flags.port ?? '8080', '--port');
-  const runs =
-    flags.compose === undefined ? byImage(name, flags, port) : byCompose(context.folder, flags.compose, flags);
+  const port = flags.port === undefined ? undefined : read.wholeNumber(1, 65_535)(flags.port, '--port');
+  const containers = flags.compose === undefined ? fromImage(name, flags, port) : fromCompose(context, flags, port);
   const file = join(context.folder, 'pitchpole.config.ts');
-  writeFileSync(file, configText(name, workload, runs));
+  writeFileSync(file, configText(name, workload, containers));
   const next = [`npx pitchpole doctor ${shellWord(name)}`, 'npx pitchpole run'];
-  context.stdout.write(`${relative(context.folder, file)} is written. Say in it how ${name} is asked, then:\n`);
+  context.stdout.write(`Created ${relative(context.folder, file)}. Adapt its requests to ${name}, then run:\n`);
   context.stdout.write(next.map((line) => `  ${line}\n`).join(''));
   return 0;
 }
 
-interface Runs {
+/** The part of the config file that describes the containers. */
+interface ContainerSection {
   readonly imports: readonly string[];
   readonly lines: readonly string[];
 }
 
-function byImage(name: string, { image = name, nodes = '1' }: Flags, port: number): Runs {
+function fromImage(name: string, { image = name, nodes = '1' }: Flags, port = defaultPort): ContainerSection {
   const count = read.wholeNumber(1, 99)(nodes, '--nodes');
   return {
     imports: [],
     lines: [
-      '// What runs: a container for each node. They are called n1, n2 …, and reach each other by these names.',
+      '// One container for each node. They reach each other as n1, n2 and so on.',
       `nodes: ${count},`,
       'container: () => ({',
       `  image: ${quoted(image)},`,
       `  ports: [${port}],`,
-      "  dataFolder: '/data', // what has to survive a crash",
+      "  dataFolder: '/data', // the data that must survive a crash",
       '}),',
     ],
   };
 }
 
-function byCompose(folder: string, file: string, { nodes }: Flags): Runs {
-  const path = resolve(folder, file);
-  const containers = composeFile(path).helpers([], {});
-  const services = Object.keys(containers);
-  const chosen = nodes?.split(',') ?? services.filter((one) => containers[one]?.once !== true);
-  const unknown = chosen.find((one) => !services.includes(one));
+function fromCompose({ folder, stderr }: Context, flags: Flags, port: number | undefined): ContainerSection {
+  if (flags.image !== undefined) {
+    throw usageError('--image cannot be combined with --compose.', 'Set the image in the Compose file.');
+  }
+  const paths = [flags.compose ?? []].flat().map((file) => resolve(folder, file));
+  const project = composeFile(paths);
+  const containerOf = (service: string) => project.container(project.replicas(service)[0] ?? service, [], {});
+  const services = project.services();
+  const nodes = flags.nodes?.split(',') ?? services.filter((service) => containerOf(service).once !== true);
+  const unknown = nodes.find((node) => !services.includes(node));
   if (unknown !== undefined) throw read.noSuch('service', unknown, services);
-  const asked = chosen.filter((one) => containers[one]?.ports.length !== 0);
-  const isMixed = asked.length > 0 && asked.length < chosen.length;
+
+  const withPorts = nodes.filter((node) => containerOf(node).ports.length > 0);
+  const clientPort = port ?? (withPorts.length === 0 ? defaultPort : undefined);
+  if (clientPort !== port) {
+    stderr.write(
+      `None of ${nodes.join(', ')} publishes a port. Assuming ${defaultPort}; choose another with --port.\n`,
+    );
+  }
+  // With a port: the nodes that publish it, or else those that publish nothing, or else all.
+  const clientNodes =
+    clientPort === undefined
+      ? withPorts
+      : ([
+          nodes.filter((node) => containerOf(node).ports.includes(clientPort)),
+          nodes.filter((node) => !withPorts.includes(node)),
+        ].find((group) => group.length > 0) ?? nodes);
+
+  const urls = paths.map((path) => `new URL(${quoted(`./${relative(folder, path)}`)}, import.meta.url)`).join(', ');
+  const ports = clientNodes.map((node) => `${/^[a-z]\w*$/i.test(node) ? node : quoted(node)}: [${clientPort}]`);
+  const options = clientPort === undefined ? '' : `, { ports: { ${ports.join(', ')} } }`;
   return {
     imports: ['composeFile'],
     lines: [
-      '// What runs: the nodes are these services, at which faults are aimed. All others help them.',
-      `nodes: [${chosen.map(quoted).join(', ')}],`,
-      ...(isMixed ? [`clientNodes: [${asked.map(quoted).join(', ')}], // the others stand behind them`] : []),
-      `...composeFile(new URL(${quoted(`./${relative(folder, path)}`)}, import.meta.url)),`,
+      '// These services receive faults. All other services run as helpers.',
+      `nodes: [${nodes.map(quoted).join(', ')}],`,
+      ...(clientNodes.length < nodes.length
+        ? [`clientNodes: [${clientNodes.map(quoted).join(', ')}], // the services that clients send requests to`]
+        : []),
+      `...composeFile(${paths.length === 1 ? urls : `[${urls}]`}${options}),`,
     ],
   };
 }
 
+const usageError = (message: string, hint: string): HarnessError =>
+  new HarnessError({ code: 'bad-usage', message, hint });
+
 const quoted = (text: string): string => `'${text.replace(/['\\]/g, '\\$&')}'`;
 
-/** One value under a path of its own, or a list; other services have other requests. */
+/** Example requests, which the user adapts to the service. */
 const actions = {
   register: [
     // biome-ignore lint/suspicious/noTemplateCurlyInString: it is code
@@ -113,21 +138,21 @@ const actions = {
 } as const;
 
 const about = {
-  register: 'a number is written under a key, and read again',
-  append: 'a number is appended to a list, and the whole list is read',
-  set: 'a number is added to a set, and the whole set is read',
+  register: 'write a number under a key, and read it back',
+  append: 'append a number to a list, and read the whole list',
+  set: 'add a number to a set, and read the whole set',
 } as const;
 
-const configText = (name: string, workload: keyof typeof actions, { imports, lines }: Runs): string =>
+const configText = (name: string, workload: keyof typeof actions, { imports, lines }: ContainerSection): string =>
   `import { ${[...imports, 'defineConfig', 'defineService', 'httpClient'].join(', ')} } from 'pitchpole';
 
 const service = defineService({
   name: ${quoted(name)},
 
 ${lines.map((line) => `  ${line}`).join('\n')}
-  // health: '/health', // a path that answers once a node serves; without it, once its port is open
+  // health: '/health', // a path that returns 2xx when a node is ready (default: its port is open)
 
-  // How a client asks: ${about[workload]}.
+  // The requests of a client: ${about[workload]}.
   clients: {
     ${workload}: httpClient({
 ${actions[workload].map((line) => `      ${line}`).join('\n')}
@@ -138,5 +163,5 @@ ${actions[workload].map((line) => `      ${line}`).join('\n')}
 export default defineConfig({ targets: [service], builtIn: false, world: 'docker' });
 `;
 
-/** For the test that every template is read by the program. */
+/** Exported so that a test can load every template. */
 export const workloadsOfTemplates = Object.keys(actions);

@@ -1,81 +1,199 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { afterAll, expect, test } from 'vitest';
-import { composeFile } from './compose-file.ts';
+import { afterAll, describe, expect, test, vi } from 'vitest';
+import { type ComposeOptions, composeFile } from './compose-file.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pitchpole-compose-'));
+// differential.test.ts covers both resolvers.
+vi.stubEnv('PITCHPOLE_COMPOSE', 'built-in');
+
+const folder = realpathSync(mkdtempSync(join(tmpdir(), 'pitchpole-compose-')));
 const file = join(folder, 'compose.yaml');
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-function read(text: string) {
-  writeFileSync(file, text);
-  return composeFile(pathToFileURL(file));
+function read(text: string, options?: ComposeOptions) {
+  writeFileSync(file, `name: shop\n${text}`);
+  return composeFile(pathToFileURL(file), options);
 }
+const containers = (text: string, options?: ComposeOptions) => read(text, options).helpers([], {});
 
-test('services become nodes and helpers, with all that the file says of them', () => {
+test('the services in `nodes` are nodes, and the others are helpers', () => {
   writeFileSync(join(folder, '.env'), 'TAG=1.4\n');
-  writeFileSync(join(folder, 'more.env'), 'FROM_FILE=yes\n');
   const { container, helpers } = read(`
-name: shop
-x-store: &store
-  image: "store:\${TAG}"
-  command: serve --greeting "good day" --price $$5
-  env_file: more.env
-  environment: [PEERS=store1, "LEVEL=\${LEVEL:-info}"]
-  ports: ["127.0.0.1:8080:80/tcp"]
-  expose: [9000]
-  restart: always
-  depends_on:
-    db: { condition: service_healthy }
-    schema: { condition: service_completed_successfully }
 services:
-  store1:
-    <<: *store
-    volumes: ["data1:/var/lib/store", "./store.yaml:/etc/store.yaml:ro", "shared:/shared"]
-  store2:
-    <<: *store
-    volumes: ["data2:/var/lib/store", "shared:/shared"]
+  store:
+    image: "store:\${TAG}"
+    command: serve --greeting "good day" --price $$5
+    environment: [PEERS=store1, PITCHPOLE_TEST_UNSET]
+    ports: ["127.0.0.1:8080:80/tcp", "53:53/udp"]
+    expose: ["9000-9001", "54/udp"]
+    restart: on-failure:3
+    stop_signal: SIGINT
+    stop_grace_period: 1m30s
+    hostname: one
+    init: true
+    volumes: ["state:/var/lib/store/"]
+    depends_on:
+      db: { condition: service_healthy }
+      cache: { condition: service_started }
+      schema: { condition: service_completed_successfully }
   db:
     build: .
-    entrypoint: ["/start"]
-    user: 1000
     mem_limit: 1g
     container_name: shop-db
-    networks: { back: { aliases: [postgres] }, front: }
-    healthcheck: { test: ["CMD-SHELL", "pg_isready"], interval: 30s }
+    networks: { default: { aliases: [postgres] } }
+    healthcheck: { test: pg_isready, interval: 2s, timeout: 30s, retries: 4, start_period: 1.5s }
+  cache: { image: cache, healthcheck: { disable: true } }
   schema: { image: schema }
-volumes: { data1: {}, data2: {}, shared: {} }
+volumes: { state: {} }
 `);
-  expect(container('store1', ['store1', 'store2'], {})).toEqual({
+  expect(container('store', ['store'], {})).toEqual({
     image: 'store:1.4',
     command: ['serve', '--greeting', 'good day', '--price', '$5'],
-    environment: { FROM_FILE: 'yes', PEERS: 'store1', LEVEL: 'info' },
-    ports: [80, 9000],
+    environment: { PEERS: 'store1' },
+    ports: [80, 9000, 9001],
+    restart: { on: 'failure', maxAttempts: 3 },
+    stopSignal: 'SIGINT',
+    stopTimeout: 90e9,
+    hostname: 'one',
+    aliases: ['shop-store-1', 'one'],
+    init: true,
     dataFolder: '/var/lib/store',
-    mounts: [
-      { from: join(folder, 'store.yaml'), to: '/etc/store.yaml', writable: false },
-      { volume: 'shared', to: '/shared' },
-    ],
-    after: ['db', 'schema'],
+    mounts: [],
+    after: expect.arrayContaining(['db', 'cache', 'schema']),
+    conditions: { db: 'healthy', cache: 'started' },
+    dockerDefaults: true,
   });
-  const others = helpers(['store1', 'store2'], {});
-  expect(Object.keys(others)).toEqual(['db', 'schema']);
-  expect(others.db).toMatchObject({
-    ...{ image: 'shop-db', entrypoint: ['/start'], user: '1000', memory: 2 ** 30 },
-    aliases: ['shop-db', 'postgres'],
-    healthCheck: { command: 'pg_isready' },
+  expect(helpers(['store'], {})).toEqual({
+    db: expect.objectContaining({
+      image: 'shop-db',
+      memory: 2 ** 30,
+      aliases: ['shop-db', 'postgres'],
+      healthCheck: { command: 'pg_isready', every: 2e9, within: 30e9, retries: 4, startPeriod: 1.5e9 },
+    }),
+    cache: expect.objectContaining({ healthCheck: { command: [], disabled: true } }),
+    schema: expect.objectContaining({ once: true }),
   });
-  expect(others.schema).toMatchObject({ image: 'schema', once: true });
+});
+
+test('each replica is a container, and the name of the service resolves to all of them', () => {
+  const project = read(`
+services:
+  api: { image: api, deploy: { replicas: 2 }, volumes: [/data] }
+  off: { image: off, deploy: { replicas: 0 } }
+  front: { image: front, depends_on: [api, off] }
+`);
+  expect(project.replicas('api')).toEqual(['api-1', 'api-2']);
+  expect(project.helpers([], {})).toEqual({
+    'api-1': expect.objectContaining({ aliases: ['api', 'shop-api-1'], dataFolder: '/data', mounts: [] }),
+    'api-2': expect.objectContaining({ aliases: ['api', 'shop-api-2'], dataFolder: '/data', mounts: [] }),
+    front: expect.objectContaining({ after: ['api-1', 'api-2'] }),
+  });
+  expect(() => project.container('api', ['api'], {})).toThrow('has 2 replicas of `api`');
+  expect(() => project.replicas('off')).toThrow('replicas: 0');
+});
+
+describe('mounts', () => {
+  test('a writable bind mount is a copy, which its readers see too', () => {
+    const { writer, reader } = containers(`
+services:
+  writer: { image: a, volumes: ["./shared:/out", "./settings:/settings:ro"] }
+  reader: { image: a, volumes: ["./shared:/in:ro"] }
+`);
+    expect(writer?.mounts).toEqual([
+      { copy: join(folder, 'shared'), to: '/out' },
+      { from: join(folder, 'settings'), to: '/settings', writable: false },
+    ]);
+    expect(reader?.mounts).toEqual([{ copy: join(folder, 'shared'), to: '/in', writable: false }]);
+    expect(writer?.dataFolder).toBeUndefined();
+  });
+
+  test('an anonymous volume belongs to one container', () => {
+    const all = containers('services: { a: { image: a, scale: 2, volumes: [/app/node_modules] } }');
+    expect(all['a-1']?.mounts).toHaveLength(1);
+    expect(all['a-1']?.mounts).not.toEqual(all['a-2']?.mounts);
+  });
+
+  test('secrets and configs are read-only files', () => {
+    writeFileSync(join(folder, '.env'), 'TOKEN=abc\n');
+    const { a } = containers(`
+services:
+  a:
+    image: a
+    secrets: [key, { source: token, target: t, uid: "7", mode: 0400 }]
+    configs: [motd]
+secrets: { key: { file: ./key.pem }, token: { environment: TOKEN } }
+configs: { motd: { content: hello } }
+`);
+    expect(a?.mounts).toEqual([
+      { from: join(folder, 'key.pem'), to: '/run/secrets/key', writable: false },
+      { content: 'abc', to: '/run/secrets/t', uid: 7, mode: 0o400 },
+      { content: 'hello', to: '/motd' },
+    ]);
+  });
+
+  mkdirSync(join(folder, 'pg'));
+  writeFileSync(join(folder, 'app.conf'), '');
+  const storage = (volumes: readonly string[], options?: ComposeOptions) =>
+    containers(
+      `services: { a: { image: a, volumes: ${JSON.stringify(volumes)} } }\nvolumes: { v1: {}, v2: {} }`,
+      options,
+    ).a;
+
+  test.each([
+    [['./pg:/var/lib/postgresql/data'], '/var/lib/postgresql/data'],
+    [['./not-yet-created:/state'], '/state'],
+    [['v1:/conf:ro', 'v2:/state'], '/state'],
+    [['v1:/conf', 'v2:/state'], '/state'],
+    [['./init:/docker-entrypoint-initdb.d', './pg:/pg'], '/pg'],
+    [['v1:/var/log/app', './pg:/var/lib/app'], '/var/lib/app'],
+    [['.:/app', 'v1:/state'], '/state'],
+    [['./app.conf:/app.conf'], undefined],
+    [['./init:/docker-entrypoint-initdb.d'], undefined],
+  ])('the data folder of %j is %s', (volumes, expected) => {
+    expect(storage(volumes)?.dataFolder).toBe(expected);
+  });
+
+  test('among several likely data folders, only the user chooses', () => {
+    const volumes = ['v1:/wal', 'v2:/tables'];
+    expect(storage(volumes)).toMatchObject({ dataFolderCandidates: ['/wal', '/tables'] });
+    expect(storage(volumes)?.dataFolder).toBeUndefined();
+    expect(storage(volumes, { dataFolders: { a: '/wal' } })).toMatchObject({
+      dataFolder: '/wal',
+      mounts: [{ volume: 'v2', to: '/tables' }],
+    });
+  });
+});
+
+test('one message names every unsupported key', () => {
+  const attempt = () =>
+    containers(`
+services:
+  a: { image: a, privileged: true, read_only: false, cap_add: [NET_ADMIN], x-note: ignored, volumes: ["old:/old"] }
+  b: { image: b, volumes: [{ type: tmpfs, target: /tmp }], networks: { default: { ipv4_address: 10.0.0.2 } } }
+volumes: { old: { external: true } }
+`);
+  const keys = ['a.privileged', 'a.cap_add', 'type: tmpfs', 'default.ipv4_address', 'volumes.old.external'];
+  for (const key of keys) expect(attempt).toThrow(key);
+  expect(attempt).not.toThrow(/read_only|x-note/);
 });
 
 test.each([
-  ['services: { a: { image: a, privileged: true } }', '`privileged` is not taken over'],
-  ['services: { a: { command: go } }', 'gives the service `a` no image'],
-  ['services: { a: { image: "$' + '{NOWHERE:?say which}" } }', 'needs the variable NOWHERE (say which)'],
-  ['services: { a: { image: a }', 'cannot be read'],
+  ['services: { a: { command: go } }', 'image'],
+  ['services: { a: { image: "$' + '{NOWHERE:?say which}" } }', 'NOWHERE'],
   ['services: { b: { image: b } }', 'has no service `a`'],
-])('%s is refused', (text, reason) => {
+  ['services: { a: { image: a, expose: ["1-999"] } }', '999 ports'],
+  ['services: { a: { image: a, secrets: [s] } }\nsecrets: { s: { environment: NOWHERE } }', 'NOWHERE'],
+  [
+    'services: { a: { image: a, links: ["x:db"] }, b: { image: b, links: ["y:db"] }, x: { image: x }, y: { image: y } }',
+    'the name `db`',
+  ],
+])('refuses %s', (text, reason) => {
   expect(() => read(text).container('a', ['a'], {})).toThrow(reason);
+});
+
+test('refuses unknown options, and options for unknown services', () => {
+  expect(() => composeFile(file, { profile: 'x' } as ComposeOptions)).toThrow('no option `profile`');
+  expect(() => containers('services: { a: { image: a } }', { ports: { b: [1] } })).toThrow('has no service `b`');
 });

@@ -1,0 +1,176 @@
+/** Turns the services of a Compose project into containers, one for each replica. */
+import type { HealthCheck, RestartPolicy, SystemContainer } from '../core/model/container.ts';
+import { defined } from '../core/util/defined.ts';
+import { type MountContext, storageOf } from './mounts.ts';
+import type { Project, Service } from './schema.ts';
+
+export interface Deployment {
+  /** By node name: `db` for a service with one container, `api-1` and `api-2` for replicas. */
+  readonly containers: Readonly<Record<string, SystemContainer>>;
+  /** The node names of each service. */
+  readonly services: Readonly<Record<string, readonly string[]>>;
+}
+
+export interface DeploymentOptions extends Pick<MountContext, 'variables' | 'maxCopyBytes' | 'refuse'> {
+  readonly ports: Readonly<Record<string, readonly number[]>>;
+  readonly dataFolders: Readonly<Record<string, string>>;
+}
+
+/** Each published port costs the engine a proxy process. */
+const maxPorts = 256;
+
+export function deploymentOf(project: Project, options: DeploymentOptions): Deployment {
+  const { refuse } = options;
+  const entries = Object.entries(project.services);
+  const services = Object.fromEntries(entries.map(([name, service]) => [name, nodeNames(name, service)]));
+  const serviceOf = new Map(entries.flatMap(([name, service]) => (services[name] ?? []).map((id) => [id, service])));
+  const context = { ...options, project, containers: serviceOf };
+  refuseAmbiguousNames(project, refuse);
+
+  const containers = entries.flatMap(([name, service]) =>
+    (services[name] ?? []).map((id, index) => {
+      if (id !== name && id in project.services)
+        refuse(`\`services.${id}\`, which has the name of a replica of ${name}`);
+      const ports = [...new Set([...(options.ports[name] ?? []), ...portsOf(service)])];
+      if (ports.length > maxPorts) refuse(`\`services.${name}.ports\` with ${ports.length} ports (limit: ${maxPorts})`);
+      const containerName = service.container_name ?? `${project.name}-${name}-${index + 1}`;
+      const aliases = [name, containerName, service.hostname ?? name, ...aliasesOf(name, project)];
+      const container: SystemContainer = {
+        // The name that `docker compose build` gives it.
+        image: service.image ?? `${project.name}-${name}`,
+        ports,
+        aliases: [...new Set(aliases)].filter((alias) => alias !== id),
+        dockerDefaults: true,
+        ...processOf(service),
+        ...storageOf(id, service, options.dataFolders[name], context),
+        ...dependenciesOf(service, services),
+        ...(isJob(name, project) ? { once: true } : {}),
+      };
+      return [id, container] as const;
+    }),
+  );
+  return { containers: Object.fromEntries(containers), services };
+}
+
+function nodeNames(name: string, { deploy, scale }: Service): string[] {
+  const count = deploy?.replicas ?? scale ?? 1;
+  return count === 1 ? [name] : Array.from({ length: count }, (_, index) => `${name}-${index + 1}`);
+}
+
+function processOf(service: Service): Partial<SystemContainer> {
+  const limits = service.deploy?.resources?.limits;
+  const variables = Object.entries(service.environment ?? {});
+  return {
+    environment: Object.fromEntries(variables.flatMap(([name, value]) => (value === null ? [] : [[name, value]]))),
+    ...defined({
+      pull: (['always', 'never'] as const).find((policy) => policy === service.pull_policy),
+      platform: service.platform,
+      command: service.command ?? undefined,
+      entrypoint: service.entrypoint ?? undefined,
+      hostname: service.hostname,
+      user: service.user,
+      workingFolder: service.working_dir,
+      memory: limitOf(limits?.memory ?? service.mem_limit),
+      cpus: limitOf(limits?.cpus ?? service.cpus),
+      pids: limitOf(limits?.pids ?? service.pids_limit),
+      healthCheck: service.healthcheck && healthCheckOf(service.healthcheck),
+      restart: restartPolicyOf(service),
+      stopSignal: service.stop_signal,
+      stopTimeout: service.stop_grace_period,
+      init: service.init,
+      tty: service.tty || undefined,
+      stdinOpen: service.stdin_open || undefined,
+    }),
+  };
+}
+
+/** 0 and -1 mean no limit. */
+const limitOf = (limit: number | undefined): number | undefined =>
+  limit !== undefined && limit > 0 ? limit : undefined;
+
+function healthCheckOf(check: NonNullable<Service['healthcheck']>): HealthCheck {
+  const [kind, ...words] = check.test ?? [];
+  if (check.disable === true || kind === 'NONE') return { command: [], disabled: true };
+  return {
+    command: kind === 'CMD-SHELL' ? (words[0] ?? '') : words,
+    ...defined({
+      every: check.interval,
+      within: check.timeout,
+      retries: check.retries,
+      startPeriod: check.start_period,
+      startInterval: check.start_interval,
+    }),
+  };
+}
+
+/** As in Compose, `deploy.restart_policy` overrides `restart`. */
+function restartPolicyOf({ restart = 'no', deploy }: Service): RestartPolicy | undefined {
+  const policy = deploy?.restart_policy;
+  const [condition, attempts] =
+    policy === undefined ? restart.split(':') : [policy.condition ?? 'any', policy.max_attempts];
+  if (condition === 'no' || condition === 'none') return undefined;
+  if (condition !== 'on-failure') return { on: 'exit' };
+  return { on: 'failure', ...defined({ maxAttempts: limitOf(Number(attempts ?? 0)) }) };
+}
+
+/** Clients use TCP, so UDP ports are not published. Containers reach each other on any port. */
+function portsOf({ ports = [], expose }: Service): number[] {
+  const published = ports.filter(({ protocol = 'tcp' }) => protocol === 'tcp').map(({ target }) => target);
+  const exposed = (expose ?? []).flatMap((entry) => {
+    const [, first, last = first] = /^(\d+)(?:-(\d+))?(?:\/tcp)?$/i.exec(entry) ?? [];
+    return Array.from({ length: Number(last) - Number(first) + 1 }, (_, index) => Number(first) + index);
+  });
+  return [...published, ...exposed];
+}
+
+/** A dependency without containers is an optional one whose profile is off, or a service with no replicas. */
+function dependenciesOf(service: Service, services: Deployment['services']): Partial<SystemContainer> {
+  const dependencies = Object.entries(service.depends_on ?? {}).flatMap(([name, { condition }]) =>
+    (services[name] ?? []).map((id) => [id, condition] as const),
+  );
+  const conditions = dependencies
+    .filter(([, condition]) => condition !== 'service_completed_successfully')
+    .map(([id, condition]) => [id, condition === 'service_healthy' ? 'healthy' : 'started'] as const);
+  return { after: dependencies.map(([id]) => id), conditions: Object.fromEntries(conditions) };
+}
+
+const isJob = (name: string, { services }: Project): boolean =>
+  Object.values(services).some((other) => other.depends_on?.[name]?.condition === 'service_completed_successfully');
+
+/** The service's network aliases, and the names under which other services link to it. */
+const aliasesOf = (name: string, { services }: Project): string[] => [
+  ...Object.values(services[name]?.networks ?? {}).flatMap((network) => network?.aliases ?? []),
+  ...linksOf(services).flatMap(({ service, alias }) => (service === name ? [alias] : [])),
+];
+
+const linksOf = (services: Project['services']) =>
+  Object.values(services)
+    .flatMap(({ links }) => links ?? [])
+    .map((link) => link.split(':'))
+    .map(([service = '', alias = service]) => ({ service, alias }));
+
+/**
+ * A run has one network, on which a name resolves to every container that has it. In Compose, a name is limited to one network
+ * or to one link, so it can stand for different services in different places.
+ */
+function refuseAmbiguousNames({ services }: Project, refuse: (reason: string) => void): void {
+  const uses = [
+    ...Object.entries(services).flatMap(([service, { networks }]) =>
+      Object.entries(networks ?? {}).flatMap(([scope, network]) =>
+        [service, ...(network?.aliases ?? [])].map((alias) => ({ alias, service, scope })),
+      ),
+    ),
+    ...linksOf(services).map((link, index) => ({ ...link, scope: `link ${index}` })),
+  ];
+  for (const alias of new Set(uses.map((use) => use.alias))) {
+    const ofAlias = uses.filter((use) => use.alias === alias);
+    const holders = new Set(ofAlias.map(({ service }) => service));
+    const holdersIn = (scope: string) =>
+      new Set(ofAlias.filter((use) => use.scope === scope).map((use) => use.service));
+    if (ofAlias.some(({ scope }) => holdersIn(scope).size < holders.size)) {
+      refuse(
+        `the name \`${alias}\` in \`links\` or \`aliases\`, which stands for ${[...holders].join(' or ')} in different places`,
+      );
+    }
+  }
+}

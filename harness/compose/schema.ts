@@ -1,0 +1,153 @@
+/**
+ * The part of a resolved Compose project that pitchpole supports. Any key that is not listed here is refused, unless it is unset,
+ * so that a test never runs on a different system than the file describes.
+ */
+import { z } from 'zod';
+
+const isUnset = (value: unknown): boolean =>
+  value === false || value == null || (typeof value === 'object' && Object.keys(value).length === 0);
+
+const unsupported = z.unknown().refine(isUnset, { message: '' });
+const section = <Shape extends z.ZodRawShape>(shape: Shape) => z.object(shape).catchall(unsupported);
+const oneOf = <const Values extends readonly string[]>(...values: Values) =>
+  z.enum(values, { error: ({ input }) => String(input) });
+
+/** Keys that do not affect the running containers. */
+const noEffect = <const Key extends string>(...keys: Key[]) =>
+  Object.fromEntries(keys.map((key) => [key, z.unknown().optional()])) as Record<Key, z.ZodOptional<z.ZodUnknown>>;
+
+const text = z.string().optional();
+const flag = z.boolean().optional();
+/** Compose prints sizes as strings, and older versions print CPUs as strings too. */
+const number = z.coerce.number().optional();
+const words = z.array(z.string()).nullish();
+
+const nanosPer = { ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9, m: 60e9, h: 3600e9 };
+/** Go's format, such as `1m30s`. */
+const duration = z
+  .string()
+  .transform((value) =>
+    [...value.matchAll(/([\d.]+)(ns|us|µs|ms|s|m|h)/g)].reduce(
+      (sum, [, count, unit]) => sum + Math.round(Number(count) * nanosPer[unit as keyof typeof nanosPer]),
+      0,
+    ),
+  )
+  .optional();
+
+const volumeUse = section({
+  type: oneOf('bind', 'volume'),
+  source: text,
+  target: z.string(),
+  read_only: flag,
+  // A copy needs no SELinux label, and a run must not relabel the user's files.
+  bind: section({ create_host_path: flag, ...noEffect('selinux') }).optional(),
+  volume: section(noEffect('labels')).optional(),
+  ...noEffect('consistency'),
+});
+
+/** Compose 2 prints a mode as a number, later versions as octal text. */
+const mode = z.union([z.number(), z.string().transform((octal) => Number.parseInt(octal, 8))]).optional();
+const fileUse = section({ source: z.string(), target: text, uid: number, gid: number, mode });
+const fileSource = section({ file: text, content: text, environment: text, ...noEffect('name', 'labels') });
+
+const deploy = section({
+  replicas: number,
+  resources: section({
+    limits: section({ memory: number, cpus: number, pids: number }).optional(),
+    reservations: section(noEffect('memory', 'cpus')).optional(),
+  }).optional(),
+  restart_policy: section({
+    condition: oneOf('any', 'on-failure', 'none', 'no', 'always', 'unless-stopped').optional(),
+    max_attempts: number,
+    // Only Swarm applies these, and the keys below.
+    ...noEffect('delay', 'window'),
+  }).optional(),
+  ...noEffect('mode', 'labels', 'placement', 'update_config', 'rollback_config', 'endpoint_mode'),
+});
+
+const dependency = section({
+  condition: oneOf('service_started', 'service_healthy', 'service_completed_successfully'),
+  ...noEffect('required', 'restart'),
+});
+
+const service = section({
+  image: text,
+  pull_policy: text,
+  platform: text,
+  command: words,
+  entrypoint: words,
+  environment: z.record(z.string(), z.string().nullable()).optional(),
+  user: text,
+  working_dir: text,
+  container_name: text,
+  hostname: text,
+  links: words,
+  networks: z.record(z.string(), section({ aliases: words, ...noEffect('priority') }).nullable()).optional(),
+  // The host's side of a port does not matter: each run publishes on free ports of its own.
+  ports: z.array(z.object({ target: z.number(), protocol: text })).optional(),
+  expose: words,
+  volumes: z.array(volumeUse).optional(),
+  secrets: z.array(fileUse).optional(),
+  configs: z.array(fileUse).optional(),
+  depends_on: z.record(z.string(), dependency).optional(),
+  healthcheck: section({
+    test: words,
+    disable: flag,
+    interval: duration,
+    timeout: duration,
+    retries: number,
+    start_period: duration,
+    start_interval: duration,
+  }).optional(),
+  scale: number,
+  deploy: deploy.optional(),
+  restart: z
+    .string()
+    .regex(/^(no|always|unless-stopped|on-failure(:\d+)?)$/, { error: ({ input }) => String(input) })
+    .optional(),
+  mem_limit: number,
+  cpus: number,
+  pids_limit: number,
+  stop_signal: text,
+  stop_grace_period: duration,
+  init: flag,
+  tty: flag,
+  stdin_open: flag,
+  ...noEffect(
+    'build',
+    'develop',
+    'profiles',
+    'labels',
+    'label_file',
+    'annotations',
+    'logging',
+    'attach',
+    'mem_reservation',
+  ),
+});
+
+const network = section({
+  driver: oneOf('bridge', 'overlay').optional(),
+  ipam: section({ driver: oneOf('default').optional() }).optional(),
+  ...noEffect('name', 'labels', 'attachable', 'internal'),
+});
+
+const volume = section({ driver: oneOf('local').optional(), name: text, ...noEffect('labels') });
+
+export const projectSchema = section({
+  name: z.string(),
+  services: z.record(z.string(), service).default({}),
+  networks: z.record(z.string(), network.nullable()).optional(),
+  volumes: z.record(z.string(), volume.nullable()).optional(),
+  secrets: z.record(z.string(), fileSource).optional(),
+  configs: z.record(z.string(), fileSource).optional(),
+  ...noEffect('version'),
+});
+
+export type Project = z.infer<typeof projectSchema>;
+export type Service = z.infer<typeof service>;
+export type FileUse = z.infer<typeof fileUse>;
+
+/** The unsupported keys of a project, such as `services.db.privileged`. A refused value follows its key. */
+export const unsupportedKeys = ({ issues }: z.ZodError): string[] =>
+  issues.map(({ path, message }) => `\`${path.join('.')}${message === '' ? '' : `: ${message}`}\``);
