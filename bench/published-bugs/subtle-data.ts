@@ -5,8 +5,8 @@ export const subtleData: Readonly<Record<string, readonly Bug[]>> = {
   partitioning: [
     oneEdit('moments-given-again', 'a restarted placement service reissues the timestamps of its last reservation', {
       file: 'placement.ts',
-      from: 'moment = reserved;',
-      to: 'moment = Math.max(0, reserved - 1000);',
+      from: 'timestamp = reserved;',
+      to: 'timestamp = Math.max(0, reserved - 1000);',
     }),
     oneEdit('split-drops-a-slot', 'splitting a range of odd width leaves one slot in neither half', {
       file: 'ring.ts',
@@ -17,7 +17,7 @@ export const subtleData: Readonly<Record<string, readonly Bug[]>> = {
   replication: [
     oneEdit('lease-from-the-answer', 'a primary counts its lease from the reply instead of from its request', {
       file: 'primary.ts',
-      from: 'Math.max(progress.heardAt, message.sentAt)',
+      from: 'Math.max(progress.lastContactAt, message.sentAt)',
       to: 'environment.clock.monotonic()',
     }),
     oneEdit('longest-log-wins', 'a voter compares log lengths instead of last epochs', {
@@ -29,8 +29,8 @@ export const subtleData: Readonly<Record<string, readonly Bug[]>> = {
   log: [
     oneEdit('unsynced-repeat', 'a duplicate message is acknowledged before the original is durable', {
       file: 'segments.ts',
-      from: 'if (others === undefined) again();\n        else others.push(again);',
-      to: 'again();',
+      from: 'if (others === undefined) acknowledgeRetry();\n        else others.push(acknowledgeRetry);',
+      to: 'acknowledgeRetry();',
     }),
     oneEdit('producers-forgotten', 'a restarted log forgets producers whose last messages have expired', {
       file: 'segments.ts',
@@ -46,8 +46,8 @@ export const subtleData: Readonly<Record<string, readonly Bug[]>> = {
   quorum: [
     oneEdit('seen-before-sync', 'a replica exposes a write before it is durable', {
       file: 'store.ts',
-      from: "      write({ kind: 'cell', key, cell }, () => {\n        take(key, cell);",
-      to: "      take(key, cell);\n      write({ kind: 'cell', key, cell }, () => {",
+      from: "      write({ kind: 'cell', key, cell }, () => {\n        apply(key, cell);",
+      to: "      apply(key, cell);\n      write({ kind: 'cell', key, cell }, () => {",
     }),
     oneEdit('dots-again', 'a restarted coordinator reuses write numbers under the same name', {
       file: 'coordinator.ts',

@@ -14,8 +14,8 @@ export const subtleStreams: Readonly<Record<string, readonly Bug[]>> = {
     ),
     oneEdit('newest-taken-for-safe', 'an unsynced event is reported as stored to a restarted producer', {
       file: 'broker.ts',
-      from: 'tell(newest - 1)',
-      to: 'tell(newest)',
+      from: 'acknowledge(newest - 1)',
+      to: 'acknowledge(newest)',
     }),
   ],
   'fan-out': [
