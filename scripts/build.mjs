@@ -1,7 +1,7 @@
 // Everything that a clone needs to run: compiled folders, the two programs that run inside containers, the report's app.
 // It begins from nothing each time, so that no file of a folder that has moved can linger in the package.
 import { spawnSync } from 'node:child_process';
-import { chmodSync, copyFileSync, existsSync, rmSync } from 'node:fs';
+import { chmodSync, copyFileSync, existsSync, readdirSync, rmSync } from 'node:fs';
 import { posix, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
@@ -47,6 +47,11 @@ await build({
   logLevel: 'warning',
   plugins: [{ name: 'systems-only', setup: (plugin) => plugin.onResolve({ filter: /^\.\./ }, leaveOthersOut) }],
 });
+
+// The Java sources of the images are read at run time, relative to the bundle.
+for (const file of readdirSync('targets/systems', { recursive: true })) {
+  if (file.endsWith('.java')) copyFileSync(`targets/systems/${file}`, `dist/targets/systems/${file}`);
+}
 
 run('reports/html/build.mjs');
 

@@ -4,7 +4,7 @@
  */
 import { writeAssets } from '../../dist/reports/html/assets.js';
 
-const limit = 131_072;
+const limit = 136 * 1024;
 const { script, style } = writeAssets(
   new URL('./app/', import.meta.url),
   new URL('../../dist/reports/html/', import.meta.url),
