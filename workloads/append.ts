@@ -1,13 +1,10 @@
 /**
- * Lists that only grow: what was acknowledged must be in every later read, once. The workload that finds data loss and
- * writes applied twice.
+ * Appends unique numbers to lists and reads them back. Every acknowledged number must appear exactly once in all later
+ * reads. This detects data loss and writes that are applied twice.
  *
- * Actions: `append` (input: a number that is used once in the whole run; the key names the list), `read` (output: the
- * whole list, empty where nothing was appended).
- *
- * Options: `keys` (live at one time, 2), `operationsPerKey` (100), `readShare` (0.1), `linearizable` (true: reads during
- * the load are checked too, against the list; false: only what is lost, doubled or never written counts), `lossWithinMs` (a failover may
- * cost what the old primary acknowledged in its last so many milliseconds; 0: nothing), and `distribution` (`keys.ts`).
+ * Actions:
+ * - `append`: the key names the list. Input: a number that is unique in the run. Output: ignored.
+ * - `read`: the key names the list. Input: null. Output: the whole list, or `[]` if nothing was appended.
  */
 
 import { linearizable } from '../checkers/consistency/linearizable.ts';
@@ -18,16 +15,29 @@ import type { Skew } from '../harness/core/generators/skew.ts';
 import { defineWorkload } from '../harness/core/model/define.ts';
 import type { WorkloadPlan } from '../harness/core/model/target.ts';
 import type { JsonObject } from '../harness/core/model/types.ts';
-import { drawKey, finalReads, type KeyPlan, keyed, keyName, keysOf, skewOf } from './lib/keys.ts';
-import { booleanOption, numberOption } from './lib/options.ts';
+import { drawKey, finalReadsOfUsedKeys, type KeyPlan, keyed, keyName, keysOf, skewOf } from './lib/keys.ts';
+import { booleanOption, type DistributionOptions, type FinalReadOptions, numberOption } from './lib/options.ts';
+
+export interface AppendOptions extends DistributionOptions, FinalReadOptions {
+  /** The number of keys in use at a time. Default: 2. */
+  readonly keys?: number;
+  /** A key is replaced by a new one after this many operations. Default: 100. */
+  readonly operationsPerKey?: number;
+  /** The share of operations that are reads, from 0 to 1. Default: 0.1. */
+  readonly readShare?: number;
+  /** Also checks linearizability. If false, only lost, duplicated and phantom values fail. Default: true. */
+  readonly linearizable?: boolean;
+  /** A failover may lose the writes that the old primary acknowledged in this last period, in ms. Default: 0. */
+  readonly lossWithinMs?: number;
+}
 
 export const append = defineWorkload({
   name: 'append',
-  about: 'appends unique numbers to lists and reads them back: nothing may be lost, doubled or invented',
+  about: 'Appends unique numbers to lists. Checks for lost, duplicated and phantom values.',
   model: 'append-list',
   generator: (plan) => stagger(plan.rate, growth('append', plan)),
   keys: keyed((plan) => growingKeys(plan).live),
-  final: (plan) => finalReads(plan, growingKeys(plan)),
+  final: (plan) => finalReadsOfUsedKeys(plan, growingKeys(plan)),
   checkers: (options) => [
     dataLoss(lossOption(options)),
     ...(booleanOption(options, 'linearizable', true) ? [linearizable({ model: 'append-list' })] : []),
@@ -41,7 +51,7 @@ export function lossOption(options: JsonObject): DataLossOptions {
 
 export const growingKeys = (plan: WorkloadPlan): KeyPlan => keysOf(plan, { live: 2, operationsPerKey: 100 });
 
-/** Endless `append` or `add` of 1, 2, 3 … to the live keys, with reads between; without times. */
+/** An endless, unpaced stream that adds 1, 2, 3 and so on to the live keys, mixed with reads. */
 export function growth(action: 'append' | 'add', plan: WorkloadPlan): Generator {
   const keys = growingKeys(plan);
   const readShare = numberOption(plan.options, 'readShare', 0.1);
@@ -59,7 +69,7 @@ interface Growth {
 function growing(
   plan: Growth,
   live: readonly { readonly name: string; readonly used: number }[],
-  made: number,
+  created: number,
   value: number,
 ): Generator {
   return {
@@ -68,15 +78,15 @@ function growing(
       const { place, hot } = drawKey(plan.skew, context, live.length);
       const { name, used } = live[place] as { name: string; used: number };
       const reads = random.chance(plan.readShare);
-      const spent = !hot && used + 1 >= plan.keys.operationsPerKey && made < plan.keys.total;
-      const after = spent ? { name: keyName(made), used: 0 } : { name, used: used + 1 };
+      const retire = !hot && used + 1 >= plan.keys.operationsPerKey && created < plan.keys.total;
+      const after = retire ? { name: keyName(created), used: 0 } : { name, used: used + 1 };
       return {
         kind: 'invoke',
         invocation: reads
           ? { action: 'read', input: null, key: name }
           : { action: plan.action, input: value, key: name },
         thread: random.pick(free),
-        next: growing(plan, live.with(place, after), spent ? made + 1 : made, reads ? value : value + 1),
+        next: growing(plan, live.with(place, after), retire ? created + 1 : created, reads ? value : value + 1),
       };
     },
   };

@@ -1,24 +1,32 @@
 /**
- * Money that moves between accounts and is never made or lost, as in Jepsen's workload of this name: a read of all accounts at once that
- * saw half of a transfer has another total.
+ * Transfers money between accounts, as in Jepsen's bank workload. The total must never change, so a read of all accounts
+ * exposes a partly applied transfer. The accounts are `a0`, `a1` and so on, and each starts with 100.
  *
- * Actions: `transfer` (input: `[from, to, amount]`; `fail` where there was not enough), `read` (output: the balance of every account, by its name).
- * The accounts are `a0`, `a1` …, and each has 100 at first.
- *
- * Options: `accounts` (8), `readShare` (0.2), `most` (in one transfer, 10), `mayBeNegative` (false).
+ * Actions:
+ * - `transfer`: Input: `[from, to, amount]`. Output: ignored. Completes as `fail` if the balance is too low.
+ * - `read`: Input: null. Output: an object with the balance of every account by name.
  */
 import { conservation } from '../checkers/transactions/conservation.ts';
 import { transfers } from '../checkers/transactions/transfers.ts';
 import type { Generator } from '../harness/core/generators/generator.ts';
-import { stagger, transform } from '../harness/core/generators/generators.ts';
+import { stagger } from '../harness/core/generators/generators.ts';
 import { defineWorkload } from '../harness/core/model/define.ts';
 import type { Invocation, JsonObject } from '../harness/core/model/types.ts';
-import { defined } from '../harness/core/util/defined.ts';
 import type { Random } from '../harness/core/util/random.ts';
-import { finalReads } from './lib/keys.ts';
-import { numberOption } from './lib/options.ts';
+import { askEachNode } from './lib/final-reads.ts';
+import { type FinalReadOptions, numberOption } from './lib/options.ts';
 
-/** What each account has at first. */
+export interface BankOptions extends FinalReadOptions {
+  /** The number of accounts, at least 2. Default: 8. */
+  readonly accounts?: number;
+  /** The share of operations that are reads, from 0 to 1. Default: 0.2. */
+  readonly readShare?: number;
+  /** The largest amount of a transfer. Default: 10. */
+  readonly most?: number;
+  /** Allows negative balances. Default: false. */
+  readonly mayBeNegative?: boolean;
+}
+
 export const initialBalance = 100;
 export const accountName = (index: number): string => `a${index}`;
 
@@ -26,16 +34,16 @@ const accountsIn = (options: JsonObject): number => numberOption(options, 'accou
 
 export const bank = defineWorkload({
   name: 'bank',
-  about: 'transfers between accounts, and reads of all of them: none may see half of a transfer',
+  about: 'Transfers money between accounts. Checks that every read sees the same total.',
   generator({ rate, options }) {
     const accounts = accountsIn(options);
     const readShare = numberOption(options, 'readShare', 0.2);
-    const most = numberOption(options, 'most', 10, 1);
+    const maxAmount = numberOption(options, 'most', 10, 1);
     const draw = (random: Random): Invocation => {
       if (random.chance(readShare)) return { action: 'read', input: null };
       const from = random.int(0, accounts - 1);
       const to = (from + random.int(1, accounts - 1)) % accounts;
-      return { action: 'transfer', input: [accountName(from), accountName(to), random.int(1, most)] };
+      return { action: 'transfer', input: [accountName(from), accountName(to), random.int(1, maxAmount)] };
     };
     const operations: Generator = {
       next: ({ random, free }) => ({
@@ -47,11 +55,7 @@ export const bank = defineWorkload({
     };
     return stagger(rate, operations);
   },
-  final: (plan) =>
-    transform(
-      ({ node }) => ({ action: 'read', input: null, ...defined({ node }) }),
-      finalReads(plan, { live: 1, operationsPerKey: Number.POSITIVE_INFINITY, total: 1 }),
-    ),
+  final: (plan) => askEachNode(plan, { action: 'read', input: null }),
   checkers: (options) => [
     conservation({ total: initialBalance * accountsIn(options), mayBeNegative: options.mayBeNegative === true }),
     transfers({ initial: initialBalance }),

@@ -1,13 +1,10 @@
 /**
- * Calls that arrive when they arrive (Poisson), whether or not earlier ones have returned: the only honest load for
- * latency and for herds, because a slow answer does not slow its questioners down.
+ * An open-loop load: calls arrive as a Poisson process, whether or not earlier ones have returned. Use it to measure latency
+ * and overload, because slow responses do not reduce the load. Clients are added as needed, beyond the scenario's concurrency.
  *
- * Clients are added as it takes them, whatever the scenario's concurrency.
- *
- * Action: `call`, with the input `{ to, kind }`: `to` is the instance to be called, `kind` is `good`, or `bad` for a
- * request that is the caller's own mistake (a 4xx), and the node that is asked is a caller.
- *
- * Options: `from` (role of the nodes that are asked, `caller`), `to` (role of the instances, `dependency`), `badShare` (0).
+ * Actions:
+ * - `call`: sent to a caller node. Input: `{ to, kind }`, where `to` is the dependency instance to call and `kind` is `good`,
+ *   or `bad` for a client error (as with HTTP 4xx). Output: defined by the target.
  */
 
 import type { Generator } from '../harness/core/generators/generator.ts';
@@ -17,14 +14,23 @@ import type { WorkloadPlan } from '../harness/core/model/target.ts';
 import type { NodeId } from '../harness/core/model/types.ts';
 import { numberOption, stringOption } from './lib/options.ts';
 
+export interface CallsOptions {
+  /** The role of the nodes that receive the operations. Default: `caller`. */
+  readonly from?: string;
+  /** The role of the instances that they call. Default: `dependency`. */
+  readonly to?: string;
+  /** The share of calls that are client errors, from 0 to 1. Default: 0. */
+  readonly badShare?: number;
+}
+
 export const calls = defineWorkload({
   name: 'calls',
-  about: 'calls at random times, however long the answers take',
+  about: 'Sends calls at random times, regardless of response times (open loop).',
   generator: (plan) => openLoop(plan.rate, callOperations(plan)),
   checkers: () => [],
 });
 
-/** The calls without their times: as many as are asked for. */
+/** An endless, unpaced stream of calls. */
 function callOperations(plan: WorkloadPlan): Generator {
   const callers = nodesOf(plan, stringOption(plan.options, 'from', 'caller'));
   const instances = nodesOf(plan, stringOption(plan.options, 'to', 'dependency'));
@@ -44,7 +50,7 @@ function callOperations(plan: WorkloadPlan): Generator {
   return generator;
 }
 
-/** The nodes of a role; all of them where nobody has it, so that a target without roles can be called too. */
+/** The nodes that have the role, or all nodes if none has it, so that targets without roles work too. */
 export function nodesOf(plan: WorkloadPlan, role: string): readonly NodeId[] {
   const found = plan.nodes.filter((node) => plan.roles[node] === role);
   return found.length > 0 ? found : plan.nodes;

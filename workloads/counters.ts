@@ -1,10 +1,10 @@
 /**
- * Counters that converge: in the end every node must say the sum of all that was added. `g-counter` only grows,
- * `pn-counter` is also taken from.
+ * Eventually consistent counters: in the end every node must return the sum of all additions. `g-counter` only
+ * increments, and `pn-counter` also decrements.
  *
- * Actions: `add` (input: a whole number), `read` (output: the sum).
- *
- * Options: `readShare` (0.3), `largest` (5, the largest number that is added), `convergeWithinMs` (10000).
+ * Actions:
+ * - `add`: Input: an integer. Output: ignored.
+ * - `read`: Input: null. Output: the sum.
  */
 import { counterSums } from '../checkers/consistency/counter-sums.ts';
 import type { Generator } from '../harness/core/generators/generator.ts';
@@ -12,7 +12,14 @@ import { stagger } from '../harness/core/generators/generators.ts';
 import { defineWorkload } from '../harness/core/model/define.ts';
 import type { Workload } from '../harness/core/model/target.ts';
 import { agreedReads } from './lib/agreed-reads.ts';
-import { numberOption } from './lib/options.ts';
+import { type ConvergenceOptions, numberOption } from './lib/options.ts';
+
+export interface CounterOptions extends ConvergenceOptions {
+  /** The share of operations that are reads, from 0 to 1. Default: 0.3. */
+  readonly readShare?: number;
+  /** The largest absolute value of an addition. Default: 5. */
+  readonly largest?: number;
+}
 
 const counting = (name: string, signed: boolean, about: string): Workload =>
   defineWorkload({
@@ -29,22 +36,22 @@ const counting = (name: string, signed: boolean, about: string): Workload =>
 export const growOnlyCounter = counting(
   'g-counter',
   false,
-  'adds to a counter that only grows; in the end all nodes know the sum',
+  'Increments a counter. Checks that all nodes converge on the sum.',
 );
 export const counter = counting(
   'pn-counter',
   true,
-  'adds to a counter and takes from it; in the end all nodes know the sum',
+  'Increments and decrements a counter. Checks that all nodes converge on the sum.',
 );
 
-function adding(readShare: number, least: number, most: number): Generator {
+function adding(readShare: number, min: number, max: number): Generator {
   const forever: Generator = {
     next: ({ random, free }) => ({
       kind: 'invoke',
       invocation: random.chance(readShare)
         ? { action: 'read', input: null }
-        : { action: 'add', input: random.int(least, most) },
-      // Any free thread, not the first: threads are bound to nodes, and all nodes must be asked.
+        : { action: 'add', input: random.int(min, max) },
+      // A random free thread: threads are bound to nodes, and every node must get requests.
       thread: random.pick(free),
       next: forever,
     }),

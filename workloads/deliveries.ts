@@ -1,10 +1,10 @@
 /**
- * Numbers are sent, and one reader collects in the end what has arrived: for queues, which readers would take from each other, and for
- * the effects of requests behind a proxy. What was acknowledged must have arrived, once.
+ * Sends unique numbers and collects them with a single read at the end. Every acknowledged number must arrive exactly once.
+ * Use it for queues, where concurrent readers would consume each other's messages, and for side effects behind a proxy.
  *
- * Actions: `add` (input: a number that is used once in the whole run), and at the end `read` (output: all that arrived, in any order).
- *
- * Options: `atLeastOnce` (false: true allows repeats), `quietMs` (0: for so long before the end of the load nothing is sent).
+ * Actions:
+ * - `add`: Input: a number that is unique in the run. Output: ignored.
+ * - `read`: final read only. Input: null. Output: all numbers that arrived, in any order.
  */
 import { dataLoss } from '../checkers/durability/data-loss.ts';
 import type { Generator } from '../harness/core/generators/generator.ts';
@@ -15,15 +15,22 @@ import type { Json, Operation } from '../harness/core/model/types.ts';
 import type { Checker } from '../harness/core/model/verdict.ts';
 import { booleanOption, numberOption } from './lib/options.ts';
 
+export interface DeliveriesOptions {
+  /** Allows duplicates. Default: false. */
+  readonly atLeastOnce?: boolean;
+  /** Stops sending this long before the end of the load, in ms. Default: 0. */
+  readonly quietMs?: number;
+}
+
 export const deliveries = defineWorkload({
   name: 'deliveries',
-  about: 'sends unique numbers, and collects them in the end: what was acknowledged has arrived, once',
+  about: 'Sends unique numbers and collects them at the end. Checks exactly-once delivery.',
   generator({ rate, duration, options }) {
     const numbers = stagger(rate, numbersFrom(1));
     const quiet = milliseconds(numberOption(options, 'quietMs', 0));
     return quiet === 0 ? numbers : concat(timeLimit(duration - quiet, numbers), sleep(duration));
   },
-  // A cluster that was down as a whole takes its time to serve again.
+  // A cluster that was completely down can take a long time to recover.
   final: () => untilOk({ action: 'read', input: null }, { attempts: 55, pause: seconds(1) }),
   checkers: (options) => [
     booleanOption(options, 'atLeastOnce', false) ? lossOf((arrived) => [...new Set(arrived)]) : dataLoss(),
@@ -39,7 +46,7 @@ const numbersFrom = (input: number): Generator => ({
   }),
 });
 
-/** The checker `data-loss`, of the numbers that are taken from what has arrived. */
+/** The `data-loss` checker, applied to the numbers that `numbersIn` extracts from each read. */
 export function lossOf(numbersIn: (arrived: readonly Json[]) => readonly Json[]): Checker {
   const { name, check } = dataLoss();
   const reduced = (operation: Operation): Operation => {

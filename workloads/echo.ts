@@ -1,27 +1,36 @@
 /**
- * Says something to a node and expects to hear the same: the first workload of Maelstrom, which finds out whether a
- * program speaks the protocol at all.
+ * Sends strings to nodes and expects them back unchanged. This is Maelstrom's first workload, which tests that a program
+ * speaks the protocol.
  *
- * Action: `echo` (input: a text that is used once; output: what came back).
+ * Actions:
+ * - `echo`: Input: a string. Output: the string that came back.
  */
 import { echoes } from '../checkers/consistency/echoes.ts';
 import type { Generator } from '../harness/core/generators/generator.ts';
 import { stagger } from '../harness/core/generators/generators.ts';
 import { defineWorkload } from '../harness/core/model/define.ts';
+import type { Invocation } from '../harness/core/model/types.ts';
+import { awaitRecovery } from './lib/final-reads.ts';
+import type { FinalReadOptions } from './lib/options.ts';
+
+export interface EchoOptions extends FinalReadOptions {}
 
 export const echo = defineWorkload({
   name: 'echo',
-  about: 'says something to a node, which must say the same',
-  generator: ({ rate }) => stagger(rate, saying(1)),
+  about: 'Sends strings. Checks that each comes back unchanged.',
+  generator: ({ rate }) => stagger(rate, requestsFrom(1)),
+  final: (plan) => awaitRecovery(plan, request(0)),
   checkers: () => [echoes()],
 });
 
-const saying = (number: number): Generator => ({
+const request = (number: number): Invocation => ({ action: 'echo', input: `Please echo ${number}` });
+
+const requestsFrom = (number: number): Generator => ({
   next: ({ random, free }) => ({
     kind: 'invoke',
-    invocation: { action: 'echo', input: `Please echo ${number}` },
-    // Any free thread, not the first: threads are bound to nodes, and all nodes must be asked.
+    invocation: request(number),
+    // A random free thread: threads are bound to nodes, and every node must get requests.
     thread: random.pick(free),
-    next: saying(number + 1),
+    next: requestsFrom(number + 1),
   }),
 });

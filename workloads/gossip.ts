@@ -1,10 +1,10 @@
 /**
- * Sets that converge: a value that one node has taken must in the end be known to every node. `broadcast` and `g-set` are
- * the same promise in two vocabularies of Maelstrom.
+ * Eventually consistent sets: a value that one node acknowledged must reach every node. Maelstrom's `broadcast` and
+ * `g-set` test the same property with different action names.
  *
- * Actions: `broadcast` or `add` (input: a number that is used once), `read` (output: all values, in any order).
- *
- * Options: `readShare` (of `broadcast` 0.5, of `g-set` 0.2), `convergeWithinMs` (10000): how long the last reads wait for all nodes to say the same.
+ * Actions:
+ * - `broadcast` (or `add` in `g-set`): Input: a number that is unique in the run. Output: ignored.
+ * - `read`: Input: null. Output: all values, in any order.
  */
 import { convergence } from '../checkers/consistency/convergence.ts';
 import type { Generator } from '../harness/core/generators/generator.ts';
@@ -12,7 +12,12 @@ import { stagger } from '../harness/core/generators/generators.ts';
 import { defineWorkload } from '../harness/core/model/define.ts';
 import type { Workload } from '../harness/core/model/target.ts';
 import { agreedReads } from './lib/agreed-reads.ts';
-import { numberOption } from './lib/options.ts';
+import { type ConvergenceOptions, numberOption } from './lib/options.ts';
+
+export interface GossipOptions extends ConvergenceOptions {
+  /** The share of operations that are reads, from 0 to 1. Default: 0.5 for `broadcast`, 0.2 for `g-set`. */
+  readonly readShare?: number;
+}
 
 const converging = (name: string, action: 'broadcast' | 'add', about: string, reads = 0.2): Workload =>
   defineWorkload({
@@ -27,14 +32,14 @@ const converging = (name: string, action: 'broadcast' | 'add', about: string, re
 export const broadcast = converging(
   'broadcast',
   'broadcast',
-  'tells one node a value, which all must know in the end',
-  // As in Maelstrom: bounds on messages an operation are meant for such a load.
+  'Sends each value to one node. Checks that it reaches all nodes.',
+  // As in Maelstrom, whose limits on messages per operation assume this mix.
   0.5,
 );
 export const growOnlySet = converging(
   'g-set',
   'add',
-  'adds to a set that only grows, which all nodes must hold in the end',
+  'Adds to a grow-only set. Checks that all nodes converge on the same members.',
 );
 
 const growing = (action: string, readShare: number, value: number): Generator => ({
@@ -43,7 +48,7 @@ const growing = (action: string, readShare: number, value: number): Generator =>
     return {
       kind: 'invoke',
       invocation: reads ? { action: 'read', input: null } : { action, input: value },
-      // Any free thread, not the first: threads are bound to nodes, and all nodes must be asked.
+      // A random free thread: threads are bound to nodes, and every node must get requests.
       thread: random.pick(free),
       next: growing(action, readShare, reads ? value : value + 1),
     };

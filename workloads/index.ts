@@ -1,4 +1,4 @@
-// All workloads by name. A new one is a file and a line.
+// All built-in workloads by name.
 import { append } from './append.ts';
 import { bank } from './bank.ts';
 import { calls } from './calls.ts';

@@ -1,14 +1,13 @@
 /**
- * Logs in the manner of Kafka: clients send to keys and are told offsets, poll from where they are, and commit how far
- * they have come. What was polled once must stay where it was, and nobody may be led past a message.
+ * Kafka-style logs: clients send messages, poll from their current offsets, and commit their progress. A message must keep
+ * its offset, and no consumer may skip one.
  *
- * Actions: `send` (to `key`, input: a number that is used once; output: its offset), `poll` (input: the keys in use, for a
- * client that was not assigned any; output: `{ key: [[offset, message], …] }`), `assign` (input: keys; output: where it
- * begins in each), `commit` (no input; output: what was committed). The last reads are polls with the offsets as their input
- * (`last-polls.ts`).
- *
- * Options: `keys` (in use at one time, 2), `writesPerKey` (16, as in Maelstrom, then a fresh key takes its place),
- * `retains` (of each log so many of the newest messages are always kept; all), `distribution` of sends (`keys.ts`), `convergeWithinMs` (10000): how long the last reads wait for all nodes to show as much.
+ * Actions:
+ * - `send`: the key names the log. Input: a number that is unique in the run. Output: its offset.
+ * - `poll`: Input: the keys to assign if the client has none yet or, in the final reads, `{ key: offset }` to poll from.
+ *   Output: `{ key: [[offset, message], …] }`.
+ * - `assign`: Input: a list of keys. Output: `{ key: offset }`, where the client starts in each.
+ * - `commit`: Input: null. Output: `{ key: offset }`, the committed offsets.
  */
 import { kafka as logs } from '../checkers/durability/kafka.ts';
 import type { Generator } from '../harness/core/generators/generator.ts';
@@ -17,26 +16,37 @@ import type { Skew } from '../harness/core/generators/skew.ts';
 import { defineWorkload } from '../harness/core/model/define.ts';
 import type { WorkloadPlan } from '../harness/core/model/target.ts';
 import type { Invocation } from '../harness/core/model/types.ts';
+import { finalPolls } from './lib/final-polls.ts';
 import { drawKey, type KeyPlan, keyed, keyName, skewOf } from './lib/keys.ts';
-import { lastPolls } from './lib/last-polls.ts';
-import { numberOption } from './lib/options.ts';
+import { type DistributionOptions, numberOption } from './lib/options.ts';
+
+export interface KafkaOptions extends DistributionOptions {
+  /** The number of logs in use at a time. Default: 2. */
+  readonly keys?: number;
+  /** A log is replaced by a new one after this many sends. Default: 16, as in Maelstrom. */
+  readonly writesPerKey?: number;
+  /** The number of newest messages that each log must retain. Default: all. */
+  readonly retains?: number;
+  /** How long the final polls wait for all nodes to return the same messages, in ms. Default: 10,000. */
+  readonly convergeWithinMs?: number;
+}
 
 export const kafka = defineWorkload({
   name: 'kafka',
-  about: 'sends to logs, polls and commits: nothing may be lost, moved, doubled or skipped',
+  about: 'Sends, polls and commits on logs. Checks for lost, moved, duplicated and skipped messages.',
   generator(plan) {
     const keys = keysFor(plan);
     const live = Array.from({ length: keys.live }, (_, index): LiveKey => ({ name: keyName(index), used: 0 }));
     return stagger(plan.rate, traffic({ keys, skew: skewOf(plan.options) }, live, keys.live, 0));
   },
   keys: keyed((plan) => keysFor(plan).live),
-  final: (plan) => lastPolls(plan, keysFor(plan)),
+  final: (plan) => finalPolls(plan, keysFor(plan)),
   checkers: (options) => [logs({ retains: numberOption(options, 'retains', Number.POSITIVE_INFINITY) })],
 });
 
 const sendShare = 0.5;
 
-/** `operationsPerKey` are sends here: a poll makes no log longer. */
+/** Only sends count toward `operationsPerKey`, because polls do not lengthen a log. */
 function keysFor({ options, rate, duration }: WorkloadPlan): KeyPlan {
   const live = numberOption(options, 'keys', 2, 1);
   const operationsPerKey = numberOption(options, 'writesPerKey', 16, 1);
@@ -46,28 +56,28 @@ function keysFor({ options, rate, duration }: WorkloadPlan): KeyPlan {
 
 interface LiveKey {
   readonly name: string;
-  /** How often it was sent to. */
+  /** The number of sends so far. */
   readonly used: number;
 }
 
 function traffic(
   plan: { readonly keys: KeyPlan; readonly skew: Skew },
   live: readonly LiveKey[],
-  made: number,
+  created: number,
   value: number,
 ): Generator {
   return {
     next(context) {
       const { random, free } = context;
-      // Any free thread, not the first: threads are bound to nodes, and all nodes must be asked.
+      // A random free thread: threads are bound to nodes, and every node must get requests.
       const thread = random.pick(free);
       const draw = random.unit();
       if (draw < sendShare) {
         const { place, hot } = drawKey(plan.skew, context, live.length);
         const { name, used } = live[place] as LiveKey;
-        const spent = !hot && used + 1 >= plan.keys.operationsPerKey && made < plan.keys.total;
-        const after = live.with(place, spent ? { name: keyName(made), used: 0 } : { name, used: used + 1 });
-        const next = traffic(plan, after, spent ? made + 1 : made, value + 1);
+        const retire = !hot && used + 1 >= plan.keys.operationsPerKey && created < plan.keys.total;
+        const after = live.with(place, retire ? { name: keyName(created), used: 0 } : { name, used: used + 1 });
+        const next = traffic(plan, after, retire ? created + 1 : created, value + 1);
         return { kind: 'invoke', invocation: { action: 'send', key: name, input: value }, thread, next };
       }
       const names = live.map(({ name }) => name);
@@ -77,7 +87,7 @@ function traffic(
           : draw < 0.92
             ? { action: 'commit', input: null }
             : { action: 'assign', input: random.shuffle(names).slice(0, random.int(1, names.length)) };
-      return { kind: 'invoke', invocation, thread, next: traffic(plan, live, made, value) };
+      return { kind: 'invoke', invocation, thread, next: traffic(plan, live, created, value) };
     },
   };
 }

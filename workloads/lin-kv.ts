@@ -1,22 +1,35 @@
 /**
- * Maelstrom's linearizable key-value store: as the workload `register`, with the same actions and options, under the name that
- * node implementations know.
+ * Maelstrom's linearizable key-value store. It is the `register` workload with two differences:
  *
- * Keys live shorter here, and are read again when nobody writes them any more: where replicas differ, a key
- * that is still written mostly hides it. And no `cas` is from null, since all values are whole numbers in Maelstrom: the first
- * one of a key is from 0, which no key ever holds, and later ones are writes until somebody has heard what is there.
+ * - Keys are retired sooner and read again afterwards, because ongoing writes tend to hide diverged replicas.
+ * - No `cas` expects null, because Maelstrom's values are integers. The first such `cas` on a key expects 0, which no key
+ *   ever holds, and later ones become writes until a value is known.
+ *
+ * Actions:
+ * - `read`: Input: null. Output: the value, or null if the key does not exist.
+ * - `write`: Input: a number. Output: ignored.
+ * - `cas`: Input: `[expected, replacement]`. Output: ignored. A mismatch is a `fail` with the error `precondition`.
  */
 
 import { transform } from '../harness/core/generators/generators.ts';
 import { defineWorkload } from '../harness/core/model/define.ts';
 import type { Invocation, Json } from '../harness/core/model/types.ts';
-import { registers } from './register.ts';
+import { type RegisterOptions, registers } from './register.ts';
+
+export interface LinKvOptions extends RegisterOptions {
+  /** The number of keys in use at a time. Default: 5. */
+  readonly keys?: number;
+  /** A key is replaced by a new one after this many operations. Default: 20. */
+  readonly operationsPerKey?: number;
+  /** The share of reads that go to any key, including retired ones, from 0 to 1. Default: 0.3. */
+  readonly revisit?: number;
+}
 
 const linear = registers({ live: 5, operationsPerKey: 20, revisit: 0.3 });
 
 export const linKv = defineWorkload({
   name: 'lin-kv',
-  about: 'reads, writes and compare-and-sets of keys, to be linearizable key by key',
+  about: "Maelstrom's key-value store: reads, writes and compare-and-sets. Checks linearizability per key.",
   ...linear,
   generator: (plan) => transform(fromNumber, linear.generator(plan)),
 });

@@ -1,11 +1,13 @@
 /**
- * Critical sections that need two locks at once, as a transfer between two accounts does: each thread takes one lock and then the
- * other, writes to what both guard and gives them back. Two that take the same locks in opposite order wait for each other.
+ * Critical sections that need two locks, like a transfer between accounts. Each thread acquires both locks in turn, writes
+ * to both resources, and releases the locks. Threads that acquire the same locks in opposite order wait for each other.
+ * A thread that fails to get a lock releases what it holds and starts over.
  *
- * Actions, inputs and outputs are those of the workload `lock`. Whoever is refused a lock gives back what it has, and begins again.
- *
- * Options: `keys` (3), `ttlMs` (600), `ordered` (false; true: everybody takes the lock with the smaller name first, so that nobody
- * waits in a circle), `holder` and `resource` (roles, as of `lock`).
+ * Actions:
+ * - `acquire`: the key names the lock. Input: the lease duration in ms. Output: `{ token, ttlMs, waitedMs }`, as in `lock`.
+ * - `write`: Input: a number that is unique in the run. Output: as in `lock`.
+ * - `release`: Input: null. Output: ignored.
+ * - `read`: final read of the resource. Input: null. Output: `[token, value]` of every accepted write, in order.
  */
 import { deadlock } from '../checkers/coordination/deadlock.ts';
 import { mutualExclusion } from '../checkers/coordination/mutual-exclusion.ts';
@@ -17,11 +19,24 @@ import type { NodeId } from '../harness/core/model/types.ts';
 import type { Random } from '../harness/core/util/random.ts';
 import { nodesOf } from './calls.ts';
 import { finalReads, keyName } from './lib/keys.ts';
-import { numberOption, stringOption } from './lib/options.ts';
+import { type FinalReadOptions, numberOption, stringOption } from './lib/options.ts';
+
+export interface LockPairsOptions extends FinalReadOptions {
+  /** The number of locks, at least 2. Default: 3. */
+  readonly keys?: number;
+  /** The lease duration to request, in ms. Default: 600. */
+  readonly ttlMs?: number;
+  /** Always acquires the lower-numbered lock first, which rules out circular waits. Default: false. */
+  readonly ordered?: boolean;
+  /** The role of the nodes that hold locks. Default: `holder`. */
+  readonly holder?: string;
+  /** The role of the nodes that store the guarded resources. Default: `resource`. */
+  readonly resource?: string;
+}
 
 export const lockPairs = defineWorkload({
   name: 'lock-pairs',
-  about: 'takes two locks, one after the other, and writes under both: nobody may wait for whoever waits for it',
+  about: 'Acquires two locks in turn and writes under both. Checks mutual exclusion and detects deadlock.',
   generator: (plan) => {
     const sections: Sections = {
       keys: keysIn(plan),
@@ -29,12 +44,11 @@ export const lockPairs = defineWorkload({
       isOrdered: plan.options.ordered === true,
       holders: nodesOf(plan, stringOption(plan.options, 'holder', 'holder')),
     };
-    return stagger(plan.rate, going(sections, new Map(), 1));
+    return stagger(plan.rate, operationsOf(sections, new Map(), 1));
   },
   final: (plan) => {
-    const total = keysIn(plan);
     const resources = nodesOf(plan, stringOption(plan.options, 'resource', 'resource'));
-    return finalReads(plan, { live: total, operationsPerKey: Number.POSITIVE_INFINITY, total }, resources);
+    return finalReads(plan, { total: keysIn(plan) }, resources);
   },
   checkers: () => [mutualExclusion(), deadlock()],
 });
@@ -53,13 +67,13 @@ interface Task {
   readonly key: string;
 }
 
-/** What a thread has still to do before it gives back what it holds. */
+/** A thread's remaining tasks, and the locks that it releases afterwards. */
 interface Section {
   readonly tasks: readonly Task[];
   readonly held: readonly string[];
 }
 
-function beginning({ keys, isOrdered }: Sections, random: Random): Section {
+function newSection({ keys, isOrdered }: Sections, random: Random): Section {
   const first = random.int(0, keys - 1);
   const second = (first + random.int(1, keys - 1)) % keys;
   const pair = isOrdered ? [Math.min(first, second), Math.max(first, second)] : [first, second];
@@ -68,10 +82,10 @@ function beginning({ keys, isOrdered }: Sections, random: Random): Section {
   return { tasks: [...all('acquire'), ...all('write')], held: [] };
 }
 
-const going = (sections: Sections, inside: ReadonlyMap<number, Section>, value: number): Generator => ({
+const operationsOf = (sections: Sections, inside: ReadonlyMap<number, Section>, value: number): Generator => ({
   next({ random, free }) {
     const thread = random.pick(free);
-    const section = inside.get(thread) ?? beginning(sections, random);
+    const section = inside.get(thread) ?? newSection(sections, random);
     const { action, key } = section.tasks[0] ?? { action: 'release', key: section.held.at(-1) as string };
     const input = { acquire: sections.ttlMs, write: value, release: null }[action];
     const node = sections.holders[thread % sections.holders.length] as NodeId;
@@ -79,7 +93,7 @@ const going = (sections: Sections, inside: ReadonlyMap<number, Section>, value: 
       kind: 'invoke',
       invocation: { action, input, key, node },
       thread,
-      next: going(sections, new Map(inside).set(thread, section), action === 'write' ? value + 1 : value),
+      next: operationsOf(sections, new Map(inside).set(thread, section), action === 'write' ? value + 1 : value),
     };
   },
   update({ invocation: { action, key = '' }, completion, thread }) {
@@ -92,6 +106,6 @@ const going = (sections: Sections, inside: ReadonlyMap<number, Section>, value: 
     const after = new Map(inside);
     if (tasks.length === 0 && left.length === 0) after.delete(thread);
     else after.set(thread, { tasks, held: left });
-    return going(sections, after, value);
+    return operationsOf(sections, after, value);
   },
 });

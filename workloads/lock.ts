@@ -1,14 +1,13 @@
 /**
- * Critical sections: each thread acquires a lock, writes a few times to what it guards and releases it, over and over, in
- * contention with all others. For locks with leases and fencing tokens.
+ * Critical sections for locks with leases and fencing tokens. Each thread repeatedly acquires a lock, writes to the guarded
+ * resource a few times, and releases the lock. The key names both the lock and the resource.
  *
- * Actions: `acquire` (input: the lease asked for, in ms; output: `{ token, ttlMs, waitedMs }`, where `waitedMs` is how long
- * the request certainly stood in line, so that the lease began no earlier), `write` (input: a number that is used once in
- * the whole run), `release`, and at the end `read` of the guarded resource (output: `[token, value]` of every write that it
- * took, in its order). The key names the lock and what it guards.
- *
- * Options: `keys` (1), `ttlMs` (600), `writes` (in one critical section, at most, 3), `holder` and `resource` (roles of the
- * nodes that are asked to hold and to be read), and `distribution` (`keys.ts`).
+ * Actions:
+ * - `acquire`: Input: the lease duration in ms. Output: `{ token, ttlMs, waitedMs }`. `waitedMs` is a lower bound on the
+ *   time spent in the queue, so the lease cannot have started earlier.
+ * - `write`: Input: a number that is unique in the run. Output: defined by the target.
+ * - `release`: Input: null. Output: ignored.
+ * - `read`: final read of the resource. Input: null. Output: `[token, value]` of every accepted write, in order.
  */
 import { mutualExclusion } from '../checkers/coordination/mutual-exclusion.ts';
 import type { Generator, Step } from '../harness/core/generators/generator.ts';
@@ -19,18 +18,30 @@ import type { WorkloadPlan } from '../harness/core/model/target.ts';
 import type { Json, NodeId } from '../harness/core/model/types.ts';
 import { nodesOf } from './calls.ts';
 import { drawKey, finalReads, keyName, skewOf } from './lib/keys.ts';
-import { numberOption, stringOption } from './lib/options.ts';
+import { type DistributionOptions, type FinalReadOptions, numberOption, stringOption } from './lib/options.ts';
+
+export interface LockOptions extends DistributionOptions, FinalReadOptions {
+  /** The number of locks. Default: 1. */
+  readonly keys?: number;
+  /** The lease duration to request, in ms. Default: 600. */
+  readonly ttlMs?: number;
+  /** Maximum writes per critical section. Default: 3. */
+  readonly writes?: number;
+  /** The role of the nodes that hold locks. Default: `holder`. */
+  readonly holder?: string;
+  /** The role of the nodes that store the guarded resources. Default: `resource`. */
+  readonly resource?: string;
+}
 
 export const lock = defineWorkload({
   name: 'lock',
-  about: 'acquires locks, writes under them and releases them: at any moment one holder, and no write of a former one',
+  about: 'Acquires locks, writes under them and releases them. Checks mutual exclusion and fencing.',
   generator: (plan) => stagger(plan.rate, criticalSections(plan)),
-  // Only who asks for a lock has a choice.
+  // Only `acquire` chooses a key.
   keys: { count: keysIn, of: ({ action, key }) => (action === 'acquire' && key !== undefined ? [key] : []) },
   final: (plan) => {
-    const total = keysIn(plan);
     const resources = nodesOf(plan, stringOption(plan.options, 'resource', 'resource'));
-    return finalReads(plan, { live: total, operationsPerKey: Number.POSITIVE_INFINITY, total }, resources);
+    return finalReads(plan, { total: keysIn(plan) }, resources);
   },
   checkers: () => [mutualExclusion()],
 });
@@ -47,14 +58,14 @@ interface Sections {
   readonly holders: readonly NodeId[];
 }
 
-/** A thread that has asked for a lock or holds it, and how often it will still write. */
+/** The state of a thread that has requested or holds a lock. `left` is the number of writes still to do. */
 interface Section {
   readonly key: string;
   readonly held: boolean;
   readonly left: number;
 }
 
-/** The operations without their times: as many as are asked for. */
+/** An endless, unpaced stream of operations. */
 function criticalSections(plan: WorkloadPlan): Generator {
   const sections: Sections = {
     keys: keysIn(plan),
@@ -63,10 +74,10 @@ function criticalSections(plan: WorkloadPlan): Generator {
     writes: numberOption(plan.options, 'writes', 3, 1),
     holders: nodesOf(plan, stringOption(plan.options, 'holder', 'holder')),
   };
-  return going(sections, new Map(), 1);
+  return operationsOf(sections, new Map(), 1);
 }
 
-function going(sections: Sections, inside: ReadonlyMap<number, Section>, value: number): Generator {
+function operationsOf(sections: Sections, inside: ReadonlyMap<number, Section>, value: number): Generator {
   return {
     next(context) {
       const { random, free } = context;
@@ -77,7 +88,7 @@ function going(sections: Sections, inside: ReadonlyMap<number, Section>, value: 
         kind: 'invoke',
         invocation: { action, input, key: after.key, node },
         thread,
-        next: going(sections, new Map(inside).set(thread, after), action === 'write' ? value + 1 : value),
+        next: operationsOf(sections, new Map(inside).set(thread, after), action === 'write' ? value + 1 : value),
       });
       if (section?.held !== true) {
         const key = keyName(drawKey(sections.skew, context, sections.keys).place);
@@ -91,10 +102,10 @@ function going(sections: Sections, inside: ReadonlyMap<number, Section>, value: 
       const section = inside.get(thread);
       if (section === undefined) return this;
       const after = new Map(inside);
-      // Whoever fails in between no longer knows whether the lock is held, and asks anew.
+      // After an error the thread cannot know whether it still holds the lock, so it starts over.
       if (completion.type !== 'ok' || action === 'release') after.delete(thread);
       else if (action === 'acquire') after.set(thread, { ...section, held: true });
-      return going(sections, after, value);
+      return operationsOf(sections, after, value);
     },
   };
 }

@@ -1,16 +1,12 @@
 /**
- * A linearizable register with compare-and-set, over several independent keys: the workload that finds stale reads, lost
- * writes and forked histories at once, because every value that is written is new and so can be told apart.
+ * Reads, writes and compare-and-sets on independent registers. Every written value is unique within its key, which exposes
+ * stale reads, lost writes and diverged histories.
  *
- * Actions: `read` (output: the value, or null while nothing was written), `write` (input: a number), `cas` (input:
- * `[expected, replacement]`, expected may be null; ok means swapped). A cas whose expectation was wrong completes as
- * `fail` with the error `precondition`: it did not happen (Knossos' reading), and proves nothing else.
- *
- * What must hold is `consistency` (`linearizable`) or `staleWithinMs`: see `consistency.ts`.
- *
- * Options: `keys` (live at one time, 3), `operationsPerKey` (100), `readShare` (0.5), `casShare` (0.25), `valueRange`
- * (values are drawn from so many and repeat; 0, the default: every value is new for its key), `revisit` (0: the share of reads
- * that go to any key there has been, also one that is written no more), and `distribution` (`keys.ts`).
+ * Actions:
+ * - `read`: Input: null. Output: the value, or null if nothing was written.
+ * - `write`: Input: a number. Output: ignored.
+ * - `cas`: Input: `[expected, replacement]`; `expected` may be null. Output: ignored. `ok` means that the value was
+ *   swapped. A mismatch is a `fail` with the error `precondition`. As in Knossos, it only means that nothing happened.
  */
 
 import type { Generator } from '../harness/core/generators/generator.ts';
@@ -19,32 +15,47 @@ import type { Skew } from '../harness/core/generators/skew.ts';
 import { defineWorkload } from '../harness/core/model/define.ts';
 import type { WorkloadPlan } from '../harness/core/model/target.ts';
 import type { Invocation, Json } from '../harness/core/model/types.ts';
-import { hasCas, promisedBy } from './lib/consistency.ts';
-import { drawKey, finalReads, type KeyPlan, keyed, keyName, keysOf, skewOf } from './lib/keys.ts';
-import { numberOption } from './lib/options.ts';
+import { type ConsistencyOptions, consistencyCheckers, hasCas } from './lib/consistency.ts';
+import { drawKey, finalReadsOfUsedKeys, type KeyPlan, keyed, keyName, keysOf, skewOf } from './lib/keys.ts';
+import { type DistributionOptions, type FinalReadOptions, numberOption } from './lib/options.ts';
 
-/** What the options are where nothing is said makes the difference between workloads of this kind. */
+export interface RegisterOptions extends ConsistencyOptions, DistributionOptions, FinalReadOptions {
+  /** The number of keys in use at a time. Default: 3. */
+  readonly keys?: number;
+  /** A key is replaced by a new one after this many operations. Default: 100. */
+  readonly operationsPerKey?: number;
+  /** The share of operations that are reads, from 0 to 1. Default: 0.5. */
+  readonly readShare?: number;
+  /** The share of operations that are compare-and-sets. Default: 0.25 for `linearizable` and `sequential`, otherwise 0. */
+  readonly casShare?: number;
+  /** Draws values from 1 to this number, so that they repeat. Default: 0 (every value is unique within its key). */
+  readonly valueRange?: number;
+  /** The share of reads that go to any key, including retired ones, from 0 to 1. Default: 0. */
+  readonly revisit?: number;
+}
+
+/** The common part of register workloads, which differ only in their defaults. */
 export const registers = (defaults: RegisterDefaults) => ({
   model: 'cas-register',
   generator: (plan: WorkloadPlan) => stagger(plan.rate, registerOperations(plan, defaults)),
   keys: keyed((plan) => keysOf(plan, defaults).live),
-  final: (plan: WorkloadPlan) => finalReads(plan, keysOf(plan, defaults)),
-  checkers: promisedBy,
+  final: (plan: WorkloadPlan) => finalReadsOfUsedKeys(plan, keysOf(plan, defaults)),
+  checkers: consistencyCheckers,
 });
 
 export const register = defineWorkload({
   name: 'register',
-  about: 'reads, writes and compare-and-sets on registers, to be linearizable key by key',
+  about: 'Reads, writes and compare-and-sets on registers. Checks linearizability per key.',
   ...registers({ live: 3, operationsPerKey: 100, revisit: 0 }),
 });
 
 interface LiveKey {
   readonly name: string;
   readonly used: number;
-  /** The next value to write: from 1 on. */
+  /** The next value to write. Values count up from 1. */
   readonly value: number;
-  /** What the key held when somebody last heard of it: the best guess for a cas that swaps. */
-  readonly heard: Json;
+  /** The last value that a client observed: the best guess for a `cas` that succeeds. */
+  readonly lastSeen: Json;
 }
 
 interface Mix {
@@ -62,7 +73,7 @@ export interface RegisterDefaults {
   readonly revisit: number;
 }
 
-/** The operations without their times: as many as are asked for. */
+/** An endless, unpaced stream of operations. */
 function registerOperations(plan: WorkloadPlan, defaults: RegisterDefaults): Generator {
   const keys = keysOf(plan, defaults);
   const mix: Mix = {
@@ -77,9 +88,9 @@ function registerOperations(plan: WorkloadPlan, defaults: RegisterDefaults): Gen
   return operations(mix, live, keys.live);
 }
 
-const freshKey = (index: number): LiveKey => ({ name: keyName(index), used: 0, value: 1, heard: null });
+const freshKey = (index: number): LiveKey => ({ name: keyName(index), used: 0, value: 1, lastSeen: null });
 
-function operations(mix: Mix, live: readonly LiveKey[], made: number): Generator {
+function operations(mix: Mix, live: readonly LiveKey[], created: number): Generator {
   return {
     next(context) {
       const { random, free } = context;
@@ -90,19 +101,19 @@ function operations(mix: Mix, live: readonly LiveKey[], made: number): Generator
       const reads = draw < mix.readShare;
       const revisits = reads && mix.revisit > 0 && random.chance(mix.revisit);
       if (revisits) {
-        const invocation = { action: 'read', input: null, key: keyName(random.int(0, made - 1)) };
+        const invocation = { action: 'read', input: null, key: keyName(random.int(0, created - 1)) };
         return { kind: 'invoke', invocation, thread: random.pick(free), next: this };
       }
       const invocation: Invocation = reads
         ? { action: 'read', input: null, key: key.name }
         : draw < mix.readShare + mix.casShare
-          ? { action: 'cas', input: [key.heard, value], key: key.name }
+          ? { action: 'cas', input: [key.lastSeen, value], key: key.name }
           : { action: 'write', input: value, key: key.name };
-      const spent = !hot && key.used + 1 >= mix.keys.operationsPerKey && made < mix.keys.total;
-      const { name, used, heard } = key;
-      const after = spent ? freshKey(made) : { name, used: used + 1, value: key.value + (reads ? 0 : 1), heard };
-      const next = operations(mix, live.with(place, after), spent ? made + 1 : made);
-      // Any free thread, not the first: threads are bound to nodes, and all nodes must be asked.
+      const retire = !hot && key.used + 1 >= mix.keys.operationsPerKey && created < mix.keys.total;
+      const { name, used, lastSeen } = key;
+      const after = retire ? freshKey(created) : { name, used: used + 1, value: key.value + (reads ? 0 : 1), lastSeen };
+      const next = operations(mix, live.with(place, after), retire ? created + 1 : created);
+      // A random free thread: threads are bound to nodes, and every node must get requests.
       return { kind: 'invoke', invocation, thread: random.pick(free), next };
     },
     update({ invocation, completion }) {
@@ -110,13 +121,13 @@ function operations(mix: Mix, live: readonly LiveKey[], made: number): Generator
       const place = live.findIndex(({ name }) => name === invocation.key);
       if (place < 0) return this;
       const { name, used, value } = live[place] as LiveKey;
-      const heard = heardFrom(invocation, completion.output);
-      return operations(mix, live.with(place, { name, used, value, heard }), made);
+      const lastSeen = valueAfter(invocation, completion.output);
+      return operations(mix, live.with(place, { name, used, value, lastSeen }), created);
     },
   };
 }
 
-function heardFrom({ action, input }: Invocation, output: Json): Json {
+function valueAfter({ action, input }: Invocation, output: Json): Json {
   if (action === 'read') return output;
   return action === 'cas' && Array.isArray(input) ? (input[1] ?? null) : input;
 }

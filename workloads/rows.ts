@@ -1,38 +1,48 @@
 /**
- * Rows with a number in an indexed column: they are written, changed, removed and read by their key, and found by their number.
+ * Rows with an indexed numeric column, accessed by key and by range. Each row must be linearizable, and every range query
+ * must agree with the rows (`checkers/consistency/rows.ts`). No number is written twice.
  *
- * Actions: `write` (key: the row; input: its number, or null to remove it), `read` (output: the number, or null), and `find`
- * (input: `[from, to]`; output: `[number, row]` of every row within, smallest number first, as the index tells it). No number is
- * written twice. Rows are linearizable one by one, and every search agrees with what they held (`checkers/consistency/rows.ts`).
- *
- * Options: `rows` (40), `readShare` (0.2), `findShare` (0.2), `removeShare` (0.15).
+ * Actions:
+ * - `write`: the key names the row. Input: its number, or null to delete it. Output: ignored.
+ * - `read`: the key names the row. Input: null. Output: its number, or null.
+ * - `find`: Input: `[from, to]`. Output: `[number, row]` of every row in the range according to the index, ascending.
  */
 import { linearizable } from '../checkers/consistency/linearizable.ts';
 import { rows as rowsChecker } from '../checkers/consistency/rows.ts';
 import type { Generator } from '../harness/core/generators/generator.ts';
-import { concat, stagger, transform } from '../harness/core/generators/generators.ts';
+import { concat, stagger } from '../harness/core/generators/generators.ts';
 import type { Skew } from '../harness/core/generators/skew.ts';
 import { defineWorkload } from '../harness/core/model/define.ts';
 import type { Invocation, JsonObject } from '../harness/core/model/types.ts';
-import { defined } from '../harness/core/util/defined.ts';
+import { askEachNode } from './lib/final-reads.ts';
 import { drawKey, finalReads, keyed, keyName, skewOf } from './lib/keys.ts';
-import { numberOption } from './lib/options.ts';
+import { type DistributionOptions, type FinalReadOptions, numberOption } from './lib/options.ts';
+
+export interface RowsOptions extends DistributionOptions, FinalReadOptions {
+  /** The number of rows. Default: 40. */
+  readonly rows?: number;
+  /** The share of operations that are reads by key, from 0 to 1. Default: 0.2. */
+  readonly readShare?: number;
+  /** The share of operations that are range queries, from 0 to 1. Default: 0.2. */
+  readonly findShare?: number;
+  /** The share of writes that delete the row, from 0 to 1. Default: 0.15. */
+  readonly removeShare?: number;
+}
 
 export const rows = defineWorkload({
   name: 'rows',
-  about: 'rows that are written and removed, and found by an indexed number: the index has to agree with the table',
+  about: 'Writes, deletes and queries indexed rows. Checks that the index agrees with the table.',
   generator: (plan) => stagger(plan.rate, operations(shapeOf(plan.options), 1)),
   keys: keyed(({ options }) => shapeOf(options).rows),
-  final: (plan) => {
-    const all = (total: number): Generator =>
-      finalReads(plan, { live: total, operationsPerKey: Number.POSITIVE_INFINITY, total });
-    const search = ({ node }: Invocation): Invocation => ({ action: 'find', input: everything, ...defined({ node }) });
-    return concat(transform(search, all(1)), all(shapeOf(plan.options).rows));
-  },
+  final: (plan) =>
+    concat(
+      askEachNode(plan, { action: 'find', input: everything }),
+      finalReads(plan, { total: shapeOf(plan.options).rows }),
+    ),
   checkers: () => [rowsChecker(), linearizable({ model: 'register', except: ['find'] })],
 });
 
-/** Numbers are spread over so many, so that they come in no order. A prime: no two of that many in a row are the same. */
+/** The range over which numbers are scattered. It is prime, so `numberOf` does not repeat before it has used them all. */
 const numbers = 99_991;
 const everything = [0, numbers];
 const numberOf = (count: number): number => (count * 61_803) % numbers;

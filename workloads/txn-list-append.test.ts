@@ -7,7 +7,7 @@ import { txnListAppend } from './txn-list-append.ts';
 type Step = readonly ['append' | 'r', string, Json];
 const stepsOf = ({ input }: Invocation): readonly Step[] => input as unknown as readonly Step[];
 
-/** Lists as a correct target keeps them; `forget` makes a read of a transaction miss what others appended last. */
+/** A correct list store, except that reads miss the last element in the transactions that `forget` selects. */
 function lists(forget = (_index: number) => false): (invocation: Invocation, index: number) => Completion {
   const values = new Map<string, number[]>();
   return (invocation, index) => {
@@ -25,14 +25,14 @@ describe('txn-list-append', () => {
   const driven = drive(txnListAppend.generator(planOf()), { count: 900 });
   const steps = driven.flatMap(({ invocation }) => stepsOf(invocation));
 
-  test('asks for transactions of one to four steps, half of them reads', () => {
+  test('generates transactions of one to four steps, half of them reads', () => {
     expect(new Set(driven.map(({ invocation }) => stepsOf(invocation).length))).toEqual(new Set([1, 2, 3, 4]));
     const reads = steps.filter(([f]) => f === 'r').length / steps.length;
     expect(reads).toBeGreaterThan(0.46);
     expect(reads).toBeLessThan(0.54);
   });
 
-  test('appends to a key 1, 2, 3 … up to its number, and then takes a fresh one', () => {
+  test('appends consecutive numbers to a key up to `writesPerKey`, then retires it', () => {
     const perKey = new Map<string, Step[]>();
     for (const step of steps) if (step[0] === 'append') perKey.set(step[1], [...(perKey.get(step[1]) ?? []), step]);
     for (const appends of perKey.values()) {
@@ -54,7 +54,7 @@ describe('txn-list-append', () => {
   test.each([
     ['strict-serializable', 'valid', () => false],
     ['strict-serializable', 'invalid', (index: number) => index === 300],
-  ] as const)('what a target made of it is judged: %s is %s', (consistency, expected, forget) => {
+  ] as const)('checks the resulting history: %s is %s', (consistency, expected, forget) => {
     const answer = lists(forget);
     const play = drive(txnListAppend.generator(planOf({ minLength: 2, readShare: 0.7 })), { count: 400 });
     const operations = play.map(({ invocation }, index) => {
@@ -67,7 +67,7 @@ describe('txn-list-append', () => {
     expect(checker?.check(historyOf({ operations })).valid).toBe(expected);
   });
 
-  test('a wrong option is refused by name', () => {
+  test('an invalid option is rejected by name', () => {
     const ask = (options: { [name: string]: Json }) => () =>
       drive(txnListAppend.generator(planOf(options)), { count: 1 });
     expect(ask({ writesPerKey: 0 })).toThrow('`writesPerKey`');

@@ -1,19 +1,20 @@
 /**
- * Transactions over several lists, which append values and read whole lists: the workload from which most can be concluded
- * about isolation, because a read tells the order of all writes before it (Kingsbury & Alvaro 2020; `elle.list-append`).
+ * Transactions that append to lists and read whole lists. This is the most informative isolation test, because each read
+ * reveals the order of all earlier writes (Kingsbury and Alvaro, 2020; `elle.list-append`).
  *
- * Action: `txn`, with the input `[[f, key, value], …]`: `append` a number that is used once for its key, or `r` with null.
- * Its output is the same with what was read in place of null. ok means committed, `fail` certainly aborted.
- *
- * Options: those of `txn-steps.ts`.
+ * Actions:
+ * - `txn`: Input: a list of steps, each `['append', key, value]` or `['r', key, null]`. Values are unique within their key.
+ *   Output: the same steps, with each null replaced by the list that was read. `ok` means committed, `fail` aborted.
  */
 import { transactional } from '../checkers/transactions/transactional.ts';
 import { defineWorkload } from '../harness/core/model/define.ts';
-import { levelsOf, transactionsOf } from './lib/txn-steps.ts';
+import { levelsOf, type TransactionOptions, transactionsOf } from './lib/txn-steps.ts';
+
+export interface TxnListAppendOptions extends TransactionOptions {}
 
 export const txnListAppend = defineWorkload({
   name: 'txn-list-append',
-  about: 'transactions that append to lists and read them, to be strict-serializable together',
+  about: 'Transactions that append to and read lists. Checks isolation (default: strict serializability).',
   model: 'list-append',
   ...transactionsOf('append'),
   checkers: (options) =>

@@ -18,7 +18,7 @@ describe('txn-rw-register', () => {
     expect(Math.max(...driven.map(({ invocation }) => stepsOf(invocation).length))).toBe(3);
   });
 
-  /** Two transactions that each saw the other's write of x and y, and so neither came first. */
+  /** Circular information flow (G1c): each transaction read the other's write. */
   const entangled = [
     [
       ['w', 'x', 1],
@@ -29,7 +29,7 @@ describe('txn-rw-register', () => {
       ['r', 'x', 1],
     ],
   ] as const;
-  /** It read what another had overwritten within its transaction. */
+  /** Intermediate read (G1b): it read a value that the writing transaction later overwrote. */
   const halfway = [
     [
       ['w', 'x', 1],
@@ -37,7 +37,7 @@ describe('txn-rw-register', () => {
     ],
     [['r', 'x', 1]],
   ] as const;
-  /** Each wrote after the other: x says one order, y the other. */
+  /** Dirty write (G0): x and y order the two transactions differently. */
   const interwoven = [
     [
       ['w', 'x', 1],
@@ -71,7 +71,7 @@ describe('txn-rw-register', () => {
     expect(checker?.check(historyOf({ operations })).valid).toBe(expected);
   });
 
-  test('of several levels each is judged', () => {
+  test('each of several levels gets a checker', () => {
     expect(txnRwRegister.checkers({ consistency: 'read-committed,serializable' })).toHaveLength(2);
   });
 });

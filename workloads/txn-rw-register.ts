@@ -1,22 +1,23 @@
 /**
- * Transactions over several registers, which write values and read them (`elle.rw-register`). A read shows one value and not
- * what was there before, so less can be concluded than from lists; but registers are what a store that is available under
- * every partition can offer.
+ * Transactions that write and read registers (`elle.rw-register`). A read shows only the latest value, so this reveals less
+ * than `txn-list-append`. Use it for totally available stores, which can offer only registers.
  *
- * Who reads a key and then writes it is taken to have put the new value after the one that was read, as
- * in Maelstrom (`:wfr-keys?`). Without that no dirty write could ever be told.
+ * As in Maelstrom (`:wfr-keys?`), a write that follows a read of the same key in one transaction is ordered after the value
+ * that was read. Without that assumption no dirty write could be detected.
  *
- * Action: `txn`, with the input `[[f, key, value], …]`: `w` a number that is used once for its key, or `r` with null. Its
- * output is the same with what was read in place of null, and null where nothing was written. Options: those of
- * `txn-steps.ts`.
+ * Actions:
+ * - `txn`: Input: a list of steps, each `['w', key, value]` or `['r', key, null]`. Values are unique within their key.
+ *   Output: the same steps with the values that were read, or null for a key that was never written.
  */
 import { transactional } from '../checkers/transactions/transactional.ts';
 import { defineWorkload } from '../harness/core/model/define.ts';
-import { levelsOf, transactionsOf } from './lib/txn-steps.ts';
+import { levelsOf, type TransactionOptions, transactionsOf } from './lib/txn-steps.ts';
+
+export interface TxnRwRegisterOptions extends TransactionOptions {}
 
 export const txnRwRegister = defineWorkload({
   name: 'txn-rw-register',
-  about: 'transactions that write registers and read them, to be as isolated as is asked for',
+  about: 'Transactions that write and read registers. Checks isolation (default: strict serializability).',
   model: 'rw-register',
   ...transactionsOf('w'),
   checkers: (options) =>

@@ -1,26 +1,32 @@
 /**
- * Asks for ids, of which no two may be the same, whoever made them and whatever went wrong meanwhile.
+ * Requests IDs from all nodes. No two may be equal, regardless of the node and of faults.
  *
- * Action: `generate` (no input; output: an id of any kind).
+ * Actions:
+ * - `generate`: Input: null. Output: an ID of any JSON type.
  */
 import { uniqueIds as unique } from '../checkers/consistency/unique-ids.ts';
 import type { Generator } from '../harness/core/generators/generator.ts';
 import { stagger } from '../harness/core/generators/generators.ts';
 import { defineWorkload } from '../harness/core/model/define.ts';
+import { awaitRecovery } from './lib/final-reads.ts';
+import type { FinalReadOptions } from './lib/options.ts';
+
+export interface UniqueIdsOptions extends FinalReadOptions {}
 
 export const uniqueIds = defineWorkload({
   name: 'unique-ids',
-  about: 'asks every node for ids, of which no two may be the same',
-  generator: ({ rate }) => stagger(rate, asking),
+  about: 'Requests IDs from every node. Checks that all are distinct.',
+  generator: ({ rate }) => stagger(rate, requests),
+  final: (plan) => awaitRecovery(plan, { action: 'generate', input: null }),
   checkers: () => [unique()],
 });
 
-const asking: Generator = {
+const requests: Generator = {
   next: ({ random, free }) => ({
     kind: 'invoke',
     invocation: { action: 'generate', input: null },
-    // Any free thread, not the first: threads are bound to nodes, and all nodes must be asked.
+    // A random free thread: threads are bound to nodes, and every node must get requests.
     thread: random.pick(free),
-    next: asking,
+    next: requests,
   }),
 };

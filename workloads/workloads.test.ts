@@ -6,7 +6,7 @@ import { drive, planOf } from './lib/drive.fixture.ts';
 
 const { append, calls, lock, register, set } = workloads;
 
-/** A register for each key, as a correct target would keep it. */
+/** A correct register for each key. */
 function registers(): (invocation: Invocation) => Completion {
   const values = new Map<string, Json>();
   return ({ action, input, key = '' }) => {
@@ -25,7 +25,7 @@ function registers(): (invocation: Invocation) => Completion {
 
 describe('every workload', () => {
   test.each(Object.values(workloads))(
-    '$name asks the same for the same seed, and other things for another',
+    '$name generates the same operations for the same seed, and different ones for another',
     (workload) => {
       const play = (seed: number) => drive(workload.generator(planOf()), { seed, count: 200 });
       expect(play(7)).toEqual(play(7));
@@ -35,9 +35,9 @@ describe('every workload', () => {
 
   test.each(Object.values(workloads))('$name keeps its rate', (workload) => {
     const driven = drive(workload.generator(planOf()), { count: 2000 });
-    const lasted = (driven.at(-1)?.at ?? 0) / 1e9;
-    expect(2000 / lasted).toBeGreaterThan(85);
-    expect(2000 / lasted).toBeLessThan(115);
+    const seconds = (driven.at(-1)?.at ?? 0) / 1e9;
+    expect(2000 / seconds).toBeGreaterThan(85);
+    expect(2000 / seconds).toBeLessThan(115);
   });
 
   test.each(Object.values(workloads))('$name uses every thread', (workload) => {
@@ -47,7 +47,7 @@ describe('every workload', () => {
 });
 
 describe('register', () => {
-  test('keeps few keys alive and gives each its number of operations', () => {
+  test('retires each key after `operationsPerKey` operations', () => {
     const options = { keys: 2, operationsPerKey: 50 };
     const driven = drive(register.generator(planOf(options)), { count: 1000 });
     const perKey = new Map<string, number>();
@@ -68,12 +68,12 @@ describe('register', () => {
     expect(new Set(written).size).toBe(written.length);
   });
 
-  test('draws values from a range where one is given', () => {
+  test('draws values from `valueRange` if it is set', () => {
     const driven = drive(register.generator(planOf({ valueRange: 3, casShare: 0, readShare: 0 })), { count: 100 });
     expect(new Set(driven.map(({ invocation }) => invocation.input))).toEqual(new Set([1, 2, 3]));
   });
 
-  test('aims its compare-and-sets well enough that many swap', () => {
+  test('expects the current value in most compare-and-sets', () => {
     const answer = registers();
     let swapped = 0;
     let tried = 0;
@@ -92,7 +92,7 @@ describe('register', () => {
     expect(swapped / tried).toBeGreaterThan(0.9);
   });
 
-  test('finally reads every key that the load can touch through every node', () => {
+  test('without a history, the final reads cover every planned key on every node', () => {
     const plan = planOf({ operationsPerKey: 50 });
     const touched = new Set(drive(register.generator(plan), { count: 5000 }).map(({ invocation }) => invocation.key));
     const reads = drive(register.final(plan), { count: 10_000 });
@@ -110,7 +110,7 @@ describe('final reads', () => {
   const plan = planOf({ operationsPerKey: 1000 });
   const refused: Completion = { type: 'fail', error: 'no leader' };
 
-  test('are asked again, later, when they got no answer, and end when they have one', () => {
+  test('are retried after a pause until they succeed', () => {
     const seen = new Map<string, number>();
     const reads = drive(register.final(plan), {
       count: 10_000,
@@ -126,8 +126,9 @@ describe('final reads', () => {
     expect((second?.at ?? 0) - (first?.at ?? 0)).toBeGreaterThanOrEqual(200e6);
   });
 
-  test('give up on a node that never answers', () => {
-    const reads = drive(register.final(plan), { count: 10_000, answer: () => refused });
+  test('stop after five attempts once the deadline has passed', () => {
+    const impatient = planOf({ operationsPerKey: 1000, convergeWithinMs: 0 });
+    const reads = drive(register.final(impatient), { count: 10_000, answer: () => refused });
     const keys = new Set(reads.map(({ invocation }) => invocation.key)).size;
     expect(reads.length).toBe(keys * 3 * 5);
   });
@@ -148,7 +149,7 @@ describe('append and set', () => {
     expect(reads + written.length).toBe(1000);
   });
 
-  test('check for data loss, and for order where that is promised', () => {
+  test('check for data loss, and for linearizability if it is enabled', () => {
     expect(append.checkers({}).map(({ name }) => name)).toEqual(['data-loss', 'linearizable']);
     expect(append.checkers({ linearizable: false }).map(({ name }) => name)).toEqual(['data-loss']);
     expect(set.checkers({}).map(({ name }) => name)).toEqual(['data-loss']);
@@ -162,7 +163,7 @@ describe('calls', () => {
     roles: { c1: 'caller', c2: 'caller', d1: 'dependency', d2: 'dependency' },
   };
 
-  test('are asked of callers, for instances, with the share of bad ones that was asked for', () => {
+  test('go to callers and name dependencies, with the configured share of bad calls', () => {
     const driven = drive(calls.generator(planOf({ badShare: 0.3 }, roles)), { count: 2000 });
     expect(new Set(driven.map(({ invocation }) => invocation.node))).toEqual(new Set(['c1', 'c2']));
     const inputs = driven.map(({ invocation }) => invocation.input as { to: string; kind: string });
@@ -172,7 +173,7 @@ describe('calls', () => {
     expect(bad).toBeLessThan(0.34);
   });
 
-  test('go to anybody where nobody has the role', () => {
+  test('go to all nodes if none has the role', () => {
     const driven = drive(calls.generator(planOf()), { count: 100 });
     expect(new Set(driven.map(({ invocation }) => invocation.node))).toEqual(new Set(['n1', 'n2', 'n3']));
   });
@@ -189,7 +190,7 @@ describe('lock', () => {
       thread,
     }));
 
-  test('writes a few times under each lease and gives it back, always through the same holder', () => {
+  test('writes a few times under each lease and releases it, always through the same holder', () => {
     const asked = play(() => ({ type: 'ok', output: null }));
     const sections = asked.map(({ action }) => action[0]).join('');
     expect(sections).toMatch(/^(aw{1,3}r)+(aw{0,3})?$/);
@@ -200,7 +201,7 @@ describe('lock', () => {
     );
   });
 
-  test('writes nothing without a lease, and begins anew when one is over', () => {
+  test('writes nothing without a lease, and starts over after a failed write', () => {
     const refused = play(({ action }) =>
       action === 'acquire' ? { type: 'fail', error: 'no' } : { type: 'ok', output: 0 },
     );
@@ -209,7 +210,7 @@ describe('lock', () => {
     expect(over.map(({ action }) => action[0]).join('')).toMatch(/^(aw)+a?$/);
   });
 
-  test('reads at the end what every lock guarded, at the resource', () => {
+  test('reads every guarded resource at the end', () => {
     const reads = drive(lock.final(planOf({ keys: 2 }, roles)), {
       count: 100,
       answer: () => ({ type: 'ok', output: [] }),
@@ -227,7 +228,7 @@ test.each([
   [append, { operationsPerKey: null }],
   [calls, { from: 7 }],
   [lock, { ttlMs: 'long' }],
-] as const)('a wrong option is refused by name: %o %o', (workload, options) => {
+] as const)('an invalid option is rejected by name: %o %o', (workload, options) => {
   const [name] = Object.keys(options);
   expect(() => drive(workload.generator(planOf(options)), { count: 1 })).toThrow(HarnessError);
   expect(() => drive(workload.generator(planOf(options)), { count: 1 })).toThrow(`\`${name}\``);

@@ -1,20 +1,30 @@
-/** Where no fault excuses it, nothing piles up: no queue, no lag, no files. `calm.ts` says what counts as calm. */
+/**
+ * Checks that gauges such as queue length, replication lag or file count stay bounded while no fault is active.
+ * Simulator only.
+ *
+ * Anomaly: `piles-up`.
+ */
 
 import type { Checker } from '../../harness/core/model/verdict.ts';
-import { type CalmOptions, inCalm } from '../lib/calm.ts';
+import { type FaultFreeOptions, inCalm } from '../lib/calm.ts';
 
-/** @param limits the most that any node may show of each of these gauges */
-export const backlog = (limits: Readonly<Record<string, number>>, options: CalmOptions = {}): Checker =>
+/** @param limits the maximum value of each gauge on any node, by gauge name */
+export const backlog = (limits: Readonly<Record<string, number>>, options: FaultFreeOptions = {}): Checker =>
   inCalm('backlog', options, {
     anomaly: 'piles-up',
     tolerated: 0,
     samples: ({ observations }) =>
       observations.flatMap(({ at, node, metrics }) =>
-        Object.entries(limits).flatMap(([gauge, most]) => {
+        Object.entries(limits).flatMap(([gauge, limit]) => {
           const value = metrics[gauge];
           if (value === undefined) return [];
-          const trouble = value > most ? `${gauge} was ${value} at ${node}, where ${most} are enough` : undefined;
-          return [{ from: at, to: at, trouble }];
+          return [
+            {
+              from: at,
+              to: at,
+              trouble: value > limit ? `${gauge} was ${value} on ${node} (limit: ${limit})` : undefined,
+            },
+          ];
         }),
       ),
   });

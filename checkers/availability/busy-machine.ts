@@ -1,19 +1,23 @@
 /**
- * A promise about time says nothing where the machine gave its nodes none. Whether it did shows in the looks at them, which are taken at
- * even intervals and wait in no queue of the target: a look that comes late has waited for a processor.
+ * Guards timing checks against an overloaded host. Nodes are observed at a fixed interval, and observations bypass the
+ * target's queues, so a late observation means that the node was waiting for a CPU.
  *
- * For nodes whose work costs timers and no processor, as that of our mechanisms. A real system may be slow to look at by its own fault.
+ * This suits nodes that simulate work with timers, as the built-in mechanisms do. A real system may be slow to observe for
+ * its own reasons.
  */
 
-import { isDisturbed, quantile, type Stretch } from '../../harness/core/measure/series.ts';
+import { formatDuration } from '../../harness/core/measure/format.ts';
+import { percentile } from '../../harness/core/measure/latency.ts';
+import { type Interval, isDisturbed } from '../../harness/core/measure/phases.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import type { History, Nanos, NodeId, Observation } from '../../harness/core/model/types.ts';
 import { type Checker, unknown } from '../../harness/core/model/verdict.ts';
 
 /**
- * Outside of the simulator, a conviction becomes `unknown` where a node lost too much time. An acquittal stands.
+ * Outside the simulator, turns a failure into an inconclusive result if a node was stalled for too long. A pass is unchanged.
  *
- * @param lostMs so much a node may lose within two seconds: well below the checker's own slack, since a call passes several
+ * @param lostMs how long a node may stall in any 2 s, in ms. Keep it well below the checker's own slack, because a call
+ *   passes through several nodes. Default: 250.
  */
 export const unlessTooBusy = (checker: Checker, lostMs = 250): Checker => ({
   name: checker.name,
@@ -21,39 +25,41 @@ export const unlessTooBusy = (checker: Checker, lostMs = 250): Checker => ({
     const verdict = checker.check(history);
     if (verdict.valid !== 'invalid' || history.header.world === 'sim') return verdict;
     for (const node of history.header.nodes) {
-      const lost = Math.round(mostLost(history, node) / 1e6);
-      if (lost <= lostMs) continue;
-      const why = `${node} waited ${lost} ms for a processor or its disk, and ${lostMs} ms can be borne`;
-      return unknown(checker.name, `the machine was too busy to judge (${why}): ${verdict.summary}`);
+      const stalled = worstStall(history, node);
+      if (Math.round(stalled / 1e6) <= lostMs) continue;
+      const reason = `${node} waited ${formatDuration(stalled)} for CPU or disk; limit: ${formatDuration(lostMs * 1e6)}`;
+      return unknown(checker.name, `the host was too busy for a timing check (${reason}): ${verdict.summary}`);
     }
     return verdict;
   },
 });
 
 const window = seconds(2);
-/** These delay no look at the nodes that they hit. */
+/** Nemeses that do not delay observations of their target nodes. */
 const harmless = ['dependency', 'operator', 'overload', 'clock', 'loss', 'duplicate', 'partition', 'lull'];
 
-function mostLost(history: History, node: NodeId): Nanos {
+/** The most time that the node lost within one window. */
+function worstStall(history: History, node: NodeId): Nanos {
   const { endedAt } = history;
-  const looks = history.observations.filter((look) => look.node === node);
+  const samples = history.observations.filter((sample) => sample.node === node);
   const faults = history.faults.filter(({ nodes }) => nodes.includes(node));
-  const gaps = [...looks, undefined].map((look, place) => ({
-    ...{ from: looks[place - 1]?.at ?? 0, to: look?.at ?? endedAt },
-    isSyncing: isStillSyncing(looks[place - 1], look),
+  const gaps = [...samples, undefined].map((sample, index) => ({
+    from: samples[index - 1]?.at ?? 0,
+    to: sample?.at ?? endedAt,
+    isSyncing: isStillSyncing(samples[index - 1], sample),
   }));
-  // So few looks show no interval: the node was hardly to be reached.
-  const usual = looks.length < 4 ? 0 : (quantile(gaps.map(lengthOf), 0.5) ?? 0);
+  // Very few samples do not show the interval: the node was barely reachable.
+  const interval = samples.length < 4 ? 0 : (percentile(gaps.map(lengthOf), 0.5) ?? 0);
   const losses = gaps
     .filter((gap) => !isDisturbed({ faults, endedAt }, gap, { besides: harmless }))
-    .map((gap) => ({ at: gap.to, lost: Math.max(0, lengthOf(gap) - (gap.isSyncing ? 0 : usual)) }));
+    .map((gap) => ({ at: gap.to, lost: Math.max(0, lengthOf(gap) - (gap.isSyncing ? 0 : interval)) }));
   const lostUntil = (end: Nanos): Nanos =>
     losses.reduce((sum, { at, lost }) => (at <= end && at > end - window ? sum + lost : sum), 0);
-  return losses.reduce((most, { at }) => Math.max(most, lostUntil(at)), 0);
+  return losses.reduce((worst, { at }) => Math.max(worst, lostUntil(at)), 0);
 }
 
-const lengthOf = ({ from, to }: Stretch): Nanos => to - from;
+const lengthOf = ({ from, to }: Interval): Nanos => to - from;
 
-/** A sync that had begun at one look was not done at the next, of a node that counts them. */
-const isStillSyncing = (before: Observation | undefined, look: Observation | undefined): boolean =>
-  look !== undefined && (look.metrics.disk_syncs_done_total ?? 0) < (before?.metrics.disk_syncs_begun_total ?? 0);
+/** Whether an fsync that had begun at one sample was unfinished at the next, for nodes that count them. */
+const isStillSyncing = (before: Observation | undefined, after: Observation | undefined): boolean =>
+  after !== undefined && (after.metrics.disk_syncs_done_total ?? 0) < (before?.metrics.disk_syncs_begun_total ?? 0);

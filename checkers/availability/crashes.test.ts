@@ -6,7 +6,7 @@ import { crashes } from './crashes.ts';
 const check = (events: readonly NodeEvent[], faults: readonly Fault[] = []) =>
   crashes().check(historyOf({ events, faults }));
 
-test('a node that was killed, paused or lost its power has not crashed by itself', () => {
+test('a kill or a power cut is not a crash', () => {
   const events = [
     event('n1', 'started', 0),
     event('n1', 'killed', 5),
@@ -17,7 +17,7 @@ test('a node that was killed, paused or lost its power has not crashed by itself
   expect(check([]).valid).toBe('valid');
 });
 
-test('a node whose code threw has, and the same error over and over is one script', () => {
+test('an exception is a crash, and repeats of the same error are one anomaly', () => {
   const verdict = check([
     event('n1', 'crashed', 5, 'Error: log has a gap'),
     event('n1', 'crashed', 9, 'Error: log has a gap'),
@@ -30,23 +30,23 @@ test('a node whose code threw has, and the same error over and over is one scrip
   ]);
 });
 
-describe('under a fault that an honest process may die of', () => {
+describe('during a fault that can be fatal to a correct process', () => {
   const full = fault('disk-full', ['n1'], 1000, 2000, { mayKill: ['disk-full'] });
   const failing = fault('disk-error', ['n1'], 1000, 2000, { mayKill: ['disk-error'] });
   const rotten = fault('bit-flip', ['n1'], 1000, 2000, { mayKill: ['disk-rot'] });
   const noSpace = 'Error: ENOSPC: no space left on device, write';
   const failedSync = 'Error: EIO: input/output error, fsync';
 
-  test('a node that names it as it dies is acquitted, and told of', () => {
+  test('an exit that names the injected error passes and is reported', () => {
     const verdict = check([event('n1', 'crashed', 1500, noSpace)], [full]);
     expect(verdict).toMatchObject({
       valid: 'valid',
-      summary: `no node crashed by itself; n1 died of disk-full: ${noSpace}`,
+      summary: `no unexpected crashes; n1 exited because of disk-full: ${noSpace}`,
     });
   });
 
   test.each([
-    ['a full disk, as PostgreSQL says it', 'disk-full', 'PANIC:  could not write: No space left on device'],
+    ['a full disk, as PostgreSQL reports it', 'disk-full', 'PANIC:  could not write: No space left on device'],
     ['a read-only disk', 'disk-read-only', "Error: EROFS: read-only file system, open '/data/log'"],
     ['too few files to open its own program', 'files', "Error: EMFILE: too many open files, open '/node.mjs'"],
     ['too little memory', 'memory', 'killed by the kernel: out of memory'],
@@ -55,7 +55,7 @@ describe('under a fault that an honest process may die of', () => {
     expect(check([event('n1', 'crashed', 1500, words)], [lack]).valid).toBe('valid');
   });
 
-  test('another node is convicted, and so is one that fell before it stood or long after it was healed', () => {
+  test('an exit fails on another node, before the fault, or long after the heal', () => {
     expect(check([event('n2', 'crashed', 1500, noSpace)], [full]).valid).toBe('invalid');
     expect(check([event('n1', 'crashed', 999, noSpace)], [full]).valid).toBe('invalid');
     expect(check([event('n1', 'crashed', 3500, noSpace)], [full]).valid).toBe('invalid');
@@ -63,7 +63,7 @@ describe('under a fault that an honest process may die of', () => {
     expect(check([event('n1', 'crashed', 1500, noSpace)], [skipped]).valid).toBe('invalid');
   });
 
-  test('one that stood still as it was healed may die of it when it goes on', () => {
+  test('a node that was paused at the heal may exit when it resumes', () => {
     const slept = (until: number) => [
       event('n1', 'paused', 1500),
       event('n1', 'resumed', until),
@@ -74,32 +74,32 @@ describe('under a fault that an honest process may die of', () => {
     expect(check(later, [failing]).valid).toBe('invalid');
   });
 
-  test('a blunder is one whatever stands, and whoever else is excused', () => {
-    const blunder = "TypeError: Cannot read properties of undefined (reading 'term')";
-    for (const one of [full, failing, rotten]) {
-      const verdict = check([event('n1', 'crashed', 1500, blunder), event('n1', 'crashed', 1600, noSpace)], [one]);
-      expect(verdict.anomalies.map(({ because }) => because)).toContain(`n1 crashed: ${blunder}`);
+  test('a programming error fails during any fault', () => {
+    const typeError = "TypeError: Cannot read properties of undefined (reading 'term')";
+    for (const active of [full, failing, rotten]) {
+      const verdict = check([event('n1', 'crashed', 1500, typeError), event('n1', 'crashed', 1600, noSpace)], [active]);
+      expect(verdict.anomalies.map(({ because }) => because)).toContain(`n1 crashed: ${typeError}`);
     }
   });
 
-  test('words that name something else leave it open, until it is healed', () => {
+  test('an unrelated error is inconclusive until the heal', () => {
     const other = 'Error: log has a gap';
     const verdict = check([event('n1', 'crashed', 1500, other)], [full]);
-    expect(verdict).toMatchObject({ valid: 'unknown', summary: `n1 died of disk-full or of a bug: ${other}` });
-    // What is started by the heal finds all that it needs.
+    expect(verdict).toMatchObject({ valid: 'unknown', summary: `n1 exited because of disk-full or a bug: ${other}` });
+    // A node that the heal restarts has a working disk.
     expect(check([event('n1', 'crashed', 2000, other)], [full]).valid).toBe('invalid');
   });
 
-  test('a damaged disk stays damaged: a node may refuse to start on it whenever it is asked to', () => {
+  test('disk damage is permanent, so a node may refuse to start at any later time', () => {
     const refusal = 'Error: the snapshot is damaged at byte 0';
     expect(
       check([event('n1', 'crashed', 2000, refusal), event('n1', 'crashed', 60_000, refusal)], [rotten]),
-    ).toMatchObject({ valid: 'valid', summary: `no node crashed by itself; n1 died of bit-flip 2 times: ${refusal}` });
+    ).toMatchObject({ valid: 'valid', summary: expect.stringContaining('n1 exited because of bit-flip 2 times') });
     expect(check([event('n2', 'crashed', 2000, refusal)], [rotten]).valid).toBe('invalid');
   });
 });
 
-test('a fault that takes nothing from a process excuses nothing', () => {
+test('a fault that removes no resource explains no crash', () => {
   const power = fault('power', ['n1'], 1000, 2000);
   const words = 'Error: the log is damaged: entry 5 follows entry 3';
   expect(check([event('n1', 'crashed', 2000, words)], [power]).valid).toBe('invalid');

@@ -1,9 +1,10 @@
 /**
- * A node whose own code threw has crashed. Nodes that a nemesis killed are `killed`, not `crashed`, and are no concern of this
- * checker.
+ * Checks that no node crashed. A node that a nemesis killed has not crashed.
  *
- * Who dies of a full disk or of a failed fsync is acquitted, and told of. `harness/core/measure/deaths.ts` says what
- * excuses whom; where it cannot tell, neither can this.
+ * An exit caused by an injected error, such as a full disk or a failed fsync, is reported but passes. If the cause is
+ * unclear, the result is inconclusive. The rules are in `harness/core/measure/deaths.ts`.
+ *
+ * Anomaly: `node-crashed`.
  */
 import { type Death, deathsOf } from '../../harness/core/measure/deaths.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
@@ -16,8 +17,8 @@ export const crashes = (): Checker => ({
   check(history) {
     const deaths = deathsOf(history);
     const groups = (of: Death['of']): readonly Group[] => firstOfEach(deaths.filter((death) => death.of === of));
-    const [bugs, unclear, excused] = [groups('bug'), groups('unclear'), groups('fault')];
-    const alsoDied = excused.map((group) => `; ${sentenceOf(group)}`).join('');
+    const [bugs, unclear, expected] = [groups('bug'), groups('unclear'), groups('fault')];
+    const alsoDied = expected.map((group) => `; ${sentenceOf(group)}`).join('');
     if (bugs.length > 0) {
       const anomalies = bugs.map((group) => ({
         name: 'node-crashed',
@@ -26,17 +27,18 @@ export const crashes = (): Checker => ({
         at: group.event.at,
       }));
       const crashed = deaths.filter(({ of }) => of === 'bug').length;
-      return invalid(name, anomalies, `${crashed} crashes. ${anomalies[0]?.because}${alsoDied}`);
+      const count = crashed === 1 ? '1 crash' : `${crashed} crashes`;
+      return invalid(name, anomalies, `${count}. ${anomalies[0]?.because}${alsoDied}`);
     }
     const [first] = unclear;
     if (first !== undefined) return unknown(name, `${sentenceOf(first)}${alsoDied}`);
-    return valid(name, `no node crashed by itself${alsoDied}`);
+    return valid(name, `no unexpected crashes${alsoDied}`);
   },
 });
 
 type Group = Death & { readonly times: number };
 
-/** The same error on the same node is one script, however often it was restarted into it. */
+/** Groups repeats of the same error on the same node, as in a restart loop. */
 function firstOfEach(deaths: readonly Death[]): readonly Group[] {
   const groups = new Map<string, { -readonly [Field in keyof Group]: Group[Field] }>();
   for (const death of deaths) {
@@ -51,8 +53,8 @@ function firstOfEach(deaths: readonly Death[]): readonly Group[] {
 function sentenceOf({ event, of, fault, times }: Group): string {
   const how = {
     bug: 'crashed',
-    fault: `died of ${fault?.nemesis}`,
-    unclear: `died of ${fault?.nemesis} or of a bug`,
+    fault: `exited because of ${fault?.nemesis}`,
+    unclear: `exited because of ${fault?.nemesis} or a bug`,
   }[of];
   return `${event.node} ${how}${times > 1 ? ` ${times} times` : ''}: ${event.name ?? 'no reason given'}`;
 }

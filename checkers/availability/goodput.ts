@@ -1,61 +1,64 @@
 /**
- * Goodput: once the faults are over, clients are served again. A system can stay overloaded by its own retries long after
- * what started it is gone (a metastable failure, Bronson et al., HotOS 2021); one success proves no recovery.
+ * Checks that the success rate recovers after each fault. One success does not prove recovery: a system's own retries can
+ * keep it overloaded long after the trigger is gone (Bronson et al., "Metastable Failures in Distributed Systems", 2021).
+ *
+ * Anomaly: `metastable-failure`.
  */
 
-import { isDisturbed, quietAfterHeals } from '../../harness/core/measure/series.ts';
+import { formatDuration } from '../../harness/core/measure/format.ts';
+import { latencyOf } from '../../harness/core/measure/latency.ts';
+import { succeeded } from '../../harness/core/measure/outcomes.ts';
+import { intervalsAfterFaults, isDisturbed, loadOperations } from '../../harness/core/measure/phases.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { stallsWithBacklog } from '../lib/stalls.ts';
 import { rates } from '../traffic/rates.ts';
 
 export interface GoodputOptions {
-  /** Share of the calls that must succeed. */
+  /** Minimum share of calls that must succeed, from 0 to 1. Default: 0.9. */
   readonly atLeast?: number;
-  /** How long a system may take to recover from a fault. */
+  /** Time allowed for recovery after a heal, in ms. Default: 5,000. */
   readonly afterMs?: number;
-  /** An answer that takes longer comes too late; where absent any will do. */
+  /** Slower responses count as failures, in ms. Default: no limit. */
   readonly withinMs?: number;
 }
 
-export const goodput = ({ atLeast = 0.9, afterMs = 5000, withinMs }: GoodputOptions = {}): Checker =>
+/** A gap between faults with fewer calls is ignored, rather than making the run inconclusive. */
+const minCalls = 20;
+
+export const goodput = ({ atLeast = 0.9, afterMs = 5000, withinMs = Infinity }: GoodputOptions = {}): Checker =>
   rates({
     name: 'goodput',
     anomaly: 'metastable-failure',
-    events: 'calls answered in time',
-    because: 'though no fault was at work any more',
+    events: 'calls that succeeded in time',
+    because: 'although no fault was active',
     claim: { atLeast },
     alpha: 1e-6,
-    // Where faults go on to the end there is no time after them.
+    // There is no sample if faults last until the end of the load.
     optional: true,
-    samples: (history) =>
-      quietAfterHeals(history, seconds(afterMs / 1000)).flatMap(({ from, to }) => {
-        // Calls that wait behind one stall fail together, and the test takes each for a trial of its own.
-        const stalls = stallsWithBacklog(history);
-        const calls = history.operations.filter(
-          ({ calledAt, returnedAt = history.endedAt, phase }) =>
+    samples(history) {
+      const recovery = seconds(afterMs / 1000);
+      // Calls queued behind a stall fail together, but the test assumes independent trials.
+      const stalls = stallsWithBacklog(history);
+      const load = loadOperations(history);
+      return intervalsAfterFaults(history, recovery).flatMap(({ from, to }) => {
+        const calls = load.filter(
+          ({ calledAt, returnedAt = history.endedAt }) =>
             calledAt >= from &&
             calledAt < to &&
-            phase !== 'final' &&
             !stalls.some((stall) => calledAt >= stall.from && calledAt < stall.to) &&
-            // The next fault may take calls that were under way when it began.
+            // The next fault may break calls that are in flight when it begins.
             !isDisturbed(history, { from: calledAt, to: returnedAt }),
         );
-        // Between two faults there may be a moment: too little to tell, and no reason for doubt.
-        if (calls.length < fewest) return [];
-        const late = calls.filter(
-          ({ completion, calledAt, dueAt = calledAt, returnedAt = Number.POSITIVE_INFINITY }) =>
-            completion.type !== 'ok' || returnedAt - dueAt > (withinMs ?? Number.POSITIVE_INFINITY) * 1e6,
-        );
-        const sample = {
-          what: `From ${afterMs} ms after the heal at ${Math.round(from / 1e6 - afterMs)} ms`,
-          events: calls.length - late.length,
+        if (calls.length < minCalls) return [];
+        const failures = calls.filter((call) => !succeeded(call) || latencyOf(call) > withinMs * 1e6);
+        return {
+          what: `From ${formatDuration(recovery)} after the heal at ${formatDuration(from - recovery)}`,
+          events: calls.length - failures.length,
           trials: calls.length,
           at: from,
-          operations: late.slice(0, 5).map(({ index }) => index),
+          operations: failures.slice(0, 5).map(({ index }) => index),
         };
-        return [sample];
-      }),
+      });
+    },
   });
-
-const fewest = 20;

@@ -1,8 +1,8 @@
-/** What is measured of a program's run, and the bounds on it. */
+/** The measurements of a Maelstrom program's run, and their limits. */
 import { describe, expect, test } from 'vitest';
 import type { Message } from '../../harness/core/model/types.ts';
 import { spread } from '../consistency/spread.ts';
-import { historyOf, info, ok } from '../lib/history.fixture.ts';
+import { fail, historyOf, info, ok, open } from '../lib/history.fixture.ts';
 import { traffic } from '../traffic/traffic.ts';
 import { okShare } from './ok-share.ts';
 
@@ -23,7 +23,7 @@ describe('traffic', () => {
     messages: [1, 2, 3, 4, 5, 200].map((at, id) => message(id, at)),
   };
 
-  test('counts what was sent for the load, and not what follows the first of the last reads', () => {
+  test('counts the messages sent before the first final read', () => {
     const verdict = traffic().check(history);
     expect(verdict).toMatchObject({ valid: 'valid', measured: true, details: { messagesPerOperation: 2.5 } });
   });
@@ -31,7 +31,7 @@ describe('traffic', () => {
   test.each([
     [2.6, 'valid'],
     [2.5, 'invalid'],
-  ])('less than %d an operation is %s', (most, expected) => {
+  ])('a limit of %d per operation is %s', (most, expected) => {
     expect(traffic({ most }).check(history).valid).toBe(expected);
   });
 });
@@ -47,7 +47,7 @@ describe('spread', () => {
       read([1, 2], 60),
       read([1], 151),
       read([1, 2], 160),
-      // Never seen after it was missed: it has no time.
+      // Never read after it was missed, so it has no latency.
       write(3, 170),
       read([1, 2], 180),
     ],
@@ -56,12 +56,11 @@ describe('spread', () => {
   test('is the time from the acknowledgement to the last read that missed the value', () => {
     expect(spread().check(history)).toMatchObject({
       valid: 'valid',
-      details: { medianMs: 100, p95Ms: 100, maxMs: 100 },
-      summary: 'everywhere after 100 ms (median), 100 ms (95 %), 100 ms (99 %), 100 ms at most (2 values)',
+      details: { p95Ms: 100, maxMs: 100 },
     });
   });
 
-  test('begins when somebody saw the value, where that was before its acknowledgement', () => {
+  test('starts at the first read of the value, if that precedes the acknowledgement', () => {
     const operations = [ok('broadcast', 1, null, 0, 90), read([1], 10), read([], 31), read([1], 100)];
     expect(spread().check(historyOf({ operations }))).toMatchObject({ details: { maxMs: 20 } });
   });
@@ -69,18 +68,18 @@ describe('spread', () => {
   test.each([
     [101, 'valid'],
     [100, 'invalid'],
-  ])('at most below %d ms is %s', (bound, expected) => {
+  ])('a limit of %d ms on the maximum is %s', (bound, expected) => {
     const verdict = spread({ max: bound * ms }).check(history);
     expect(verdict.valid).toBe(expected);
     expect(verdict.anomalies.map(({ name }) => name)).toEqual(expected === 'valid' ? [] : ['too-slow']);
   });
 
-  test('says so where nothing was seen everywhere', () => {
-    expect(spread().check(historyOf({ operations: [] })).summary).toBe('no value was seen everywhere');
+  test('passes if no value reached all nodes', () => {
+    expect(spread().check(historyOf({ operations: [] })).valid).toBe('valid');
   });
 });
 
-describe('the share of operations that are ok', () => {
+describe('ok-share', () => {
   const history = historyOf({
     operations: [
       ok('read', null, 1, 0, 1),
@@ -95,13 +94,26 @@ describe('the share of operations that are ok', () => {
     [0.76, 'invalid'],
     [0.75, 'valid'],
     [0, 'valid'],
-  ])('three of four where %d must be: %s', (least, expected) => {
+  ])('three successes of four, with a minimum of %d, are %s', (least, expected) => {
     expect(okShare({ least }).check(history).valid).toBe(expected);
   });
 
-  test('names the first operation that was not', () => {
-    expect(okShare().check(history).anomalies[0]?.because).toMatch(
-      /^3 of 4 operations were ok, and all must be\. The first that was not: `write` at n1 \(operation 3\)/,
-    );
+  test('points to the failed operations', () => {
+    expect(okShare().check(history).anomalies).toMatchObject([{ name: 'unavailable', operations: [3] }]);
+  });
+
+  test('ignores an operation that was cut off, but not one that hung', () => {
+    const operations = [ok('read', null, 1, 0, 400), open('read', null, 1000)];
+    expect([1100, 9000].map((endedAt) => okShare().check(historyOf({ operations, endedAt })).valid)).toEqual([
+      'valid',
+      'invalid',
+    ]);
+  });
+
+  test('ignores a failed final read only if a retry succeeded', () => {
+    const failed = fail('read', null, 0, 1, { phase: 'final' });
+    const retry = ok('read', null, 1, 2, 3, { phase: 'final' });
+    expect(okShare().check(historyOf({ operations: [failed, retry] })).valid).toBe('valid');
+    expect(okShare().check(historyOf({ operations: [failed] })).valid).toBe('invalid');
   });
 });

@@ -1,27 +1,35 @@
 /**
- * Which share of all requests must succeed (`--availability` of Maelstrom, src/maelstrom/checker.clj): for systems that
- * promise an answer whatever the network does.
+ * Checks the success rate of the whole run, for systems that promise to respond during any network fault. This is
+ * Maelstrom's `--availability` (src/maelstrom/checker.clj), except that a failed precondition counts as a success.
+ *
+ * Anomaly: `unavailable`.
  */
-import type { Checker } from '../../harness/core/model/verdict.ts';
-import { invalid, valid } from '../../harness/core/model/verdict.ts';
+import { formatCount, percent } from '../../harness/core/measure/format.ts';
+import { countedOperations, succeeded } from '../../harness/core/measure/outcomes.ts';
+import { type Checker, invalid, valid } from '../../harness/core/model/verdict.ts';
+
+export interface OkShareOptions {
+  /** Minimum share of operations that must succeed, from 0 to 1. Default: 1 (total availability). */
+  readonly least?: number;
+}
 
 const name = 'ok-share';
 
-/** @param least from 0 to 1, where 1 is total availability */
-export const okShare = ({ least = 1 }: { readonly least?: number } = {}): Checker => ({
+export const okShare = ({ least = 1 }: OkShareOptions = {}): Checker => ({
   name,
-  check({ operations }) {
-    const others = operations.filter(({ completion }) => completion.type !== 'ok');
-    const share = operations.length === 0 ? 1 : 1 - others.length / operations.length;
-    const text = `${operations.length - others.length} of ${operations.length} operations were ok`;
+  check(history) {
+    const operations = countedOperations(history);
+    const failures = operations.filter((operation) => !succeeded(operation));
+    const successes = operations.length - failures.length;
+    const share = operations.length === 0 ? 1 : successes / operations.length;
+    const text = `${formatCount(successes)} of ${formatCount(operations.length)} operations succeeded`;
     const details = { okShare: share, least };
-    if (share >= least) return valid(name, text, details);
-    const [first] = others;
-    const { index, action, node, completion } = first as (typeof others)[number];
+    const [first] = failures;
+    if (first === undefined || share >= least) return valid(name, text, details);
+    const { index, action, node, completion } = first;
     const error = completion.type === 'ok' ? '' : `: ${completion.error}`;
-    const wanted = least === 1 ? 'all' : `${least * 100} %`;
-    const because = `${text}, and ${wanted} must be. The first that was not: \`${action}\` at ${node} (operation ${index})${error}.`;
-    const shown = others.slice(0, 5).map((operation) => operation.index);
+    const because = `Unavailable: ${text} (required: ${percent(least)}). The first failure was \`${action}\` on ${node} (operation ${index})${error}.`;
+    const shown = failures.slice(0, 5).map((operation) => operation.index);
     return invalid(name, [{ name: 'unavailable', because, operations: shown }], text, details);
   },
 });

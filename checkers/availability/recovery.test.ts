@@ -1,97 +1,88 @@
-/** Checks that look at times without faults, and at what nodes count: goodput and amplification. */
-import { expect, test } from 'vitest';
-import { fail, fault, follows, historyOf, info, names, note, ok } from '../lib/history.fixture.ts';
-import { amplification } from '../traffic/amplification.ts';
-import { goodput } from './goodput.ts';
+import { describe, expect, test } from 'vitest';
+import { type Draft, fail, fault, historyOf, info, names, ok } from '../lib/history.fixture.ts';
+import { availability } from './availability.ts';
+import { recovery } from './recovery.ts';
 
-/** Calls every 10 ms; those from `failsFrom` to `failsTo` fail. */
-const load = (endMs: number, failsFrom: number, failsTo: number) =>
-  Array.from({ length: endMs / 10 }, (_, at) => {
-    const from = at * 10;
-    return from >= failsFrom && from < failsTo
-      ? fail('call', null, from, from + 5)
-      : ok('call', null, null, from, from + 5);
+/** One write every 10 ms. Those called during a gap time out. */
+const load = (until: number, gaps: readonly (readonly [number, number])[], action = 'write'): readonly Draft[] =>
+  Array.from({ length: until / 10 }, (_, i) => {
+    const at = i * 10;
+    return gaps.some(([from, to]) => from <= at && at < to)
+      ? info(action, i, at, at + 5)
+      : ok(action, i, null, at, at + 5);
   });
-const overload = fault('overload', ['n1'], 1000, 2000);
 
-test('a system that serves again after a fault is acquitted, however it fared meanwhile', () => {
-  const history = historyOf({ operations: load(10_000, 1000, 4000), faults: [overload] });
-  expect(goodput({ afterMs: 3000 }).check(history).valid).toBe('valid');
+const check = (parts: Parameters<typeof historyOf>[0], options = {}) => availability(options).check(historyOf(parts));
+
+test('`availability` is `recovery` with another option name', () => {
+  const history = historyOf({ operations: load(4000, [[1000, 2800]]), faults: [fault('kill', ['n1'], 1000, 2000)] });
+  const verdict = recovery({ withinMs: 500 }).check(history);
+  expect(verdict).toMatchObject({ checker: 'recovery', valid: 'invalid' });
+  expect(availability({ mustRecoverWithinMs: 500 }).check(history)).toEqual({ ...verdict, checker: 'availability' });
+  expect(() => recovery({ mustRecoverWithinMs: 500 } as object)).toThrow('`mustRecoverWithinMs`');
 });
 
-test('one success proves no recovery: an overload that outlives its trigger is convicted', () => {
-  const operations = [...load(10_000, 1000, 9000), ok('call', null, null, 5001, 5002)];
-  const verdict = goodput({ afterMs: 3000 }).check(historyOf({ operations, faults: [overload] }));
-  expect(names(verdict)).toEqual(['metastable-failure']);
+test('an empty history is valid, with nothing measured', () => {
+  const verdict = check({});
+  expect(verdict.valid).toBe('valid');
+  expect(verdict.details).toMatchObject({ ok: 0, all: 0, faults: [] });
 });
 
-test('answers that come too late are no goodput', () => {
-  const operations = load(10_000, 0, 0).map((call) => ({ ...call, returnedAt: call.calledAt + 800e6 }));
-  const history = historyOf({ operations, faults: [overload] });
-  expect(goodput({ afterMs: 3000 }).check(history).valid).toBe('valid');
-  expect(goodput({ afterMs: 3000, withinMs: 500 }).check(history).valid).toBe('invalid');
-});
-
-test('a time in which the next fault is at work is not judged', () => {
-  const next = fault('kill', ['n1'], 4000, 9900);
-  const history = historyOf({ operations: load(10_000, 4000, 9900), faults: [overload, next] });
-  expect(goodput({ afterMs: 1000 }).check(history).valid).toBe('valid');
-});
-
-const counted = (attempts: readonly number[]) =>
-  historyOf({
-    observations: attempts.map((sum, second) => follows('c1', second * 1000, { calls: second * 100, attempts: sum })),
+test('measures the longest gap, and the time to the first success after injection and heal', () => {
+  const verdict = check({ operations: load(3000, [[1000, 2100]]), faults: [fault('kill', ['n1'], 1000, 2000)] });
+  expect(verdict.valid).toBe('valid');
+  expect(verdict.details).toMatchObject({
+    longestGapMs: 1110,
+    faults: [{ nemesis: 'kill', toAnswerMs: 1105, toRecoveryMs: 105 }],
   });
-const retries = amplification({ calls: 'calls', attempts: 'attempts', atMost: 2 });
-
-test('attempts that multiply the load are convicted at their worst, and a few retries are not', () => {
-  expect(retries.check(counted([0, 110, 220, 330])).valid).toBe('valid');
-  const storm = retries.check(counted([0, 110, 610, 720]));
-  expect(names(storm)).toEqual(['retry-storm']);
-  expect(storm.summary).toContain('5.0 attempts');
 });
 
-test('retries that a budget had saved up are no storm', () => {
-  const sparing = amplification({ calls: 'calls', attempts: 'attempts', atMost: 2, saved: 20 });
-  expect([220, 221].map((attempts) => sparing.check(counted([0, attempts])).valid)).toEqual(['valid', 'invalid']);
-});
+describe('with a time limit', () => {
+  const faults = [fault('kill', ['n1'], 1000, 2000)];
 
-test('a restarted node begins to count anew, which is no amplification', () => {
-  const history = historyOf({
-    observations: [
-      follows('c1', 1000, { calls: 1000, attempts: 1100 }),
-      follows('c1', 2000, { calls: 50, attempts: 55 }),
-    ],
+  test('a cluster that takes longer is unavailable', () => {
+    const verdict = check({ operations: load(4000, [[1000, 2800]]), faults }, { mustRecoverWithinMs: 500 });
+    expect(names(verdict)).toEqual(['unavailable']);
+    expect(verdict.anomalies[0]?.operations.length).toBeGreaterThan(0);
   });
-  expect(retries.check(history).valid).toBe('valid');
-});
 
-test('without calls there is nothing to say of retries', () => {
-  expect(retries.check(historyOf({})).valid).toBe('unknown');
-});
+  test('a cluster that recovers just in time passes', () => {
+    expect(check({ operations: load(4000, [[1000, 2490]]), faults }, { mustRecoverWithinMs: 500 }).valid).toBe('valid');
+  });
 
-test('calls that the next fault took while they were under way are not counted', () => {
-  const next = fault('kill', ['n1'], 3500, 9900);
-  const operations = [
-    ...load(3400, 0, 0),
-    ...Array.from({ length: 40 }, (_, n) => info('call', null, 3400 + n, 4400 + n)),
-  ];
-  expect(goodput({ afterMs: 1000 }).check(historyOf({ operations, faults: [overload, next] })).valid).toBe('valid');
-});
+  test('the result is inconclusive if another fault interrupts the only recovery', () => {
+    const both = [...faults, fault('kill', ['n2'], 2100, 2900)];
+    const verdict = check({ operations: load(3000, [[1000, 3000]]), faults: both }, { mustRecoverWithinMs: 500 });
+    expect(verdict.valid).toBe('unknown');
+  });
 
-test('retries of a load that has just fallen are no storm', () => {
-  const looks = [
-    { calls: 0, attempts: 0 },
-    { calls: 200, attempts: 200 },
-    { calls: 225, attempts: 425 },
-  ];
-  const history = historyOf({ observations: looks.map((metrics, second) => follows('c1', second * 1000, metrics)) });
-  expect(retries.check(history).valid).toBe('valid');
-});
+  test('the result is inconclusive if no operation follows the heal', () => {
+    expect(check({ operations: load(1000, []), faults }, { mustRecoverWithinMs: 500 }).valid).toBe('unknown');
+  });
 
-test('the calls that wait behind one stall are no lasting overload', () => {
-  const parts = { operations: load(6000, 5000, 6000), faults: [overload] };
-  const events = [note('n1', 'stalled', { ms: 140 }, 5000)];
-  expect(goodput({ afterMs: 1000 }).check(historyOf(parts)).valid).toBe('invalid');
-  expect(goodput({ afterMs: 1000 }).check(historyOf({ ...parts, events })).valid).toBe('valid');
+  test('the clock starts at the first call, not at the heal', () => {
+    const late = load(4000, []).filter(({ calledAt }) => calledAt < 1e9 || calledAt > 3e9);
+    expect(check({ operations: late, faults }, { mustRecoverWithinMs: 500 }).valid).toBe('valid');
+  });
+
+  test('reads do not count if `actions` lists only writes', () => {
+    const operations = [...load(4000, [], 'read'), ...load(4000, [[1000, 4000]])];
+    expect(check({ operations, faults }, { mustRecoverWithinMs: 500 }).valid).toBe('valid');
+    const verdict = check({ operations, faults }, { mustRecoverWithinMs: 500, actions: ['write', 'cas'] });
+    expect(names(verdict)).toEqual(['unavailable']);
+  });
+
+  test('definite failures do not count as recovery', () => {
+    const refused = load(4000, []).map((call) =>
+      call.calledAt < 1e9 ? call : fail('write', 1, call.calledAt / 1e6, call.calledAt / 1e6 + 5),
+    );
+    expect(names(check({ operations: refused, faults }, { mustRecoverWithinMs: 500 }))).toEqual(['unavailable']);
+  });
+
+  test('a skipped fault is ignored', () => {
+    const skipped = [fault('kill', [], 1000, 2000, { skipped: 'no leader' })];
+    expect(check({ operations: load(4000, [[1000, 4000]]), faults: skipped }, { mustRecoverWithinMs: 500 }).valid).toBe(
+      'valid',
+    );
+  });
 });

@@ -1,52 +1,51 @@
 /**
- * Where no fault excuses it, calls succeed (`unserved`), and most of them quickly (`slow-service`). A target that refuses a part of its
- * work, or does all of it only at the second attempt, breaks no other promise. `calm.ts` says what counts as calm.
+ * Checks that calls succeed, and that most are fast, while no fault is active. This catches a target that rejects part of
+ * its work, or always needs a second attempt, without violating any other guarantee. Simulator only.
+ *
+ * Anomalies: `unserved`, `slow-service`.
  */
 
-import { isServed } from '../../harness/core/measure/outages.ts';
+import { formatDuration } from '../../harness/core/measure/format.ts';
+import { succeeded } from '../../harness/core/measure/outcomes.ts';
+import { loadOperations } from '../../harness/core/measure/phases.ts';
 import type { History, Operation } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
-import { type CalmOptions, inCalm, type Sample } from '../lib/calm.ts';
+import { type FaultFreeOptions, inCalm, type Sample } from '../lib/calm.ts';
 
-export interface ServedOptions extends CalmOptions {
-  /** Half of the calls are answered within this. */
+export interface ServedOptions extends FaultFreeOptions {
+  /** Maximum median latency, in ms. Default: no limit. */
   readonly medianMs?: number;
-  /** Whether a call got what it was owed. Without it: an `ok`, or a `precondition` that did not hold. */
+  /** Decides whether a call succeeded. Default: it was `ok` or failed its precondition. */
   isWell?(operation: Operation): boolean;
 }
 
 export function served({
   medianMs = Number.POSITIVE_INFINITY,
-  isWell = isServed,
+  isWell: isSuccess = succeeded,
   ...options
 }: ServedOptions = {}): Checker {
   const failed = (call: Operation): string | undefined => {
-    if (isWell(call)) return undefined;
+    if (isSuccess(call)) return undefined;
     const { completion } = call;
     return `ended with ${completion.type === 'ok' ? JSON.stringify(completion.output) : `"${completion.error}"`}`;
   };
   const slow = ({ calledAt, returnedAt = calledAt }: Operation): string | undefined => {
-    const tookMs = (returnedAt - calledAt) / 1e6;
-    return tookMs > medianMs ? `took ${Math.round(tookMs)} ms, where ${medianMs} ms are enough` : undefined;
+    const latency = returnedAt - calledAt;
+    return latency / 1e6 > medianMs
+      ? `took ${formatDuration(latency)} (limit: ${formatDuration(medianMs * 1e6)})`
+      : undefined;
   };
   return inCalm(
     'served',
     options,
-    { anomaly: 'unserved', tolerated: 0, samples: (history) => callsOf(history, failed) },
-    { anomaly: 'slow-service', tolerated: 0.5, samples: (history) => callsOf(history, slow) },
+    { anomaly: 'unserved', tolerated: 0, samples: (history) => samplesOf(history, failed) },
+    { anomaly: 'slow-service', tolerated: 0.5, samples: (history) => samplesOf(history, slow) },
   );
 }
 
-const callsOf = ({ operations, endedAt }: History, troubleOf: (call: Operation) => string | undefined): Sample[] =>
-  operations
-    .filter(({ phase }) => phase !== 'final')
-    .map((call) => {
-      const { index, action, node, calledAt, returnedAt = endedAt } = call;
-      const trouble = troubleOf(call);
-      return {
-        from: calledAt,
-        to: returnedAt,
-        operation: index,
-        trouble: trouble && `${action} at ${node} ${trouble}`,
-      };
-    });
+const samplesOf = (history: History, problemOf: (call: Operation) => string | undefined): Sample[] =>
+  loadOperations(history).map((call) => {
+    const { index, action, node, calledAt, returnedAt = history.endedAt } = call;
+    const problem = problemOf(call);
+    return { from: calledAt, to: returnedAt, operation: index, trouble: problem && `${action} on ${node} ${problem}` };
+  });

@@ -1,8 +1,7 @@
 /**
- * Exact tails of the binomial distribution, for tests of rates. No normal approximation: samples of twenty are common here,
- * and at their tails the approximation is off by orders of magnitude.
+ * Exact tails of the binomial distribution, for tests of rates. Samples of twenty are common here, and in their tails the
+ * normal approximation is off by orders of magnitude.
  */
-import { gammaln } from 'simple-statistics';
 
 /** Probability of at most `events` in `trials`, each of probability `rate`. */
 export function atMostProbability(events: number, trials: number, rate: number): number {
@@ -10,7 +9,7 @@ export function atMostProbability(events: number, trials: number, rate: number):
   if (events < 0) return 0;
   if (rate <= 0) return 1;
   if (rate >= 1) return 0;
-  // Of the two tails the shorter sum is taken, and the terms run away from the mode, so that none overflows.
+  // Sum the tail that lies away from the mode: its terms shrink, so none overflows.
   if (events > trials * rate) return 1 - tail(events + 1, trials, rate, 1);
   return tail(events, trials, rate, -1);
 }
@@ -20,12 +19,23 @@ export function atLeastProbability(events: number, trials: number, rate: number)
   return atMostProbability(trials - events, trials, 1 - rate);
 }
 
+/** ln(n!), from the product for small n and from Stirling's series otherwise (absolute truncation error below 1e-14). */
+function logFactorial(n: number): number {
+  if (n < 40) {
+    let product = 1;
+    for (let factor = 2; factor <= n; factor++) product *= factor;
+    return Math.log(product);
+  }
+  const correction = 1 / (12 * n) - 1 / (360 * n ** 3) + 1 / (1260 * n ** 5);
+  return n * Math.log(n) - n + Math.log(2 * Math.PI * n) / 2 + correction;
+}
+
 /** Sum of the terms from `start` on, away from the mode. */
 function tail(start: number, trials: number, rate: number, step: 1 | -1): number {
   let term = Math.exp(
-    gammaln(trials + 1) -
-      gammaln(start + 1) -
-      gammaln(trials - start + 1) +
+    logFactorial(trials) -
+      logFactorial(start) -
+      logFactorial(trials - start) +
       start * Math.log(rate) +
       (trials - start) * Math.log1p(-rate),
   );

@@ -1,96 +1,108 @@
 /**
- * Trouble that lasts, and that no fault explains. One late message or slow sync spoils all that waits for it, so single cases prove
- * nothing: time is cut into slices that are longer than any such delay, and it takes five bad ones in a row.
+ * Builds a checker for problems that persist while no fault is active.
  *
- * Only the simulator knows of everything that holds a node up, and limits are for a pattern's own load: elsewhere nothing is judged.
+ * One late message or slow fsync delays everything that waits for it, so single samples prove nothing. Time is cut into
+ * slices that are longer than any such delay, and five bad slices in a row are a failure.
+ *
+ * The check runs only in the simulator, which records every stall, and only under the load that its limits were set for.
  */
 
-import type { Stretch } from '../../harness/core/measure/series.ts';
-import { isDisturbed } from '../../harness/core/measure/series.ts';
+import { formatDuration } from '../../harness/core/measure/format.ts';
+import { type Interval, isDisturbed } from '../../harness/core/measure/phases.ts';
 import { onlyAsPlanned } from '../../harness/core/model/as-planned.ts';
 import type { History, Nanos } from '../../harness/core/model/types.ts';
 import { stallNote } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker } from '../../harness/core/model/verdict.ts';
 import { abstained, invalid, valid } from '../../harness/core/model/verdict.ts';
 
-export interface CalmOptions {
-  /** For so long after the start, a fault or a node's death nothing is asked (1000). */
+export interface FaultFreeOptions {
+  /** Grace period after the start of the run, a heal or a restart after a crash, in ms. Default: 1,000. */
   readonly recoveryMs?: number;
-  /** Nemeses whose faults the target has to hide from its clients. */
+  /** Nemeses whose faults the target must hide from its clients. Default: none. */
   readonly despite?: readonly string[];
 }
 
-export interface Sample extends Stretch {
+export interface Sample extends Interval {
   readonly operation?: number;
-  /** What is wrong with it, as part of a sentence. */
+  /** A clause that describes what is wrong, or undefined if the sample is good. */
   readonly trouble: string | undefined;
 }
 
-export interface Demand {
+export interface Requirement {
   readonly anomaly: string;
-  /** A slice is bad where more than this share of its samples are. */
+  /** A slice is bad if more than this share of its samples are. */
   readonly tolerated: number;
   samples(history: History): readonly Sample[];
 }
 
-const slice: Nanos = 200_000_000;
-const inARow = 5;
+const sliceLength: Nanos = 200_000_000;
+const minBadSlices = 5;
 
-export const inCalm = (name: string, options: CalmOptions, ...demands: readonly Demand[]): Checker =>
+export const inCalm = (name: string, options: FaultFreeOptions, ...requirements: readonly Requirement[]): Checker =>
   onlyAsPlanned({
     name,
     check(history) {
-      if (history.header.world !== 'sim') return abstained(name, 'judged in the simulator only');
-      const isCalm = calmOf(history, options);
-      const judged = demands.map((demand) => ({ demand, slices: sliced(demand.samples(history).filter(isCalm)) }));
-      if (judged.every(({ slices }) => slices.length < inARow)) return abstained(name, 'not judged: too little calm');
-      const anomalies = judged.flatMap(({ demand, slices }) => lasting(slices, demand));
+      if (history.header.world !== 'sim') return abstained(name, 'skipped: it runs only in the simulator');
+      const isFaultFree = faultFreeFilter(history, options);
+      const sampled = requirements.map((requirement) => ({
+        requirement,
+        slices: slicesOf(requirement.samples(history).filter(isFaultFree)),
+      }));
+      if (sampled.every(({ slices }) => slices.length < minBadSlices)) {
+        return abstained(name, `skipped: less than ${formatDuration(minBadSlices * sliceLength)} without faults`);
+      }
+      const anomalies = sampled.flatMap(({ requirement, slices }) => persistentProblem(slices, requirement));
       const [first] = anomalies;
-      return first === undefined ? valid(name, 'no trouble lasted in calm') : invalid(name, anomalies, first.because);
+      if (first === undefined) return valid(name, 'no problem persisted while no fault was active');
+      return invalid(name, anomalies, first.because);
     },
   });
 
-function calmOf(history: History, { recoveryMs = 1000, despite = [] }: CalmOptions): (sample: Sample) => boolean {
+function faultFreeFilter(history: History, options: FaultFreeOptions): (sample: Sample) => boolean {
+  const { recoveryMs = 1000, despite = [] } = options;
   const after = recoveryMs * 1e6;
-  const held = history.events.flatMap(({ at, node, kind, name, data }): Stretch[] => {
-    // What has piled up in a stall takes its time too.
+  const pauses = history.events.flatMap(({ at, node, kind, name, data }): Interval[] => {
+    // A stall counts twice, because the node then has a backlog to work off.
     if (name === stallNote) return [{ from: at, to: at + 2e6 * (data as { readonly ms: number }).ms }];
     if (kind !== 'crashed') return [];
-    const back = history.events.find((other) => other.node === node && other.kind === 'started' && other.at >= at);
-    return [{ from: at, to: (back?.at ?? history.endedAt) + after }];
+    const restart = history.events.find((other) => other.node === node && other.kind === 'started' && other.at >= at);
+    return [{ from: at, to: (restart?.at ?? history.endedAt) + after }];
   });
   return (sample) =>
-    sample.from >= after && !isDisturbed(history, sample, { after, besides: despite }) && !isMostlyWithin(sample, held);
+    sample.from >= after &&
+    !isDisturbed(history, sample, { after, besides: despite }) &&
+    !isMostlyWithin(sample, pauses);
 }
 
-/** A short stall is no excuse for a long wait. */
-function isMostlyWithin(sample: Stretch, stretches: readonly Stretch[]): boolean {
-  let within = 0;
-  for (const { from, to } of stretches)
-    within += Math.max(0, Math.min(to, sample.to + 1) - Math.max(from, sample.from));
-  return 2 * within > sample.to - sample.from;
+/** A short stall does not explain a long wait. */
+function isMostlyWithin(sample: Interval, intervals: readonly Interval[]): boolean {
+  let overlap = 0;
+  for (const { from, to } of intervals) {
+    overlap += Math.max(0, Math.min(to, sample.to + 1) - Math.max(from, sample.from));
+  }
+  return 2 * overlap > sample.to - sample.from;
 }
 
-/** In the order of time, without the empty ones. */
-function sliced(samples: readonly Sample[]): Sample[][] {
+/** The non-empty slices, in time order. */
+function slicesOf(samples: readonly Sample[]): Sample[][] {
   const slices: Sample[][] = [];
   for (const sample of samples) {
-    const place = Math.floor(sample.from / slice);
-    slices[place] ??= [];
-    slices[place].push(sample);
+    const index = Math.floor(sample.from / sliceLength);
+    slices[index] ??= [];
+    slices[index].push(sample);
   }
   return Object.values(slices);
 }
 
-function lasting(slices: readonly Sample[][], { anomaly, tolerated }: Demand): Anomaly[] {
-  let row: Sample[] = [];
+function persistentProblem(slices: readonly Sample[][], { anomaly, tolerated }: Requirement): Anomaly[] {
+  let streak: Sample[] = [];
   for (const samples of slices) {
     const bad = samples.filter(({ trouble }) => trouble !== undefined);
-    row = bad.length > tolerated * samples.length ? [...row, ...bad.slice(0, 1)] : [];
-    const [first] = row;
-    if (first === undefined || row.length < inARow) continue;
-    const because = `After ${Math.round(first.from / 1e6)} ms ${first.trouble}. It went on like that, and no fault excuses it.`;
-    return [{ name: anomaly, because, operations: row.flatMap(({ operation }) => operation ?? []), at: first.from }];
+    streak = bad.length > tolerated * samples.length ? [...streak, ...bad.slice(0, 1)] : [];
+    const [first] = streak;
+    if (first === undefined || streak.length < minBadSlices) continue;
+    const because = `At ${formatDuration(first.from)}, ${first.trouble}. This persisted while no fault was active.`;
+    return [{ name: anomaly, because, operations: streak.flatMap(({ operation }) => operation ?? []), at: first.from }];
   }
   return [];
 }

@@ -1,4 +1,4 @@
-/** Histories for the checkers' tests, written in milliseconds. */
+/** Builds histories for checker tests. Times are in milliseconds. */
 import { milliseconds } from '../../harness/core/model/define.ts';
 import type {
   Completion,
@@ -115,11 +115,11 @@ interface Parts {
   readonly events?: readonly NodeEvent[];
   readonly faults?: readonly Fault[];
   readonly header?: Partial<HistoryHeader>;
-  /** Milliseconds; by default the last thing that happened. */
+  /** In ms. Default: the time of the last record. */
   readonly endedAt?: number;
 }
 
-/** Operations get their index by time of call. */
+/** Operations are indexed in order of invocation. */
 export function historyOf({
   operations = [],
   observations = [],
@@ -149,7 +149,7 @@ export function historyOf({
       ...header,
     },
     operations: sorted.map((operation, index) => ({ index, ...operation })),
-    faults: faults.map((one, id) => ({ ...one, id })),
+    faults: faults.map((entry, id) => ({ ...entry, id })),
     observations: [...observations].sort((a, b) => a.at - b.at),
     events: [...events].sort((a, b) => a.at - b.at),
     messages: [],

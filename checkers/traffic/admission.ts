@@ -1,12 +1,15 @@
 /**
- * Admission by a rate limit, key by key: in any time `t` at most `rate × t + burst` are let in, and who asks for less is never
- * refused. A refusal has the error `limited`.
+ * Checks a rate limiter, key by key. In any interval `t` it may admit at most `rate × t + burst` requests, and it must not
+ * reject a client that stays below that. A rejection is a `fail` with the error `limited`.
  *
- * Both are plain breaches, for operations have a begin and an end: only what was surely in one stretch of time is counted against the
- * limit, and all that may have been is counted for a refusal. What a limiter forgets in a restart it may grant again.
+ * Operations take time, so both bounds are conservative: over-admission counts only requests that were certainly inside the
+ * interval, and a rejection is justified by all that may have been. A limiter may grant its burst again after a restart.
+ *
+ * Anomalies: `over-admission`, `false-limiting`.
  */
 
-import { isDisturbed } from '../../harness/core/measure/series.ts';
+import { formatCount, formatDuration } from '../../harness/core/measure/format.ts';
+import { isDisturbed, loadOperations } from '../../harness/core/measure/phases.ts';
 import { isAsPlanned } from '../../harness/core/model/as-planned.ts';
 import type { History, Nanos, NodeId, Operation } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker } from '../../harness/core/model/verdict.ts';
@@ -14,14 +17,15 @@ import { abstained, invalid, unknown, valid } from '../../harness/core/model/ver
 import { byKey } from '../consistency/weak-consistency.ts';
 
 export interface AdmissionOptions {
-  /** A second. */
+  /** Requests per second. */
   readonly rate: number;
+  /** Requests that may be admitted at once. */
   readonly burst: number;
-  /** So many more or fewer may be admitted, where several limiters hold shares of one limit. */
+  /** Tolerance in requests, in both directions, for limiters that share one limit. Default: 0. */
   readonly slack?: number;
-  /** Answers that took longer say too little about when they were admitted (100). */
+  /** Slower requests are ignored, because their time of admission is too uncertain, in ms. Default: 100. */
   readonly uncertainMs?: number;
-  /** The nodes whose restart forgets what was admitted. */
+  /** Returns the nodes whose restart resets the limiter's state. Default: none. */
   readonly keepers?: (history: History) => readonly NodeId[];
 }
 
@@ -31,73 +35,74 @@ export const limitedError = 'limited';
 export const admission = (options: AdmissionOptions): Checker => ({
   name,
   check(history) {
-    const load = history.operations.filter(({ phase }) => phase !== 'final');
+    const load = loadOperations(history);
     const groups = [...byKey(load)];
-    const refused = load.filter(isRefused).length;
-    const anomalies = groups.flatMap((its) => [
-      ...overAdmissions(its, history, options),
-      ...falseRefusals(its, history, options),
+    const rejected = load.filter(isRejected).length;
+    const anomalies = groups.flatMap((requests) => [
+      ...overAdmissions(requests, history, options),
+      ...falseRejections(requests, history, options),
     ]);
-    const text = `${load.length} requests of ${groups.length} keys, ${refused} refused`;
+    const text = `${formatCount(load.length)} requests for ${formatCount(groups.length)} keys, ${formatCount(rejected)} rejected`;
     if (anomalies.length > 0) return invalid(name, anomalies.slice(0, 20), `${text}. ${anomalies[0]?.because}`);
-    const never = `not judged: ${text}, so the limit was never reached`;
-    // Under faults of one's own choice too little may come through to reach it.
-    if (refused === 0) return isAsPlanned(history.header.changed) ? unknown(name, never) : abstained(name, never);
-    return valid(name, text);
+    if (rejected > 0) return valid(name, text);
+    const reason = `the limit was never reached (${text})`;
+    // Under custom faults, too few requests may get through to reach the limit.
+    return isAsPlanned(history.header.changed) ? unknown(name, reason) : abstained(name, `skipped: ${reason}`);
   },
 });
 
-const isRefused = ({ completion }: Operation): boolean =>
+const isRejected = ({ completion }: Operation): boolean =>
   completion.type === 'fail' && completion.error === limitedError;
 
-/** The first stretch of time of each keeper's life in which more were admitted than may be. */
-function overAdmissions(its: readonly Operation[], history: History, options: AdmissionOptions): readonly Anomaly[] {
+/** Finds the first interval without a restart in which too many requests were admitted. */
+function overAdmissions(requests: readonly Operation[], history: History, options: AdmissionOptions): Anomaly[] {
   const { rate, burst, slack = 0, uncertainMs = 100, keepers } = options;
-  const kept = keepers?.(history) ?? [];
-  const restarts = history.events.filter(({ kind, node }) => kind === 'started' && kept.includes(node));
-  const lifeOf = (at: Nanos): number => restarts.filter((restart) => restart.at <= at).length;
-  const admitted = its
+  const stateful = keepers?.(history) ?? [];
+  const restarts = history.events.filter(({ kind, node }) => kind === 'started' && stateful.includes(node));
+  const epochOf = (at: Nanos): number => restarts.filter((restart) => restart.at <= at).length;
+  const admitted = requests
     .filter(({ completion, returnedAt }) => completion.type === 'ok' && returnedAt !== undefined)
     .map(({ index, calledAt, returnedAt = calledAt }) => ({ index, from: calledAt, to: returnedAt }))
-    .filter(({ from, to }) => to - from <= uncertainMs * 1e6 && lifeOf(from) === lifeOf(to))
+    .filter(({ from, to }) => to - from <= uncertainMs * 1e6 && epochOf(from) === epochOf(to))
     .toSorted((a, b) => a.from - b.from);
-  // For each operation as the last: the first of the stretch that is worst for it. Only the best first so far is kept.
+  // One pass: `first` starts the interval that exceeds the limit the most among those that end at `last`.
   let first = admitted[0];
-  let firstPlace = 0;
+  let firstPosition = 0;
   let until = 0;
-  const worth = (from: Nanos, place: number): number => (rate * from) / 1e9 - place;
-  for (const [place, last] of admitted.entries()) {
-    if (first === undefined || lifeOf(first.from) !== lifeOf(last.from)) until = 0;
-    if (until === 0 || worth(last.from, place) > worth(first?.from ?? 0, firstPlace)) {
+  const unusedTokens = (from: Nanos, position: number): number => (rate * from) / 1e9 - position;
+  for (const [position, last] of admitted.entries()) {
+    if (first === undefined || epochOf(first.from) !== epochOf(last.from)) until = 0;
+    if (until === 0 || unusedTokens(last.from, position) > unusedTokens(first?.from ?? 0, firstPosition)) {
       first = last;
-      firstPlace = place;
+      firstPosition = position;
     }
     until = Math.max(until, last.to);
     const from = first?.from ?? 0;
-    const count = place - firstPlace + 1;
-    const most = (rate * (until - from)) / 1e9 + burst + slack;
-    if (count <= most + 1e-6) continue;
-    const because = `${count} requests of ${keyOf(its)} were admitted in ${Math.round((until - from) / 1e6)} ms; at most ${Math.floor(most)} may be.`;
-    const together = admitted.slice(firstPlace, place + 1).map(({ index }) => index);
-    return [{ name: 'over-admission', because, operations: together, at: until }];
+    const count = position - firstPosition + 1;
+    const limit = (rate * (until - from)) / 1e9 + burst + slack;
+    if (count <= limit + 1e-6) continue;
+    const because = `Over-admission: ${count} requests${forKey(requests)} were admitted in ${formatDuration(until - from)} (limit: ${Math.floor(limit)}).`;
+    const operations = admitted.slice(firstPosition, position + 1).map(({ index }) => index);
+    return [{ name: 'over-admission', because, operations, at: until }];
   }
   return [];
 }
 
-function falseRefusals(its: readonly Operation[], history: History, options: AdmissionOptions): readonly Anomaly[] {
+function falseRejections(requests: readonly Operation[], history: History, options: AdmissionOptions): Anomaly[] {
   const { rate, burst, slack = 0 } = options;
   const window = (burst / rate) * 1e9;
-  const others = its.filter((one) => !isRefused(one));
-  return its.filter(isRefused).flatMap((refusal): Anomaly[] => {
-    const { index, calledAt, returnedAt = history.endedAt } = refusal;
+  const others = requests.filter((request) => !isRejected(request));
+  return requests.filter(isRejected).flatMap(({ index, calledAt, returnedAt = history.endedAt }): Anomaly[] => {
     const from = calledAt - window;
-    const before = others.filter((one) => one.calledAt <= returnedAt && (one.returnedAt ?? history.endedAt) >= from);
+    const before = others.filter(
+      (other) => other.calledAt <= returnedAt && (other.returnedAt ?? history.endedAt) >= from,
+    );
     if (before.length >= burst - 1 - slack) return [];
-    // Shares that got lost on the way come back only with time; a wrong clock is no excuse.
+    // Tokens lost in a fault take one window to refill. Clock faults must not cause rejections.
     if (isDisturbed(history, { from, to: returnedAt }, { after: window, besides: ['clock', 'drift'] })) return [];
-    const because = `A request of ${keyOf(its)} was refused at ${Math.round(calledAt / 1e6)} ms after ${before.length} in ${Math.round(window / 1e6)} ms; ${burst} are allowed.`;
+    const because = `False limiting: a request${forKey(requests)} was rejected at ${formatDuration(calledAt)}, after only ${before.length} requests in ${formatDuration(window)} (allowed: ${burst}).`;
     return [{ name: 'false-limiting', because, operations: [index], at: calledAt }];
   });
 }
 
-const keyOf = ([first]: readonly Operation[]): string => first?.key ?? 'The limit';
+const forKey = ([first]: readonly Operation[]): string => (first?.key === undefined ? '' : ` for ${first.key}`);

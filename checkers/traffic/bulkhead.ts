@@ -1,24 +1,29 @@
 /**
- * Isolation: while one dependency is ill, calls to the others go on as before. Only the illness of the nemesis `dependency` is looked
- * at, in times without other faults: a partition or a dead caller takes healthy calls down too, and no bulkhead helps against it.
+ * Checks bulkheads: while one dependency is degraded, calls to the others must be unaffected. It looks only at faults of
+ * the `dependency` nemesis, and only while no other fault is active: no bulkhead helps against a partition or a dead caller.
+ *
+ * Anomaly: `spread-failure`.
  */
 
-import { isDisturbed } from '../../harness/core/measure/series.ts';
+import { formatDuration } from '../../harness/core/measure/format.ts';
+import { latencyOf } from '../../harness/core/measure/latency.ts';
+import { succeeded } from '../../harness/core/measure/outcomes.ts';
+import { injectedFaults, isDisturbed, loadOperations } from '../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../harness/core/model/define.ts';
 import type { History, Operation } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { rates, type Sample } from './rates.ts';
 
 export interface IsolationOptions {
-  /** Milliseconds in which a healthy dependency's calls are answered, counted from when they were due. */
+  /** Maximum latency of calls to healthy dependencies, in ms, including any wait for a free client. */
   readonly withinMs: number;
-  /** The share that must be. */
+  /** Minimum share of those calls that must succeed in time, from 0 to 1. Default: 0.95. */
   readonly atLeast?: number;
 }
 
-const illness = 'dependency';
+const dependencyNemesis = 'dependency';
 
-/** Whom an operation is for: the field `to` of its input. */
+/** The dependency that an operation calls: the `to` field of its input. */
 const dependencyOf = ({ input }: Operation): unknown =>
   typeof input === 'object' && input !== null && 'to' in input ? input.to : undefined;
 
@@ -26,39 +31,36 @@ export const isolation = ({ withinMs, atLeast = 0.95 }: IsolationOptions): Check
   rates({
     name: 'isolation',
     anomaly: 'spread-failure',
-    events: 'calls to healthy dependencies answered in time',
-    because: 'though only another dependency was ill',
+    events: 'calls to healthy dependencies that succeeded in time',
+    because: 'although only another dependency was degraded',
     claim: { atLeast },
     alpha: 1e-6,
     optional: true,
     samples: (history) => samplesOf(history, withinMs),
   });
 
-const fewest = 20;
+/** A fault with fewer calls is ignored, rather than making the run inconclusive. */
+const minCalls = 20;
 
 function samplesOf(history: History, withinMs: number): readonly Sample[] {
-  return history.faults
-    .filter(({ nemesis, skipped }) => nemesis === illness && skipped === undefined)
-    .flatMap(({ nodes, from, until = history.endedAt }): Sample[] => {
-      const calls = history.operations.filter((operation) => {
-        const { calledAt, returnedAt = history.endedAt, phase } = operation;
-        const isMeant = calledAt >= from && calledAt < until && phase !== 'final';
-        const isHealthy = !nodes.some((node) => node === dependencyOf(operation));
-        const during = { from: calledAt, to: returnedAt };
-        return isMeant && isHealthy && !isDisturbed(history, during, { after: milliseconds(1000), besides: [illness] });
+  const otherFaults = { after: milliseconds(1000), besides: [dependencyNemesis] };
+  return injectedFaults(history)
+    .filter(({ nemesis }) => nemesis === dependencyNemesis)
+    .flatMap(({ nodes, from, until = history.endedAt }) => {
+      const calls = loadOperations(history).filter((operation) => {
+        const { calledAt, returnedAt = history.endedAt } = operation;
+        if (calledAt < from || calledAt >= until || nodes.some((node) => node === dependencyOf(operation)))
+          return false;
+        return !isDisturbed(history, { from: calledAt, to: returnedAt }, otherFaults);
       });
-      const late = calls.filter(
-        ({ completion, calledAt, dueAt = calledAt, returnedAt = history.endedAt }) =>
-          completion.type !== 'ok' || returnedAt - dueAt > milliseconds(withinMs),
-      );
-      // A moment between other faults is too little to tell, and no reason for doubt.
-      if (calls.length < fewest) return [];
-      return [
-        {
-          what: `While ${nodes.join(' ')} was ill from ${Math.round(from / 1e6)} ms on`,
-          ...{ events: calls.length - late.length, trials: calls.length, at: from },
-          operations: late.slice(0, 5).map(({ index }) => index),
-        },
-      ];
+      if (calls.length < minCalls) return [];
+      const failures = calls.filter((call) => !succeeded(call) || latencyOf(call) > milliseconds(withinMs));
+      return {
+        what: `While ${nodes.join(' ')} was degraded from ${formatDuration(from)}`,
+        events: calls.length - failures.length,
+        trials: calls.length,
+        at: from,
+        operations: failures.slice(0, 5).map(({ index }) => index),
+      };
     });
 }

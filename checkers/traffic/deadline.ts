@@ -1,23 +1,27 @@
 /**
- * Bounded waiting: every call ends within its deadline, with an answer or without one, whatever its dependencies do. Calls that met
- * another fault than an ill dependency are left out: a caller that stood still keeps no deadline.
+ * Checks that every call ends within its deadline, successfully or not, whatever its dependencies do. Calls that overlap a
+ * fault of any nemesis other than `dependency` are ignored: a paused caller cannot keep a deadline.
+ *
+ * Anomaly: `late-answer`.
  */
 
-import { isDisturbed } from '../../harness/core/measure/series.ts';
+import { formatCount, formatDuration } from '../../harness/core/measure/format.ts';
+import { isDisturbed, loadOperations } from '../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { abstained, invalid, valid } from '../../harness/core/model/verdict.ts';
 
 export interface DeadlineOptions {
+  /** The deadline, in ms. */
   readonly withinMs: number;
-  /** For the way to the caller and back, and for timers that fire late. */
+  /** Allowance for the network round trip and for late timers, in ms. Default: 200. */
   readonly slackMs?: number;
 }
 
 const name = 'deadline';
 
-/** When the last of the nodes had started for the first time: before that nobody promised anything. */
+/** When all nodes had started for the first time. The deadline does not apply to earlier calls. */
 function allUpAt({ events, header }: History): Nanos {
   const first = header.nodes.map((id) => events.find(({ node, kind }) => node === id && kind === 'started')?.at ?? 0);
   return Math.max(0, ...first);
@@ -26,27 +30,23 @@ function allUpAt({ events, header }: History): Nanos {
 export const deadline = ({ withinMs, slackMs = 200 }: DeadlineOptions): Checker => ({
   name,
   check(history) {
-    const { operations, endedAt } = history;
-    const servedFrom = allUpAt(history);
-    const calls = operations.filter(
-      ({ phase, calledAt, returnedAt = endedAt }) =>
-        phase !== 'final' &&
-        calledAt >= servedFrom &&
-        !isDisturbed(
-          history,
-          { from: calledAt, to: returnedAt },
-          { after: milliseconds(500), besides: ['dependency'] },
-        ),
+    const { endedAt } = history;
+    const readyAt = allUpAt(history);
+    const otherFaults = { after: milliseconds(500), besides: ['dependency'] };
+    const calls = loadOperations(history).filter(
+      ({ calledAt, returnedAt = endedAt }) =>
+        calledAt >= readyAt && !isDisturbed(history, { from: calledAt, to: returnedAt }, otherFaults),
     );
-    if (calls.length === 0) return abstained(name, 'not judged: no call was free of other faults');
+    if (calls.length === 0) return abstained(name, 'skipped: every call overlapped another fault');
     const late = calls.filter(
       ({ calledAt, returnedAt = endedAt }) => returnedAt - calledAt > milliseconds(withinMs + slackMs),
     );
-    const text = `${late.length} of ${calls.length} calls took longer than ${withinMs} ms (and ${slackMs} ms for the way)`;
+    const limit = formatDuration(withinMs * 1e6);
+    const text = `${formatCount(late.length)} of ${formatCount(calls.length)} calls took longer than ${limit} plus ${formatDuration(slackMs * 1e6)} of slack`;
     if (late.length === 0) return valid(name, text);
     const anomalies = late.slice(0, 20).map(({ index, action, node, calledAt, returnedAt = endedAt }) => ({
       name: 'late-answer',
-      because: `${action} at ${node} took ${Math.round((returnedAt - calledAt) / 1e6)} ms, and ${withinMs} ms were promised.`,
+      because: `Missed deadline: ${action} on ${node} took ${formatDuration(returnedAt - calledAt)} (limit: ${limit}).`,
       operations: [index],
       at: calledAt + milliseconds(withinMs),
     }));

@@ -1,14 +1,16 @@
 /**
- * Permits are conserved: no node believes that more of them are taken than it has calls under way. A permit that does not come back when
- * a call ends in an unusual way is missing for good, and a pool that loses them one by one serves nobody in the end.
+ * Checks that permits are conserved: a node must not hold more permits than it has calls in flight. A permit that is not
+ * returned on an error path is lost permanently, and a pool that leaks permits eventually rejects every call.
  *
- * Nodes say both in `inspect`: `inUse`, and `open` calls.
+ * Each node's `inspect()` must return `inUse` (permits held) and `open` (calls in flight).
+ *
+ * Anomalies: `leaked-permits`, `surplus-permits`.
  */
 import type { History, Json } from '../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 
 export interface PermitsOptions {
-  /** Each call has a permit, so there may not be fewer either: one that is given back twice lets in too many. */
+  /** Every call needs a permit, so holding too few also fails. This detects a double release. Default: false. */
   readonly eachCall?: boolean;
 }
 
@@ -17,20 +19,20 @@ const name = 'permits';
 export const permits = (options: PermitsOptions = {}): Checker => ({
   name,
   check(history) {
-    const looks = looksAt(history);
-    const wrong = looks.filter(({ inUse, open }) => inUse > open || inUse < (options.eachCall === true ? open : 0));
-    const text = `${looks.length} looks at what is in use`;
-    if (looks.length === 0) return unknown(name, 'no node says what is `inUse` and `open`');
+    const samples = samplesOf(history);
+    const wrong = samples.filter(({ inUse, open }) => inUse > open || inUse < (options.eachCall === true ? open : 0));
+    const text = `${samples.length} samples of permits in use`;
+    if (samples.length === 0) return unknown(name, 'no node reports `inUse` and `open`');
     if (wrong.length === 0) return valid(name, text);
     const anomalies = wrong.slice(0, 20).map(({ at, node, inUse, open }): Anomaly => {
-      const because = `${node} has ${open} calls under way, and believes that ${inUse === 1 ? '1 permit is' : `${inUse} permits are`} taken.`;
+      const because = `${inUse > open ? 'Leaked' : 'Surplus'} permits: ${node} counts ${inUse} in use, with ${open} calls in flight.`;
       return { name: inUse > open ? 'leaked-permits' : 'surplus-permits', because, operations: [], at };
     });
     return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`);
   },
 });
 
-const looksAt = ({ observations }: History) =>
+const samplesOf = ({ observations }: History) =>
   observations.flatMap(({ at, node, state }) => {
     const { inUse, open } = (state ?? {}) as { readonly [name: string]: Json };
     return typeof inUse === 'number' && typeof open === 'number' ? [{ at, node, inUse, open }] : [];

@@ -6,7 +6,7 @@ import { atLeastProbability, atMostProbability } from '../lib/binomial.ts';
 import { historyOf, names } from '../lib/history.fixture.ts';
 import { type RatesOptions, rates, type Sample } from './rates.ts';
 
-/** By the definition, in exact integers. */
+/** Computed from the definition, with exact binomial coefficients. */
 function exactAtMost(events: number, trials: number, rate: number): number {
   let sum = 0;
   for (let k = 0; k <= events; k++) {
@@ -42,13 +42,13 @@ describe('the binomial tails', () => {
   });
 
   test('keep their relative accuracy far out, in samples of thousands', () => {
-    // log10 of 0.3^4000
+    // log10 of 0.3^500
     expect(Math.log10(atLeastProbability(500, 500, 0.3))).toBeCloseTo(500 * Math.log10(0.3), 6);
     expect(atMostProbability(4990, 10_000, 0.5)).toBeCloseTo(0.4247, 3);
   });
 });
 
-const judge = (samples: readonly Omit<Sample, 'what'>[], options: Partial<RatesOptions> = {}) =>
+const check = (samples: readonly Omit<Sample, 'what'>[], options: Partial<RatesOptions> = {}) =>
   rates({
     name: 'test',
     anomaly: 'too-few',
@@ -60,34 +60,34 @@ const judge = (samples: readonly Omit<Sample, 'what'>[], options: Partial<RatesO
   }).check(historyOf({}));
 
 describe('a claim of at least half', () => {
-  test('without a sample is unknown, or left to others where that is normal, and never a pass', () => {
-    expect(judge([])).toMatchObject({ valid: 'unknown', summary: expect.stringContaining('no sample of failures') });
-    expect(judge([], { optional: true }).abstained).toBe(true);
-    expect(together([judge([], { optional: true })])).toBe('unknown');
+  test('without a sample is inconclusive, or skipped if optional, but never a pass', () => {
+    expect(check([])).toMatchObject({ valid: 'unknown', summary: expect.stringContaining('no sample of failures') });
+    expect(check([], { optional: true }).abstained).toBe(true);
+    expect(together([check([], { optional: true })])).toBe('unknown');
   });
 
   test('is refuted by one failure in forty, and not by eighteen', () => {
-    const verdict = judge([{ events: 1, trials: 40, at: 7, operations: [3] }]);
+    const verdict = check([{ events: 1, trials: 40, at: 7, operations: [3] }]);
     expect(names(verdict)).toEqual(['too-few']);
     expect(verdict.anomalies[0]).toMatchObject({ at: 7, operations: [3] });
-    expect(judge([{ events: 18, trials: 40 }]).valid).toBe('valid');
+    expect(check([{ events: 18, trials: 40 }]).valid).toBe('valid');
   });
 
-  test('is unknown where the sample could not have refuted it, even if all is as it should be', () => {
-    expect(judge([{ events: 0, trials: 5 }]).valid).toBe('unknown');
-    expect(judge([{ events: 5, trials: 5 }]).valid).toBe('unknown');
+  test('is inconclusive if a sample is too small to refute it', () => {
+    expect(check([{ events: 0, trials: 5 }]).valid).toBe('unknown');
+    expect(check([{ events: 5, trials: 5 }]).valid).toBe('unknown');
     expect(
-      judge([
+      check([
         { events: 20, trials: 40 },
         { events: 5, trials: 5 },
       ]).valid,
     ).toBe('unknown');
-    expect(judge([{ events: 0, trials: 0 }]).valid).toBe('unknown');
+    expect(check([{ events: 0, trials: 0 }]).valid).toBe('unknown');
   });
 
   test('one refutation outweighs any number of small samples', () => {
     expect(
-      judge([
+      check([
         { events: 1, trials: 40 },
         { events: 5, trials: 5 },
       ]).valid,
@@ -96,38 +96,38 @@ describe('a claim of at least half', () => {
 
   test('small samples that each prove nothing can prove it together', () => {
     const many = Array.from({ length: 6 }, () => ({ events: 0, trials: 6 }));
-    expect(judge(many).valid).toBe('unknown');
-    expect(judge(many, { pooled: true }).valid).toBe('invalid');
+    expect(check(many).valid).toBe('unknown');
+    expect(check(many, { pooled: true }).valid).toBe('invalid');
   });
 });
 
 describe('a claim of at most one in twenty', () => {
   const claim = { atMost: 0.05 } as const;
   test('is refuted by half, and not by one in twenty', () => {
-    expect(judge([{ events: 20, trials: 40 }], { claim }).valid).toBe('invalid');
-    expect(judge([{ events: 2, trials: 40 }], { claim }).valid).toBe('valid');
+    expect(check([{ events: 20, trials: 40 }], { claim }).valid).toBe('invalid');
+    expect(check([{ events: 2, trials: 40 }], { claim }).valid).toBe('valid');
   });
 
   test('needs a larger sample when a smaller rate is to be found', () => {
-    expect(judge([{ events: 1, trials: 40 }], { claim, detects: 0.5 }).valid).toBe('valid');
-    expect(judge([{ events: 1, trials: 40 }], { claim, detects: 0.1 }).valid).toBe('unknown');
-    expect(judge([{ events: 50, trials: 1000 }], { claim, detects: 0.1 }).valid).toBe('valid');
+    expect(check([{ events: 1, trials: 40 }], { claim, detects: 0.5 }).valid).toBe('valid');
+    expect(check([{ events: 1, trials: 40 }], { claim, detects: 0.1 }).valid).toBe('unknown');
+    expect(check([{ events: 50, trials: 1000 }], { claim, detects: 0.1 }).valid).toBe('valid');
   });
 });
 
-test('acquits true claims at least as often as alpha says, and convicts gross lies nearly always', () => {
+test('fails true claims less often than alpha, and nearly always fails clearly false ones', () => {
   const random = createRandom(1);
   const draw = (rate: number, trials: number): Omit<Sample, 'what'> => {
     let events = 0;
     for (let i = 0; i < trials; i++) if (random.chance(rate)) events++;
     return { events, trials };
   };
-  const convicted = (rate: number): number => {
+  const failureRate = (rate: number): number => {
     let count = 0;
     for (let run = 0; run < 2000; run++)
-      if (judge([draw(rate, 60), draw(rate, 60)], { alpha: 0.05, pooled: true }).valid === 'invalid') count++;
+      if (check([draw(rate, 60), draw(rate, 60)], { alpha: 0.05, pooled: true }).valid === 'invalid') count++;
     return count / 2000;
   };
-  expect(convicted(0.5)).toBeLessThan(0.05);
-  expect(convicted(0.15)).toBeGreaterThan(0.99);
+  expect(failureRate(0.5)).toBeLessThan(0.05);
+  expect(failureRate(0.15)).toBeGreaterThan(0.99);
 });

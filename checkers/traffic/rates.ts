@@ -1,11 +1,12 @@
 /**
- * A claim about a rate, judged by the exact binomial test: "at least half of the calls failed before it opened", "at most
- * one rejection in twenty was slow".
+ * Checks a claim about a rate with an exact binomial test, such as "at least half of the calls failed before the circuit
+ * opened".
  *
- * It says `unknown` where the sample could not have convicted, or could not have shown the rate that it
- * is there to show. A sample of three that looks fine is no pass, and neither is none at all.
+ * The result is inconclusive if there is no sample, or if a sample is too small to refute the claim. Three good-looking
+ * trials are not a pass.
  */
 
+import { formatCount, percent } from '../../harness/core/measure/format.ts';
 import type { History, Nanos } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
 import { abstained, invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
@@ -13,42 +14,42 @@ import { defined } from '../../harness/core/util/defined.ts';
 import { atLeastProbability, atMostProbability } from '../lib/binomial.ts';
 
 export interface Sample {
-  /** Of what, such as `c1 d1 opening at 2310 ms`. */
+  /** Describes the sample as the start of a sentence, such as `While d1 was degraded`. */
   readonly what: string;
+  /** The number of trials in which the counted event occurred. */
   readonly events: number;
   readonly trials: number;
   readonly at?: Nanos;
-  /** The operations to show for it. */
+  /** Indices of the operations to show if this sample refutes the claim. */
   readonly operations?: readonly number[];
 }
 
 export interface RatesOptions {
+  /** Name of the checker. */
   readonly name: string;
-  /** The anomaly's name where the claim is refuted. */
+  /** Name of the anomaly to report if the claim is refuted. */
   readonly anomaly: string;
-  /** What is counted, as a plural: `failed or slow calls`. */
+  /** A plural noun for what is counted, such as `failed or slow calls`. */
   readonly events: string;
-  /** Why a refuted claim is wrong, as the end of a sentence. */
+  /** A clause that explains why a refuted claim is a problem, such as `although no fault was active`. */
   readonly because: string;
-  /** The claim about the true rate. */
+  /** The claim about the true rate, from 0 to 1. */
   readonly claim: { readonly atLeast: number } | { readonly atMost: number };
-  /** Probability of a false conviction, over all samples of the history together (Bonferroni). */
+  /** Probability of a false failure over all samples together (Bonferroni correction). Default: 0.0001. */
   readonly alpha?: number;
   /**
-   * The rate that a sample must be able to show, with a probability of 0.9, to count as large enough. Where absent, it must
-   * be able to convict at all.
+   * A sample is large enough only if it would detect this true rate with 90% probability.
+   * Default: it is large enough if any outcome could refute the claim.
    */
   readonly detects?: number;
-  /**
-   * The claim holds of each sample, so it must hold of all together: that is tested too, with half of alpha. It finds what
-   * shows everywhere a little.
-   */
+  /** Also tests all samples combined, with half of `alpha`, to find a small deviation in every sample. Default: false. */
   readonly pooled?: boolean;
   /**
-   * Sound runs may have no sample, such as those in which no circuit opened, or none that is large enough: then it leaves the
-   * verdict to others.
+   * Skips the checker, instead of making the run inconclusive, if no sample is large enough. Use it if a correct run may
+   * have no sample, for example because no circuit opened. Default: false.
    */
   readonly optional?: boolean;
+  /** Extracts the samples from the history. */
   samples(history: History): readonly Sample[];
 }
 
@@ -56,16 +57,16 @@ const power = 0.9;
 
 export const rates = (options: RatesOptions): Checker => ({
   name: options.name,
-  check: (history) => judge(options, options.samples(history)),
+  check: (history) => check(options, options.samples(history)),
 });
 
-function judge(options: RatesOptions, samples: readonly Sample[]): Verdict {
+function check(options: RatesOptions, samples: readonly Sample[]): Verdict {
   const { name, anomaly, events, because, claim, alpha = 1e-4 } = options;
   const text = 'atLeast' in claim ? `at least ${percent(claim.atLeast)}` : `at most ${percent(claim.atMost)}`;
   const test = `exact binomial test, α = ${alpha}${samples.length > 1 ? ` over ${samples.length} samples` : ''}`;
   if (samples.length === 0) {
-    const why = `not judged: there was no sample of ${events}, which should be ${text}`;
-    return options.optional ? abstained(name, why) : unknown(name, why);
+    const reason = `there was no sample of ${events} (expected: ${text})`;
+    return options.optional ? abstained(name, `skipped: ${reason}`) : unknown(name, reason);
   }
   const pooled = options.pooled === true && samples.length > 1;
   const level = (pooled ? alpha / 2 : alpha) / samples.length;
@@ -87,13 +88,12 @@ function judge(options: RatesOptions, samples: readonly Sample[]): Verdict {
   }
   const trials = samples.reduce((sum, sample) => sum + sample.trials, 0);
   const total = samples.reduce((sum, sample) => sum + sample.events, 0);
-  const together = pValue(claim, total, trials);
-  if (pooled && anomalies.length === 0 && together < alpha / 2) {
+  if (pooled && anomalies.length === 0 && pValue(claim, total, trials) < alpha / 2) {
     anomalies.push({
       name: anomaly,
       because: `In all ${samples.length} samples together, such as ${samples[0]?.what}, ${counted(events, { events: total, trials })}, ${because}; expected: ${text}.`,
       operations: samples.flatMap(({ operations = [] }) => operations).slice(0, 10),
-      ...(samples[0]?.at === undefined ? {} : { at: samples[0].at }),
+      ...defined({ at: samples[0]?.at }),
     });
   }
   const only = samples.length === 1 ? samples[0] : undefined;
@@ -102,18 +102,18 @@ function judge(options: RatesOptions, samples: readonly Sample[]): Verdict {
   const details = { samples: samples.length, trials, refuted: anomalies.length, small, alpha };
   if (anomalies.length > 0) return invalid(name, anomalies, `${anomalies[0]?.because} ${all}`, details);
   if (small > 0) {
-    const why = `${small} samples are too small to judge. ${all}`;
-    if (!options.optional) return unknown(name, why, details);
-    if (small === samples.length) return { ...abstained(name, `not judged: ${why}`), details };
+    const reason = `${small} of ${samples.length} samples are too small to test. ${all}`;
+    if (!options.optional) return unknown(name, reason, details);
+    if (small === samples.length) return { ...abstained(name, `skipped: ${reason}`), details };
   }
   return valid(name, all, details);
 }
 
-/** `calls answered in time were 3 of 35 (9%)`. */
+/** For example: `successful calls were 3 of 35 (8.6%)`. */
 const counted = (what: string, { events, trials }: Pick<Sample, 'events' | 'trials'>): string =>
-  `${what} were ${events} of ${trials} (${percent(events / trials)})`;
+  `${what} were ${formatCount(events)} of ${formatCount(trials)} (${percent(events / trials)})`;
 
-/** How probable it is to see this or worse although the claim holds. */
+/** The probability of this count or a more extreme one if the claim holds. */
 const pValue = (claim: RatesOptions['claim'], events: number, trials: number): number =>
   'atLeast' in claim
     ? atMostProbability(events, trials, claim.atLeast)
@@ -127,15 +127,13 @@ function largeEnough(
 ): boolean {
   const low = 'atLeast' in claim;
   if (detects === undefined) return pValue(claim, low ? 0 : trials, trials) < level;
-  // The count from which on the test convicts; what remains is how probable such a count is at the rate to be shown.
+  // Find the critical count at which the test rejects the claim, then the probability of reaching it at the rate `detects`.
   if (low) {
-    let convicting = -1;
-    while (convicting < trials && pValue(claim, convicting + 1, trials) < level) convicting++;
-    return atMostProbability(convicting, trials, detects) >= power;
+    let critical = -1;
+    while (critical < trials && pValue(claim, critical + 1, trials) < level) critical++;
+    return atMostProbability(critical, trials, detects) >= power;
   }
-  let convicting = trials + 1;
-  while (convicting > 0 && pValue(claim, convicting - 1, trials) < level) convicting--;
-  return atLeastProbability(convicting, trials, detects) >= power;
+  let critical = trials + 1;
+  while (critical > 0 && pValue(claim, critical - 1, trials) < level) critical--;
+  return atLeastProbability(critical, trials, detects) >= power;
 }
-
-const percent = (share: number): string => `${Math.round(share * 1000) / 10} %`;

@@ -1,25 +1,31 @@
 /**
- * How many messages a system needs for an operation: those between nodes, and between nodes and services, divided by the
- * operations of the load (`:servers :msgs-per-op` of Maelstrom, src/maelstrom/net/checker.clj). It measures always, and
- * convicts only where a bound is given.
+ * Measures messages per operation: those between nodes and between nodes and services, divided by the operations of the
+ * load. This is Maelstrom's `:servers :msgs-per-op` (src/maelstrom/net/checker.clj). It fails only if a limit is set.
+ *
+ * Anomaly: `too-many-messages`.
  */
-import type { Checker } from '../../harness/core/model/verdict.ts';
-import { invalid, measured, valid } from '../../harness/core/model/verdict.ts';
+import { formatCount } from '../../harness/core/measure/format.ts';
+import { loadOperations } from '../../harness/core/measure/phases.ts';
+import { type Checker, invalid, measured, valid } from '../../harness/core/model/verdict.ts';
+
+export interface TrafficOptions {
+  /** The average number of messages per operation must be below this. Default: no limit. */
+  readonly most?: number | undefined;
+}
 
 const name = 'traffic';
 
-/** @param most messages an operation that there may be, on the average of the run */
-export const traffic = ({ most }: { readonly most?: number | undefined } = {}): Checker => ({
+export const traffic = ({ most }: TrafficOptions = {}): Checker => ({
   name,
   check({ operations, messages }) {
-    const load = operations.filter(({ phase }) => phase !== 'final');
-    const last = operations.find(({ phase }) => phase === 'final')?.calledAt ?? Number.POSITIVE_INFINITY;
-    const sent = messages.filter(({ sentAt }) => sentAt < last).length;
+    const load = loadOperations({ operations });
+    const finalReadsAt = operations.find(({ phase }) => phase === 'final')?.calledAt ?? Number.POSITIVE_INFINITY;
+    const sent = messages.filter(({ sentAt }) => sentAt < finalReadsAt).length;
     const perOperation = load.length === 0 ? 0 : sent / load.length;
     const details = { messages: sent, operations: load.length, messagesPerOperation: perOperation, most: most ?? null };
-    const text = `${perOperation.toFixed(2)} messages an operation between servers (${sent} for ${load.length})`;
+    const text = `${perOperation.toFixed(2)} messages per operation between servers (${formatCount(sent)} for ${formatCount(load.length)})`;
     if (most === undefined || perOperation < most) return measured(valid(name, text, details));
-    const because = `${text}, and there are to be less than ${most}.`;
+    const because = `Too many messages: ${text}. The limit is below ${most}.`;
     return measured(invalid(name, [{ name: 'too-many-messages', because, operations: [] }], text, details));
   },
 });

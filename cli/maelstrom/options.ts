@@ -1,6 +1,6 @@
 /**
- * Settings that only programs of one's own have (`-w process`). Maelstrom's options keep their names and meanings, so that a
- * command from the Gossip Glomers challenges can be pasted.
+ * The settings that apply only to Maelstrom programs (`-w process`). They keep Maelstrom's names and meanings, so that
+ * commands from the Gossip Glomers challenges work unchanged.
  */
 
 import { friendly, isModel, suggestModel } from 'pitchpole/elle-ts';
@@ -12,94 +12,94 @@ import { row } from '../options/row.ts';
 import * as read from '../options/values.ts';
 
 const none = { fallback: undefined as string | undefined, fallbackText: 'none' };
-const asTheWorkload = { fallback: undefined as number | undefined, fallbackText: 'as the workload says' };
+const asTheWorkload = { fallback: undefined as number | undefined, fallbackText: 'set by the workload' };
 
 export const programRows = {
   bin: row({
     flags: '--bin <command>',
-    about: 'the program that is a node, in the Maelstrom protocol; for the world process',
+    about: 'Run this command as each node. It must speak the Maelstrom protocol.',
     read: read.word,
     ...none,
   }),
   consistency: row({
     flags: '--consistency <level>',
     also: { flags: '--consistency-models <levels>' },
-    about: 'program: what its transactions must be, such as serializable; for txn-list-append and txn-rw-register',
+    about: 'Check this isolation level, such as serializable (txn-list-append and txn-rw-register).',
     read: levels,
     fallback: undefined as string | undefined,
     fallbackText: 'strict-serializable',
   }),
   availability: row({
     flags: '--availability <share>',
-    about: 'program: `total`, or which share of all operations must be ok, from 0 to 1',
+    about: 'Require this share of operations to succeed: `total`, or a number from 0 to 1.',
     read: share,
     fallback: undefined as number | undefined,
-    fallbackText: 'not judged',
+    fallbackText: 'not checked',
   }),
   expect: row({
     flags: '--expect <bounds>',
-    about: `program: bounds such as "msgs-per-op<30,median<400ms,max<600ms"; of latency there are ${quantileNames.join(', ')}`,
+    about: `Set limits, such as "msgs-per-op<30,median<400ms,max<600ms". Latency figures: ${quantileNames.join(', ')}.`,
     read: bounds,
     fallback: undefined as string | undefined,
-    fallbackText: 'only measured',
+    fallbackText: 'no limits',
   }),
   latency: row({
     flags: '--latency <ms>',
-    about: 'program: mean delay of a message between nodes, and between nodes and services',
+    about: 'Set the mean message delay between nodes, and between nodes and services.',
     read: read.millisecondsOrDuration,
     fallback: undefined as number | undefined,
-    fallbackText: 'half a millisecond, and a few to services',
+    fallbackText: '0.5 ms between nodes, a few ms to services',
   }),
   latencyDist: row({
     flags: '--latency-dist <name>',
-    about: 'program: how --latency is distributed: constant, uniform or exponential',
+    about: 'Set the distribution of --latency: constant, uniform or exponential.',
     read: read.choice('constant', 'uniform', 'exponential'),
     fallback: 'constant' as 'constant' | 'uniform' | 'exponential',
   }),
   topology: row({
     flags: '--topology <name>',
-    about: `program: who is whose neighbour in broadcast: ${Object.keys(topologies).join(', ')}`,
+    about: `Set the topology that broadcast nodes receive: ${Object.keys(topologies).join(', ')}.`,
     read: read.choice(...(Object.keys(topologies) as (keyof typeof topologies)[])),
     fallback: 'grid' as keyof typeof topologies,
   }),
   nemesisInterval: row({
     flags: '--nemesis-interval <seconds>',
-    about: 'program: how long a fault of --nemesis lasts, and how long the pause after it, on the average',
+    about: 'Set the mean duration of each --nemesis fault, and of the pause after it.',
     read: read.secondsOrDuration,
     fallback: undefined as number | undefined,
-    fallbackText: 'partitions 1 to 2 s and 5 to 15 s in turn, others a tenth to a fifth of the load',
+    fallbackText: 'a mix of short and long faults',
   }),
   keyCount: row({
     flags: '--key-count <count>',
-    about: 'program: keys in use at one time',
+    about: 'Set the number of keys in use at a time.',
     read: read.wholeNumber(1, 10_000),
     ...asTheWorkload,
   }),
   maxTxnLength: row({
     flags: '--max-txn-length <count>',
-    about: 'program: most steps of a transaction',
+    about: 'Set the maximum number of steps in a transaction.',
     read: read.wholeNumber(1, 1000),
     ...asTheWorkload,
   }),
   maxWritesPerKey: row({
     flags: '--max-writes-per-key <count>',
-    about: 'program: after so many writes a key is replaced by a fresh one',
+    about: 'Replace a key with a new one after this many writes.',
     read: read.wholeNumber(1, 1_000_000),
     ...asTheWorkload,
   }),
   logStderr: row({
     flags: '--log-stderr',
-    about: 'program: show what the nodes write to standard error while they run',
+    about: "Print the nodes' standard error while they run.",
     read: read.yesOrNo,
     fallback: false,
   }),
 } as const;
 
 /**
- * Who gives a program wants it to be run, and may name its workload with `-w`, as for Maelstrom.
+ * Applies Maelstrom's conventions if `--bin` is given: the world defaults to `process`, and `-w` may name the workload.
  *
- * @param flags as they were typed, by key
- * @param workloads all that there are, by name
+ * @param flags the parsed command line
+ * @param workloads all workloads by name
  */
 export function asProgram(
   flags: Readonly<Record<string, unknown>>,
@@ -111,7 +111,7 @@ export function asProgram(
   return isWorkload ? { workload: world, ...rest, bin, world: 'process' } : { ...rest, bin, world };
 }
 
-/** One level or several with commas between, each by the name that elle-ts knows it by. */
+/** Parses a comma-separated list of isolation levels into the names that elle-ts uses. */
 function levels(text: string, name: string): string {
   const names = text.split(',').map((level) => friendly(level.trim()));
   const unknown = names.find((level) => !isModel(level));
@@ -119,18 +119,18 @@ function levels(text: string, name: string): string {
   const near = suggestModel(unknown);
   throw new HarnessError({
     code: 'bad-usage',
-    message: `${name} does not know the level \`${unknown}\`.`,
-    hint: near === undefined ? 'docs/check-a-history.md lists them.' : `Did you mean \`${near}\`?`,
+    message: `Unknown isolation level \`${unknown}\` for ${name}.`,
+    hint: near === undefined ? 'Use a level such as read-committed or serializable.' : `Did you mean \`${near}\`?`,
   });
 }
 
 function share(text: string, name: string): number {
   const value = text === 'total' ? 1 : Number(text);
   if (text.trim() !== '' && value >= 0 && value <= 1) return value;
-  throw wrong(text, name, 'Give `total`, or a number from 0 to 1.');
+  throw invalidValue(text, name, 'Use `total`, or a number from 0 to 1.');
 }
 
-/** The text is kept: it stands in the command that a report offers. */
+/** Validates the limits but keeps the text, which reports show in the command that reproduces the run. */
 function bounds(text: string, name: string): string {
   boundsOf(text, name);
   return text;
@@ -141,7 +141,7 @@ export interface Bounds {
   readonly latencies: Readonly<Record<string, number>>;
 }
 
-/** @throws HarnessError that names the part which is no bound. */
+/** @throws HarnessError that names the invalid part */
 export function boundsOf(text: string, name = '--expect'): Bounds {
   const latencies: Record<string, number> = {};
   let messagesPerOperation: number | undefined;
@@ -152,11 +152,11 @@ export function boundsOf(text: string, name = '--expect'): Bounds {
       latencies[figure] = read.millisecondsOrDuration(limit, `${name} ${figure}`);
     } else {
       const known = ['msgs-per-op', ...quantileNames].join(', ');
-      throw wrong(part, name, `Give bounds such as "msgs-per-op<30,median<400ms"; there are ${known}.`);
+      throw invalidValue(part, name, `Use limits such as "msgs-per-op<30,median<400ms". Available figures: ${known}.`);
     }
   }
   return { latencies, ...defined({ messagesPerOperation }) };
 }
 
-const wrong = (text: string, name: string, hint: string): HarnessError =>
-  new HarnessError({ code: 'bad-usage', message: `${name} does not take \`${text}\`.`, hint });
+const invalidValue = (text: string, name: string, hint: string): HarnessError =>
+  new HarnessError({ code: 'bad-usage', message: `Invalid value \`${text}\` for ${name}.`, hint });

@@ -1,6 +1,4 @@
-/**
- * What the settings of a program's run come to: the scenario, the network, and the same again as flags.
- */
+/** Turns the settings of a Maelstrom program's run into a scenario and network options, and back into flags. */
 
 import { okShare } from '../../checkers/availability/ok-share.ts';
 import { spread } from '../../checkers/consistency/spread.ts';
@@ -16,7 +14,7 @@ import { type NetworkOptions, networkDefaults } from '../../harness/sim/options.
 import { longFlagOf, overridesOf, type SettingName, type Settings, table } from '../options/options.ts';
 import { boundsOf, programRows } from './options.ts';
 
-/** Which options of which workload a setting stands for. */
+/** The workload option that each setting maps to, by workload. */
 const workloadOptions = {
   consistency: { 'txn-list-append': 'consistency', 'txn-rw-register': 'consistency' },
   keyCount: { 'txn-list-append': 'keys', 'txn-rw-register': 'keys', 'lin-kv': 'keys', kafka: 'keys' },
@@ -29,15 +27,15 @@ const workloadOptions = {
   },
 } as const;
 
-/** @throws HarnessError for a setting that says nothing of this workload. */
+/** @throws HarnessError for a setting that does not apply to this workload */
 export function programScenario(settings: Settings, flaw: Flaw, workload: string, nodes: number): Scenario {
   const planned = scenarioOf(flaw, 'process', overridesOf(settings, nodes));
   const { nemesis, nemesisInterval } = settings;
   const faults =
-    nemesis === undefined ? planned.faults : nemesis.split(',').map((name) => again(name, nemesisInterval));
+    nemesis === undefined ? planned.faults : nemesis.split(',').map((name) => recurring(name, nemesisInterval));
   return {
     ...planned,
-    // A node that no client speaks to could forget all that it is told, and one that few speak to has little to get wrong.
+    // Every node needs several clients. Otherwise a node could lose writes unnoticed, or see too little concurrency.
     concurrency: settings.concurrency === undefined ? Math.max(planned.concurrency, 4 * nodes) : planned.concurrency,
     faults: faults ?? planned.faults,
     workloadOptions: { ...planned.workloadOptions, ...optionsFor(settings, workload) },
@@ -46,11 +44,11 @@ export function programScenario(settings: Settings, flaw: Flaw, workload: string
 }
 
 /**
- * One fault after the other. With an interval as Jepsen's nemesis: each lasts twice as long at most, and so does each pause.
- * Without one there are short ones and long ones, since nobody knows how soon a program notices; and `partition` is aimed at
- * whoever leads, and goes on through the whole run.
+ * Repeats a fault. With an interval, as in Jepsen, each fault and each pause lasts up to twice the interval. Without one,
+ * short and long faults are mixed, because the program's timeouts are unknown. `partition` then targets the leader and
+ * continues throughout the run.
  */
-function again(nemesis: string, interval: Nanos | undefined): FaultPlan {
+function recurring(nemesis: string, interval: Nanos | undefined): FaultPlan {
   if (interval !== undefined) {
     const range = [interval / 10, 1.9 * interval] as const;
     return { nemesis, first: range, lasts: range, gap: range };
@@ -69,8 +67,8 @@ function optionsFor(settings: Settings, workload: string): JsonObject {
     if (option === undefined) {
       throw new HarnessError({
         code: 'bad-usage',
-        message: `${longFlagOf(name as SettingName)} says nothing of \`${workload}\`.`,
-        hint: `Leave it out; it is for --workload ${Object.keys(byWorkload).join(', ')}.`,
+        message: `${longFlagOf(name as SettingName)} does not apply to the workload \`${workload}\`.`,
+        hint: `Remove it, or use one of these workloads: ${Object.keys(byWorkload).join(', ')}.`,
       });
     }
     options[option] = value;
@@ -84,8 +82,8 @@ function measuresFor({ expect, availability }: Settings, workload: string): Chec
   if (!spreads && Object.keys(latencies).length > 0) {
     throw new HarnessError({
       code: 'bad-usage',
-      message: `--expect \`${expect}\` asks how long values take to be everywhere, which \`${workload}\` does not show.`,
-      hint: 'It is for --workload broadcast and g-set; msgs-per-op is for all.',
+      message: `--expect \`${expect}\` limits propagation latency, which the workload \`${workload}\` does not measure.`,
+      hint: 'Latency limits apply to broadcast and g-set. msgs-per-op applies to all workloads.',
     });
   }
   return [
@@ -95,7 +93,7 @@ function measuresFor({ expect, availability }: Settings, workload: string): Chec
   ];
 }
 
-/** Undefined where nothing was said: then nodes are near each other, and services take a little longer. */
+/** Returns undefined without `--latency`. By default, latency is low between nodes and slightly higher to services. */
 export function networkFor({ latency, latencyDist }: Settings): Partial<NetworkOptions> | undefined {
   if (latency === undefined) return undefined;
   return {
@@ -105,7 +103,7 @@ export function networkFor({ latency, latencyDist }: Settings): Partial<NetworkO
   };
 }
 
-/** Settings that only programs have, as a person types them: for the command that a report offers. */
+/** The program-specific settings as flags, for the command that a report shows to reproduce the run. */
 export function programFlags(settings: Settings): string[] {
   const names = (Object.keys(programRows) as (keyof typeof programRows)[]).filter(
     (name) => name !== 'bin' && name !== 'logStderr' && settings[name] !== table[name].fallback,

@@ -1,13 +1,13 @@
 /**
- * What a client of somebody's own does wrong by itself: it throws where it should have completed the operation, or completes it with
- * what is no completion. No verdict on the target can come of that, so it ends the run and is told with its stack.
+ * Detects bugs in a user's client: it throws, or it completes an operation with an invalid value. These say nothing about
+ * the target, so they abort the run with an error.
  */
 
 import type { Connection } from '../core/model/target.ts';
 import type { Invocation } from '../core/model/types.ts';
 import { HarnessError, wordsOf } from '../core/util/errors.ts';
 
-/** Frames of the stack that are shown: those of the client come first. */
+/** The number of stack frames to show. The client's own come first. */
 const frames = 6;
 
 export function clientError(error: unknown, { action, key }: Invocation): HarnessError {
@@ -16,42 +16,42 @@ export function clientError(error: unknown, { action, key }: Invocation): Harnes
   const name = error instanceof Error ? `${error.name}: ` : '';
   return new HarnessError({
     code: 'broken',
-    message: `The client threw at \`${action}${key === undefined ? '' : ` ${key}`}\`: ${name}${wordsOf(error)}.`,
-    hint: `Correct the client; what it cannot know it completes as \`info\`.\n${stack.slice(0, frames).join('\n')}`.trimEnd(),
+    message: `The client threw during \`${action}${key === undefined ? '' : ` ${key}`}\`: ${name}${wordsOf(error)}.`,
+    hint: `Fix the client. If an outcome is unknown, complete the operation as \`info\`.\n${stack.slice(0, frames).join('\n')}`.trimEnd(),
     cause: error,
   });
 }
 
-/** @throws HarnessError where a client gave something else: the types that say so are not there at run time. */
+/** @throws HarnessError if the value is not a completion. User code may not have been type-checked. */
 export function assertCompletion(given: unknown, { action }: Invocation): void {
   const { type, output, error } = (given ?? {}) as { readonly [Field in 'type' | 'output' | 'error']?: unknown };
   if (type === 'ok' ? output !== undefined : (type === 'fail' || type === 'info') && typeof error === 'string') return;
   throw new HarnessError({
     code: 'broken',
-    message: `The client completed \`${action}\` with \`${JSON.stringify(given)}\`, which is no completion.`,
-    hint: "Complete it with `{ type: 'ok', output }`, where null stands for nothing, or with `{ type: 'fail' or 'info', error }`.",
+    message: `The client completed \`${action}\` with \`${JSON.stringify(given)}\`, which is not a valid completion.`,
+    hint: "Use `{ type: 'ok', output }` (with null for no output), `{ type: 'fail', error }` or `{ type: 'info', error }`.",
   });
 }
 
-/** Of an `invoke` that answers by its return value, as an async function of somebody who overlooked `done` does. */
+/** @throws HarnessError if `invoke` returned its completion instead of passing it to `done`. */
 export function assertNotReturned(given: unknown, { action }: Invocation): void {
   if (typeof given !== 'object' || given === null || !('type' in given)) return;
   throw new HarnessError({
     code: 'broken',
-    message: `The client returned what \`${action}\` came to, and nobody hears that.`,
-    hint: 'Call `done` with it, or write the client with `promisedClient(async (invocation) => …)`.',
+    message: `The client returned the completion of \`${action}\`, but the return value of \`invoke\` is ignored.`,
+    hint: 'Pass the completion to `done`, or write the client with `promisedClient(async (invocation) => …)`.',
   });
 }
 
-/** The same connection, whose client is heard when it throws at what it is called back with. */
-export function guardedConnection(connection: Connection, broke: (error: unknown) => void): Connection {
+/** Wraps a connection so that exceptions from the client's callbacks go to `onError`. */
+export function guardedConnection(connection: Connection, onError: (error: unknown) => void): Connection {
   const guarded =
     <T extends readonly unknown[]>(action: (...given: T) => void) =>
     (...given: T): void => {
       try {
         action(...given);
       } catch (error) {
-        broke(error);
+        onError(error);
       }
     };
   return {

@@ -1,9 +1,8 @@
 /**
- * Who carries operations: the threads of a scenario, those that a load fault adds for a while, and those that an open loop needs.
+ * The threads that run operations: the scenario's own, plus any that a load fault or an open-loop load adds.
  *
- * A thread outlives its process. After an `info` nobody knows whether the operation is still at work, so
- * the process may not be used again: the thread goes on as process + concurrency, or the next such number that a added
- * thread has not taken, with a client of its own (as in Jepsen).
+ * As in Jepsen, a process is retired after an `info`, because its operation may still be running. The thread continues
+ * with a new client as process + concurrency, or the next such number that no other thread has taken.
  */
 
 import type { Client } from '../core/model/target.ts';
@@ -12,30 +11,31 @@ import { assert } from '../core/util/errors.ts';
 export interface Thread {
   process: number;
   client: Client | undefined;
-  /** Counts operations, so that one which comes back after it was abandoned is recognised. */
+  /** Counts operations, to recognize one that completes after it was abandoned. */
   turn: number;
   busy: boolean;
-  /** False when its time is over: it takes nothing new, and its client goes when it is free. */
-  employed: boolean;
+  /** False once the thread is dismissed. It then takes no new operations, and its client is closed when it is free. */
+  active: boolean;
 }
 
 export interface ClientList {
-  /** Ascending, and never changed in place: a generator may keep what it was shown. */
+  /** The free threads in ascending order. The array is never mutated, so a generator may keep it. */
   free(): readonly number[];
-  /** How many carry something. */
+  /** The number of busy threads. */
   busy(): number;
-  /** One more than the highest thread that is employed or busy. */
+  /** One more than the highest thread that is active or busy. */
   width(): number;
-  employed(): number;
-  /** The thread is busy from now on. */
+  /** The number of threads that have not been dismissed. */
+  active(): number;
+  /** Marks the thread as busy. */
   take(number: number): Thread;
-  /** It is free again; as a new process, if the old one may still be at work. */
+  /** Frees the thread. If `retires` is set, it continues as a new process. */
   release(number: number, retires: boolean): void;
-  /** One thread more, where there are fewer than `most`, which is what is allowed where nothing is said. */
-  add(most?: number): boolean;
-  /** There may be so many, and never fewer than the scenario's. Those beyond are dismissed: how many, and how many of them are busy. */
-  allow(most: number): { readonly dismissed: number; readonly busy: number };
-  /** Frees the busy, each as a new process. */
+  /** Adds a thread if there are fewer than `max`. Default: the limit set by `allow`. */
+  add(max?: number): boolean;
+  /** Sets the limit, at least the scenario's concurrency, and dismisses threads above it. Returns how many, and how many are busy. */
+  allow(max: number): { readonly dismissed: number; readonly busy: number };
+  /** Frees all busy threads, each as a new process. */
   abandon(): void;
   closeAll(): void;
 }
@@ -43,11 +43,11 @@ export interface ClientList {
 export function createClientList(concurrency: number): ClientList {
   const threads: Thread[] = [];
   for (let process = 0; process < concurrency; process++) threads.push(fresh(process));
-  /** For each of the first processes, the next number of its row that nobody has had. */
+  /** The next unused process number for each remainder modulo `concurrency`. */
   const nextOf = threads.map(({ process }) => process + concurrency);
   let free: readonly number[] = threads.map(({ process }) => process);
   let busy = 0;
-  let employed = concurrency;
+  let active = concurrency;
   let allowed = concurrency;
   let width = concurrency;
 
@@ -66,11 +66,11 @@ export function createClientList(concurrency: number): ClientList {
   };
   const leave = (thread: Thread): void => {
     dropClient(thread);
-    width = Math.max(concurrency, threads.findLastIndex((one) => one.employed || one.busy) + 1);
+    width = Math.max(concurrency, threads.findLastIndex((other) => other.active || other.busy) + 1);
   };
   const dismiss = (number: number, thread: Thread): void => {
-    thread.employed = false;
-    employed--;
+    thread.active = false;
+    active--;
     free = free.filter((other) => other !== number);
     if (!thread.busy) leave(thread);
   };
@@ -79,11 +79,11 @@ export function createClientList(concurrency: number): ClientList {
     free: () => free,
     busy: () => busy,
     width: () => width,
-    employed: () => employed,
+    active: () => active,
     take(number) {
       const thread = threads[number];
       assert(
-        thread !== undefined && !thread.busy && thread.employed,
+        thread !== undefined && !thread.busy && thread.active,
         () => `a generator chose thread ${number}, which is not free`,
       );
       thread.turn++;
@@ -97,24 +97,24 @@ export function createClientList(concurrency: number): ClientList {
       thread.busy = false;
       busy--;
       if (retires) retire(thread);
-      if (thread.employed) free = withThread(free, number);
+      if (thread.active) free = withThread(free, number);
       else leave(thread);
     },
-    add(most = allowed) {
-      if (employed >= most) return false;
-      // A number that no thread has had: a generator may remember what a former one was about.
+    add(max = allowed) {
+      if (active >= max) return false;
+      // Thread numbers are never reused, because a generator may still hold state for a dismissed thread.
       const number = threads.push(fresh(nextProcess(threads.length % concurrency))) - 1;
-      employed++;
+      active++;
       width = threads.length;
       free = [...free, number];
       return true;
     },
-    allow(most) {
-      allowed = Math.max(most, concurrency);
+    allow(max) {
+      allowed = Math.max(max, concurrency);
       const gone: Thread[] = [];
-      for (let number = threads.length - 1; employed > allowed; number--) {
+      for (let number = threads.length - 1; active > allowed; number--) {
         const thread = threads[number] as Thread;
-        if (!thread.employed) continue;
+        if (!thread.active) continue;
         dismiss(number, thread);
         gone.push(thread);
       }
@@ -128,7 +128,7 @@ export function createClientList(concurrency: number): ClientList {
         retire(thread);
       }
       busy = 0;
-      free = threads.flatMap((thread, number) => (thread.employed ? [number] : []));
+      free = threads.flatMap((thread, number) => (thread.active ? [number] : []));
     },
     closeAll() {
       for (const { client } of threads) client?.close();
@@ -136,9 +136,9 @@ export function createClientList(concurrency: number): ClientList {
   };
 }
 
-const fresh = (process: number): Thread => ({ process, client: undefined, turn: 0, busy: false, employed: true });
+const fresh = (process: number): Thread => ({ process, client: undefined, turn: 0, busy: false, active: true });
 
 function withThread(free: readonly number[], number: number): number[] {
-  const place = free.findIndex((other) => other > number);
-  return place < 0 ? [...free, number] : free.toSpliced(place, 0, number);
+  const index = free.findIndex((other) => other > number);
+  return index < 0 ? [...free, number] : free.toSpliced(index, 0, number);
 }

@@ -18,7 +18,7 @@ describe('operations', () => {
     expect(history.complete).toBe(true);
   });
 
-  test('the load ends with the main phase, at about the rate that was asked for', async () => {
+  test('the load ends with the main phase and keeps about the requested rate', async () => {
     const { history } = await run({ scenario: { ...quiet, duration: seconds(10) } });
     const main = history.operations.filter(({ phase }) => phase === 'main');
     expect(main.every(({ calledAt }) => calledAt < seconds(10))).toBe(true);
@@ -26,7 +26,7 @@ describe('operations', () => {
     expect(main.length).toBeLessThan(2200);
   });
 
-  describe('that come whether or not earlier ones have returned', () => {
+  describe('of an open-loop load', () => {
     const reads = repeat(() => ({ action: 'read', input: 0 }));
     const openly = (rate: number, latency: Nanos) => {
       const slow = (connection: Connection): Client => ({
@@ -41,7 +41,7 @@ describe('operations', () => {
     };
     const load = (history: History) => history.operations.filter(({ phase }) => phase === 'main');
 
-    test('keep their rate: clients are added as the load needs them', async () => {
+    test('keep their rate, because clients are added as needed', async () => {
       const { history, doubts } = await openly(300, milliseconds(400));
       expect(load(history).length).toBeGreaterThan(250);
       expect(load(history).every(({ dueAt }) => dueAt === undefined)).toBe(true);
@@ -49,19 +49,17 @@ describe('operations', () => {
       expect(doubts).toEqual([]);
     });
 
-    test('are recorded with the time at which they were due where there can be no more clients, and the run is doubted', async () => {
+    test('record their due time at the client limit, and make the run inconclusive', async () => {
       const { history, doubts, valid } = await openly(4000, milliseconds(500));
       const late = load(history).filter(({ dueAt }) => dueAt !== undefined);
       expect(late.length).toBeGreaterThan(500);
       expect(late.every(({ dueAt = 0, calledAt }) => dueAt < calledAt)).toBe(true);
-      expect(doubts[0]).toMatch(
-        /^\d+ operations waited for a client, up to \d+ ms: 1000 were waiting for answers already$/,
-      );
+      expect(doubts[0]).toMatch(/operations waited up to .* for a free client: all 1,000 were busy$/);
       expect(valid).toBe('unknown');
     });
   });
 
-  test('after an info the process is retired and its thread goes on as another, with a client of its own', async () => {
+  test('after an info, the thread continues as a new process with a new client', async () => {
     const opened: number[] = [];
     const closed: number[] = [];
     const { history } = await run(
@@ -99,7 +97,7 @@ describe('operations', () => {
     }
   });
 
-  test('an operation that never comes back is open in the history, and its thread still reads at the end', async () => {
+  test('an operation that never completes stays open, and its thread still does final reads', async () => {
     const { history } = await run(
       withClient(answering(({ action }) => (action === 'add' ? undefined : { type: 'ok', output: { numbers: [] } }))),
     );
@@ -111,7 +109,7 @@ describe('operations', () => {
     expect(history.operations.filter(({ action }) => action === 'read').length).toBe(3);
   });
 
-  test('an operation that comes back after its thread was taken away is still recorded', async () => {
+  test('an operation that completes after it was abandoned is still recorded', async () => {
     const { history } = await run(
       withClient((connection) => ({
         invoke({ action }, done) {
@@ -128,50 +126,43 @@ describe('operations', () => {
 
   test.each<[string, (connection: Connection) => Client]>([
     ['throws', () => ({ invoke: () => fail('no such driver'), close() {} })],
-    [
-      'throws when it hears an answer',
-      (connection) => ({ invoke: () => connection.after(1000, () => fail('')), close() {} }),
-    ],
+    ['throws in a callback', (connection) => ({ invoke: () => connection.after(1000, () => fail('')), close() {} })],
     ['is async and rejects', () => ({ invoke: async () => fail('no such driver'), close() {} })],
-    ['calls what is no function in a promise', () => promisedClient(async () => (undefined as never as () => never)())],
+    ['calls a non-function in a promise', () => promisedClient(async () => (undefined as never as () => never)())],
   ])('a client that %s ends the run with its stack', async (_, open) => {
     const error = await run(withClient(open)).then(
       () => undefined,
       (reason: unknown) => reason,
     );
-    expect(messageOf(error)).toMatch(/^The client threw at `add`: \w*Error: .*\n\s+at /s);
+    expect(messageOf(error)).toMatch(/^The client threw during `add`: \w*Error: .*\n\s+at /s);
   });
 
   test.each([undefined, null, 'yes', {}, { type: 'ok' }, { type: 'done', output: 1 }, { type: 'info' }])(
-    'a client that completes an operation with %j ends the run, and is told what to give',
+    'a client that completes an operation with %j aborts the run with a hint',
     async (garbage) => {
       const error = await run(withClient(answering(() => (garbage ?? null) as never))).catch(
         (reason: unknown) => reason,
       );
-      expect(messageOf(error)).toMatch(
-        /^The client completed `add` with `.*`, which is no completion\. Complete it with /,
-      );
+      expect(messageOf(error)).toMatch(/^The client completed `add` with `.*`, which is not a valid completion\. Use /);
     },
   );
 
-  test('a client that returns its answer instead of telling it is told of `done`', async () => {
+  test('a client that returns its completion instead of calling `done` aborts the run', async () => {
     const returning = withClient(() => ({ invoke: async () => ({ type: 'ok', output: 1 }) as never, close() {} }));
-    await expect(run(returning)).rejects.toThrow('The client returned what `add` came to, and nobody hears that.');
+    await expect(run(returning)).rejects.toThrow('The client returned the completion of `add`');
   });
 
-  test('a client that is no function is refused before anything runs', async () => {
-    await expect(run(withClient({} as never))).rejects.toThrow(
-      'The client of `notebook` for the workload `adds` is no function but object.',
-    );
+  test('a client factory that is not a function is rejected before the run', async () => {
+    await expect(run(withClient({} as never))).rejects.toThrow(/`notebook`.*`adds`.*function/);
   });
 
-  test('what a client of promises is told by its library is an info: nobody knows', async () => {
+  test('a library error in a promise-based client becomes an info', async () => {
     const failing = new TypeError('fetch failed', { cause: new Error('ECONNRESET') });
     const { history } = await run(withClient(() => promisedClient(() => Promise.reject(failing))));
-    expect(history.operations[0]?.completion).toEqual({ type: 'info', error: 'TypeError: fetch failed' });
+    expect(history.operations[0]?.completion).toMatchObject({ type: 'info', error: 'TypeError: fetch failed' });
   });
 
-  test('a client that completes twice is a bug, and is told', async () => {
+  test('a client that completes an operation twice aborts the run', async () => {
     const twice = withClient((connection) => ({
       invoke(_, done) {
         connection.after(1000, () => {

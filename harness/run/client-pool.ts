@@ -1,53 +1,55 @@
 /**
- * Carries a generator's operations, each by a thread with a client of its own and one operation at a time (`client-list.ts`).
+ * Runs a generator's operations. Each thread has its own client and one operation at a time (`client-list.ts`).
  *
- * How time passes for the generator may be bent (`load-clock.ts`). That is all that a load fault does to it.
+ * Load faults act on the pool through `LoadControl`, mainly by changing the speed of the generator's clock (`load-clock.ts`).
  */
 
 import type { Generator, Step } from '../core/generators/generator.ts';
 import { told } from '../core/generators/generators.ts';
 import type { Skew } from '../core/generators/skew.ts';
 import type { Recorder } from '../core/history/history.ts';
+import { formatCount, formatDuration } from '../core/measure/format.ts';
 import type { Client, Connection } from '../core/model/target.ts';
 import type { Completion, Invocation, Nanos, NodeId } from '../core/model/types.ts';
 import type { World } from '../core/model/world.ts';
 import { assert } from '../core/util/errors.ts';
 import type { Random } from '../core/util/random.ts';
 import { assertCompletion, assertNotReturned, clientError, guardedConnection } from './client-error.ts';
-import { createClientList } from './client-list.ts';
+import { type ClientList, createClientList } from './client-list.ts';
 import { createLoadClock, type LoadClock } from './load-clock.ts';
 
 export interface ClientPool {
-  /** Carries all that the generator gives; `done` when there is no more and every thread is free again. */
+  /** Runs the generator. Calls `done` when it is exhausted and all threads are free. */
   play(generator: Generator, phase: 'main' | 'final', done?: () => void): void;
-  /** Nothing new from now on; what is under way may still come back. */
+  /** Starts no more operations. Those in flight may still complete. */
   stop(): void;
-  /** Takes the threads away from operations that are still open; these come back to the history alone, if they do. */
+  /** Frees the threads of open operations. If those complete later, they are still recorded. */
   abandon(): void;
-  /** Closes all clients; what comes back later is not recorded. */
+  /** Closes all clients. Later completions are not recorded. */
   close(): void;
-  /** Why the load was not the one that was asked for: an open loop whose operations waited for clients. */
-  doubt(): string | undefined;
-  /** For the faults of load (`load.ts`); all of it is healed before the final reads. */
-  readonly pressure: Pressure;
+  /** Describes how an open-loop load fell short of its rate for lack of clients, if it did. */
+  saturation(): string | undefined;
+  /** For load faults (`load.ts`), all of which are healed before the final reads. */
+  readonly control: LoadControl;
 }
 
-export interface Pressure {
-  /** Threads that carry or may carry operations. */
+export interface LoadControl {
+  /** The number of threads that accept operations. */
   threads(): number;
-  /** Those among them whose operation is under way. */
+  /** The number of operations in flight. */
   busy(): number;
   /**
-   * Lets there be up to so many threads, one more whenever none is free, or all `atOnce`. Those beyond are dismissed: how
-   * many, and how many of them still carry something.
+   * Sets the maximum number of threads. They are added on demand, or immediately if `atOnce` is set.
+   *
+   * @returns how many threads were removed, and how many of those still have an operation in flight
    */
-  allow(most: number, atOnce: boolean): { readonly dismissed: number; readonly busy: number };
-  /** How fast the load's time passes; at 0 nothing is asked for but by `go`. */
+  allow(max: number, atOnce: boolean): { readonly dismissed: number; readonly busy: number };
+  /** Sets the speed of the load's clock. At 0, only `go` starts operations. */
   pace(factor: number): void;
   skew(skew: Skew | undefined): void;
-  /** While it is paced at 0: one operation for every free thread, now. Returns how many went. */
+  /** While the pace is 0, starts one operation on every free thread. Returns how many were started. */
   go(): number;
-  /** Tells of every invocation, until the returned is called. */
+  /** Reports every invocation until the returned function is called. */
   watch(listener: (invocation: Invocation) => void): () => void;
 }
 
@@ -55,257 +57,269 @@ export interface ClientPoolOptions {
   readonly world: World;
   readonly recorder: Recorder;
   readonly concurrency: number;
-  /** Whom clients are bound to, in turn; all where nothing is said. */
-  readonly clientNodes?: readonly NodeId[];
+  /** The nodes that clients are bound to, round-robin. */
+  readonly clientNodes: readonly NodeId[];
   readonly random: Random;
   open(connection: Connection): Client;
-  /** Told of what only a bug of a generator or client can cause. */
+  /** Receives errors caused by a bug in a generator or client. */
   failed(error: unknown): void;
 }
 
-interface Playing {
+export const createClientPool = (options: ClientPoolOptions): ClientPool => new Pool(options);
+
+/** A generator that is being run. */
+interface Session {
   generator: Generator;
   readonly phase: 'main' | 'final';
   readonly random: Random;
   readonly clock: LoadClock;
+  readonly done: (() => void) | undefined;
   exhausted: boolean;
-  /** What comes next comes whether or not a client is free. */
-  open: boolean;
+  /** The next operation is due whether or not a client is free. */
+  openLoop: boolean;
 }
 
-/** So many clients an open loop gets at most: who answers none of a thousand is not tested by one more. */
-const mostClients = 1000;
+type InvokeStep = Extract<Step, { kind: 'invoke' }>;
 
-export function createClientPool(options: ClientPoolOptions): ClientPool {
-  const { world, recorder, failed } = options;
-  const { nodes } = world.cluster;
-  const { clientNodes = nodes } = options;
-  const choice = options.random.split('threads');
-  const clients = createClientList(options.concurrency);
-  let playing: Playing | undefined;
-  let done: (() => void) | undefined;
-  let asking = false;
-  let askAgain = false;
-  let wake = Number.POSITIVE_INFINITY;
-  let closed = false;
-  /** Of an open loop: operations that waited because there could be no more clients, and for how long at most. */
-  let queued = 0;
-  let longestWait: Nanos = 0;
-  let crowded = false;
-  let skew: Skew | undefined;
-  /** Nobody goes but when all are let go: so many may then, and so often may time leap for them. */
-  let held = false;
-  let quota = 0;
-  let leaps = 0;
-  const listeners = new Set<(invocation: Invocation) => void>();
+/** The client limit of an open-loop load. If a system has this many requests outstanding, one more adds nothing. */
+const maxClients = 1000;
 
-  const nodeOf = (process: number): string => clientNodes[process % clientNodes.length] as string;
+class Pool implements ClientPool {
+  readonly #options: ClientPoolOptions;
+  readonly #clients: ClientList;
+  readonly #threadChoice: Random;
+  readonly #listeners = new Set<(invocation: Invocation) => void>();
+  #session: Session | undefined;
+  #dispatching = false;
+  #dispatchAgain = false;
+  #wakeAt = Number.POSITIVE_INFINITY;
+  #closed = false;
+  #skew: Skew | undefined;
+  /** Whether an open-loop load is at `maxClients`, how many operations have waited for that reason, and the longest wait. */
+  readonly #queue = { saturated: false, count: 0, longestWait: 0 };
+  /** Set while the pace is 0: how many operations may start, and how often the clock may jump ahead for them. */
+  #hold: { operations: number; jumps: number } | undefined;
 
-  /** Asks until there is nothing to do for now. Completions within it only ask for another round: no recursion. */
-  const ask = (): void => {
-    askAgain = true;
-    if (asking) return;
-    asking = true;
-    try {
-      while (askAgain) {
-        askAgain = false;
-        while (askOnce());
-      }
-    } catch (error) {
-      playing = undefined;
-      failed(error);
-    } finally {
-      asking = false;
-    }
+  constructor(options: ClientPoolOptions) {
+    this.#options = options;
+    this.#threadChoice = options.random.split('threads');
+    this.#clients = createClientList(options.concurrency);
+  }
+
+  play(generator: Generator, phase: 'main' | 'final', done?: () => void): void {
+    const random = this.#options.random.split(`workload:${phase}`);
+    const clock = createLoadClock(this.#options.world.now);
+    this.#session = { generator, phase, random, clock, done, exhausted: false, openLoop: false };
+    this.#dispatch();
+  }
+
+  stop(): void {
+    this.#session = undefined;
+  }
+
+  abandon(): void {
+    this.#clients.abandon();
+  }
+
+  close(): void {
+    this.#closed = true;
+    this.#session = undefined;
+    this.#clients.closeAll();
+  }
+
+  saturation(): string | undefined {
+    const { count, longestWait } = this.#queue;
+    if (count === 0) return undefined;
+    return `${formatCount(count)} operations waited up to ${formatDuration(longestWait)} for a free client: all ${formatCount(maxClients)} were busy`;
+  }
+
+  readonly control: LoadControl = {
+    threads: () => this.#clients.active(),
+    busy: () => this.#clients.busy(),
+    allow: (max, atOnce) => {
+      const removed = this.#clients.allow(max);
+      if (atOnce) while (this.#clients.add());
+      this.#dispatch();
+      return removed;
+    },
+    pace: (factor) => {
+      this.#hold = factor === 0 ? { operations: 0, jumps: 0 } : undefined;
+      this.#session?.clock.pace(factor);
+      this.#dispatch();
+    },
+    skew: (skew) => {
+      this.#skew = skew;
+    },
+    go: () => {
+      const hold = this.#hold ?? { operations: 0, jumps: 0 };
+      let started = 0;
+      const unwatch = this.control.watch(() => started++);
+      hold.operations = this.#clients.free().length;
+      // The bound stops a generator that only ever waits.
+      hold.jumps = 4 * hold.operations + 16;
+      this.#dispatch();
+      hold.operations = 0;
+      unwatch();
+      return started;
+    },
+    watch: (listener) => {
+      this.#listeners.add(listener);
+      return () => void this.#listeners.delete(listener);
+    },
   };
 
-  const askOnce = (): boolean => {
-    if (playing === undefined || closed) return false;
-    if (playing.exhausted) {
-      if (clients.busy() === 0) finish();
+  /** Starts operations until none is due. A synchronous completion requests another pass instead of recursing. */
+  #dispatch(): void {
+    this.#dispatchAgain = true;
+    if (this.#dispatching) return;
+    this.#dispatching = true;
+    try {
+      while (this.#dispatchAgain) {
+        this.#dispatchAgain = false;
+        while (this.#step());
+      }
+    } catch (error) {
+      this.#session = undefined;
+      this.#options.failed(error);
+    } finally {
+      this.#dispatching = false;
+    }
+  }
+
+  /** Advances the generator by one step. Returns whether to continue right away. */
+  #step(): boolean {
+    const session = this.#session;
+    const clients = this.#clients;
+    if (session === undefined || this.#closed) return false;
+    if (session.exhausted) {
+      if (clients.busy() > 0) return false;
+      this.#session = undefined;
+      session.done?.();
       return false;
     }
-    if (held && quota === 0) return false;
-    if (clients.free().length === 0 && !clients.add() && !(playing.open && clients.add(mostClients))) {
-      crowded = playing.open;
+    if (this.#hold?.operations === 0) return false;
+    if (clients.free().length === 0 && !clients.add() && !(session.openLoop && clients.add(maxClients))) {
+      this.#queue.saturated = session.openLoop;
       return false;
     }
-    const { generator, random, clock } = playing;
+    const { generator, random, clock } = session;
     const now = clock.now();
-    const step = generator.next({ now, random, free: clients.free(), threads: clients.width(), nodes, skew });
-    if (step.kind === 'done') {
-      playing.exhausted = true;
+    const { nodes } = this.#options.world.cluster;
+    const step = generator.next({
+      now,
+      random,
+      free: clients.free(),
+      threads: clients.width(),
+      nodes,
+      skew: this.#skew,
+    });
+    if (step.kind === 'invoke') {
+      if (step.at !== undefined && step.at > now) return this.#waitUntil(step.at, clock);
+      session.generator = step.next;
+      if (this.#hold !== undefined) this.#hold.operations--;
+      this.#invoke(step, session);
       return true;
     }
     if (step.kind === 'wait') {
-      playing.generator = step.next;
-      playing.open = step.open === true;
-      crowded = false;
+      session.generator = step.next;
+      session.openLoop = step.open === true;
+      this.#queue.saturated = false;
       if (step.until !== undefined) {
-        assert(step.until > now, () => `a generator waits until ${step.until}, which is past at ${now}`);
-        return isTime(step.until, clock);
+        assert(step.until > now, () => `a generator waits until ${step.until}, but the time is already ${now}`);
+        return this.#waitUntil(step.until, clock);
       }
+      // With no time to wait for and nothing in flight, nothing could wake the generator, so it counts as exhausted.
       if (clients.busy() > 0) return false;
-      // Nothing is under way and no time was named: nothing could ever wake it.
-      playing.exhausted = true;
-      return true;
     }
-    if (step.at !== undefined && step.at > now) return isTime(step.at, clock);
-    playing.generator = step.next;
-    if (held) quota--;
-    carry(step);
+    session.exhausted = true;
     return true;
-  };
+  }
 
-  /** Whether the load's time is, or now becomes, what a generator waits for; else it is asked again then. */
-  const isTime = (time: Nanos, clock: LoadClock): boolean => {
-    if (held) {
-      if (leaps-- <= 0) return false;
+  /** Returns true if the load's clock has reached `time`. Otherwise schedules a dispatch for then. */
+  #waitUntil(time: Nanos, clock: LoadClock): boolean {
+    if (this.#hold !== undefined) {
+      if (this.#hold.jumps-- <= 0) return false;
       clock.leap(time);
       return true;
     }
-    const when = clock.await(time);
-    if (when === undefined) return true;
-    wakeAt(when);
-    return false;
-  };
-
-  const wakeAt = (time: Nanos): void => {
-    if (time >= wake) return;
-    wake = time;
-    world.at(time, () => {
-      if (wake === time) wake = Number.POSITIVE_INFINITY;
-      ask();
+    const wakeAt = clock.await(time);
+    if (wakeAt === undefined) return true;
+    if (wakeAt >= this.#wakeAt) return false;
+    this.#wakeAt = wakeAt;
+    this.#options.world.at(wakeAt, () => {
+      if (this.#wakeAt === wakeAt) this.#wakeAt = Number.POSITIVE_INFINITY;
+      this.#dispatch();
     });
-  };
+    return false;
+  }
 
-  const carry = (step: Extract<Step, { kind: 'invoke' }>): void => {
-    const number = step.thread ?? choice.pick(clients.free());
-    const thread = clients.take(number);
+  #invoke(step: InvokeStep, { phase, clock }: Session): void {
+    const { world, recorder, clientNodes, failed } = this.#options;
+    const number = step.thread ?? this.#threadChoice.pick(this.#clients.free());
+    const thread = this.#clients.take(number);
     const { invocation } = step;
     const { process, turn } = thread;
-    const node = nodeOf(process);
-    const phase = playing?.phase ?? 'main';
-    for (const listener of listeners) listener(invocation);
-    const index = recorder.invoke(invocation, process, invocation.node ?? node, world.now(), phase, lateSince(step));
-    let returned = false;
-    const returns = (completion: Completion): void => {
-      assert(!returned, () => `the client of process ${process} completed operation ${index} twice`);
-      returned = true;
-      if (closed) return;
+    const node = clientNodes[process % clientNodes.length] as NodeId;
+    for (const listener of this.#listeners) listener(invocation);
+    const index = recorder.invoke(
+      invocation,
+      process,
+      invocation.node ?? node,
+      world.now(),
+      phase,
+      this.#overdueSince(step, clock),
+    );
+    let completed = false;
+    const complete = (completion: Completion): void => {
+      assert(!completed, () => `the client of process ${process} completed operation ${index} twice`);
+      completed = true;
+      if (this.#closed) return;
       assertCompletion(completion, invocation);
       recorder.complete(index, completion, world.now());
-      // An abandoned operation has no thread any more: the history alone is told.
-      if (thread.turn === turn) release(number, invocation, completion);
+      // An abandoned operation no longer has a thread to release.
+      if (thread.turn === turn) this.#release(number, invocation, completion);
     };
-    const broke = (error: unknown): void => failed(clientError(error, invocation));
+    const onClientError = (error: unknown): void => failed(clientError(error, invocation));
     try {
-      thread.client ??= options.open(guardedConnection(world.connection(process, node), broke));
-      const pending: unknown = thread.client.invoke(invocation, (completion) => {
+      thread.client ??= this.#options.open(guardedConnection(world.connection(process, node), onClientError));
+      const result: unknown = thread.client.invoke(invocation, (completion) => {
         try {
-          returns(completion);
+          complete(completion);
         } catch (error) {
           failed(error);
         }
       });
-      // One that is written as an async function tells of its mistakes by a promise.
-      const checked = (given: unknown): void => {
-        if (!returned) assertNotReturned(given, invocation);
+      const checkResult = (value: unknown): void => {
+        if (!completed) assertNotReturned(value, invocation);
       };
-      if (pending instanceof Promise) pending.then(checked).catch(broke);
-      else if (pending !== undefined) checked(pending);
+      // An async `invoke` reports its errors through its promise.
+      if (result instanceof Promise) result.then(checkResult).catch(onClientError);
+      else if (result !== undefined) checkResult(result);
     } catch (error) {
-      broke(error);
+      onClientError(error);
     }
-  };
+  }
 
-  /** When it was due, where that was earlier than now. */
-  const lateSince = ({ due }: Extract<Step, { kind: 'invoke' }>): Nanos | undefined => {
-    if (due === undefined || playing === undefined) return undefined;
-    const dueAt = playing.clock.worldTime(due);
-    const waited = world.now() - dueAt;
+  /** When the operation was due, if that was before now. */
+  #overdueSince({ due }: InvokeStep, clock: LoadClock): Nanos | undefined {
+    if (due === undefined) return undefined;
+    const dueAt = clock.worldTime(due);
+    const waited = this.#options.world.now() - dueAt;
     if (waited <= 0) return undefined;
-    if (crowded) {
-      queued++;
-      longestWait = Math.max(longestWait, waited);
+    const queue = this.#queue;
+    if (queue.saturated) {
+      queue.count++;
+      queue.longestWait = Math.max(queue.longestWait, waited);
     }
     return dueAt;
-  };
+  }
 
-  const release = (number: number, invocation: Invocation, completion: Completion): void => {
-    clients.release(number, completion.type === 'info');
-    if (playing !== undefined) {
-      const at = playing.clock.now();
-      playing.generator = told(playing.generator, { invocation, completion, at, thread: number });
+  #release(thread: number, invocation: Invocation, completion: Completion): void {
+    this.#clients.release(thread, completion.type === 'info');
+    const session = this.#session;
+    if (session !== undefined) {
+      session.generator = told(session.generator, { invocation, completion, at: session.clock.now(), thread });
     }
-    ask();
-  };
-
-  const finish = (): void => {
-    playing = undefined;
-    const tell = done;
-    done = undefined;
-    tell?.();
-  };
-
-  const watch: Pressure['watch'] = (listener) => {
-    listeners.add(listener);
-    return () => {
-      listeners.delete(listener);
-    };
-  };
-
-  return {
-    play(generator, phase, whenDone) {
-      const random = options.random.split(`workload:${phase}`);
-      playing = { generator, phase, random, clock: createLoadClock(world.now), exhausted: false, open: false };
-      done = whenDone;
-      ask();
-    },
-    stop() {
-      playing = undefined;
-      done = undefined;
-    },
-    abandon: clients.abandon,
-    close() {
-      closed = true;
-      playing = undefined;
-      clients.closeAll();
-    },
-    doubt() {
-      if (queued === 0) return undefined;
-      const waited = `${Math.round(longestWait / 1e6)} ms`;
-      return `${queued} operations waited for a client, up to ${waited}: ${mostClients} were waiting for answers already`;
-    },
-    pressure: {
-      threads: clients.employed,
-      busy: clients.busy,
-      allow(most, atOnce) {
-        const left = clients.allow(most);
-        if (atOnce) while (clients.add());
-        ask();
-        return left;
-      },
-      pace(factor) {
-        held = factor === 0;
-        playing?.clock.pace(factor);
-        ask();
-      },
-      skew(next) {
-        skew = next;
-      },
-      go() {
-        let went = 0;
-        const stop = watch(() => went++);
-        quota = clients.free().length;
-        // A generator that only ever waits is not followed for ever.
-        leaps = 4 * quota + 16;
-        ask();
-        quota = 0;
-        stop();
-        return went;
-      },
-      watch,
-    },
-  };
+    this.#dispatch();
+  }
 }

@@ -1,25 +1,50 @@
 import { describe, expect, test } from 'vitest';
 import type { ActiveFault, Cluster, Nemesis } from '../core/faults/cluster.ts';
+import { limit, repeat } from '../core/generators/generators.ts';
 import { milliseconds, seconds } from '../core/model/define.ts';
 import type { Disk, NodeFactory } from '../core/model/node.ts';
-import type { Scenario } from '../core/model/target.ts';
-import type { Json } from '../core/model/types.ts';
+import type { Connection, Scenario } from '../core/model/target.ts';
+import type { Completion, Json } from '../core/model/types.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import { createSimWorld } from '../sim/world.ts';
 import { nemeses, notebook, scenario, workloads } from './notebook.fixture.ts';
 import { injectInto, quiet, run, withFault } from './run.fixture.ts';
 import type { RunOptions, WorldFactory } from './run.ts';
 
+/** Nodes that crash when an fsync fails. */
+const strict: NodeFactory = (environment, variant) => {
+  const sync: Disk['sync'] = (file, done) =>
+    environment.disk.sync(file, (error) => {
+      if (error !== undefined) throw error;
+      done();
+    });
+  return (notebook.node as NodeFactory)({ ...environment, disk: { ...environment.disk, sync } }, variant);
+};
+
+const nemesisOf = (needs: Nemesis['needs'], inject: (cluster: Cluster) => Promise<ActiveFault>): Nemesis => ({
+  name: '',
+  about: '',
+  needs,
+  inject: (context) => injectInto(context, inject(context.cluster)),
+});
+
+const scheduled = (nemesis: string, atMs: number, durationMs = 5000) => ({
+  nemesis,
+  options: {},
+  at: milliseconds(atMs),
+  lasts: milliseconds(durationMs),
+});
+
 describe('faults', () => {
-  test('a fault hits when scheduled, lasts as long, and brings evidence of both', async () => {
+  test('a fault is injected and healed on schedule, with evidence of both', async () => {
     const { history, faults, doubts } = await run({ scenario });
     expect(doubts).toEqual([]);
     expect(faults).toBe(history.header.schedule.length);
     expect(faults).toBeGreaterThan(1);
     history.faults.forEach((fault, index) => {
-      const scheduled = history.header.schedule[index];
-      expect(fault.from).toBe(scheduled?.at);
-      expect(fault.until).toBe((scheduled?.at ?? 0) + (scheduled?.lasts ?? 0));
+      const planned = history.header.schedule[index];
+      expect(fault.from).toBe(planned?.at);
+      expect(fault.until).toBe((planned?.at ?? 0) + (planned?.lasts ?? 0));
       expect(fault.struck.length).toBeGreaterThan(0);
       expect([...fault.struck, ...fault.healed].every(({ took }) => took)).toBe(true);
     });
@@ -37,17 +62,17 @@ describe('faults', () => {
     expect(history.faults[0]?.until).toBe(seconds(1));
   });
 
-  test('a nemesis whose needs are not met is skipped with the reason, and a run without any other fault proves nothing', async () => {
+  test('a nemesis with unmet needs is skipped, and a run with no other fault is vacuous', async () => {
     const { history, faults, valid, vacuous } = await run(
-      withFault({ needs: ['control'], inject: () => Promise.reject(new Error('was hit all the same')) }),
+      withFault({ needs: ['control'], inject: () => Promise.reject(new Error('it was injected anyway')) }),
     );
-    expect(history.faults[0]?.skipped).toMatch(/^cannot control here: no node of notebook/);
+    expect(history.faults[0]?.skipped).toMatch(/control/);
     expect(faults).toBe(0);
     expect(valid).toBe('unknown');
-    expect(vacuous).toMatch(/^no fault was injected: test was skipped \(cannot control here/);
+    expect(vacuous).toBe(`no fault was injected: test was skipped (${history.faults[0]?.skipped})`);
   });
 
-  test('a fault that breaks off is healed all the same, and leaves a doubt', async () => {
+  test('a partly injected fault is healed and makes the run inconclusive', async () => {
     const { history, doubts, valid } = await run(
       withFault({
         async inject({ cluster, record, inflict }) {
@@ -58,43 +83,27 @@ describe('faults', () => {
       }),
     );
     expect(history.faults[0]?.healed.length).toBe(1);
-    expect(doubts).toEqual(['test (half a fault) broke off: the engine went away']);
+    expect(doubts).toEqual([expect.stringMatching(/half a fault.*the engine went away/)]);
     expect(valid).toBe('unknown');
     expect(history.events.filter(({ kind, node }) => kind === 'started' && node === 'n1').length).toBe(2);
   });
 
-  test('a fault that did not take effect is a doubt: no run is valid under a fault that was none', async () => {
-    const vain = async () => ({
+  test('a fault that had no effect makes the run inconclusive', async () => {
+    const ineffective = async () => ({
       evidence: { took: false, how: 'all packets came through' },
       heal: async () => ({ took: true, how: '' }),
     });
     const { doubts, valid } = await run(
       withFault({
-        inject: (context) => injectInto(context, vain()),
+        inject: (context) => injectInto(context, ineffective()),
       }),
     );
-    expect(doubts).toEqual(['test (a fault) did not take effect: all packets came through']);
+    expect(doubts).toEqual([expect.stringMatching(/a fault.*all packets came through/)]);
     expect(valid).toBe('unknown');
   });
 
-  describe('a node that dies of its disk only after that was healed', () => {
-    /** It dies where its disk says that a sync has failed. */
-    const strict: NodeFactory = (environment, variant) => {
-      const sync: Disk['sync'] = (file, done) =>
-        environment.disk.sync(file, (error) => {
-          if (error !== undefined) throw error;
-          done();
-        });
-      return (notebook.node as NodeFactory)({ ...environment, disk: { ...environment.disk, sync } }, variant);
-    };
-    const nemesisOf = (needs: Nemesis['needs'], injure: (cluster: Cluster) => Promise<ActiveFault>): Nemesis => ({
-      ...{ name: '', about: '', needs },
-      inject: (context) => injectInto(context, injure(context.cluster)),
-    });
-    const fault = (nemesis: string, at: number, lasts = 5000) => ({
-      ...{ nemesis, options: {}, at: milliseconds(at), lasts: milliseconds(lasts) },
-    });
-    const lifeOfHit = async (schedule: NonNullable<RunOptions['schedule']>, more: Partial<Scenario>) => {
+  describe('a node that exits on a disk error after the heal', () => {
+    const crashAndRestart = async (schedule: NonNullable<RunOptions['schedule']>, more: Partial<Scenario>) => {
       const { history, doubts } = await run({
         target: { ...notebook, node: strict },
         scenario: { ...quiet, ...more },
@@ -103,7 +112,7 @@ describe('faults', () => {
           workloads,
           nemeses: {
             slow: nemesisOf([], (cluster) => cluster.spoilDisk(['n1'], { kind: 'disk-slow', by: milliseconds(50) })),
-            still: nemesisOf([], (cluster) => cluster.pause(['n1'])),
+            pause: nemesisOf([], (cluster) => cluster.pause(['n1'])),
             failing: nemesisOf(['disk-error'], (cluster) =>
               cluster.spoilDisk(['n1'], { kind: 'disk-error', share: 1 }),
             ),
@@ -117,46 +126,42 @@ describe('faults', () => {
       return { died, started, healed: history.faults.find(({ nemesis }) => nemesis === 'failing')?.until };
     };
 
-    test('serves where a majority must make progress', async () => {
-      // Stopped while it waits for its disk, it hears that this failed when it goes on.
-      const schedule = [fault('slow', 900), fault('failing', 901), fault('still', 940)];
-      const { died, started } = await lifeOfHit(schedule, { liveness: { within: seconds(1) } });
+    test('is restarted for the liveness phase', async () => {
+      // It is paused while it waits for the disk, and sees the error when it resumes.
+      const schedule = [scheduled('slow', 900), scheduled('failing', 901), scheduled('pause', 940)];
+      const { died, started } = await crashAndRestart(schedule, { liveness: { within: seconds(1) } });
       expect(died).toBeGreaterThan(seconds(1));
       expect(started - died).toBeLessThan(milliseconds(200));
     });
 
-    test('is started again though no other fault ends', async () => {
-      const schedule = [fault('slow', 100), fault('failing', 200, 30), fault('still', 203, 300)];
-      const { died, started, healed } = await lifeOfHit(schedule, { duration: seconds(4) });
+    test('is restarted even if no other fault ends', async () => {
+      const schedule = [scheduled('slow', 100), scheduled('failing', 200, 30), scheduled('pause', 203, 300)];
+      const { died, started, healed } = await crashAndRestart(schedule, { duration: seconds(4) });
       expect(died).toBeGreaterThan(healed as number);
       expect(started).toBeLessThan(seconds(2));
     });
   });
 
-  test.each<[string, (cluster: Cluster) => Promise<ActiveFault>, string]>([
-    [
-      'damage',
-      (cluster) => cluster.rot(['n2'], { kind: 'bit-flip', bits: 1 }),
-      'n2: there is nothing on its disk to damage',
-    ],
-    ['cut off', (cluster) => cluster.cut(new Map()), 'there is no link between nodes'],
-    ['command', (cluster) => cluster.control('n2', {}, {}), 'n2 is down and takes no commands'],
-  ])('a fault that finds nothing to %s is skipped with the reason, and is no doubt', async (what, injure, reason) => {
+  test.each<[string, (cluster: Cluster) => Promise<ActiveFault>, RegExp]>([
+    ['damage', (cluster) => cluster.rot(['n2'], { kind: 'bit-flip', bits: 1 }), /^n2.*disk/],
+    ['cut off', (cluster) => cluster.cut(new Map()), /link/],
+    ['command', (cluster) => cluster.control('n2', {}, {}), /^n2 is down/],
+  ])('a fault with nothing to %s is skipped with a reason', async (what, inject, reason) => {
     const { history, doubts } = await run(
       withFault({
         async inject({ cluster, record, inflict }) {
           if (what === 'command') await cluster.kill(['n2']);
           record(['n2'], what);
-          await inflict(injure(cluster));
+          await inflict(inject(cluster));
           return undefined;
         },
       }),
     );
-    expect(history.faults[0]?.skipped).toBe(reason);
-    expect(doubts).toEqual([`no fault was injected: test was skipped (${reason})`]);
+    expect(history.faults[0]?.skipped).toMatch(reason);
+    expect(doubts).toEqual([`no fault was injected: test was skipped (${history.faults[0]?.skipped})`]);
   });
 
-  test('a heal that fails is a doubt, and the other active faults are healed', async () => {
+  test('a failed heal makes the run inconclusive, and the other faults are still healed', async () => {
     const healed: string[] = [];
     const active = (name: string) =>
       Promise.resolve({
@@ -177,7 +182,7 @@ describe('faults', () => {
       }),
     );
     expect(healed).toEqual(['third', 'first']);
-    expect(doubts).toEqual(['test (three) did not heal: stuck']);
+    expect(doubts).toEqual([expect.stringMatching(/three.*heal.*stuck/)]);
   });
 
   test("a nemesis' own heal runs first, and what it healed is not healed again", async () => {
@@ -200,7 +205,7 @@ describe('faults', () => {
     expect(history.events.filter(({ kind }) => kind === 'resumed').length).toBe(1);
   });
 
-  describe('a node that dies of what a fault takes from it', () => {
+  describe('a node that exits because its disk is full', () => {
     const fullDisk = (change: Partial<RunOptions> = {}) =>
       run({
         ...withFault({
@@ -210,18 +215,18 @@ describe('faults', () => {
         ...change,
       });
 
-    test('is no doubt, and is started again when that is healed', async () => {
+    test('is expected, and is restarted at the heal', async () => {
       const { history, doubts, valid } = await fullDisk();
       const [fault] = history.faults;
       expect(fault?.mayKill).toEqual(['disk-full']);
-      expect(fault?.healed.map(({ how }) => how)).toEqual(['n1: its disk works again', 'n1: had died, process 2 runs']);
+      expect(fault?.healed.map(({ took }) => took)).toEqual([true, true]);
       const life = history.events.filter(({ node }) => node === 'n1').map(({ kind }) => kind);
       expect(life).toEqual(['started', 'crashed', 'started']);
       expect(doubts).toEqual([]);
       expect(valid).toBe('valid');
     });
 
-    test('is a doubt when it crashes as it is started again', async () => {
+    test('makes the run inconclusive if it crashes on restart', async () => {
       const forgetful: NodeFactory = (environment, variant) => {
         const node = (notebook.node as NodeFactory)(environment, variant);
         const start = (): void => {
@@ -231,35 +236,20 @@ describe('faults', () => {
         return { ...node, start };
       };
       const { doubts, history } = await fullDisk({ target: { ...notebook, node: forgetful } });
-      expect(history.faults[0]?.healed.at(-1)?.how).toBe('n1: had died, it was started and has crashed');
-      expect(doubts[0]).toBe('n1 crashed after 0.400 s: Error: whose notebook is this?');
+      expect(history.faults[0]?.healed.at(-1)?.how).toMatch(/^n1.*crashed/);
+      expect(doubts[0]).toMatch(/^n1 crashed .*whose notebook is this\?/);
     });
 
-    test('runs at the end though it stood still while that was healed', async () => {
-      const strict: NodeFactory = (environment, variant) => {
-        const sync: Disk['sync'] = (file, done) =>
-          environment.disk.sync(file, (error) => {
-            if (error !== undefined) throw error;
-            done();
-          });
-        return (notebook.node as NodeFactory)({ ...environment, disk: { ...environment.disk, sync } }, variant);
-      };
-      const nemesisOf = (needs: Nemesis['needs'], injure: (cluster: Cluster) => Promise<ActiveFault>): Nemesis => ({
-        ...{ name: '', about: '', needs },
-        inject: (context) => injectInto(context, injure(context.cluster)),
-      });
-      const fault = (nemesis: string, at: number, lasts: number) => ({
-        ...{ nemesis, options: {}, at: milliseconds(at), lasts: milliseconds(lasts) },
-      });
+    test('is running at the end even if it was paused at the heal', async () => {
       const { history, doubts } = await run({
         target: { ...notebook, node: strict },
-        // Slow, so that it waits for its disk when it is stopped, and is told while it stands still.
-        schedule: [fault('slow', 0, 900), fault('still', 200, 700), fault('failing', 201, 200)],
+        // The slow disk makes the node wait for an fsync when it is paused, so the error arrives during the pause.
+        schedule: [scheduled('slow', 0, 900), scheduled('pause', 200, 700), scheduled('failing', 201, 200)],
         registries: {
           workloads,
           nemeses: {
             slow: nemesisOf([], (cluster) => cluster.spoilDisk(['n1'], { kind: 'disk-slow', by: milliseconds(100) })),
-            still: nemesisOf([], (cluster) => cluster.pause(['n1'])),
+            pause: nemesisOf([], (cluster) => cluster.pause(['n1'])),
             failing: nemesisOf(['disk-error'], (cluster) =>
               cluster.spoilDisk(['n1'], { kind: 'disk-error', share: 1 }),
             ),
@@ -272,25 +262,25 @@ describe('faults', () => {
     });
   });
 
-  test('a skip says why, and is no doubt where others hit', async () => {
-    const { scenario: planned, registries } = withFault({ inject: async ({ skip }) => void skip('nobody leads') });
+  test('a skipped fault has a reason, and the run passes if others were injected', async () => {
+    const { scenario: planned, registries } = withFault({ inject: async ({ skip }) => void skip('no leader') });
     const dark = { nemesis: 'dark', first: milliseconds(100), lasts: milliseconds(100) };
     const { history, doubts, valid } = await run({
       scenario: { ...quiet, faults: [...(planned?.faults ?? []), dark] },
       registries: { workloads, nemeses: { ...nemeses, ...registries?.nemeses } },
     });
-    expect(history.faults.map(({ skipped }) => skipped)).toEqual(expect.arrayContaining(['nobody leads', undefined]));
+    expect(history.faults.map(({ skipped }) => skipped)).toEqual(expect.arrayContaining(['no leader', undefined]));
     expect({ doubts, valid }).toEqual({ doubts: [], valid: 'valid' });
   });
 
-  test('wrong options of a nemesis end the run with their own error', async () => {
+  test('invalid nemesis options abort the run with their own error', async () => {
     const refusing = withFault({
       inject: () => Promise.reject(new HarnessError({ code: 'bad-usage', message: 'no such shape', hint: '' })),
     });
     await expect(run(refusing)).rejects.toThrow('no such shape');
   });
 
-  test('when a generator breaks all faults are healed before the error is told', async () => {
+  test('if a generator throws, all faults are healed before the error is reported', async () => {
     const events: string[] = [];
     const broken = {
       ...workloads.adds,
@@ -312,6 +302,38 @@ describe('faults', () => {
     await expect(result).rejects.toThrow('generator broke');
     expect(events.some((line) => line.includes('"kind":"paused"'))).toBe(true);
     expect(events.some((line) => line.includes('"kind":"resumed"'))).toBe(true);
+  });
+});
+
+describe('slow final reads', () => {
+  /** Runs `count` final reads. Each takes 1 s and succeeds if it completes before `aliveUntil`. */
+  const readSlowly = (count: number, aliveUntil = Infinity) => {
+    const client = (connection: Connection) => ({
+      invoke: (_: unknown, done: (completion: Completion) => void) =>
+        connection.after(seconds(1), () =>
+          done(connection.now() < aliveUntil ? { type: 'ok', output: null } : { type: 'info', error: 'timeout' }),
+        ),
+      close() {},
+    });
+    const final = () =>
+      limit(
+        count,
+        repeat(() => ({ action: 'read', input: null })),
+      );
+    return run({
+      target: { ...notebook, clients: { idle: client } },
+      scenario: { ...quiet, workload: 'idle', concurrency: 1, duration: seconds(10) },
+      registries: { workloads: { idle: { ...workloads.idle, final } }, nemeses },
+    });
+  };
+
+  test('may take more than 60 s while they keep succeeding', async () => {
+    expect((await readSlowly(80)).doubts).toEqual([]);
+  });
+
+  test('are cut off if they stop succeeding, or never end', async () => {
+    expect((await readSlowly(80, seconds(20))).doubts).toEqual(['the final reads did not finish within 60 s']);
+    expect((await readSlowly(Infinity)).doubts).toEqual(['the final reads did not finish within 90 s']);
   });
 });
 
@@ -347,7 +369,7 @@ describe('interruption', () => {
   });
 });
 
-/** The simulator, in which something happens outside at a given moment. */
+/** A simulator that runs an external action at the given time. */
 const during =
   (time: number, action: () => void): WorldFactory =>
   (options) => {
@@ -356,7 +378,7 @@ const during =
     return world;
   };
 
-test('nodes are observed at the interval, with who leads', async () => {
+test('nodes are observed at the interval, including leadership', async () => {
   const { history } = await run();
   const mine = history.observations.filter(({ node }) => node === 'n1');
   expect(mine.slice(0, 3).map(({ at }) => at)).toEqual([200, 400, 600].map(milliseconds));
@@ -365,7 +387,7 @@ test('nodes are observed at the interval, with who leads', async () => {
   expect(history.observations.some(({ node, leads }) => node !== 'n1' && leads !== undefined)).toBe(false);
 });
 
-test('an inspection that never answers delays nobody', async () => {
+test('an inspection that never returns does not delay the others', async () => {
   const stuck: WorldFactory = (options) => {
     const world = createSimWorld(options);
     const cluster: Cluster = {

@@ -1,30 +1,32 @@
 /**
- * One run, in either world: the load with its faults, the healing, the quiet, the final reads.
+ * Drives one run through its phases: the load with its faults, healing, settling, and the final reads.
  *
- * This is a machine of callbacks, not an async function. In the simulator time passes only between
- * scheduled actions, and whoever merely awaits would be left behind.
+ * It is a state machine of callbacks rather than an async function. Simulated time advances only between scheduled
+ * actions, so code that merely awaits would fall behind.
  */
 
 import type { Nemesis } from '../core/faults/cluster.ts';
 import type { Generator } from '../core/generators/generator.ts';
 import { nothing } from '../core/generators/generators.ts';
 import type { Recorder } from '../core/history/history.ts';
+import { formatDuration } from '../core/measure/format.ts';
+import { responsivenessOf } from '../core/measure/outcomes.ts';
 import type { Client, Connection } from '../core/model/target.ts';
 import type { History, Nanos, NodeId, ScheduledFault } from '../core/model/types.ts';
 import type { World } from '../core/model/world.ts';
 import { defined } from '../core/util/defined.ts';
 import type { Random } from '../core/util/random.ts';
-import { createClientPool } from './client-pool.ts';
+import { type ClientPool, createClientPool } from './client-pool.ts';
 import { createFaultInjector } from './fault-injector.ts';
 import { createLoad, type LoadShape } from './load.ts';
 import { quorumCore } from './quorum-core.ts';
 
 export interface Interpreted {
   readonly history: History;
-  /** Why the run cannot be trusted although it came to its end. */
+  /** Reasons why the run is inconclusive although it finished. */
   readonly doubts: readonly string[];
   readonly interrupted: boolean;
-  /** When the load was ended early because it was convicted. */
+  /** When the load was stopped early because a violation was found. */
   readonly stoppedAt?: Nanos;
 }
 
@@ -34,12 +36,12 @@ export interface InterpreterOptions {
   readonly random: Random;
   readonly concurrency: number;
   readonly clientNodes?: readonly NodeId[];
-  /** For the faults of load; without it there are none. */
+  /** Required by load faults, which are skipped without it. */
   readonly shape?: LoadShape;
-  /** The load; it is ended at `duration`, and so is every fault. */
+  /** The load. It ends at `duration`, and so does every fault. */
   readonly generator: Generator;
   readonly duration: Nanos;
-  /** Quiet between the last heal and the final reads. */
+  /** The pause between the last heal and the final reads. */
   readonly settle: Nanos;
   readonly final?: Generator;
   readonly observeEvery: Nanos;
@@ -48,29 +50,34 @@ export interface InterpreterOptions {
   /** See `Scenario.liveness`. */
   readonly liveness?: { readonly within: Nanos };
   open(connection: Connection): Client;
-  /** Looked at now and then: once it says something, the load ends early, and there are no final reads. */
+  /** Polled during the load. Once it returns a violation, the load stops and the final reads are skipped. */
   convicted?(): string | undefined;
-  /** Ends the load, heals, and finishes the history. */
+  /** Aborting it stops the load, heals all faults and finishes the history. */
   readonly signal?: AbortSignal;
 }
 
-/** The final reads are cut off after this: a target that answers nobody any more must not hold the run up. */
-const finalLimit: Nanos = 60_000_000_000;
+/** The final reads are cut off after this time, so that an unresponsive target cannot block the run. */
+const finalReadsLimit: Nanos = 60_000_000_000;
+/** They are extended in steps of this length for as long as each step has a success. */
+const finalReadsExtension: Nanos = 10_000_000_000;
+/** How long a run of programs waits for open operations at its end. It exceeds the timeouts of Maelstrom's clients. */
+const drainLimit: Nanos = 10_000_000_000;
+const pollInterval: Nanos = 50_000_000;
 
-/** Is not the number of any fault of a schedule. */
-const coreNumber = -1;
-const pollEvery: Nanos = 1_000_000;
+/** The fault number of the liveness phase. Scheduled faults have non-negative numbers. */
+const livenessFault = -1;
+const livenessHealDelay: Nanos = 1_000_000;
 
-/** How long a convicted run goes on at most, before anybody notices. */
-const lookEvery: Nanos = 50_000_000;
+/** Schedules an action, unless the run has finished by then. */
+type Scheduler = (time: Nanos, action: () => void) => void;
 
-/** @throws what a generator, a nemesis or a client did that only a bug or wrong options can explain; all is healed before. */
+/** @throws any error from a generator, a nemesis or a client, after all faults have been healed */
 export async function interpret(options: InterpreterOptions): Promise<Interpreted> {
-  const { world, recorder, signal, random } = options;
+  const { world, recorder, signal, random, concurrency, shape, open } = options;
   const { cluster } = world;
   const start = world.now();
   const doubts: string[] = [];
-  let phase: 'main' | 'converging' | 'healing' | 'settling' | 'final' = 'main';
+  let phase: 'main' | 'liveness' | 'healing' | 'final' = 'main';
   let finished = false;
   let interrupted = false;
   let stoppedAt: Nanos | undefined;
@@ -80,8 +87,8 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     failure ??= { error };
     interrupt();
   };
-  /** What is scheduled may throw only into our hands: in containers there is nobody else to catch it. */
-  const at = (time: Nanos, action: () => void): void =>
+  // Outside the simulator an action runs in a timer callback, where an exception would be uncaught.
+  const at: Scheduler = (time, action) =>
     world.at(time, () => {
       if (finished) return;
       try {
@@ -91,29 +98,22 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
       }
     });
 
-  const pool = createClientPool({
-    world,
-    recorder,
-    concurrency: options.concurrency,
-    ...defined({ clientNodes: options.clientNodes }),
-    random,
-    open: options.open,
-    failed,
-  });
+  const { clientNodes = cluster.nodes } = options;
+  const pool = createClientPool({ world, recorder, concurrency, clientNodes, random, open, failed });
   const nemeses = { ...options.nemeses, [quorumCore.name]: quorumCore };
-  const { concurrency: clients, shape } = options;
-  const load = createLoad({ cluster, pressure: pool.pressure, clients, shape });
+  const load = createLoad({ cluster, control: pool.control, clients: concurrency, shape });
   const faultInjector = createFaultInjector({ cluster, load, recorder, random, nemeses, failed });
-  const loaded = (): boolean => phase === 'main' || phase === 'converging';
+  const isLoadRunning = (): boolean => phase === 'main' || phase === 'liveness';
 
-  const endMain = (): void => {
-    if (!loaded()) return;
+  const endLoad = (): void => {
+    if (!isLoadRunning()) return;
     phase = 'healing';
     pool.stop();
     faultInjector.healAll().then(
       () => {
-        if (interrupted || stoppedAt !== undefined) finish();
-        else settle();
+        if (interrupted || stoppedAt !== undefined) return finish();
+        phase = 'final';
+        at(world.now() + options.settle, () => runFinalReads(options, pool, at, finish));
       },
       (error: unknown) => {
         failure ??= { error };
@@ -121,67 +121,49 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
       },
     );
   };
-  const settle = (): void => {
-    phase = 'settling';
-    at(world.now() + options.settle, () => {
-      phase = 'final';
-      pool.abandon();
-      pool.play(options.final ?? nothing, 'final', finish);
-      if (finished) return;
-      at(world.now() + finalLimit, () => {
-        doubts.push(`the final reads were not done after ${finalLimit / 1e9} s`);
-        finish();
-      });
-    });
-  };
-  const finish = (): void => {
+  const finish = (inconclusiveReason?: string): void => {
+    if (inconclusiveReason !== undefined) doubts.push(inconclusiveReason);
     finished = true;
     pool.close();
   };
   const interrupt = (): void => {
     interrupted = true;
-    if (loaded()) endMain();
+    if (isLoadRunning()) endLoad();
     else if (phase !== 'healing') finish();
   };
-  // The world looks up from its work only after something has happened, so an abort has to be something that happens.
+  // The world checks for completion only after an action, so an abort must be scheduled as one.
   const abort = (): void => {
     if (finished) return;
     doubts.push(`interrupted after ${((world.now() - start) / 1e9).toFixed(1)} s`);
     at(world.now(), interrupt);
   };
 
-  const look = (): void => {
-    if (!loaded()) return;
-    if (options.convicted?.() === undefined) {
-      at(world.now() + lookEvery, look);
-      return;
-    }
-    stoppedAt = world.now();
-    endMain();
+  const stopOnViolation = (): void => {
+    if (!isLoadRunning()) return;
+    if (options.convicted?.() !== undefined) stoppedAt = world.now();
+    if (stoppedAt === undefined) at(world.now() + pollInterval, stopOnViolation);
+    else endLoad();
   };
-  if (options.convicted !== undefined) at(start + lookEvery, look);
+  if (options.convicted !== undefined) at(start + pollInterval, stopOnViolation);
 
   observe(options, at, () => finished);
   options.schedule.forEach((fault, number) => {
     at(start + fault.at, () => {
-      if (phase !== 'main') return;
-      const end = faultInjector.inject(fault, fault.stream ?? number);
-      at(start + fault.at + fault.lasts, end);
+      if (phase === 'main') at(start + fault.at + fault.lasts, faultInjector.inject(fault, fault.stream ?? number));
     });
   });
   at(start + options.duration, () => {
     const { liveness, duration } = options;
     if (phase !== 'main') return;
-    if (liveness === undefined) {
-      endMain();
-      return;
-    }
-    phase = 'converging';
-    const fault = { nemesis: quorumCore.name, options: {}, at: duration, lasts: liveness.within };
-    faultInjector.inject(fault, coreNumber);
-    // The others are healed once the core's own faults have landed: whoever is down, and is to stay down, never comes back.
-    at(world.now() + pollEvery, () => faultInjector.endOthers(coreNumber));
-    at(world.now() + liveness.within, endMain);
+    if (liveness === undefined) return endLoad();
+    phase = 'liveness';
+    faultInjector.inject(
+      { nemesis: quorumCore.name, options: {}, at: duration, lasts: liveness.within },
+      livenessFault,
+    );
+    // Heal the other faults only after this one is in place, so that a node that must stay down is not restarted.
+    at(world.now() + livenessHealDelay, () => faultInjector.endOthers(livenessFault));
+    at(world.now() + liveness.within, endLoad);
   });
   pool.play(options.generator, 'main');
   signal?.addEventListener('abort', abort);
@@ -193,39 +175,68 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     finish();
   }
   if (failure !== undefined) throw failure.error;
-  const queued = pool.doubt();
-  if (queued !== undefined) doubts.push(queued);
-  return {
-    history: recorder.end(world.now()),
-    doubts: [...faultInjector.doubts, ...doubts],
-    interrupted,
-    ...defined({ stoppedAt }),
-  };
+  const saturation = pool.saturation();
+  if (saturation !== undefined) doubts.push(saturation);
+  const history = recorder.end(world.now());
+  return { history, doubts: [...faultInjector.doubts, ...doubts], interrupted, ...defined({ stoppedAt }) };
 }
 
-/** Asks every node for its state, at an interval; one that has not answered yet is not asked again, and delays nobody. */
+/** Runs the final reads and then calls `finish`, with a reason if they had to be cut off. */
+function runFinalReads(
+  { world, recorder, duration, final = nothing }: InterpreterOptions,
+  pool: ClientPool,
+  at: Scheduler,
+  finish: (inconclusiveReason?: string) => void,
+): void {
+  const start = world.now();
+  let done = false;
+  // A request that a program dropped must end as a timeout. Otherwise it would look like one that the harness cut off.
+  const drain = (deadline: Nanos): void => {
+    const { header, operations } = recorder.soFar();
+    const mustWait = header.world === 'process' && operations.some(({ returnedAt }) => returnedAt === undefined);
+    if (mustWait && world.now() < deadline) at(world.now() + pollInterval, () => drain(deadline));
+    else finish();
+  };
+  // Reading back what the load wrote takes at most about as long as the load, once per node.
+  const hardLimit = finalReadsLimit + world.cluster.nodes.length * duration;
+  const cutOff = (): void => {
+    if (done) return;
+    const now = world.now();
+    const isProgressing = now - responsivenessOf(recorder.soFar().operations).lastSuccessAt < finalReadsExtension;
+    if (isProgressing && now - start < hardLimit) at(now + finalReadsExtension, cutOff);
+    else finish(`the final reads did not finish within ${formatDuration(now - start)}`);
+  };
+  pool.abandon();
+  pool.play(final, 'final', () => {
+    done = true;
+    drain(world.now() + drainLimit);
+  });
+  if (!done) at(start + finalReadsLimit, cutOff);
+}
+
+/** Samples every node's state at an interval. A node that has not responded yet is skipped, and does not delay the others. */
 function observe(
   { world, recorder, observeEvery }: InterpreterOptions,
-  at: (time: Nanos, action: () => void) => void,
-  over: () => boolean,
+  at: Scheduler,
+  isFinished: () => boolean,
 ): void {
   const { cluster } = world;
-  const asked = new Set<NodeId>();
-  const ask = async (node: NodeId): Promise<void> => {
-    if (asked.has(node)) return;
-    asked.add(node);
+  const pending = new Set<NodeId>();
+  const inspect = async (node: NodeId): Promise<void> => {
+    if (pending.has(node)) return;
+    pending.add(node);
     try {
-      const seen = await cluster.inspect(node);
-      if (seen !== undefined && !over()) recorder.observe({ at: world.now(), node, ...seen });
+      const state = await cluster.inspect(node);
+      if (state !== undefined && !isFinished()) recorder.observe({ at: world.now(), node, ...state });
     } catch {
-      // A node that cannot be asked is not observed; whether it should have been is for the checkers to say.
+      // An unreachable node leaves a gap in the observations. The checkers decide whether that matters.
     } finally {
-      asked.delete(node);
+      pending.delete(node);
     }
   };
-  const look = (): void => {
-    for (const node of cluster.nodes) void ask(node);
-    at(world.now() + observeEvery, look);
+  const inspectAll = (): void => {
+    for (const node of cluster.nodes) void inspect(node);
+    at(world.now() + observeEvery, inspectAll);
   };
-  if (observeEvery > 0) at(world.now() + observeEvery, look);
+  if (observeEvery > 0) at(world.now() + observeEvery, inspectAll);
 }

@@ -6,15 +6,15 @@ function clocks() {
   return { world, clock: createLoadClock(() => world.now) };
 }
 
-describe('the load’s time', () => {
-  it('is the world’s as long as nothing bends it', () => {
+describe('the load clock', () => {
+  it('follows the world clock by default', () => {
     const { world, clock } = clocks();
     world.now = 70;
     expect(clock.now()).toBe(70);
     expect(clock.await(90)).toBe(90);
   });
 
-  it('passes faster in a surge: what is due in 40 comes in 10', () => {
+  it('runs faster during a surge', () => {
     const { world, clock } = clocks();
     world.now = 100;
     clock.pace(4);
@@ -22,7 +22,7 @@ describe('the load’s time', () => {
     expect(clock.await(140)).toBe(110);
   });
 
-  it('skips nothing that was due when its timer rang late', () => {
+  it('skips no due time when a timer fires late', () => {
     const { world, clock } = clocks();
     clock.pace(4);
     world.now = 50;
@@ -33,7 +33,7 @@ describe('the load’s time', () => {
     expect(clock.await(240)).toBe(60);
   });
 
-  it('goes on from where it was when the surge is over, without what had found no client', () => {
+  it('drops overdue operations when the surge ends', () => {
     const { world, clock } = clocks();
     clock.pace(10);
     world.now = 5;
@@ -45,7 +45,7 @@ describe('the load’s time', () => {
     expect(clock.now()).toBe(50);
   });
 
-  it('has passed, when the surge is over, though nothing was due in it', () => {
+  it('advances during a surge even if nothing was due', () => {
     const { world, clock } = clocks();
     clock.pace(3);
     expect(clock.await(9000)).toBe(3000);
@@ -54,7 +54,7 @@ describe('the load’s time', () => {
     expect(clock.now()).toBe(300);
   });
 
-  it('stands still while a herd gathers, and leaps when it goes', () => {
+  it('pauses while a herd gathers, and jumps when it is released', () => {
     const { world, clock } = clocks();
     world.now = 10;
     clock.pace(0);

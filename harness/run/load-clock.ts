@@ -1,41 +1,41 @@
 /**
- * The time that a generator is told. It is the world's, until a load fault makes it pass faster, stand still or leap: so a
- * workload that knows its own rate and nothing of faults asks for four times as much, or for everything at once.
+ * The clock that a generator sees. It follows the world's clock until a load fault speeds it up, pauses it or makes it jump.
+ * This lets any workload produce a surge or a thundering herd without knowing about faults.
  *
- * While time is bent it goes from one due moment to the next and never skips any. A timer that rings late
- * costs no operation then, which is what makes an overload an open loop.
+ * At a changed speed, the clock advances from one due time to the next and skips none. A late timer therefore loses no
+ * operations, which makes a surge an open-loop load.
  */
 import type { Nanos } from '../core/model/types.ts';
 
 export interface LoadClock {
   now(): Nanos;
-  /** When, in the world's time, to ask a generator again that waits until `time`; undefined: now, its time has come. */
+  /** The world time at which to resume a generator that waits until `time`, or undefined to resume it now. */
   await(time: Nanos): Nanos | undefined;
-  /** When that moment of the load's time was in the world's; now, where it was bent since. */
+  /** Converts a past load time to world time. Returns the current time if the speed has changed since. */
   worldTime(time: Nanos): Nanos;
-  /** From now on the load's time passes so many times as fast; at 0 it stands still. */
+  /** Sets the speed relative to the world's clock. 0 pauses it. */
   pace(factor: number): void;
-  /** It is `time` now, where it was not later already. */
+  /** Jumps forward to `time`, unless it has already passed. */
   leap(time: Nanos): void;
 }
 
 export function createLoadClock(worldNow: () => Nanos): LoadClock {
   let factor = 1;
-  /** Where both stood when the pace last changed. */
+  /** Both clocks' readings at the last change of speed. */
   let since = { world: 0, load: 0 };
-  /** How far the generator has been told, while time is bent. */
-  let told = 0;
-  /** What it said last that it waits for. */
+  /** The time that the generator sees while the speed is not 1. */
+  let shown = 0;
+  /** The time that the generator last waited for. */
   let due = 0;
   const passed = (): Nanos => since.load + Math.floor((worldNow() - since.world) * factor);
-  const now = (): Nanos => (factor === 1 ? passed() : told);
+  const now = (): Nanos => (factor === 1 ? passed() : shown);
   return {
     now,
     await(time) {
       due = time;
       if (factor === 0) return Number.POSITIVE_INFINITY;
       if (factor !== 1 && time <= passed()) {
-        told = Math.max(told, time);
+        shown = Math.max(shown, time);
         return undefined;
       }
       return Math.max(worldNow() + 1, since.world + Math.ceil((time - since.load) / factor));
@@ -45,14 +45,14 @@ export function createLoadClock(worldNow: () => Nanos): LoadClock {
       return Math.min(worldNow(), since.world + Math.ceil((time - since.load) / factor));
     },
     pace(next) {
-      // What was due by now and has found no free client is dropped: it would come as a burst that nobody asked for.
-      told = Math.max(now(), Math.min(passed(), due));
-      since = { world: worldNow(), load: told };
+      // Drop overdue operations that found no free client. They would otherwise arrive as an unintended burst.
+      shown = Math.max(now(), Math.min(passed(), due));
+      since = { world: worldNow(), load: shown };
       factor = next;
     },
     leap(time) {
-      told = Math.max(now(), time);
-      since = { world: worldNow(), load: told };
+      shown = Math.max(now(), time);
+      since = { world: worldNow(), load: shown };
     },
   };
 }

@@ -1,181 +1,178 @@
 /**
- * The faults of load, done to the run's own clients. Each is measured while it stands by the operations that were really
- * invoked, since what was asked for is not what happened: a harness that is too slow, or clients that all wait for an
- * answer, are no overload.
+ * Implements load faults on the run's own clients. The evidence for each comes from the operations that were actually
+ * invoked: if the harness is too slow, or all clients are blocked, no overload took place.
  *
- * Nothing is invoked here. The workload's generator is told another time, or another way to draw keys, and
- * so whatever it asks for is the workload's own (`load-clock.ts`, `core/skew.ts`).
+ * This module invokes nothing itself. It changes the generator's clock (`load-clock.ts`) or its key distribution, so all
+ * operations still come from the workload.
  */
 
 import type { ActiveFault, Cluster } from '../core/faults/cluster.ts';
 import type { Load, LoadAbility } from '../core/faults/load.ts';
 import { hottestShare, type Skew, skewText } from '../core/generators/skew.ts';
+import { formatCount, formatDuration, percent } from '../core/measure/format.ts';
 import type { Evidence, Invocation, Nanos } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
-import type { Pressure } from './client-pool.ts';
+import type { LoadControl } from './client-pool.ts';
 
-/** What has to be known of a workload. A run that is told operation by operation has none. */
+/** What load faults need to know about the workload. A scripted run has no shape. */
 export interface LoadShape {
-  /** Operations a second. */
+  /** Operations per second. */
   readonly rate: number;
-  /** How many keys are in use at a time, and which of them an operation asks for; absent where keys cannot be skewed. */
+  /** The number of keys in use at a time, and the keys of an operation. Absent if keys cannot be skewed. */
   readonly keys?: { readonly count: number; of(invocation: Invocation): readonly string[] };
 }
 
 export interface LoadOptions {
   readonly cluster: Cluster;
-  readonly pressure: Pressure;
+  readonly control: LoadControl;
   readonly clients: number;
   readonly shape?: LoadShape | undefined;
 }
 
-/** The same in every world. */
+/** How each load fault is implemented, in every world. */
 export const loadMeans: ReadonlyMap<LoadAbility, string> = new Map([
-  ['overload', 'time passes faster for the workload, and clients are added as it takes them'],
-  ['key-skew', 'the workload draws its keys by another distribution'],
-  ['herd', 'time stands still for the workload, and leaps when all its clients are let go'],
+  ['overload', "speeds up the workload's clock and adds clients as needed"],
+  ['key-skew', "changes the workload's key distribution"],
+  ['herd', 'pauses the workload, then releases all its clients at once'],
 ]);
 
-const toldRun = 'the operations of this run are told one by one, and their load with them';
-
-export function createLoad({ cluster, pressure, clients, shape }: LoadOptions): Load {
-  const cannot = new Map<LoadAbility, string>();
-  if (shape === undefined) for (const ability of loadMeans.keys()) cannot.set(ability, toldRun);
-  else if (shape.keys === undefined) cannot.set('key-skew', 'this workload has no keys to draw');
-  else if (shape.keys.count < 2) cannot.set('key-skew', 'this workload has but one key, which is as hot as can be');
+export function createLoad({ cluster, control, clients, shape }: LoadOptions): Load {
+  const cannot = unsupportedBy(shape);
   const rate = shape?.rate ?? 0;
-
-  // Several may stand at once: the strongest surge, the last skew, and nobody goes while anybody holds them.
-  const surges: { readonly factor: number; readonly most: number }[] = [];
-  const skews: Skew[] = [];
-  const herds: { readonly most: number }[] = [];
-  let heldSince: Nanos | undefined;
-  let heldBefore = 0;
-  /** How long a herd has stood so far: no time for other faults to show in. */
-  const heldFor = (): Nanos => heldBefore + (heldSince === undefined ? 0 : cluster.now() - heldSince);
-  const settle = (atOnce = false): { readonly dismissed: number; readonly busy: number } => {
-    pressure.skew(skews.at(-1));
-    if (herds.length > 0) heldSince ??= cluster.now();
-    else if (heldSince !== undefined) {
-      heldBefore = heldFor();
-      heldSince = undefined;
-    }
-    pressure.pace(herds.length > 0 ? 0 : Math.max(1, ...surges.map(({ factor }) => factor)));
-    return pressure.allow(Math.max(clients, ...[...surges, ...herds].map(({ most }) => most)), atOnce);
-  };
-
-  /** Puts it in force until it is healed, once. Whoever awaits either is heard before the simulator's time goes on. */
-  const stand = async <T>(
-    list: T[],
-    what: T,
-    parts: { atOnce?: boolean; injected(): Evidence; effect?(): Evidence; healed(left: string): Evidence },
-  ): Promise<ActiveFault> => {
-    await cluster.sleep(0);
-    list.push(what);
-    settle(parts.atOnce);
-    let healed: Promise<Evidence> | undefined;
-    return {
-      evidence: parts.injected(),
-      ...defined({ effect: parts.effect }),
-      heal() {
-        healed ??= cluster.sleep(0).then(() => {
-          list.splice(list.indexOf(what), 1);
-          const { dismissed, busy } = settle();
-          const last = busy === 0 ? '' : `, ${busy} of them when their last operation returns`;
-          const gone = dismissed === 0 ? '' : `${dismissed} clients leave${last}; `;
-          return parts.healed(`${gone}${pressure.threads()} clients go on as before`);
-        });
-        return healed;
-      },
-    };
-  };
-
+  const { surges, skews, herds, pausedFor, activate } = createActiveFaults(cluster, control, clients);
+  const paused = (): string => `${control.threads()} clients are paused`;
   return {
     can: new Map([...loadMeans].filter(([ability]) => !cannot.has(ability))),
     cannot,
     clients,
     rate,
-    surge(factor, most) {
-      const [from, held] = [cluster.now(), heldFor()];
-      const watched = watching(pressure);
-      const asked = rate * factor;
-      return stand(
+    surge(factor, maxClients) {
+      const [from, pausedBefore] = [cluster.now(), pausedFor()];
+      const collected = collectInvocations(control);
+      const target = rate * factor;
+      return activate(
         surges,
-        { factor, most },
+        { factor, maxClients },
         {
-          injected: () => ({ took: true, how: `${asked} operations a second are asked for, ${rate} by the scenario` }),
+          injected: () => `requested ${target} operations per second instead of ${rate}`,
           effect() {
-            const count = watched().length;
-            const elapsed = cluster.now() - from - (heldFor() - held);
-            const wanted = (asked * elapsed) / 1e9;
-            const pace = `${perSecond(count, elapsed)} a second of ${asked} that were asked for`;
-            // A fifth less, and what chance may take from a count.
+            const count = collected().length;
+            const elapsed = cluster.now() - from - (pausedFor() - pausedBefore);
+            const expected = (target * elapsed) / 1e9;
+            const achieved = elapsed === 0 ? 0 : Math.round((count * 1e9) / elapsed);
             return {
-              took: count >= 0.8 * wanted - 4 * Math.sqrt(wanted),
-              how: `${count} operations in ${seconds(elapsed)}, ${pace}, by ${pressure.threads()} clients`,
+              // Allow a 20% shortfall, plus four standard deviations of a Poisson count.
+              took: count >= 0.8 * expected - 4 * Math.sqrt(expected),
+              how: `${formatCount(count)} operations in ${formatDuration(elapsed)} from ${control.threads()} clients: ${achieved} per second (requested: ${target})`,
             };
           },
-          healed: (left) => ({ took: true, how: left }),
         },
       );
     },
     skew(skew) {
-      const mine = { ...skew };
-      const watched = watching(pressure, () => skews.at(-1) === mine);
-      return stand(skews, mine, {
-        injected: () => ({ took: true, how: `keys are drawn ${skewText(skew)}` }),
-        effect: () => judgeSkew(skew, watched(), shape?.keys),
-        healed: () => ({ took: true, how: skews.length === 0 ? 'keys are drawn as before' : 'another skew stands' }),
+      // A copy has its own identity, even if the same skew is injected twice.
+      const entry = { ...skew };
+      const collected = collectInvocations(control, () => skews.at(-1) === entry);
+      return activate(skews, entry, {
+        injected: () => `keys are drawn ${skewText(skew)}`,
+        effect: () => skewEvidence(skew, collected(), shape?.keys),
+        healed: () => (skews.length === 0 ? 'the key distribution is restored' : 'another skew is still active'),
       });
     },
-    hush: () =>
-      stand(
-        herds,
-        { most: 0 },
-        {
-          injected: () => ({ took: true, how: `${pressure.threads()} clients ask for nothing more` }),
-          healed: (left) => ({ took: true, how: left }),
-        },
-      ),
-    async gather(most, within) {
-      const goes: { readonly went: number; readonly took: Nanos }[] = [];
-      const active = await stand(
-        herds,
-        // Where a cluster answers nobody all clients are waiting already: those who come down on it are others.
-        { most: pressure.busy() + most },
-        {
-          atOnce: true,
-          injected: () => ({ took: true, how: `${pressure.threads()} clients ask for nothing more` }),
-          effect() {
-            const together = goes.filter(({ went, took }) => went > 1 && took <= within);
-            if (goes.length === 0) return { took: false, how: 'it was over before they went', nothingToDo: true };
-            const most = Math.max(0, ...together.map(({ went }) => went));
-            return {
-              took: together.length > 0,
-              how: `${together.length} of ${goes.length} times they went within ${ms(within)}, up to ${most} clients together`,
-            };
-          },
-          healed: (left) => ({ took: true, how: left }),
-        },
-      );
+    hush: () => activate(herds, { maxClients: 0 }, { injected: paused }),
+    async gather(size, within) {
+      const bursts: Burst[] = [];
+      // If the cluster is unresponsive, all existing clients are blocked, so the herd needs additional ones.
+      const herd = { maxClients: control.busy() + size };
+      const active = await activate(herds, herd, {
+        atOnce: true,
+        injected: paused,
+        effect: () => herdEvidence(bursts, within),
+      });
       return {
         ...active,
         async go() {
           await cluster.sleep(0);
           const before = cluster.now();
-          const went = pressure.go();
-          goes.push({ went, took: cluster.now() - before });
+          const started = control.go();
+          bursts.push({ started, duration: cluster.now() - before });
         },
       };
     },
   };
 }
 
-/** What is invoked from now on, until it is asked for. */
-function watching(pressure: Pressure, counts: () => boolean = () => true): () => readonly Invocation[] {
+/** The load faults that this workload cannot support, each with the reason. */
+function unsupportedBy(shape: LoadShape | undefined): ReadonlyMap<LoadAbility, string> {
+  if (shape === undefined) {
+    return new Map([...loadMeans.keys()].map((ability) => [ability, 'the operations of this run are scripted']));
+  }
+  if (shape.keys === undefined) return new Map([['key-skew', 'this workload has no keys']]);
+  return new Map(shape.keys.count < 2 ? [['key-skew', 'this workload has only one key']] : []);
+}
+
+interface Activation {
+  /** Adds all clients immediately instead of on demand. */
+  readonly atOnce?: boolean;
+  injected(): string;
+  effect?(): Evidence;
+  /** Default: describes the clients that remain. */
+  healed?(): string;
+}
+
+/** Combines overlapping load faults: the strongest surge and the latest skew apply, and any herd pauses the load. */
+function createActiveFaults(cluster: Cluster, control: LoadControl, clients: number) {
+  const surges: { readonly factor: number; readonly maxClients: number }[] = [];
+  const skews: Skew[] = [];
+  const herds: { readonly maxClients: number }[] = [];
+  let pausedSince: Nanos | undefined;
+  let pausedBefore = 0;
+  /** The total time that herds have paused the load. Other load faults can have no effect during it. */
+  const pausedFor = (): Nanos => pausedBefore + (pausedSince === undefined ? 0 : cluster.now() - pausedSince);
+
+  const apply = (atOnce = false): ReturnType<LoadControl['allow']> => {
+    control.skew(skews.at(-1));
+    if (herds.length > 0) pausedSince ??= cluster.now();
+    else if (pausedSince !== undefined) {
+      pausedBefore = pausedFor();
+      pausedSince = undefined;
+    }
+    control.pace(herds.length > 0 ? 0 : Math.max(1, ...surges.map(({ factor }) => factor)));
+    return control.allow(Math.max(clients, ...[...surges, ...herds].map(({ maxClients }) => maxClients)), atOnce);
+  };
+
+  /** Adds the entry to its list until it is healed. `sleep(0)` lets callers resume before simulated time advances. */
+  const activate = async <T>(list: T[], entry: T, activation: Activation): Promise<ActiveFault> => {
+    await cluster.sleep(0);
+    list.push(entry);
+    apply(activation.atOnce);
+    let healed: Promise<Evidence> | undefined;
+    return {
+      evidence: { took: true, how: activation.injected() },
+      ...defined({ effect: activation.effect }),
+      heal() {
+        healed ??= cluster.sleep(0).then(() => {
+          list.splice(list.indexOf(entry), 1);
+          const { dismissed, busy } = apply();
+          const pending = busy === 0 ? '' : `, ${busy} of them after their current operation`;
+          const removed = dismissed === 0 ? '' : `${dismissed} clients removed${pending}; `;
+          return {
+            took: true,
+            how: activation.healed?.() ?? `${removed}${control.threads()} clients continue as before`,
+          };
+        });
+        return healed;
+      },
+    };
+  };
+  return { surges, skews, herds, pausedFor, activate };
+}
+
+/** Starts collecting invocations. The returned function stops collecting and returns them. */
+function collectInvocations(control: LoadControl, isActive: () => boolean = () => true): () => readonly Invocation[] {
   const invocations: Invocation[] = [];
-  const stop = pressure.watch((invocation) => {
-    if (counts()) invocations.push(invocation);
+  const stop = control.watch((invocation) => {
+    if (isActive()) invocations.push(invocation);
   });
   return () => {
     stop();
@@ -183,25 +180,36 @@ function watching(pressure: Pressure, counts: () => boolean = () => true): () =>
   };
 }
 
-/** Whether the hottest key got its share, as far as so many draws can tell (four standard deviations of a binomial count). */
-function judgeSkew(skew: Skew, invocations: readonly Invocation[], keys: LoadShape['keys']): Evidence {
+/** One release of a herd. */
+interface Burst {
+  readonly started: number;
+  readonly duration: Nanos;
+}
+
+function herdEvidence(bursts: readonly Burst[], within: Nanos): Evidence {
+  if (bursts.length === 0) return { took: false, how: 'it ended before the first burst', nothingToDo: true };
+  const tight = bursts.filter(({ started, duration }) => started > 1 && duration <= within);
+  const largest = Math.max(0, ...tight.map(({ started }) => started));
+  return {
+    took: tight.length > 0,
+    how: `${tight.length} of ${bursts.length} bursts started within ${formatDuration(within)}, with up to ${largest} clients`,
+  };
+}
+
+/** Checks that the hottest key got its share, within four standard deviations of a binomial count. */
+function skewEvidence(skew: Skew, invocations: readonly Invocation[], keys: LoadShape['keys']): Evidence {
   const counts = new Map<string, number>();
   let total = 0;
   for (const key of invocations.flatMap((invocation) => keys?.of(invocation) ?? [])) {
     counts.set(key, (counts.get(key) ?? 0) + 1);
     total++;
   }
-  if (total === 0) return { took: false, how: 'no key was asked for while it stood', nothingToDo: true };
-  const [name, hits] = [...counts].reduce((best, each) => (each[1] > best[1] ? each : best));
-  const share = hottestShare(skew, keys?.count ?? 1);
-  const least = share * total - 4 * Math.sqrt(total * share * (1 - share)) - 1;
-  const percent = (part: number): string => `${(100 * part).toFixed(1)} %`;
+  if (total === 0) return { took: false, how: 'no key was accessed during the fault', nothingToDo: true };
+  const [name, hits] = [...counts].reduce((best, entry) => (entry[1] > best[1] ? entry : best));
+  const keyCount = keys?.count ?? 1;
+  const share = hottestShare(skew, keyCount);
   return {
-    took: hits >= least,
-    how: `${name} got ${hits} of ${total} (${percent(hits / total)}), ${percent(share)} to be expected, ${percent(1 / (keys?.count ?? 1))} if even`,
+    took: hits >= share * total - 4 * Math.sqrt(total * share * (1 - share)) - 1,
+    how: `${name} got ${hits} of ${total} accesses (${percent(hits / total)}; expected: ${percent(share)}, uniform: ${percent(1 / keyCount)})`,
   };
 }
-
-const ms = (time: Nanos): string => `${(time / 1e6).toFixed(1)} ms`;
-const seconds = (time: Nanos): string => `${(time / 1e9).toFixed(2)} s`;
-const perSecond = (count: number, elapsed: Nanos): number => (elapsed === 0 ? 0 : Math.round((count * 1e9) / elapsed));

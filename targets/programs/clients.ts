@@ -1,5 +1,5 @@
 /**
- * The clients of Maelstrom's workloads: operations in, message bodies out, and back.
+ * Clients for Maelstrom's workloads, which translate operations into request bodies and responses into outputs.
  *
  * Source: doc/workloads.md of jepsen-io/maelstrom.
  */
@@ -7,18 +7,17 @@ import type { Client, ClientFactory } from '../../harness/core/model/target.ts';
 import type { Completion, Invocation, Json, JsonObject, Nanos } from '../../harness/core/model/types.ts';
 import { kafkaClient } from './kafka-client.ts';
 import { keyFrom, numberKey } from './keys.ts';
-import { type Asking, ask, code } from './rpc.ts';
+import { call, errorCodes, type Rpc } from './rpc.ts';
 
-/** How one operation is said, and what its answer means. */
-type Phrase = Pick<Asking, 'body' | 'hear' | 'except' | 'patience'>;
-type Vocabulary = Readonly<Record<string, (invocation: Invocation) => Phrase>>;
+/** For each action, how to build the request and interpret the response. */
+type Protocol = Readonly<Record<string, (invocation: Invocation) => Omit<Rpc, 'connection' | 'node'>>>;
 
 const nothing = (): Json => null;
 const field =
   (name: string) =>
   (body: JsonObject): Json | undefined =>
     body[name];
-/** Go and others write `null` for a list in which nothing is. */
+/** Go and some other languages serialize an empty list as `null`. */
 const listIn =
   (name: string) =>
   (body: JsonObject): Json | undefined =>
@@ -28,65 +27,70 @@ const numberIn =
   (body: JsonObject): Json | undefined =>
     typeof body[name] === 'number' ? body[name] : undefined;
 
-const gSet: Vocabulary = {
-  add: ({ input }) => ({ body: { type: 'add', element: input }, hear: nothing }),
-  read: () => ({ body: { type: 'read' }, hear: listIn('value') }),
+const gSet: Protocol = {
+  add: ({ input }) => ({ body: { type: 'add', element: input }, parse: nothing }),
+  read: () => ({ body: { type: 'read' }, parse: listIn('value') }),
 };
 
-const counter: Vocabulary = {
-  add: ({ input }) => ({ body: { type: 'add', delta: input }, hear: nothing }),
-  read: () => ({ body: { type: 'read' }, hear: numberIn('value') }),
+const counter: Protocol = {
+  add: ({ input }) => ({ body: { type: 'add', delta: input }, parse: nothing }),
+  read: () => ({ body: { type: 'read' }, parse: numberIn('value') }),
 };
 
-/** Maelstrom's give up after a second: a client that waits long sees little of what goes wrong meanwhile. */
-const patience: Nanos = 2_000_000_000;
+/** Maelstrom's lin-kv clients time out after 1 s. A client that waits long misses what goes wrong in the meantime. */
+const timeout: Nanos = 2_000_000_000;
 
-const linKv: Vocabulary = {
+const linKv: Protocol = {
   read: ({ key = '' }) => ({
     body: { type: 'read', key: numberKey(key) },
-    patience,
-    hear: field('value'),
-    // A key that is not there holds nothing: that is an answer.
-    except: (number): Completion | undefined =>
-      number === code.keyDoesNotExist ? { type: 'ok', output: null } : undefined,
+    timeout,
+    parse: field('value'),
+    // A missing key is a successful read of null.
+    onError: (code): Completion | undefined =>
+      code === errorCodes.keyDoesNotExist ? { type: 'ok', output: null } : undefined,
   }),
   write: ({ key = '', input }) => ({
     body: { type: 'write', key: numberKey(key), value: input },
-    patience,
-    hear: nothing,
+    timeout,
+    parse: nothing,
   }),
   cas: ({ key = '', input }) => {
     const [from = null, to = null] = Array.isArray(input) ? (input as readonly Json[]) : [];
     return {
       body: { type: 'cas', key: numberKey(key), from, to },
-      patience,
-      hear: nothing,
-      except: (number) => (number === code.preconditionFailed ? { type: 'fail', error: 'precondition' } : undefined),
+      timeout,
+      parse: nothing,
+      onError(code) {
+        if (code === errorCodes.preconditionFailed)
+          return { type: 'fail', error: 'precondition', kind: 'precondition' };
+        if (code !== errorCodes.keyDoesNotExist) return undefined;
+        return { type: 'fail', error: 'key-does-not-exist', kind: 'precondition' };
+      },
     };
   },
 };
 
-type Step = readonly [word: string, key: Json, value: Json];
+type Step = readonly [verb: string, key: Json, value: Json];
 
 const stepsIn = ({ txn }: JsonObject): Json | undefined =>
   Array.isArray(txn) && txn.every((step) => Array.isArray(step) && step.length === 3)
-    ? (txn as readonly Step[]).map(([word, key, value]) => [word, keyFrom(key), value])
+    ? (txn as readonly Step[]).map(([verb, key, value]) => [verb, keyFrom(key), value])
     : undefined;
 
-const transactions: Vocabulary = {
+const transactions: Protocol = {
   txn: ({ input }) => {
     const steps = input as readonly (readonly [string, string, Json])[];
-    const txn = steps.map(([word, key, value]) => [word, numberKey(key), value]);
-    return { body: { type: 'txn', txn }, hear: stepsIn };
+    const txn = steps.map(([verb, key, value]) => [verb, numberKey(key), value]);
+    return { body: { type: 'txn', txn }, parse: stepsIn };
   },
 };
 
-const vocabularies: Readonly<Record<string, Vocabulary>> = {
-  echo: { echo: ({ input }) => ({ body: { type: 'echo', echo: input }, hear: field('echo') }) },
-  'unique-ids': { generate: () => ({ body: { type: 'generate' }, hear: field('id') }) },
+const protocols: Readonly<Record<string, Protocol>> = {
+  echo: { echo: ({ input }) => ({ body: { type: 'echo', echo: input }, parse: field('echo') }) },
+  'unique-ids': { generate: () => ({ body: { type: 'generate' }, parse: field('id') }) },
   broadcast: {
-    broadcast: ({ input }) => ({ body: { type: 'broadcast', message: input }, hear: nothing }),
-    read: () => ({ body: { type: 'read' }, hear: listIn('messages') }),
+    broadcast: ({ input }) => ({ body: { type: 'broadcast', message: input }, parse: nothing }),
+    read: () => ({ body: { type: 'read' }, parse: listIn('messages') }),
   },
   'g-set': gSet,
   'g-counter': counter,
@@ -96,18 +100,18 @@ const vocabularies: Readonly<Record<string, Vocabulary>> = {
   'txn-rw-register': transactions,
 };
 
-/** By workload. */
+/** Client factories by workload name. */
 export const programClients: Readonly<Record<string, ClientFactory>> = {
-  ...Object.fromEntries(Object.entries(vocabularies).map(([name, words]) => [name, speaking(words)])),
+  ...Object.fromEntries(Object.entries(protocols).map(([name, protocol]) => [name, clientFor(protocol)])),
   kafka: kafkaClient,
 };
 
-function speaking(vocabulary: Vocabulary): ClientFactory {
+function clientFor(protocol: Protocol): ClientFactory {
   return (connection): Client => ({
     invoke(invocation, done) {
-      const phrase = vocabulary[invocation.action];
-      if (phrase === undefined) throw new Error(`this client does not know the action ${invocation.action}`);
-      ask({ connection, node: invocation.node ?? connection.node, ...phrase(invocation) }, done);
+      const request = protocol[invocation.action];
+      if (request === undefined) throw new Error(`this client does not support the action ${invocation.action}`);
+      call({ connection, node: invocation.node ?? connection.node, ...request(invocation) }, done);
     },
     close() {},
   });

@@ -1,10 +1,9 @@
 /**
- * A consumer and producer of the workload `kafka`: it remembers how far it has come in each of its keys, as Kafka's own
- * clients do, and a new one begins at the committed offset, as Maelstrom's documentation has it. What it read last it may
- * read again.
+ * The producer and consumer of the `kafka` workload. Like a Kafka client, it tracks its position in each assigned key. After
+ * an assignment it starts at the committed offset, as Maelstrom documents, so it may read that message again.
  *
- * A poll whose input holds offsets asks for just these and moves nothing: so the last reads go through
- * all logs from their beginning.
+ * A poll whose input is a map of offsets reads from exactly those and leaves the positions unchanged. The final reads use
+ * this to read every log from the start.
  *
  * Source: doc/workloads.md and src/maelstrom/workload/kafka.clj of jepsen-io/maelstrom.
  */
@@ -12,37 +11,37 @@ import { compareWhole, exactly, isWhole, plus, type Whole } from '../../harness/
 import type { ClientFactory, Connection } from '../../harness/core/model/target.ts';
 import type { Completion, Json, JsonObject, NodeId } from '../../harness/core/model/types.ts';
 import { keyFrom, textKey } from './keys.ts';
-import { ask } from './rpc.ts';
+import { call } from './rpc.ts';
 
 type Done = (completion: Completion) => void;
 type Offsets = Readonly<Record<string, Whole>>;
 type Polled = Readonly<Record<string, readonly (readonly [Whole, Json])[]>>;
 
 export const kafkaClient: ClientFactory = (connection) => {
-  /** The next offset of each key that it was assigned. */
-  let places: Map<string, Whole> | undefined;
-  /** The last offset that was polled since then. */
+  /** The next offset of each assigned key. */
+  let positions: Map<string, Whole> | undefined;
+  /** The last offset polled from each key since the assignment. */
   const processed = new Map<string, Whole>();
 
   const assign = (node: NodeId, keys: readonly string[], done: Done): void => {
     const body = { type: 'list_committed_offsets', keys: keys.map(textKey) };
-    ask({ connection, node, body, hear: offsetsIn }, (completion) => {
+    call({ connection, node, body, parse: offsetsIn }, (completion) => {
       if (completion.type !== 'ok') return done(completion);
       const committed = completion.output as Offsets;
-      // Some say -1 where nothing was committed.
+      // Some programs return -1 if nothing was committed.
       const starts = keys.map((key) => [key, atLeastZero(committed[key] ?? 0)] as const);
-      places = new Map(starts);
+      positions = new Map(starts);
       processed.clear();
       done({ type: 'ok', output: Object.fromEntries(starts) });
     });
   };
   const poll = (node: NodeId, done: Done): void => {
-    pollFrom(connection, node, Object.fromEntries(places ?? []), (completion) => {
+    pollFrom(connection, node, Object.fromEntries(positions ?? []), (completion) => {
       if (completion.type === 'ok') {
         for (const [key, messages] of Object.entries(completion.output as Polled)) {
           const last = messages.at(-1)?.[0];
-          if (last === undefined || places?.has(key) !== true) continue;
-          places.set(key, plus(last, 1));
+          if (last === undefined || positions?.has(key) !== true) continue;
+          positions.set(key, plus(last, 1));
           processed.set(key, last);
         }
       }
@@ -51,10 +50,13 @@ export const kafkaClient: ClientFactory = (connection) => {
   };
   const commit = (node: NodeId, done: Done): void => {
     const offsets = Object.fromEntries(processed);
-    // Maelstrom commits after it has polled something, so no node needs to know what an empty commit is.
+    // Maelstrom commits only after a non-empty poll, so programs need not handle an empty commit.
     if (processed.size === 0) done({ type: 'ok', output: offsets });
     else
-      ask({ connection, node, body: { type: 'commit_offsets', offsets: written(offsets) }, hear: () => offsets }, done);
+      call(
+        { connection, node, body: { type: 'commit_offsets', offsets: toWire(offsets) }, parse: () => offsets },
+        done,
+      );
   };
 
   return {
@@ -65,7 +67,7 @@ export const kafkaClient: ClientFactory = (connection) => {
       else if (action === 'assign') assign(node, input as readonly string[], done);
       else if (action === 'commit') commit(node, done);
       else if (!Array.isArray(input)) pollFrom(connection, node, input as Offsets, done);
-      else if (places !== undefined) poll(node, done);
+      else if (positions !== undefined) poll(node, done);
       else {
         assign(node, input as readonly string[], (completion) => {
           if (completion.type === 'ok') poll(node, done);
@@ -78,15 +80,15 @@ export const kafkaClient: ClientFactory = (connection) => {
 };
 
 const send = (connection: Connection, node: NodeId, key: string, msg: Json, done: Done): void =>
-  ask({ connection, node, body: { type: 'send', key: textKey(key), msg }, hear: offsetIn }, done);
+  call({ connection, node, body: { type: 'send', key: textKey(key), msg }, parse: offsetIn }, done);
 
 const pollFrom = (connection: Connection, node: NodeId, offsets: Offsets, done: Done): void =>
-  ask({ connection, node, body: { type: 'poll', offsets: written(offsets) }, hear: messagesIn }, done);
+  call({ connection, node, body: { type: 'poll', offsets: toWire(offsets) }, parse: messagesIn }, done);
 
 const atLeastZero = (offset: Whole): Whole => (compareWhole(offset, 0) < 0 ? 0 : offset);
 
-/** By the keys that nodes know. */
-const written = (offsets: Offsets): JsonObject =>
+/** Converts offsets to the wire format. */
+const toWire = (offsets: Offsets): JsonObject =>
   Object.fromEntries(Object.entries(offsets).map(([key, offset]) => [textKey(key), exactly(offset)]));
 
 const offsetIn = ({ offset }: JsonObject): Json | undefined => (isWhole(offset) ? offset : undefined);
@@ -104,7 +106,7 @@ function messagesIn({ msgs }: JsonObject): Json | undefined {
   return Object.fromEntries(all);
 }
 
-/** Of a map, or none where a language writes `null` for an empty one. */
+/** The entries of a map. Some languages serialize an empty map as `null`. */
 const entriesOf = (value: Json | undefined): (readonly [string, Json])[] | undefined =>
   value === null
     ? []

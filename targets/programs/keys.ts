@@ -1,13 +1,11 @@
-/**
- * The names of keys. Histories call them `k0`, `k1` …; Maelstrom, and so every program that is written for it, calls them
- * 0, 1 … as whole numbers, and in `kafka` as texts.
- */
+/** Translates key names. Histories use `k0`, `k1` and so on. Maelstrom uses integers, or strings of digits in `kafka`. */
 import type { Json } from '../../harness/core/model/types.ts';
 
-/** `k7` as `7`; another name stays what it is. */
+/** Turns `k7` into `"7"`. Other names are unchanged. */
 export const textKey = (key: string): string => (/^k\d+$/.test(key) ? key.slice(1) : key);
 
+/** Turns `k7` into `7`. Other names are unchanged. */
 export const numberKey = (key: string): Json => (/^k\d+$/.test(key) ? Number(key.slice(1)) : key);
 
-/** Back from what a node says. */
-export const keyFrom = (said: Json): string => (/^\d+$/.test(String(said)) ? `k${said}` : String(said));
+/** Turns a key from a node's response back into its name in the history. */
+export const keyFrom = (key: Json): string => (/^\d+$/.test(String(key)) ? `k${key}` : String(key));

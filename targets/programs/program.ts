@@ -1,7 +1,7 @@
 /**
- * Somebody's own program as a target: any binary that speaks the Maelstrom protocol, under any of its workloads.
+ * Wraps a user's program that speaks the Maelstrom protocol as a target.
  *
- * There is no flawed variant of it, so its pattern is a control: one run that must be acquitted.
+ * It has no buggy variant, so its pattern consists of a single control: a run that must pass.
  */
 import { answered } from '../../checkers/availability/answered.ts';
 import { crashes } from '../../checkers/availability/crashes.ts';
@@ -12,7 +12,7 @@ import { abstained, type Checker } from '../../harness/core/model/verdict.ts';
 import { programClients } from './clients.ts';
 import { topologies } from './topologies.ts';
 
-/** Workloads that a program can be run under, in Maelstrom's names. */
+/** The Maelstrom names of the workloads that a program can run. */
 export const programWorkloads: readonly string[] = Object.keys(programClients);
 
 export interface OwnProgram {
@@ -21,13 +21,17 @@ export interface OwnProgram {
   readonly control: Control;
 }
 
-/** @param command the words that start one node, for people */
+/** @param command the command that starts a node, for display */
 export function ownProgram(command: string, workload: string): OwnProgram {
-  const control = { name: workload, about: `what ${workload} promises must hold`, scenario: scenario(workload) };
+  const control = {
+    name: workload,
+    about: `The ${workload} workload must pass its checks.`,
+    scenario: scenario(workload),
+  };
   const pattern: FailurePattern = {
     id: `program/${workload}`,
     title: `${command} under ${workload}`,
-    card: { section: 'A run of your own program', symptoms: 'None is expected: what the workload promises must hold.' },
+    card: { section: 'A run of your own program', symptoms: 'None expected: the workload must pass its checks.' },
     worlds: ['process'],
     flaws: [],
     controls: [control],
@@ -53,20 +57,20 @@ const scenario = (workload: string): Scenario => ({
   settle: seconds(1),
   observeEvery: seconds(1),
   faults: [],
-  // A store of registers without compare-and-set is one all the same.
-  checkers: [answered({ spare: workload === 'lin-kv' ? ['cas'] : [] }), ownDeaths],
+  // A key-value store may leave out compare-and-set.
+  checkers: [answered({ spare: workload === 'lin-kv' ? ['cas'] : [] }), programCrashes],
 });
 
-/** As in Maelstrom, a node that ends by itself has failed. Of a message that a fault has altered an honest one may die. */
-const ownDeaths: Checker = {
+/** As in Maelstrom, a node that exits on its own fails the run. A correct node may exit on a corrupted message, though. */
+const programCrashes: Checker = {
   name: 'crashes',
   check: (history) =>
     history.faults.some(({ nemesis, skipped }) => nemesis === 'corrupt' && skipped === undefined)
-      ? abstained('crashes', 'not asked: messages were altered')
+      ? abstained('crashes', 'skipped: a fault corrupted messages')
       : crashes().check(history),
 };
 
-/** What a node of this workload is told after `init`: in `broadcast` who its neighbours are, and everybody's. */
+/** The messages that a node receives after `init`. In `broadcast`, that is the topology. */
 export function greetingsOf(
   workload: string,
   nodes: readonly NodeId[],

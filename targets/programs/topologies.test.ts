@@ -11,7 +11,7 @@ test.each([
   ['tree3', 6, { n0: 'n1 n2 n3', n1: 'n0 n4 n5', n2: 'n0', n3: 'n0', n4: 'n1', n5: 'n1' }],
   ['tree4', 6, { n0: 'n1 n2 n3 n4', n1: 'n0 n5', n2: 'n0', n3: 'n0', n4: 'n0', n5: 'n1' }],
   ['grid', 1, { n0: '' }],
-] as const)('the topology %s of %d nodes is that of Maelstrom', (name, count, expected) => {
+] as const)("the %s topology of %d nodes matches Maelstrom's", (name, count, expected) => {
   const topology = Object.entries(topologies[name](nodes(count))).map(([node, others]) => [node, others.join(' ')]);
   expect(Object.fromEntries(topology)).toEqual(expected);
 });

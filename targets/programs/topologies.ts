@@ -1,22 +1,22 @@
-/** Who is whose neighbour: the topologies that Maelstrom offers to nodes (src/maelstrom/workload/broadcast.clj). */
+/** The topologies that Maelstrom suggests to broadcast nodes (src/maelstrom/workload/broadcast.clj). */
 import type { NodeId } from '../../harness/core/model/types.ts';
 
 export type Topology = Readonly<Record<NodeId, readonly NodeId[]>>;
 
-/** @param areNeighbours of two places in the list of nodes, the first the lower one */
+/** @param areNeighbors takes two node indices, the lower one first, and the number of nodes */
 const linked =
-  (areNeighbours: (low: number, high: number, count: number) => boolean) =>
+  (areNeighbors: (low: number, high: number, count: number) => boolean) =>
   (nodes: readonly NodeId[]): Topology =>
     Object.fromEntries(
-      nodes.map((node, place) => [
+      nodes.map((node, index) => [
         node,
         nodes.filter(
-          (_, other) => other !== place && areNeighbours(Math.min(place, other), Math.max(place, other), nodes.length),
+          (_, other) => other !== index && areNeighbors(Math.min(index, other), Math.max(index, other), nodes.length),
         ),
       ]),
     );
 
-/** Of each parent so many children, level by level. */
+/** A tree with `width` children per node, filled level by level. */
 const tree = (width: number) => linked((low, high) => Math.floor((high - 1) / width) === low);
 
 export const topologies = {

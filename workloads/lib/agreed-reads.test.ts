@@ -8,9 +8,9 @@ import { type Driven, drive, planOf } from './drive.fixture.ts';
 
 const read = (output: Json): Completion => ({ type: 'ok', output });
 
-describe('the last reads', () => {
+describe('the final reads of an eventually consistent workload', () => {
   const nodes = planOf().nodes;
-  /** Of a run in which 1 and 2 were acknowledged; `answer` is told the time in seconds. */
+  /** Runs the reads after 1 and 2 were acknowledged. `answer` gets the time in seconds. */
   const asked = (answer: (invocation: Invocation, seconds: number) => Completion, options: JsonObject = {}) => {
     const operations: Operation[] = [
       ...historyOf({ operations: [ok('add', 1, null, 0, 1), ok('add', 2, null, 2, 3)] }).operations,
@@ -38,37 +38,38 @@ describe('the last reads', () => {
   };
   const end = (driven: readonly Driven[]): number => (driven.at(-1)?.at ?? 0) / 1e9;
 
-  test('end when all nodes have said all there is for a second, in whatever order', () => {
+  test('end once all nodes have returned all values, in any order, for a second', () => {
     const driven = asked(({ node }) => read(node === nodes[0] ? [1, 2] : [2, 1]));
     expect(end(driven)).toBeGreaterThan(1);
     expect(end(driven)).toBeLessThan(1.3);
   });
 
-  test('go on while all nodes agree on what lacks something', () => {
+  test('continue while the nodes agree but a value is missing', () => {
     expect(end(asked((_, seconds) => read(seconds < 6 ? [1] : [1, 2])))).toBeGreaterThan(7);
     expect(end(asked(() => read([1])))).toBeGreaterThan(9.7);
   });
 
-  test('begin to count anew when a node falls back', () => {
+  test('restart the stable period when a node regresses', () => {
     const driven = asked(({ node }, seconds) => read(node === nodes[1] && seconds > 0.6 && seconds < 2 ? [2] : [1, 2]));
     expect(end(driven)).toBeGreaterThan(3);
   });
 
-  test('are repeated while a node does not answer, and given up in the end', () => {
+  test('are repeated until the deadline while a node fails', () => {
     const driven = asked(() => ({ type: 'fail', error: 'down' }), { convergeWithinMs: 1000 });
     expect(driven.length).toBeGreaterThan(nodes.length);
     expect(end(driven)).toBeLessThan(1.5);
   });
 });
 
-describe('the last polls of kafka', () => {
+describe('the final polls of kafka', () => {
   const log = Array.from({ length: 7 }, (_, offset) => [offset, 100 + offset]);
   const polls = (
     keys: number,
     answer: (invocation: Invocation, at: number) => Json,
     operations: readonly Operation[],
+    options: JsonObject = {},
   ) => {
-    const plan = { ...planOf({ keys, writesPerKey: 1000 }), soFar: () => historyOf({ operations }) };
+    const plan = { ...planOf({ keys, writesPerKey: 1000, ...options }), soFar: () => historyOf({ operations }) };
     return drive(kafka.final?.(plan) as NonNullable<ReturnType<NonNullable<typeof kafka.final>>>, {
       count: 500,
       answer: (invocation, _, at) => read(answer(invocation, at)),
@@ -80,7 +81,12 @@ describe('the last polls of kafka', () => {
       index,
     }));
 
-  test('go on from where the answer ended, to the end of every log, on every node', () => {
+  test('continue after the deadline while a slow node returns acknowledged messages', () => {
+    const oneAtATime = ({ input }: Invocation): Json => ({ k0: log.slice((input as { k0: number }).k0).slice(0, 1) });
+    expect(polls(1, oneAtATime, sends(7), { convergeWithinMs: 0 })).toHaveLength(3 * 7);
+  });
+
+  test('page through every log on every node', () => {
     const driven = polls(
       1,
       ({ input }) => ({ k0: log.slice((input as { k0: number }).k0, (input as { k0: number }).k0 + 3) }),
@@ -94,7 +100,7 @@ describe('the last polls of kafka', () => {
     }
   });
 
-  test('wait for what was acknowledged and is not there yet', () => {
+  test('wait for an acknowledged message that is not visible yet', () => {
     const driven = polls(
       1,
       ({ input }, at) => ({ k0: log.slice((input as { k0: number }).k0, at < 5e9 ? 6 : 7) }),
@@ -104,7 +110,7 @@ describe('the last polls of kafka', () => {
     expect(driven.at(-1)?.at).toBeLessThan(6e9);
   });
 
-  test('ask for a few logs at a time, and for each through one node before a second one', () => {
+  test('poll a few logs at a time, each through one node before any through a second', () => {
     const driven = polls(12, () => ({}), sends(12, 12));
     const first = driven.slice(0, 3).map(({ invocation }) => Object.keys(invocation.input as object));
     expect(first.map(({ length }) => length)).toEqual([2, 2, 2]);

@@ -30,6 +30,6 @@ test.each<[JsonObject, readonly string[]]>([
   expect(verdicts(options)).toEqual(expected);
 });
 
-test('a level that does not exist is refused with those that do', () => {
+test('an unknown level is rejected by name', () => {
   expect(() => register.checkers({ consistency: 'strong' })).toThrow('`consistency` is "strong"');
 });

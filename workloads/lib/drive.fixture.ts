@@ -1,4 +1,4 @@
-/** Plays a generator against made-up outcomes, one operation at a time: enough to see what a workload asks for. */
+/** Runs a generator against stubbed completions, one operation at a time, to test what a workload invokes. */
 import type { Generator } from '../../harness/core/generators/generator.ts';
 import type { WorkloadPlan } from '../../harness/core/model/target.ts';
 import type { Completion, Invocation, JsonObject, Nanos } from '../../harness/core/model/types.ts';
@@ -23,12 +23,12 @@ export interface Driven {
 interface DriveOptions {
   readonly seed?: number;
   readonly threads?: number;
-  /** Stops after so many. */
+  /** The maximum number of operations. */
   readonly count: number;
   readonly answer?: (invocation: Invocation, index: number, at: Nanos) => Completion;
 }
 
-/** @returns what was invoked; each operation takes a millisecond. */
+/** Returns the invocations. Each operation takes 1 ms. */
 export function drive(generator: Generator, options: DriveOptions): readonly Driven[] {
   const { seed = 1, threads = 4, count, answer = () => ({ type: 'ok', output: null }) } = options;
   const random = createRandom(seed);
@@ -41,7 +41,7 @@ export function drive(generator: Generator, options: DriveOptions): readonly Dri
     if (step.kind === 'done') break;
     current = step.next;
     if (step.kind === 'wait') {
-      if (step.until === undefined) throw new Error('waits for nothing');
+      if (step.until === undefined) throw new Error('the generator waits, but no operation is in flight');
       now = step.until;
       continue;
     }

@@ -1,25 +1,21 @@
-/**
- * Keys that live for a while and are then replaced, and the reads of all of them at the end. Shared by the workloads over
- * several objects.
- *
- * The keys of a run are known before it begins (`keysOf`), however many of them the load then touches.
- * So the final reads need no memory of the main phase, and both phases stay pure.
- */
-import type { Generator, GeneratorContext, Step } from '../../harness/core/generators/generator.ts';
+/** Key handling for workloads with several objects: how keys are chosen, retired, and read at the end. */
+import type { Generator, GeneratorContext } from '../../harness/core/generators/generator.ts';
 import { drawRank, type Skew } from '../../harness/core/generators/skew.ts';
 import type { Workload, WorkloadPlan } from '../../harness/core/model/target.ts';
-import type { JsonObject, Nanos, NodeId } from '../../harness/core/model/types.ts';
+import type { Invocation, JsonObject } from '../../harness/core/model/types.ts';
+import { isSimulated, readKeys } from './final-reads.ts';
 import { choiceOption, numberOption } from './options.ts';
 
-/** How many keys are in use at any one time, and how many operations each gets before a fresh one takes its place. */
 export interface KeyPlan {
+  /** The number of keys in use at a time. */
   readonly live: number;
+  /** A key is replaced by a new one after this many operations. */
   readonly operationsPerKey: number;
-  /** `k0` … `k<total-1>`; the last ones are kept when the load turns out heavier than planned. */
+  /** The keys are `k0` to `k<total - 1>`. If the load is heavier than planned, the last ones are never retired. */
   readonly total: number;
 }
 
-/** A key's histories are checked one by one, and checking costs more than linearly: short lives keep it cheap. */
+/** Keys are checked one at a time, at a cost that grows faster than their history. Retiring them keeps the check cheap. */
 export function keysOf(plan: WorkloadPlan, defaults: { live: number; operationsPerKey: number }): KeyPlan {
   const live = numberOption(plan.options, 'keys', defaults.live, 1);
   const operationsPerKey = numberOption(plan.options, 'operationsPerKey', defaults.operationsPerKey, 1);
@@ -29,73 +25,47 @@ export function keysOf(plan: WorkloadPlan, defaults: { live: number; operationsP
 
 export const keyName = (index: number): string => `k${index}`;
 
-/**
- * Options of every workload with keys: `distribution` (`uniform`; `zipf`, with `exponent`, 1; `hot`, with `hotShare` of all
- * operations on one key, 0.5). A hot key is not replaced by a fresh one: a celebrity does not change its name.
- */
+const keyNames = (count: number): string[] => Array.from({ length: count }, (_, index) => keyName(index));
+
+/** Reads the options `distribution`, `exponent` and `hotShare`. */
 export function skewOf(options: JsonObject): Skew {
   const kind = choiceOption(options, 'distribution', ['uniform', 'zipf', 'hot'], 'uniform');
   if (kind === 'zipf') return { kind, exponent: numberOption(options, 'exponent', 1) };
   return kind === 'hot' ? { kind, share: Math.min(1, numberOption(options, 'hotShare', 0.5)) } : { kind };
 }
 
-/** Which of so many keys comes next, and whether it is the hottest of a skewed draw. */
+/** Draws the index (`place`) of one of `count` keys. `hot` marks the hottest key of a skewed draw, which must not be retired. */
 export function drawKey(skew: Skew, context: GeneratorContext, count: number): { place: number; hot: boolean } {
-  const now = context.skew ?? skew;
-  const place = drawRank(now, count, context.random);
-  return { place, hot: place === 0 && now.kind !== 'uniform' };
+  const current = context.skew ?? skew;
+  const place = drawRank(current, count, context.random);
+  return { place, hot: place === 0 && current.kind !== 'uniform' };
 }
 
-/** `Workload.keys` where an operation has one key and says which. */
+const keyField = ({ key }: Invocation): readonly string[] => (key === undefined ? [] : [key]);
+
+/** `Workload.keys` for workloads whose operations name one key in their `key` field. */
 export const keyed = (count: (plan: WorkloadPlan) => number): NonNullable<Workload['keys']> => ({
   count,
-  of: ({ key }) => (key === undefined ? [] : [key]),
+  of: keyField,
 });
 
-/** How often a final read is asked again of the same node when it got no answer, and how long it waits before. */
-const attempts = 5;
-const pause: Nanos = 200_000_000;
-
-interface Reading {
-  readonly key: string;
-  readonly node: NodeId;
-  readonly attempt: number;
-  readonly notBefore: Nanos;
+/** The keys that the load used. A system that cannot keep up with the requested rate uses far fewer than were planned. */
+export function usedKeys({ soFar }: WorkloadPlan, { total }: KeyPlan, keysIn = keyField): string[] {
+  if (soFar === undefined) return keyNames(total);
+  const used = new Set(soFar().operations.flatMap((operation) => keysIn(operation)));
+  return keyNames(total).filter((key) => used.has(key));
 }
 
-/** Reads every key of the run through every node; a read without an answer is asked again, and all are recorded. */
-export function finalReads(plan: WorkloadPlan, keys: KeyPlan, nodes: readonly NodeId[] = plan.nodes): Generator {
-  const readings: Reading[] = [];
-  for (let index = 0; index < keys.total; index++) {
-    for (const node of nodes) readings.push({ key: keyName(index), node, attempt: 1, notBefore: 0 });
-  }
-  return reading(readings, []);
-}
+/** Final reads of a fixed set of keys. */
+export const finalReads = (
+  plan: WorkloadPlan,
+  { total }: Partial<KeyPlan> & Pick<KeyPlan, 'total'>,
+  nodes = plan.nodes,
+): Generator => readKeys(plan, () => keyNames(total), nodes);
 
-function reading(waiting: readonly Reading[], running: readonly Reading[]): Generator {
-  return {
-    next(context): Step {
-      const due = waiting.findIndex(({ notBefore }) => notBefore <= context.now);
-      if (due < 0) {
-        if (waiting.length === 0 && running.length === 0) return { kind: 'done' };
-        if (waiting.length === 0) return { kind: 'wait', next: this };
-        return { kind: 'wait', until: Math.min(...waiting.map(({ notBefore }) => notBefore)), next: this };
-      }
-      const chosen = waiting[due] as Reading;
-      const rest = due === 0 ? waiting.slice(1) : [...waiting.slice(0, due), ...waiting.slice(due + 1)];
-      return {
-        kind: 'invoke',
-        invocation: { action: 'read', input: null, key: chosen.key, node: chosen.node },
-        next: reading(rest, [...running, chosen]),
-      };
-    },
-    update({ invocation, completion, at }) {
-      const index = running.findIndex(({ key, node }) => key === invocation.key && node === invocation.node);
-      if (index < 0) return this;
-      const { key, node, attempt } = running[index] as Reading;
-      const rest = [...running.slice(0, index), ...running.slice(index + 1)];
-      if (completion.type === 'ok' || attempt >= attempts) return reading(waiting, rest);
-      return reading([...waiting, { key, node, attempt: attempt + 1, notBefore: at + pause }], rest);
-    },
-  };
-}
+/**
+ * Final reads of the keys that the load used. In the simulator all planned keys are read: that takes no real time, and
+ * stored seeds replay only if their operations stay the same.
+ */
+export const finalReadsOfUsedKeys = (plan: WorkloadPlan, keys: KeyPlan, keysIn = keyField): Generator =>
+  isSimulated(plan) ? finalReads(plan, keys) : readKeys(plan, () => usedKeys(plan, keys, keysIn));

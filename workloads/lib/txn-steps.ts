@@ -1,37 +1,45 @@
-/**
- * Transactions of a few steps over several keys, which read them and write to them: what `txn-list-append` and
- * `txn-rw-register` share.
- *
- * Options: `keys` (live at one time, 3), `writesPerKey` (32, then a fresh key takes its place), `minLength` (1) and
- * `maxLength` (4) of a transaction, `readShare` (0.5), `consistency` (what must hold: `strict-serializable`; of several, with
- * commas between, each), and `distribution` (`keys.ts`).
- */
+/** Generates short read-write transactions over several keys, for `txn-list-append` and `txn-rw-register`. */
 import type { Generator } from '../../harness/core/generators/generator.ts';
 import { stagger, transform } from '../../harness/core/generators/generators.ts';
 import type { Skew } from '../../harness/core/generators/skew.ts';
 import type { Workload, WorkloadPlan } from '../../harness/core/model/target.ts';
-import type { Json, JsonObject } from '../../harness/core/model/types.ts';
-import { drawKey, finalReads, type KeyPlan, keyName, skewOf } from './keys.ts';
-import { numberOption, stringOption } from './options.ts';
+import type { Invocation, Json, JsonObject } from '../../harness/core/model/types.ts';
+import { drawKey, finalReadsOfUsedKeys, type KeyPlan, keyName, skewOf } from './keys.ts';
+import { type DistributionOptions, type FinalReadOptions, numberOption, stringOption } from './options.ts';
 
-/** The word for a write, in a step `[word, key, value]`; a read is `['r', key, null]`. */
+export interface TransactionOptions extends DistributionOptions, FinalReadOptions {
+  /** The number of keys in use at a time. Default: 3. */
+  readonly keys?: number;
+  /** A key is replaced by a new one after this many writes. Default: 32. */
+  readonly writesPerKey?: number;
+  /** Minimum steps per transaction. Default: 1. */
+  readonly minLength?: number;
+  /** Maximum steps per transaction. Default: 4, or `minLength` if that is larger. */
+  readonly maxLength?: number;
+  /** The share of steps that are reads, from 0 to 1. Default: 0.5. */
+  readonly readShare?: number;
+  /** The isolation levels to check, separated by commas. Default: `strict-serializable`. */
+  readonly consistency?: string;
+}
+
+/** The verb of a write step `[verb, key, value]`. A read step is `['r', key, null]`. */
 type Verb = 'append' | 'w';
 
-/** Load, keys and last reads of a workload whose only action is `txn`. */
+const keysOfTransaction = ({ input }: Invocation): readonly string[] =>
+  (input as readonly (readonly [string, string, Json])[]).map(([, key]) => key);
+
+/** The load, keys and final reads of a workload whose only action is `txn`. */
 export const transactionsOf = (verb: Verb): Required<Pick<Workload, 'generator' | 'keys' | 'final'>> => ({
   generator: (plan) => stagger(plan.rate, transactions(verb, shapeOf(plan.options), keysFor(plan))),
-  keys: {
-    count: (plan) => keysFor(plan).live,
-    of: ({ input }) => (input as readonly (readonly [string, string, Json])[]).map(([, key]) => key),
-  },
+  keys: { count: (plan) => keysFor(plan).live, of: keysOfTransaction },
   final: (plan) =>
     transform(
       ({ key = '', ...rest }) => ({ ...rest, action: 'txn', input: [['r', key, null]] }),
-      finalReads(plan, keysFor(plan)),
+      finalReadsOfUsedKeys(plan, keysFor(plan), keysOfTransaction),
     ),
 });
 
-/** The levels that must hold, each to be judged by itself. */
+/** The isolation levels to check. Each gets its own checker. */
 export const levelsOf = (options: JsonObject): readonly string[] =>
   stringOption(options, 'consistency', 'strict-serializable').split(',');
 
@@ -52,7 +60,7 @@ function shapeOf(options: JsonObject): Shape {
   };
 }
 
-/** `operationsPerKey` are writes here: a read makes no list longer. */
+/** Only writes count toward `operationsPerKey`, because reads do not lengthen a list. */
 function keysFor({ options, rate, duration }: WorkloadPlan): KeyPlan {
   const { minLength, maxLength, readShare } = shapeOf(options);
   const live = numberOption(options, 'keys', 3, 1);
@@ -63,11 +71,11 @@ function keysFor({ options, rate, duration }: WorkloadPlan): KeyPlan {
 
 interface LiveKey {
   readonly name: string;
-  /** The last value that was written: from 1 on. */
+  /** The last value written. Values count up from 1. */
   readonly value: number;
 }
 
-/** The transactions without their times: as many as are asked for. */
+/** An endless, unpaced stream of transactions. */
 function transactions(verb: Verb, shape: Shape, keys: KeyPlan): Generator {
   const live = Array.from({ length: keys.live }, (_, index): LiveKey => ({ name: keyName(index), value: 0 }));
   return following({ verb, shape, keys }, live, keys.live);
@@ -79,29 +87,29 @@ interface Plan {
   readonly keys: KeyPlan;
 }
 
-function following(plan: Plan, before: readonly LiveKey[], madeBefore: number): Generator {
+function following(plan: Plan, before: readonly LiveKey[], createdBefore: number): Generator {
   const { verb, shape, keys } = plan;
   return {
     next(context) {
       const { random, free } = context;
       const live = [...before];
-      let made = madeBefore;
+      let created = createdBefore;
       const length = random.int(shape.minLength, shape.maxLength);
       const steps = Array.from({ length }, (): Json => {
         const { place, hot } = drawKey(shape.skew, context, live.length);
         const { name, value } = live[place] as LiveKey;
         if (random.chance(shape.readShare)) return ['r', name, null];
-        const spent = !hot && value + 1 >= keys.operationsPerKey && made < keys.total;
-        live[place] = spent ? { name: keyName(made), value: 0 } : { name, value: value + 1 };
-        if (spent) made += 1;
+        const retire = !hot && value + 1 >= keys.operationsPerKey && created < keys.total;
+        live[place] = retire ? { name: keyName(created), value: 0 } : { name, value: value + 1 };
+        if (retire) created += 1;
         return [verb, name, value + 1];
       });
       return {
         kind: 'invoke',
         invocation: { action: 'txn', input: steps },
-        // Any free thread, not the first: threads are bound to nodes, and all nodes must be asked.
+        // A random free thread: threads are bound to nodes, and every node must get requests.
         thread: random.pick(free),
-        next: following(plan, live, made),
+        next: following(plan, live, created),
       };
     },
   };

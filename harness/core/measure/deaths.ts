@@ -1,84 +1,85 @@
 /**
- * Of what nodes died that nobody had killed: of a bug of their own, or of what a fault had taken from them.
+ * Finds the cause of each node crash: a bug, or a resource that a fault took away.
  *
- * A process whose fsync failed, or that may not write any more, does the only honest thing when it dies. Little excuses
- * it: the fault hit this very node, it is one that an honest process may die of, it stands, and the last output
- * of the dead name what is lacking. Whoever stumbles over a type meanwhile has a bug; whoever says nothing leaves a doubt.
+ * A correct process may exit when fsync fails or its disk is read-only. Such an exit is expected if the fault targets
+ * that node, is of a kind that can be fatal, is still active, and is named in the node's last output. A programming
+ * error, such as a TypeError, is a bug even during a fault. If the output names no cause, the cause is unclear.
  */
+
 import type { Capability } from '../faults/cluster.ts';
 import type { Fault, History, Nanos, NodeEvent } from '../model/types.ts';
 
 export interface Death {
-  /** Of the kind `crashed`. */
+  /** The `crashed` event. */
   readonly event: NodeEvent;
-  /** `fault`: it died of one, as an honest process may. `unclear`: of one, or of a bug. `bug`: no fault excuses it. */
+  /** `fault`: an expected exit. `bug`: no fault explains it. `unclear`: it could be either. */
   readonly of: 'fault' | 'unclear' | 'bug';
-  /** The one that it died of, or may have. */
+  /** The fault that caused it, or may have. */
   readonly fault?: Fault;
 }
 
 interface Cause {
-  /** How the last output of a process name it. */
-  readonly named: RegExp;
-  /** What is gone stays gone when the fault is healed. */
-  readonly lasts?: true;
+  /** Matches the last output of a process that exits for this reason. */
+  readonly output: RegExp;
+  /** The damage remains after the fault is healed. */
+  readonly permanent?: true;
 }
 
 const damage: Cause = {
-  named: /damage|corrupt|checksum|\bcrc\b|truncated|unexpected end|bad file format|short read|SyntaxError/i,
-  lasts: true,
+  output: /damage|corrupt|checksum|\bcrc\b|truncated|unexpected end|bad file format|short read|SyntaxError/i,
+  permanent: true,
 };
 
-/** What an honest process may die of, by what a nemesis needs to do it. All else that a nemesis does excuses nothing. */
+/** The faults that can be fatal to a correct process, by the capability that the nemesis needs. */
 const causes: Partial<Readonly<Record<Capability, Cause>>> = {
-  'disk-full': { named: /\bENOSPC\b|no space left/i },
-  'disk-read-only': { named: /\bEROFS\b|read-only file ?system/i },
-  'disk-error': { named: /\bEIO\b|input\/output error/i },
+  'disk-full': { output: /\bENOSPC\b|no space left/i },
+  'disk-read-only': { output: /\bEROFS\b|read-only file ?system/i },
+  'disk-error': { output: /\bEIO\b|input\/output error/i },
   'disk-rot': damage,
-  memory: { named: /\bENOMEM\b|out of memory|cannot allocate memory/i },
-  files: { named: /\bE[MN]FILE\b|too many open files/i },
+  memory: { output: /\bENOMEM\b|out of memory|cannot allocate memory/i },
+  files: { output: /\bE[MN]FILE\b|too many open files/i },
 };
 
-/** Those among the needs of a nemesis that its hit nodes may die of: they stand in the fault's record. */
+/** The needs of a nemesis that can be fatal to its target nodes. They are recorded as `Fault.mayKill`. */
 export const deadlyAmong = (needs: readonly string[]): readonly string[] => needs.filter((need) => causeOf(need));
 
-/** Whether the dead can live again when the fault is healed. */
+/** Whether healing the fault removes the cause, so that a node that exited can run again. */
 export const isLifted = (mayKill: readonly string[]): boolean =>
-  mayKill.some((need) => causeOf(need)?.lasts === undefined);
+  mayKill.some((need) => causeOf(need)?.permanent === undefined);
 
 const causeOf = (need: string): Cause | undefined =>
   Object.hasOwn(causes, need) ? causes[need as Capability] : undefined;
 
-/** No lack of anything makes a program do this. */
-const blunder = /^(Type|Reference|Range)Error\b|^panic: runtime error\b|segmentation fault/i;
+/** Programming errors, which no missing resource explains. */
+const programmingError = /^(Type|Reference|Range)Error\b|^panic: runtime error\b|segmentation fault/i;
 
-/** How long after the heal a process may still die of what it was told before, and the news of it be under way. */
+/** How long after a heal a process may still exit because of an earlier error, including the time to notice the exit. */
 export const aftermath: Nanos = 1_000_000_000;
 
-/** Every crash of the history, in its order. */
+/** All crashes of the history, in order. */
 export function deathsOf({ events, faults }: Pick<History, 'events' | 'faults'>): readonly Death[] {
   return events
     .filter(({ kind }) => kind === 'crashed')
     .map((event) => {
-      const { at, node, name: words = '' } = event;
-      if (blunder.test(words)) return { event, of: 'bug' };
+      const { at, node, name: lastOutput = '' } = event;
+      if (programmingError.test(lastOutput)) return { event, of: 'bug' };
       let suspect: Fault | undefined;
       for (const fault of faults) {
         if (fault.skipped !== undefined || !fault.nodes.includes(node) || at < fault.from) continue;
-        for (const { named, lasts } of (fault.mayKill ?? []).flatMap((need) => causeOf(need) ?? [])) {
-          const stands = lasts === true || fault.until === undefined || at < fault.until;
-          const told = stands || at - lastToldOf(fault.until as Nanos, event, events) <= aftermath;
-          if (told && named.test(words)) return { event, of: 'fault', fault };
-          if (stands) suspect ??= fault;
+        for (const { output, permanent } of (fault.mayKill ?? []).flatMap((need) => causeOf(need) ?? [])) {
+          const active = permanent === true || fault.until === undefined || at < fault.until;
+          const affected = active || at - lastAffectedAt(fault.until as Nanos, event, events) <= aftermath;
+          if (affected && output.test(lastOutput)) return { event, of: 'fault', fault };
+          if (active) suspect ??= fault;
         }
       }
       return suspect === undefined ? { event, of: 'bug' } : { event, of: 'unclear', fault: suspect };
     });
 }
 
-/** When the dead could last hear of what was healed: who stood still at that time hears of it as it goes on. */
-function lastToldOf(until: Nanos, { node }: NodeEvent, events: readonly NodeEvent[]): Nanos {
-  const life = events.filter((event) => event.node === node && event.kind !== 'note');
-  const next = life.findIndex(({ at }) => at > until);
-  return life[next - 1]?.kind === 'paused' ? (life[next] as NodeEvent).at : until;
+/** The last time the node could see an error from the fault. A node that is paused at the heal sees it when it resumes. */
+function lastAffectedAt(healedAt: Nanos, { node }: NodeEvent, events: readonly NodeEvent[]): Nanos {
+  const lifecycle = events.filter((event) => event.node === node && event.kind !== 'note');
+  const next = lifecycle.findIndex(({ at }) => at > healedAt);
+  return lifecycle[next - 1]?.kind === 'paused' ? (lifecycle[next] as NodeEvent).at : healedAt;
 }

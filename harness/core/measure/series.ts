@@ -1,16 +1,19 @@
-/**
- * What can be counted over time: operations per second by outcome, latencies, how long clients were without an answer
- * around each fault, times without a fault, and the metrics that the nodes exported.
- */
+/** Time series of a run: throughput and latency per bin, recovery after each fault, and the nodes' own metrics. */
 
-import type { Completion, History, Nanos, NodeId, Operation } from '../model/types.ts';
+import type { History, Nanos, NodeId, Operation } from '../model/types.ts';
 import { defined } from '../util/defined.ts';
+import { percentileOfSorted } from './latency.ts';
+import { type CompletionSummary, succeeded } from './outcomes.ts';
+import { type Interval, injectedFaults } from './phases.ts';
 
-/** When an operation was called and returned, and how it ended: all that is counted here. Operations are such. */
+export { percentile as quantile } from './latency.ts';
+export { type Interval as Stretch, isDisturbed } from './phases.ts';
+
+/** The parts of an operation that the series need. */
 export interface Outcome {
   readonly calledAt: Nanos;
   readonly returnedAt?: Nanos;
-  readonly completion: Pick<Completion, 'type'>;
+  readonly completion: CompletionSummary;
 }
 
 export interface Bin {
@@ -19,18 +22,18 @@ export interface Bin {
   readonly ok: number;
   readonly fail: number;
   readonly info: number;
-  /** Latencies of the `ok` ones that were called in this bin; absent where there were none. */
+  /** Latencies of the `ok` operations that were called in this bin. Absent if there were none. */
   readonly median?: Nanos;
   readonly p99?: Nanos;
   readonly slowest?: Nanos;
 }
 
-/** Steps that a person can name. */
+/** Bin widths, as round numbers. */
 const steps: readonly Nanos[] = [
   1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000, 300_000,
 ].map((milliseconds) => milliseconds * 1_000_000);
 
-/** Outcomes are counted when they came, latencies where the operation was called. */
+/** Counts each outcome in the bin in which it returned, and each latency in the bin in which it was called. */
 export function binsOf(outcomes: readonly Outcome[], endedAt: Nanos, atMost = 120): Bin[] {
   const step = steps.find((candidate) => endedAt / candidate <= atMost) ?? Math.ceil(endedAt / atMost);
   const count = Math.max(1, Math.ceil(endedAt / step));
@@ -38,69 +41,45 @@ export function binsOf(outcomes: readonly Outcome[], endedAt: Nanos, atMost = 12
   const latencies: Nanos[][] = Array.from({ length: count }, () => []);
   const bin = (at: Nanos): number => Math.min(count - 1, Math.max(0, Math.floor(at / step)));
   for (const { completion, calledAt, returnedAt } of outcomes) {
-    const of = counts[bin(returnedAt ?? endedAt)];
-    if (of !== undefined) of[completion.type]++;
+    const tally = counts[bin(returnedAt ?? endedAt)];
+    if (tally !== undefined) tally[completion.type]++;
     if (completion.type === 'ok' && returnedAt !== undefined) latencies[bin(calledAt)]?.push(returnedAt - calledAt);
   }
   return counts.map((outcomes, index) => {
     const sorted = Float64Array.from(latencies[index] ?? []).sort();
-    return { from: index * step, to: Math.min(endedAt, (index + 1) * step), ...outcomes, ...spread(sorted) };
+    return { from: index * step, to: Math.min(endedAt, (index + 1) * step), ...outcomes, ...summarize(sorted) };
   });
 }
 
-/** Of 0.5 the median; undefined where there are no values. */
-export const quantile = (values: readonly number[], share: number): number | undefined =>
-  quantileOf(
-    values.toSorted((a, b) => a - b),
-    share,
-  );
-
-const quantileOf = (sorted: ArrayLike<number>, share: number): number | undefined =>
-  sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))];
-
-function spread(sorted: Float64Array): Pick<Bin, 'median' | 'p99' | 'slowest'> {
-  const median = quantileOf(sorted, 0.5);
-  const p99 = quantileOf(sorted, 0.99);
+function summarize(sorted: Float64Array): Pick<Bin, 'median' | 'p99' | 'slowest'> {
+  const median = percentileOfSorted(sorted, 0.5);
+  const p99 = percentileOfSorted(sorted, 0.99);
   const slowest = sorted.at(-1);
   return median === undefined || p99 === undefined || slowest === undefined ? {} : { median, p99, slowest };
 }
 
 export interface Recovery {
   readonly fault: number;
-  /** The longest time without a success that touches the fault: from one success to the next. */
+  /** The longest interval between two successes that overlaps the fault or the time until the next fault. */
   readonly longestGap?: { readonly from: Nanos; readonly to?: Nanos };
   /** From the heal to the first success of an operation that was called after it. */
   readonly afterHeal?: Nanos;
 }
 
-/** Recovery as a client sees it: by answers, not by what the nodes say of themselves. */
+/** Measures recovery from the clients' side, regardless of what the nodes report. */
 export function recoveriesOf(outcomes: readonly Outcome[], history: Pick<History, 'faults' | 'endedAt'>): Recovery[] {
   const successes = outcomes
-    .filter(({ completion, returnedAt }) => completion.type === 'ok' && returnedAt !== undefined)
+    .filter((outcome) => succeeded(outcome) && outcome.returnedAt !== undefined)
     .map(({ calledAt, returnedAt }) => ({ calledAt, at: returnedAt as Nanos }))
     .sort((a, b) => a.at - b.at);
-  return history.faults
-    .filter((fault) => fault.skipped === undefined)
-    .map((fault) => {
-      const next = history.faults.find(
-        (other) => other.from > (fault.until ?? fault.from) && other.skipped === undefined,
-      );
-      const horizon = next?.from ?? history.endedAt;
-      const until = fault.until;
-      const first =
-        until === undefined ? undefined : successes.find(({ calledAt, at }) => calledAt >= until && at <= horizon);
-      const gap = longestGap(
-        successes.map(({ at }) => at),
-        fault.from,
-        horizon,
-        history.endedAt,
-      );
-      return {
-        fault: fault.id,
-        ...defined({ longestGap: gap }),
-        ...(first === undefined || until === undefined ? {} : { afterHeal: first.at - until }),
-      };
-    });
+  const times = successes.map(({ at }) => at);
+  const faults = injectedFaults(history);
+  return faults.map(({ id, from, until }) => {
+    const horizon = faults.find((other) => other.from > (until ?? from))?.from ?? history.endedAt;
+    const first = successes.find(({ calledAt, at }) => until !== undefined && calledAt >= until && at <= horizon);
+    const afterHeal = first === undefined || until === undefined ? undefined : first.at - until;
+    return { fault: id, ...defined({ longestGap: longestGap(times, from, horizon, history.endedAt), afterHeal }) };
+  });
 }
 
 function longestGap(times: readonly Nanos[], from: Nanos, horizon: Nanos, endedAt: Nanos): Recovery['longestGap'] {
@@ -118,7 +97,7 @@ function longestGap(times: readonly Nanos[], from: Nanos, horizon: Nanos, endedA
   return best === undefined ? undefined : { from: best.from, ...defined({ to: best.to }) };
 }
 
-/** The nodes' own metrics over time, one list a node: `[at, value]`. */
+/** The nodes' metrics as `[at, value]` points, by metric and then by node. */
 export function metricsOf(history: History): Map<string, Map<string, [Nanos, number][]>> {
   const metrics = new Map<string, Map<string, [Nanos, number][]>>();
   for (const observation of history.observations) {
@@ -133,35 +112,9 @@ export function metricsOf(history: History): Map<string, Map<string, [Nanos, num
   return metrics;
 }
 
-export interface Stretch {
-  readonly from: Nanos;
-  readonly to: Nanos;
-}
+const second: Nanos = 1_000_000_000;
 
-/**
- * The times in which no fault was at work and clients still asked, each from `after` the last heal before it. What a system
- * does there cannot be blamed on a fault; checks that wait for a recovery look at these and at nothing else.
- */
-export function quietAfterHeals(
-  { faults, operations }: Pick<History, 'faults' | 'operations'>,
-  after: Nanos,
-): readonly Stretch[] {
-  const ended = operations.reduce(
-    (latest, { calledAt, phase }) => (phase === 'final' ? latest : Math.max(latest, calledAt)),
-    0,
-  );
-  const real = faults.filter(({ skipped }) => skipped === undefined).sort((a, b) => a.from - b.from);
-  const quiet: Stretch[] = [];
-  let healed = 0;
-  for (const [place, { until = ended }] of real.entries()) {
-    healed = Math.max(healed, until);
-    const to = Math.min(ended, real[place + 1]?.from ?? ended);
-    if (to > healed + after) quiet.push({ from: healed + after, to });
-  }
-  return quiet;
-}
-
-/** When clients were served again: from then on at least this share of the calls of each second, or what is left of one, succeeded. */
+/** The time from which at least `share` of the calls in every one-second window succeeded, if there is one. */
 export function servedAgain(
   { operations }: { readonly operations: readonly (Outcome & Pick<Operation, 'phase'>)[] },
   since: Nanos,
@@ -170,40 +123,26 @@ export function servedAgain(
   const calls = operations
     .filter(({ calledAt, phase }) => calledAt >= since && phase !== 'final')
     .toSorted((a, b) => a.calledAt - b.calledAt);
-  const isServed = ({ completion }: Outcome): boolean => completion.type === 'ok';
   let recovered: Nanos | undefined;
-  let served = 0;
+  let successes = 0;
   let first = 0;
-  for (const [place, call] of calls.entries()) {
-    served += isServed(call) ? 1 : 0;
+  for (const [index, call] of calls.entries()) {
+    successes += succeeded(call) ? 1 : 0;
     for (; call.calledAt - (calls[first] as Outcome).calledAt >= second; first++) {
-      served -= isServed(calls[first] as Outcome) ? 1 : 0;
+      successes -= succeeded(calls[first] as Outcome) ? 1 : 0;
     }
-    if (served < share * (place - first + 1)) recovered = undefined;
+    if (successes < share * (index - first + 1)) recovered = undefined;
     else recovered ??= (calls[first] as Outcome).calledAt;
   }
   return recovered;
 }
 
-const second: Nanos = 1_000_000_000;
-
-/** Whether a fault was at work in that time, or had been until `after` before it. Those of the nemeses in `besides` do not count. */
-export const isDisturbed = (
-  { faults, endedAt }: Pick<History, 'faults' | 'endedAt'>,
-  { from, to }: Stretch,
-  { after = 0, besides = [] }: { readonly after?: Nanos; readonly besides?: readonly string[] } = {},
-): boolean =>
-  faults.some(
-    ({ nemesis, skipped, from: begun, until = endedAt }) =>
-      skipped === undefined && !besides.includes(nemesis) && begun <= to && until + after >= from,
-  );
-
-export interface Increase extends Stretch {
+export interface Increase extends Interval {
   readonly node: NodeId;
   readonly by: number;
 }
 
-/** How much a counter of the nodes grew from one look at a node to the next. A restarted process begins to count anew. */
+/** How much a counter grew between consecutive observations of a node. A restart resets the counter to zero. */
 export function increasesOf({ observations }: Pick<History, 'observations'>, metric: string): readonly Increase[] {
   const last = new Map<NodeId, { readonly at: Nanos; readonly value: number }>();
   return observations.flatMap(({ at, node, metrics }): Increase[] => {

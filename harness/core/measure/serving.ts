@@ -1,121 +1,111 @@
 /**
- * Whether the clients got anything done. Every run has this checker, since a history in which nothing succeeded breaks no rule:
- * such a run is unknown, never valid. So is one at whose end, with all faults healed, nobody was served any more.
+ * Checks that clients got any work done. Every run has this checker, because a history without successes violates no
+ * safety property. Such a run is inconclusive, and so is one in which the system never recovers after the last heal.
  *
- * A target that serves nobody is convicted only where it has no excuse: it never served before the first fault, or stopped
- * before it, and either that time was long or nothing succeeded after all faults were healed either.
+ * The run fails (`unavailable`) only if no fault can explain the outage: it began before the first fault, and it either
+ * was long or lasted through the final reads.
  */
 
-import type { History, Nanos, Operation } from '../model/types.ts';
+import type { History, Operation } from '../model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../model/verdict.ts';
-import { neverSwapped } from './comparing.ts';
-import { isServed, type Outage, outageInCalm, unservedAtTheEnd } from './outages.ts';
+import { rejectedCasCount } from './compare-and-set.ts';
+import { formatCount, formatDuration, percent } from './format.ts';
+import { baselineOutage, failuresAtEnd, type Outage } from './outages.ts';
+import { hasErrorKind, isUnsupported, succeeded } from './outcomes.ts';
+import { loadOperations } from './phases.ts';
 
 export interface ServingOptions {
-  /** The least share of the load's operations that must succeed (0.05). */
+  /** Minimum share of the load's operations that must succeed, from 0 to 1. Default: 0.05. */
   readonly least?: number;
   /**
-   * Clients reach the target by sockets of their own, and what they are told may be their own mistake, such as a wrong path.
-   * Then only time-outs convict.
+   * The clients open their own sockets, so an error may be their mistake, such as a wrong path. Only timeouts then count
+   * against the target. Default: false.
    */
   readonly ownSockets?: boolean;
 }
 
 const name = 'serving';
-const usualShare = 0.05;
-/** An action that was asked for so often, and never succeeded, was not tested. */
-const oftenAsked = 20;
+/** An action that never succeeded in this many attempts was not tested. */
+const minAttempts = 20;
 
 export const serving = (options: ServingOptions = {}): Checker => ({
   name,
-  check: (history) => judge(history, options),
+  check: (history) => check(history, options),
 });
 
-/** Which share of the load's operations succeeded; undefined where there was none. */
-export function servedShare({ operations }: Pick<History, 'operations'>): number | undefined {
-  const load = operations.filter(({ phase }) => phase !== 'final');
-  return load.length === 0 ? undefined : load.filter(isServed).length / load.length;
+/** The share of the load's operations that succeeded, or undefined if there were none. */
+export function servedShare(history: Pick<History, 'operations'>): number | undefined {
+  const load = loadOperations(history);
+  return load.length === 0 ? undefined : load.filter(succeeded).length / load.length;
 }
 
-function judge(history: History, { least = usualShare, ownSockets = false }: ServingOptions): Verdict {
-  const { operations } = history;
-  const load = operations.filter(({ phase }) => phase !== 'final');
-  if (load.length === 0) return unknown(name, 'no operation was made: give the load more time, or a higher rate');
-  const served = load.filter(isServed).length;
-  const counted = `${served} of ${load.length} operations of the load succeeded`;
+function check(history: History, { least = 0.05, ownSockets = false }: ServingOptions): Verdict {
+  const load = loadOperations(history);
+  if (load.length === 0) return unknown(name, 'no operations ran: increase the duration or the rate');
+  const served = load.filter(succeeded).length;
+  const counts = `${formatCount(served)} of ${formatCount(load.length)} operations succeeded`;
   const details = { served, asked: load.length };
+  const inconclusive = (reason: string): Verdict => unknown(name, reason, details);
 
-  const outage = outageInCalm(history, load);
-  if (outage?.operations.every((operation) => isTargetsFault(operation, ownSockets))) {
+  const outage = baselineOutage(history, load);
+  if (outage?.operations.every((operation) => isTargetError(operation, ownSockets))) {
     const anomaly = anomalyOf(outage);
-    return invalid(name, [anomaly], `${counted}. ${anomaly.because}`, details);
+    return invalid(name, [anomaly], `${counts}. ${anomaly.because}`, details);
   }
-  if (served === 0) {
-    return unknown(
-      name,
-      `none of ${load.length} operations succeeded (${reasonOf(load)}): look at what the client asks for, and where`,
-      details,
-    );
-  }
+  if (served === 0) return inconclusive(`${noneOf(load, 'operations')}: check the client's address and requests`);
   const untested = [...new Set(load.map(({ action }) => action))]
     .map((action) => load.filter((operation) => operation.action === action))
-    .find((all) => all.length >= oftenAsked && !all.some((operation) => isServed(operation) || isLacking(operation)));
+    .find((calls) => calls.length >= minAttempts && !calls.some((call) => succeeded(call) || isUnsupported(call)));
   if (untested !== undefined) {
-    const of = `none of ${untested.length} operations \`${untested[0]?.action}\` succeeded (${reasonOf(untested)})`;
-    return unknown(name, `${counted}, but ${of}`, details);
+    return inconclusive(`${counts}, but ${noneOf(untested, `\`${untested[0]?.action}\` operations`)}`);
   }
-  const refused = neverSwapped(load);
-  if (refused !== undefined) {
-    const of = `all ${refused} compare-and-sets were refused (precondition), though some had expected what was there`;
-    return unknown(name, `${counted}, but ${of}: look how the target compares`, details);
+  const rejected = rejectedCasCount(load);
+  if (rejected !== undefined) {
+    return inconclusive(
+      `${counts}, but all ${formatCount(rejected)} compare-and-sets failed their precondition, although some expected the current value: check how the target compares values`,
+    );
   }
   if (served < least * load.length) {
-    const share = `${percent(served / load.length)}, and ${percent(least)} are needed to prove anything`;
-    return unknown(name, `only ${counted} (${share}; \`leastSuccess\` of the scenario)`, details);
+    return inconclusive(
+      `only ${counts} (${percent(served / load.length)}; the scenario's \`leastSuccess\` requires ${percent(least)})`,
+    );
   }
-  const late = least === 0 ? [] : unservedAtTheEnd(history);
-  if (late.length > 0) {
-    const of = `none of the last ${late.length} (${reasonOf(late)})`;
-    return unknown(name, `${counted}, but ${of}, with all faults healed: look whether it still runs`, details);
-  }
-  return valid(name, counted, details);
+  const failures = least === 0 ? [] : failuresAtEnd(history);
+  if (failures.length === 0) return valid(name, counts, details);
+  return inconclusive(
+    `${counts}, but the last ${formatCount(failures.length)} failed after all faults were healed (${commonestError(failures)}): check that the system is still running`,
+  );
 }
 
-function anomalyOf({ operations, from, until, forGood, stopped }: Outage): Anomaly {
-  const when = `from ${seconds(from)} to ${seconds(until)}, ${stopped ? 'though it had served until then, and ' : ''}before any fault`;
-  const later = forGood ? ', nor did any after all faults were healed' : '';
+const noneOf = (operations: readonly Operation[], noun: string): string =>
+  `none of ${formatCount(operations.length)} ${noun} succeeded (${commonestError(operations)})`;
+
+function anomalyOf({ operations, from, until, permanent, hadSucceeded }: Outage): Anomaly {
+  const when = `from ${formatDuration(from)} to ${formatDuration(until)}, before any fault`;
+  const before = hadSucceeded ? ' Earlier operations had succeeded.' : '';
+  const after = permanent ? ' The final reads failed too.' : '';
   return {
     name: 'unavailable',
-    because: `None of ${operations.length} operations succeeded ${when}${later} (${reasonOf(operations)}).`,
+    because: `Unavailable: ${noneOf(operations, 'operations')} ${when}.${before}${after}`,
     operations: operations.slice(0, 10).map(({ index }) => index),
     at: until,
   };
 }
 
-function isTargetsFault({ completion }: Operation, ownSockets: boolean): boolean {
-  if (completion.type === 'ok') return false;
-  if (ownSockets) return /time[d\s-]*out|no answer/i.test(completion.error);
-  return !clientsMistake.test(completion.error);
+/** Whether the error is the target's doing, as opposed to a mistake of the client or the workload. */
+function isTargetError({ completion }: Operation, ownSockets: boolean): boolean {
+  if (ownSockets) return hasErrorKind(completion, 'timeout');
+  return (
+    completion.type !== 'ok' && !hasErrorKind(completion, 'bad-request') && !hasErrorKind(completion, 'unsupported')
+  );
 }
 
-/** The question was wrong, says the target: so the workload is, or the client (the 4xx of HTTP). */
-const clientsMistake =
-  /^(not-supported|malformed-request)|(^|http|status|code|error)\W{0,3}4\d\d\b|not found|bad request|unauthori[sz]ed|forbidden/i;
-
-const isLacking = ({ completion }: Operation): boolean =>
-  completion.type === 'fail' && completion.error.startsWith('not-supported');
-
-/** What most of them were told. */
-function reasonOf(operations: readonly Operation[]): string {
+function commonestError(operations: readonly Operation[]): string {
   const counts = new Map<string, number>();
   for (const { completion } of operations) {
     if (completion.type !== 'ok') counts.set(completion.error, (counts.get(completion.error) ?? 0) + 1);
   }
-  const [most = ['no reason was given', 0] as const] = [...counts].sort(([, a], [, b]) => b - a);
-  const [text, times] = most;
+  const [[text, times] = ['no error message', 0] as const] = [...counts].sort(([, a], [, b]) => b - a);
   const short = text.length > 120 ? `${text.slice(0, 119)}…` : text;
-  return times === operations.length ? short : `${times} times: ${short}`;
+  return times === operations.length ? short : `${formatCount(times)} times: ${short}`;
 }
-
-const percent = (share: number): string => `${Number((100 * share).toPrecision(2))} %`;
-const seconds = (time: Nanos): string => `${(time / 1e9).toFixed(2)} s`;

@@ -1,103 +1,125 @@
 /**
- * The words that all folders share: what was asked, what came back, and all else that the history remembers.
+ * The data model of a history: operations, faults, observations and events.
  *
- * Time is a plain number of integer nanoseconds since the run began (exact up to 104 days), never a
- * date. Virtual in the simulator, monotonic in containers; no node's clock, however bent, can move it.
+ * Times are integer nanoseconds since the start of the run (exact up to 104 days), never dates. They are virtual in the
+ * simulator and monotonic elsewhere. Clock faults on nodes do not affect them.
  */
 
-/** Integer nanoseconds since the run began. */
+/** Integer nanoseconds: a duration, or the time since the start of the run. */
 export type Nanos = number;
 
-/** One of the cluster's nodes, such as `n1`. */
+/** The name of a node, such as `n1`. */
 export type NodeId = string;
 
-/** Stands for the node of an operation in a log that does not say who was asked. */
+/** The node of an operation in an imported history that does not record nodes. */
 export const unknownNode: NodeId = '?';
 
+/** Any JSON value. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
+/** A JSON object. */
 export type JsonObject = { readonly [key: string]: Json };
 
+/** Where the nodes run: in the simulator, in containers, or as local processes. */
 export type WorldKind = 'sim' | 'docker' | 'process';
 
 /**
- * What became of an operation. `ok`: it happened. `fail`: it certainly did not. `info`: nobody knows; it may take
- * effect later or never. When in doubt a client says `info`: a wrong `fail` is a wrong verdict.
+ * Why an operation did not complete as `ok`.
+ *
+ * - `timeout`: there was no response in time.
+ * - `unreachable`: the connection could not be made, or it broke.
+ * - `precondition`: a conditional write found another value. This counts as a success for availability.
+ * - `unsupported`: the system does not implement the action.
+ * - `bad-request`: the system rejected the request itself, as with HTTP 4xx.
+ * - `other`: any other error.
+ */
+export type ErrorKind = 'timeout' | 'unreachable' | 'precondition' | 'unsupported' | 'bad-request' | 'other';
+
+/**
+ * The outcome of an operation. `ok`: it took effect. `fail`: it definitely did not. `info`: the outcome is unknown, and it
+ * may still take effect later. When in doubt, use `info`: an incorrect `fail` leads to an incorrect verdict.
+ *
+ * `error` describes the problem. Checkers classify it by `kind`, or by common error texts if there is no `kind`.
  */
 export type Completion =
   | { readonly type: 'ok'; readonly output: Json }
-  | { readonly type: 'fail'; readonly error: string; readonly output?: Json }
-  | { readonly type: 'info'; readonly error: string };
+  | { readonly type: 'fail'; readonly error: string; readonly kind?: ErrorKind; readonly output?: Json }
+  | { readonly type: 'info'; readonly error: string; readonly kind?: ErrorKind };
 
-/** What a client is asked to do: made by a generator, carried by a client. */
+/** A request that a generator produces and a client performs. */
 export interface Invocation {
-  /** The verb, such as `read`, `write`, `cas`, `append`, `call`. */
+  /** The type of operation, such as `read`, `write`, `cas`, `append` or `call`. */
   readonly action: string;
-  /** Its argument, null where it takes none. `cas` takes `[expected, replacement]`. */
+  /** The argument, or null if there is none. `cas` takes `[expected, replacement]`. */
   readonly input: Json;
-  /** The independent object that is touched, where the workload has several: histories are checked key by key. */
+  /** The object to act on, if the workload has several independent ones. Histories are checked key by key. */
   readonly key?: string;
-  /** The node that must be asked; without it, the node that the client's process is bound to. */
+  /** The node to send it to. Default: the node that the client is bound to. */
   readonly node?: NodeId;
 }
 
-/** An invocation together with what became of it: the unit of every history. */
+/** An invocation together with its completion. */
 export interface Operation {
-  /** Position in the history by time of call, from 0. */
+  /** Position in the history, from 0, in order of invocation. */
   readonly index: number;
-  /** The logical client. After an `info` the process is retired, as in Jepsen: one process has one operation at a time. */
+  /** The logical client, which has one operation at a time. As in Jepsen, a process is retired after an `info`. */
   readonly process: number;
-  /** The node that was asked. */
+  /** The node that it was sent to. */
   readonly node: NodeId;
   readonly action: string;
   readonly input: Json;
   readonly key?: string;
   readonly calledAt: Nanos;
-  /** When it should have been called, where it had to wait for a free client (an open loop). */
+  /** When it was scheduled, if it had to wait for a free client (open-loop load only). */
   readonly dueAt?: Nanos;
-  /** Absent where the operation was still open when the run ended. */
+  /** Absent if the operation was still open when the run ended. */
   readonly returnedAt?: Nanos;
-  /** An open operation is `info`. */
+  /** `info` for an open operation. */
   readonly completion: Completion;
-  /** Which part of the run asked for it: the load itself, or the reads after everything was healed. */
+  /** `main` for the load, `final` for the reads after all faults were healed. */
   readonly phase?: 'main' | 'final';
 }
 
-/** Proof, in words that a person can check, that a fault was injected or that a heal healed. */
+/** Shows whether an injection or a heal took effect. */
 export interface Evidence {
+  /** Whether it took effect. */
   readonly took: boolean;
-  /** For example: `n1 → n3: 3 probe packets, 0 answered`. */
+  /** What was observed, such as `n1 → n3: 3 probe packets, 0 answered`. */
   readonly how: string;
-  /** There was nothing that it could have been done to, such as a file to damage: neither a success nor a doubt. */
+  /** There was nothing to act on, such as no file to damage. The fault is then skipped rather than failed. */
   readonly nothingToDo?: true;
 }
 
-/** A nemesis at work, from the fault to the heal: the shaded band of the report. */
+/** One fault, from injection to heal. */
 export interface Fault {
   readonly id: number;
   readonly nemesis: string;
   /** Its options, as in the schedule. */
   readonly options: JsonObject;
-  /** Who was hit. */
+  /** The nodes that it targeted. */
   readonly nodes: readonly NodeId[];
-  /** What was done, in a few words: `{n1 n2} | {n3 n4 n5}`. */
+  /** A short description, such as `{n1 n2} | {n3 n4 n5}`. */
   readonly what: string;
-  /** What an honest process may die of when this hits its node (`deaths.ts`); absent where that is nothing. */
+  /** The effects that can make a correct process exit, such as `disk-full`. Absent if there are none. */
   readonly mayKill?: readonly string[];
+  /** When it was injected. */
   readonly from: Nanos;
+  /** When it was healed. */
   readonly until?: Nanos;
+  /** Evidence of the injection. */
   readonly struck: readonly Evidence[];
+  /** Evidence of the heal. */
   readonly healed: readonly Evidence[];
-  /** Why it was not done at all: a need that this world does not meet, nobody to aim at. */
+  /** Why it was not injected: for example, this world lacks a capability, or there was no node to target. */
   readonly skipped?: string;
 }
 
-/** A message between two nodes; only recorded when asked for, since there are many. */
+/** A message between two nodes. Messages are recorded only on request, because there are many. */
 export interface Message {
   readonly id: number;
   readonly from: NodeId;
   readonly to: NodeId;
-  /** The `type` field of the body where it has one. */
+  /** The `type` field of the body, if it has one. */
   readonly kind: string;
   readonly sentAt: Nanos;
   readonly receivedAt?: Nanos;
@@ -105,19 +127,19 @@ export interface Message {
   readonly lost?: string;
 }
 
-/** What a node said of itself when asked, or what a system's status page said. */
+/** A sample of a node's state, from the node itself or from the system's status endpoint. */
 export interface Observation {
   readonly at: Nanos;
   readonly node: NodeId;
   /** What `inspect()` returned. */
   readonly state: Json;
-  /** Counters and gauges by the document's names. */
+  /** Counters and gauges by name. */
   readonly metrics: Readonly<Record<string, number>>;
-  /** Present when the node believed itself primary: of which term or epoch. */
+  /** Present if the node considered itself leader, with the term or epoch. */
   readonly leads?: { readonly term: number };
 }
 
-/** Something that happened on a node: its life and death, a line of its own (`note`), or a crash of its code. */
+/** A lifecycle change of a node, a crash, or a note that the node recorded. */
 export interface NodeEvent {
   readonly at: Nanos;
   readonly node: NodeId;
@@ -127,47 +149,52 @@ export interface NodeEvent {
   readonly data?: Json;
 }
 
-/** Name of the note by which a world records that an invariant was broken: `{ invariant, because }`. */
+/** The note that records a violated invariant. Data: `{ invariant, because }`. */
 export const invariantNote = 'invariant-broken';
 
-/** Name of the note by which containers record what proved, before the first operation, that the nodes work together: a text. */
+/** The note that records how a container cluster was found ready before the first operation. Data: a string. */
 export const assembledNote = 'assembled';
 
-/** Name of the note by which the simulator records that a node stood still in the middle of a handler: `{ ms }`. */
+/** The note that records that the simulator stalled a node in the middle of a handler. Data: `{ ms }`. */
 export const stallNote = 'stalled';
 
-/** Name of the note by which a run records that a client lied: `{ sabotage, action, key, input }`. */
+/** The note that records a client result falsified by `--sabotage`. Data: `{ sabotage, action, key, input }`. */
 export const sabotageNote = 'sabotage';
 
-/** Name of the fault by which a run demands progress: it hits for good all nodes but a quorum (`Scenario.liveness`). */
+/** The fault of the liveness phase (`Scenario.liveness`), which permanently disables all nodes outside one quorum. */
 export const coreFault = 'quorum-core';
 
-/** A fault of the schedule: data, so that it can be stored, replayed and shrunk. */
+/** An entry of a fault schedule. It is plain data, so it can be stored, replayed and shrunk. */
 export interface ScheduledFault {
   readonly nemesis: string;
   readonly options: JsonObject;
+  /** When to inject it, from the start of the load. */
   readonly at: Nanos;
+  /** Its duration. */
   readonly lasts: Nanos;
-  /** Which stream its nemesis draws from; its place in the schedule where nothing is said. Keeps a fault what it was when others are left out. */
+  /**
+   * The random stream of its nemesis, which keeps the fault the same when others are removed.
+   * Default: its index in the schedule.
+   */
   readonly stream?: number;
 }
 
-/** One operation of a script: who asks whom for what, and when. */
+/** One operation of a script, with its client and its time. */
 export interface ScriptOperation extends Invocation {
-  /** Since the load began; final reads are made as soon as all is quiet. */
+  /** From the start of the load. Final reads ignore it and run once the system has settled. */
   readonly at: Nanos;
   readonly process: number;
   readonly phase: 'main' | 'final';
 }
 
-/** What clients do, told one by one in place of a workload's generator: how a shrunk run is stored and run again. */
+/** A fixed list of operations that replaces the workload's generator. Shrunk runs are stored and replayed as scripts. */
 export interface Script {
-  /** When the load ends and all is healed. */
+  /** When the load ends and all faults are healed. */
   readonly duration: Nanos;
   readonly operations: readonly ScriptOperation[];
 }
 
-/** Circumstances of a run that are not as its scenario says. */
+/** The settings of a run that differ from its scenario. */
 export interface Changes {
   readonly nodes?: number;
   readonly duration?: Nanos;
@@ -175,48 +202,50 @@ export interface Changes {
   readonly concurrency?: number;
   readonly workload?: string;
   readonly stopEarly?: boolean;
-  /** A person chose the faults; `schedule` tells them. */
+  /** The user chose the faults. They are in `schedule`. */
   readonly otherFaults?: boolean;
 }
 
-/** The switches of an implementation: a flaw is a switch turned off, so that all else is equal. */
+/** The settings of an implementation. A flaw changes some of them and leaves the rest equal. */
 export type VariantSettings = JsonObject;
 
-/** What was run. No wall-clock date and no run id: the same seed must give the same bytes. */
+/** Describes the run. It has no date or run id, because the same seed must produce the same bytes. */
 export interface HistoryHeader {
   /** Version of the file format. */
   readonly pitchpole: 1;
   readonly target: string;
   readonly pattern?: string;
-  /** Whose scenario this is; both variants have it, and `variant` says whether the flaw is there. */
+  /** The flaw whose scenario was run. Set for both variants. */
   readonly flaw?: string;
+  /** Which variant was run: the buggy one (`flawed`) or the fixed one. */
   readonly twin?: 'flawed' | 'fixed';
   readonly world: WorldKind;
   readonly seed: number;
+  /** The settings of that variant. */
   readonly variant: VariantSettings;
   readonly nodes: readonly NodeId[];
   readonly concurrency: number;
   readonly workload: string;
-  /** What the workload was told, such as which level of consistency must hold: it is judged by that. Histories of before lack it. */
+  /** The workload's options, such as the consistency level to check. Absent in older histories. */
   readonly workloadOptions?: JsonObject;
-  /** Names the model for the linearizability checker where the workload has one, such as `cas-register`. */
+  /** The model for the linearizability checker, such as `cas-register`, if the workload has one. */
   readonly model?: string;
   readonly schedule: readonly ScheduledFault[];
-  /** The load as it was planned: when it ends, and how many operations a second it asks for. Histories of before lack it. */
+  /** The planned load: its duration, and its rate in operations per second. Absent in older histories. */
   readonly load?: { readonly duration: Nanos; readonly rate: number };
-  /** Present where a run was told and not generated. */
+  /** The script, if the operations were scripted rather than generated. */
   readonly story?: Script;
-  /** What a person changed of the flaw's scenario, so that a replay is the same run; `schedule` tells the faults. */
+  /** The user's overrides of the scenario, which a replay needs. The faults are in `schedule`. */
   readonly changed?: Changes;
-  /** The world whose scenario this is, where the run was brought from there to `world`. */
+  /** The world that the scenario was written for, if the run was replayed in another one. */
   readonly cameFrom?: WorldKind;
   /** Thresholds that checkers need from the target, such as `electionTimeoutMs`. */
   readonly facts?: JsonObject;
-  /** Simulator: the seed also drew moments at which nodes stand still in the middle of a handler. Histories of before lack it. */
+  /** The simulator also stalled nodes in the middle of handlers, at times drawn from the seed. Absent in older histories. */
   readonly stalls?: true;
 }
 
-/** Everything that a report or a checker needs; no live system. */
+/** The complete record of a run. Checkers and reports need nothing else. */
 export interface History {
   readonly header: HistoryHeader;
   readonly operations: readonly Operation[];
@@ -224,8 +253,8 @@ export interface History {
   readonly observations: readonly Observation[];
   readonly events: readonly NodeEvent[];
   readonly messages: readonly Message[];
-  /** When the run ended; where it did not, the time of the last thing recorded. */
+  /** When the run ended or, if it was cut short, the time of the last record. */
   readonly endedAt: Nanos;
-  /** False when the end line is missing: the controller died. */
+  /** False if the end line is missing because pitchpole was killed. */
   readonly complete: boolean;
 }

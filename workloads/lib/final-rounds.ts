@@ -1,6 +1,6 @@
 /**
- * Last reads of what is worked through one by one, such as events that wait for their consumers: they are repeated until they lack
- * nothing, or nothing new has come for a while. What still waits its turn is not lost.
+ * The final reads of workloads with a backlog, such as events that wait for consumers. The reads are repeated until
+ * nothing is missing or a round shows no progress, so that a queued item is not reported as lost.
  */
 import type { Generator } from '../../harness/core/generators/generator.ts';
 import { told } from '../../harness/core/generators/generators.ts';
@@ -8,14 +8,14 @@ import type { WorkloadPlan } from '../../harness/core/model/target.ts';
 import type { Nanos } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 
-/** Between two rounds: a service at work does something in that time. */
+/** The pause between rounds: long enough for a working service to make progress. */
 const pause: Nanos = 1_000_000_000;
 
 /**
- * @param reads one round of them
- * @param checker tells whether anything is missing
+ * @param reads returns one round of reads
+ * @param checker decides whether anything is missing
  */
-export function lastRounds({ soFar }: WorkloadPlan, reads: () => Generator, checker: Checker): Generator {
+export function finalRounds({ soFar }: WorkloadPlan, reads: () => Generator, checker: Checker): Generator {
   const isComplete = (): boolean => soFar === undefined || checker.check(soFar()).valid !== 'invalid';
   return round(reads(), 0, [], []);
 
@@ -30,9 +30,9 @@ export function lastRounds({ soFar }: WorkloadPlan, reads: () => Generator, chec
         if (context.now < notBefore) return { kind: 'wait', until: notBefore, next: this };
         const step = reading.next(context);
         if (step.kind !== 'done') return { ...step, next: round(step.next, notBefore, before, answers) };
-        const said = answers.toSorted();
-        if (isComplete() || said.join() === before.join()) return step;
-        return round(reads(), context.now + pause, said, []).next(context);
+        const sorted = answers.toSorted();
+        if (isComplete() || sorted.join() === before.join()) return step;
+        return round(reads(), context.now + pause, sorted, []).next(context);
       },
       update(event) {
         const { invocation, completion } = event;

@@ -1,4 +1,4 @@
-/** What guards of calls promise: isolation, deadlines, admission by a limit. */
+/** Checkers for call protection: isolation, deadlines, rate limits and permits. */
 import { expect, test } from 'vitest';
 import { event, fail, fault, follows, historyOf, info, ok } from '../lib/history.fixture.ts';
 import { admission } from './admission.ts';
@@ -6,45 +6,45 @@ import { isolation } from './bulkhead.ts';
 import { deadline } from './deadline.ts';
 import { permits } from './permits.ts';
 
-const each = <T>(count: number, make: (place: number) => T): readonly T[] =>
+const each = <T>(count: number, make: (index: number) => T): readonly T[] =>
   Array.from({ length: count }, (_, n) => make(n));
 
 test.each([
-  ['all are answered', 'valid', ok('call', { to: 'd2' }, null, 0, 5)],
+  ['all succeed', 'valid', ok('call', { to: 'd2' }, null, 0, 5)],
   ['all time out', 'invalid', info('call', { to: 'd2' }, 0, 5)],
-  ['all come late', 'invalid', ok('call', { to: 'd2' }, null, 0, 300)],
-  ['all are for the ill one', 'valid', info('call', { to: 'd1' }, 0, 5)],
-])('isolation while d1 is ill, and of the other calls %s: %s', (_, expected, like) => {
+  ['all are slow', 'invalid', ok('call', { to: 'd2' }, null, 0, 300)],
+  ['all go to d1', 'valid', info('call', { to: 'd1' }, 0, 5)],
+])('isolation while d1 is degraded and the calls %s: %s', (_, expected, like) => {
   const length = (like.returnedAt ?? 0) - like.calledAt;
   const operations = each(60, (n) => {
     const calledAt = 1e9 + n * 2e7;
     return { ...like, calledAt, returnedAt: calledAt + length };
   });
-  const ill = fault('dependency', ['d1'], 900, 2300);
-  const verdict = isolation({ withinMs: 100 }).check(historyOf({ operations, faults: [ill] }));
+  const degraded = fault('dependency', ['d1'], 900, 2300);
+  const verdict = isolation({ withinMs: 100 }).check(historyOf({ operations, faults: [degraded] }));
   expect(verdict.valid).toBe(expected);
   // Another fault at the same time may be to blame.
   const partition = fault('partition', ['c1'], 950, 2300);
-  const excused = isolation({ withinMs: 100 }).check(historyOf({ operations, faults: [ill, partition] }));
-  expect(excused).toMatchObject({ valid: 'valid', summary: expect.stringContaining('not judged') });
+  const skipped = isolation({ withinMs: 100 }).check(historyOf({ operations, faults: [degraded, partition] }));
+  expect(skipped).toMatchObject({ valid: 'valid', abstained: true });
 });
 
-test('a deadline binds all calls but those that met another fault', () => {
+test('a deadline applies to all calls except those that overlap another fault', () => {
   const operations = [ok('call', null, null, 0, 90), info('call', null, 1000, 1600)];
-  const judge = (...faults: ReturnType<typeof fault>[]) =>
+  const check = (...faults: ReturnType<typeof fault>[]) =>
     deadline({ withinMs: 300, slackMs: 100 }).check(historyOf({ operations, faults }));
-  expect(judge()).toMatchObject({ valid: 'invalid', anomalies: [{ name: 'late-answer', operations: [1] }] });
-  expect(judge(fault('dependency', ['d1'], 900, 2000)).valid).toBe('invalid');
-  expect(judge(fault('pause', ['c1'], 900, 2000)).valid).toBe('valid');
-  expect(judge(fault('pause', ['c1'], 0, 2000)).summary).toContain('not judged');
+  expect(check()).toMatchObject({ valid: 'invalid', anomalies: [{ name: 'late-answer', operations: [1] }] });
+  expect(check(fault('dependency', ['d1'], 900, 2000)).valid).toBe('invalid');
+  expect(check(fault('pause', ['c1'], 900, 2000)).valid).toBe('valid');
+  expect(check(fault('pause', ['c1'], 0, 2000)).abstained).toBe(true);
 });
 
-test('a deadline binds no call that came before all nodes were up', () => {
+test('a deadline does not apply before all nodes have started', () => {
   const operations = [info('call', null, 0, 600), ok('call', null, null, 700, 710)];
   const events = [event('n1', 'started', 5)];
-  const judge = deadline({ withinMs: 300, slackMs: 100 });
-  expect(judge.check(historyOf({ operations, events, header: { nodes: ['n1'] } })).valid).toBe('valid');
-  expect(judge.check(historyOf({ operations, header: { nodes: ['n1'] } })).valid).toBe('invalid');
+  const checker = deadline({ withinMs: 300, slackMs: 100 });
+  expect(checker.check(historyOf({ operations, events, header: { nodes: ['n1'] } })).valid).toBe('valid');
+  expect(checker.check(historyOf({ operations, header: { nodes: ['n1'] } })).valid).toBe('invalid');
 });
 
 const limit = admission({ rate: 10, burst: 10 });
@@ -57,12 +57,12 @@ test.each([
   ['thirty in two seconds', 'valid', [...each(30, (n) => granted(n * 70)), refused(2100)]],
   ['forty in two seconds', 'invalid', [...each(40, (n) => granted(n * 50)), refused(2100)]],
   ['one refused after three', 'invalid', [...each(3, (n) => granted(n * 100)), refused(400)]],
-  ['nobody refused', 'unknown', each(3, (n) => granted(n * 100))],
-] as const)('admission, ten a second: %s is %s', (_, expected, operations) => {
+  ['no rejections', 'unknown', each(3, (n) => granted(n * 100))],
+] as const)('admission at ten per second: %s is %s', (_, expected, operations) => {
   expect(limit.check(historyOf({ operations })).valid).toBe(expected);
 });
 
-test('who has no tokens because a partition kept them is not refused falsely', () => {
+test('a rejection is tolerated after a partition, but not after a clock fault', () => {
   const operations = [...each(3, (n) => granted(n * 100)), refused(400)];
   const faults = [fault('partition', ['l1'], 100, 300)];
   expect(limit.check(historyOf({ operations, faults })).valid).toBe('valid');
@@ -73,7 +73,7 @@ test.each([
   ['as many as calls', { inUse: 3, open: 3 }, 'valid', 'valid'],
   ['more than calls', { inUse: 4, open: 3 }, 'invalid', 'invalid'],
   ['fewer than calls', { inUse: 2, open: 3 }, 'valid', 'invalid'],
-  ['nobody knows how many', { open: 3 }, 'unknown', 'unknown'],
+  ['not reported', { open: 3 }, 'unknown', 'unknown'],
 ])('permits in use, %s', (_, state, expected, ofEachCall) => {
   const history = historyOf({ observations: [{ ...follows('n1', 10), state }] });
   expect(permits().check(history).valid).toBe(expected);

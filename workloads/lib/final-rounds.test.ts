@@ -1,4 +1,3 @@
-/** How long last reads go on: as long as something is missing and something new comes. */
 import { expect, test } from 'vitest';
 import { historyOf, ok } from '../../checkers/lib/history.fixture.ts';
 import type { Json } from '../../harness/core/model/types.ts';
@@ -6,9 +5,9 @@ import { publish } from '../publish.ts';
 import { drive, planOf } from './drive.fixture.ts';
 
 test.each([
-  ['they lack nothing', 3, 3],
-  ['nothing new comes', 2, 3],
-])('until %s', (_, handled, rounds) => {
+  ['nothing is missing', 3, 3],
+  ['a round shows no progress', 2, 3],
+])('final rounds repeat until %s', (_, handled, rounds) => {
   const published = [1, 2, 3].map((id) => ok('publish', id, null, id, id + 0.5, { key: 'k0' }));
   const done = (time: number): Json => [1, 2, 3].slice(0, Math.min(handled, 1 + time)).map((id) => ['k0', id]);
   let now = 0;
