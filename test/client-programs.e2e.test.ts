@@ -1,4 +1,4 @@
-/** The example clients in Python and Java, each in a run against a small store on loopback. Go is tried at night, as its compiler takes long. */
+/** Runs the Python and Java example clients against a small store on loopback. Go compiles slowly, so it runs nightly. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { root } from './testing/program.ts';
 
 const examples = join(root, 'examples/clients');
 
-test('in Python, a process for each client: a good store is acquitted, and a stale one convicted', async ({ skip }) => {
+test('Python, one process per client: a correct store passes and a stale one fails', async ({ skip }) => {
   if (spawnSync('python3', ['--version']).status !== 0) skip('python3 is not installed');
   const client = clientProgram(['python3', join(examples, 'client.py')]);
   const { outcomes, ...good } = await runRegister(client);
@@ -19,7 +19,7 @@ test('in Python, a process for each client: a good store is acquitted, and a sta
   expect((await runRegister(client, { stale: true })).valid).toBe('invalid');
 });
 
-test('in Java, one process for all clients', async ({ skip }) => {
+test('Java, one process for all clients', async ({ skip }) => {
   if (spawnSync('java', ['-version']).status !== 0) skip('java is not installed');
   const client = clientProgram(['java', join(examples, 'Client.java')], { shared: true });
   const { outcomes, ...good } = await runRegister(client);
@@ -27,7 +27,7 @@ test('in Java, one process for all clients', async ({ skip }) => {
   expect([...outcomes]).toEqual(expect.arrayContaining(['read ok', 'write ok', 'cas ok']));
 });
 
-test('whoever is killed with -9 leaves no client program behind', async () => {
+test('killing pitchpole with SIGKILL leaves no client program behind', async () => {
   const answer =
     "(line) => { const { id } = JSON.parse(line); if (id) console.log(JSON.stringify({ id, type: 'ok', output: process.pid })); }";
   const program = `require('node:readline').createInterface({ input: process.stdin }).on('line', ${answer}); setInterval(() => {}, 1000);`;
@@ -40,8 +40,8 @@ test('whoever is killed with -9 leaves no client program behind', async () => {
   const child = spawn(process.execPath, ['--input-type=module', '-e', tester], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  const [said] = (await once(child.stdout, 'data')) as [Buffer];
-  const left = `/proc/${Number(String(said))}`;
+  const [pid] = (await once(child.stdout, 'data')) as [Buffer];
+  const left = `/proc/${Number(String(pid))}`;
   expect(existsSync(left)).toBe(true);
   child.kill('SIGKILL');
   await expect.poll(() => existsSync(left), { timeout: 60_000 }).toBe(false);

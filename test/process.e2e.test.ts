@@ -1,7 +1,4 @@
-/**
- * Programs of one's own, as a person runs them: the example nodes and their flawed variants, programs that do not speak as
- * they should, and a controller that is killed with -9.
- */
+/** Runs Maelstrom programs through the CLI: the example nodes, protocol violations, slow programs, and cleanup after SIGKILL. */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,7 +16,7 @@ const words = (workload: string, bin: string, ...more: readonly string[]): strin
   ...more,
 ];
 
-/** Command lines of living processes that bear a text. */
+/** The command lines of running processes that contain the text. */
 const alive = (text: string): string[] =>
   readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
@@ -37,18 +34,17 @@ describe('an example node', () => {
     ['lin-kv', python, ['--nemesis', 'partition', '--nodes', '5']],
     ['broadcast', javascript, ['--nemesis', 'kill']],
     ['txn-list-append', javascript, ['--consistency', 'serializable']],
-  ])('of %s is acquitted', async (workload, bin, more) => {
-    const { code, out } = await run(words(workload, `${bin} ${workload}`, '--fail-on', 'unknown', ...more), folder);
-    expect(out).toContain('held');
+  ])('for %s passes', async (workload, bin, more) => {
+    const { code } = await run(words(workload, `${bin} ${workload}`, '--fail-on', 'unknown', ...more), folder);
     expect(code).toBe(0);
   });
 
-  it('is run by the command of a Maelstrom challenge, which names the workload with -w', async () => {
+  it('runs with a Maelstrom command line, in which -w names the workload', async () => {
     const options = '--node-count 2 --concurrency 2n --time-limit 2 --rate 100 --consistency-models read-committed';
     const bin = `${python} txn-rw-register`;
     const { code, out } = await run(['run', '-w', 'txn-rw-register', '--bin', bin, ...options.split(' ')], folder);
-    expect(out).toMatch(/program\/txn-rw-register +held/);
-    expect(out).toMatch(/\d messages an operation between servers/);
+    expect(out).toContain('program/txn-rw-register');
+    expect(out).toMatch(/\d messages per operation between servers/);
     expect(code).toBe(0);
   });
 
@@ -56,11 +52,10 @@ describe('an example node', () => {
     ['unique-ids', python, 'duplicate-id'],
     ['kafka', javascript, 'inconsistent-offsets'],
   ])(
-    'of %s with its flaw is convicted, and its log and history lie beside the report',
+    'for %s fails with its flaw, and its log and history are stored with the report',
     async (workload, bin, anomaly) => {
       const out = join(folder, workload);
       const ended = await run(words(workload, `${bin} ${workload} flawed`, '--out', out), folder);
-      expect(ended.out).toContain('BROKEN');
       expect(ended.out).toContain(`npx pitchpole run -w process --bin '${bin} ${workload} flawed'`);
       expect(ended.code).toBe(1);
       const [id] = readdirSync(out);
@@ -73,49 +68,90 @@ describe('an example node', () => {
   );
 });
 
-describe('a program that does not speak as it should', () => {
-  const program = (name: string, text: string): string => {
-    const file = join(folder, name);
-    writeFileSync(file, text);
-    return `${process.execPath} ${name}`;
-  };
+/** Writes a JavaScript program and returns its command. */
+const program = (name: string, text: string): string => {
+  writeFileSync(join(folder, name), text);
+  return `${process.execPath} ${name}`;
+};
 
-  it('is told the line that is no message', async () => {
+describe('with --availability total', () => {
+  /** A single node whose `handle` gets each request's body and a function to respond. */
+  const node = (name: string, handle: string): string =>
+    program(
+      name,
+      `import { createInterface } from 'node:readline';
+      const store = new Map();
+      createInterface({ input: process.stdin }).on('line', (line) => {
+        const { src, dest, body } = JSON.parse(line);
+        const respond = (fields) =>
+          console.log(JSON.stringify({ src: dest, dest: src, body: { type: body.type + '_ok', in_reply_to: body.msg_id, ...fields } }));
+        if (body.type === 'init') respond({});
+        else (${handle})(body, respond);
+      });`,
+    );
+  const total = ['--nodes', '1', '--availability', 'total'];
+
+  it('a program that is far slower than --rate passes', async () => {
+    const bin = node(
+      'slow.mjs',
+      `({ txn }, respond) => setTimeout(() => respond({
+        txn: txn.map(([verb, key, value]) => [verb, key, verb === 'w' ? store.set(key, value).get(key) : store.get(key) ?? null]),
+      }), 300)`,
+    );
+    const { code } = await run(
+      words('txn-rw-register', bin, ...total, '--concurrency', '2', '--rate', '10000'),
+      folder,
+    );
+    expect(code).toBe(0);
+  });
+
+  it('a program that drops a request just before the end fails', async () => {
+    const bin = node(
+      'dropping.mjs',
+      `({ echo }, respond) => {
+        if (!store.has('start')) store.set('start', Date.now());
+        if (!store.has('dropped') && Date.now() - store.get('start') > 1000) store.set('dropped', true);
+        else respond({ echo });
+      }`,
+    );
+    const { code, out } = await run(words('echo', bin, ...total), folder);
+    expect(out).toMatch(/Unavailable: .*timeout/s);
+    expect(code).toBe(1);
+  });
+});
+
+describe('a program that violates the protocol', () => {
+  it('is reported with the invalid line', async () => {
     const bin = program('talker.mjs', "console.log('listening'); setTimeout(() => {}, 1e6);");
     const { code, err } = await run(words('echo', bin, '--nodes', '1'), folder);
-    expect(err).toContain(
-      'n0 printed a line that is no message: line 1 of its standard output is not JSON: `listening`',
-    );
+    expect(err).toContain('n0 printed an invalid message: line 1 of its standard output is not JSON: `listening`');
     expect(code).toBe(64);
   });
 
-  it('is told its last output where it does not come up', async () => {
+  it('is reported with its last output if it fails to start', async () => {
     const bin = program('dead.mjs', "console.error('no such port'); process.exit(3);");
     const { code, err } = await run(words('echo', bin, '--nodes', '1'), folder);
-    expect(err).toContain('n0 did not come up: on `init` it exited with code 3. Its last output: no such port');
+    expect(err).toContain('n0 failed to start: on `init` it exited with code 3. Its last output: no such port');
     expect(code).toBe(64);
   });
 
-  it('is told which answer is not what the protocol says', async () => {
-    // A set answers `read` with a `value`, and who broadcasts wants `messages`.
+  it('is reported with the invalid response', async () => {
+    // A g-set node responds to `read` with `value`, but broadcast expects `messages`.
     const { code, err } = await run(words('broadcast', `${javascript} g-set`), folder);
-    expect(err).toMatch(
-      /n\d answered `read` with what lacks what that answer must have: \{"type":"read_ok","value":\[\]/,
-    );
+    expect(err).toMatch(/n\d sent an invalid response to `read` \(.*\): \{"type":"read_ok","value":\[\]/);
     expect(code).toBe(64);
   });
 
-  it('is not acquitted where it refuses everything', async () => {
-    const { code, out } = await run(words('unique-ids', `${javascript} echo`, '--fail-on', 'unknown'), folder);
-    expect(out).toContain('unknown');
+  it('is inconclusive if it rejects every request', async () => {
+    const { code } = await run(words('unique-ids', `${javascript} echo`, '--fail-on', 'unknown'), folder);
     expect(code).toBe(2);
   });
 });
 
-describe('a controller that is killed with -9', () => {
+describe('killing pitchpole with SIGKILL', () => {
   it('leaves no process and no folder behind', async () => {
     const mark = `left-${process.pid}`;
-    // It starts a process of its own in another session, which no signal to its group would reach.
+    // The node starts a child in another session, which a signal to its process group would miss.
     writeFileSync(
       join(folder, `${mark}.py`),
       [

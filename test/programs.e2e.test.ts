@@ -1,4 +1,4 @@
-/** Programs in other languages, as people write them for Maelstrom: the right ones are acquitted, and those with a bug are convicted. */
+/** Maelstrom programs in other languages: the correct variants pass, and the buggy ones fail. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,12 +21,12 @@ test('a counter in Perl, whose flaw is that all nodes write one key', async ({ s
   expect(flawed.code).toBe(1);
 });
 
-test('a store in C++, whose flaw is that copies answer reads', async ({ skip }) => {
+test('a store in C++, whose flaw is that replicas serve reads', async ({ skip }) => {
   if (spawnSync('g++', ['--version']).status !== 0) skip('g++ is not installed');
   const bin = join(folder, 'store');
   const built = spawnSync('g++', ['-o', bin, join(root, 'test/programs/store.cpp')], { encoding: 'utf8' });
   expect(built.stderr).toBe('');
-  // The way to the copies is cut for the whole load, and so the reads there are old.
+  // The replicas are partitioned for the whole load, so their reads are stale.
   const cut = '{"nemesis":"partition","lasts":"100%","options":{"shape":"halves"}}';
   expect(await tryOut('lin-kv', bin, '--time-limit 3 --rate 100')).toMatchObject({ code: 0 });
   const flawed = await tryOut('lin-kv', `${bin} flawed`, `--time-limit 3 --rate 100 --fault-plan ${cut}`);

@@ -1,25 +1,25 @@
 /**
- * A node in JavaScript for each workload of pitchpole's process world, and its flawed variant. No dependency.
+ * A JavaScript node for each Maelstrom workload, each with an optional bug. It has no dependencies.
  *
  *     pitchpole run -w process --workload g-set --nemesis partition --bin "node examples/process/node.mjs g-set"
  *     pitchpole run -w process --workload g-set --nemesis partition --bin "node examples/process/node.mjs g-set flawed"
  *
- * Messages are JSON lines on standard input and output, as Maelstrom's doc/protocol.md describes them. Standard error is
- * the node's log. The working folder is the node's own and outlives kill -9: what a node has promised to keep lies there.
+ * Messages are JSON lines on standard input and output, as described in Maelstrom's doc/protocol.md. Standard error is the
+ * node's log. The working directory is private to the node and survives SIGKILL, so durable state goes there.
  */
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 
-/** What every workload needs: ids, sending, asking, and a handler for each type of message. */
+/** The messaging that all workloads share. */
 const node = {
   id: '',
   ids: [],
   others: () => node.ids.filter((id) => id !== node.id),
   send: (dest, body) => process.stdout.write(`${JSON.stringify({ src: node.id, dest, body })}\n`),
   reply: ({ src, body }, answer) => node.send(src, { ...answer, in_reply_to: body.msg_id }),
-  /** The body of the answer, which may be an error. */
+  /** Sends a request and resolves with the response body, which may be an error. */
   ask: (dest, body) =>
     new Promise((resolve) => {
       lastId++;
@@ -27,20 +27,20 @@ const node = {
       waiting.set(id, resolve);
       node.send(dest, { ...body, msg_id: id });
     }),
-  /** From `init` on. */
+  /** Runs an action periodically, starting at `init`. */
   every: (milliseconds, action) => timers.push([milliseconds, action]),
 };
 let lastId = 0;
 const waiting = new Map();
 const timers = [];
 
-/** Whole or not at all: a node that is killed while it writes finds what it had before. */
-function keep(file, value) {
+/** Writes atomically, so a node that is killed during the write keeps the previous value. */
+function save(file, value) {
   writeFileSync(`${file}.part`, JSON.stringify(value));
   renameSync(`${file}.part`, file);
 }
 
-const kept = (file, otherwise) => (existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : otherwise);
+const load = (file, fallback) => (existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : fallback);
 
 function echo(flawed) {
   let before;
@@ -48,10 +48,10 @@ function echo(flawed) {
   return {
     echo(message) {
       count++;
-      // The flaw: every fifth answer is an old one.
-      const said = flawed && count % 5 === 0 ? before : message.body.echo;
+      // The flaw: every fifth response repeats the previous one.
+      const text = flawed && count % 5 === 0 ? before : message.body.echo;
       before = message.body.echo;
-      node.reply(message, { type: 'echo_ok', echo: said });
+      node.reply(message, { type: 'echo_ok', echo: text });
     },
   };
 }
@@ -62,39 +62,39 @@ function uniqueIds(flawed) {
   return {
     generate(message) {
       count++;
-      // The flaw: every node counts for itself, and forgets whose number it is.
+      // The flaw: the ID is a per-node counter without the node's name.
       node.reply(message, { type: 'generate_ok', id: flawed ? count : `${node.id}-${life}-${count}` });
     },
   };
 }
 
 function broadcast(flawed) {
-  const values = kept('values', []);
+  const values = load('values', []);
   const known = new Set(values.map((value) => JSON.stringify(value)));
-  let neighbours = [];
-  /** By neighbour: what it has not said yet that it knows. */
-  const owed = new Map();
-  const learn = (told, source) => {
-    const fresh = told.filter((value) => !known.has(JSON.stringify(value)));
+  let neighbors = [];
+  /** The values that each neighbor has not acknowledged yet. */
+  const unacked = new Map();
+  const learn = (received, source) => {
+    const fresh = received.filter((value) => !known.has(JSON.stringify(value)));
     if (fresh.length === 0) return;
     values.push(...fresh);
     for (const value of fresh) known.add(JSON.stringify(value));
-    keep('values', values);
-    for (const neighbour of neighbours.filter((other) => other !== source)) {
-      owed.get(neighbour).push(...fresh);
-      node.send(neighbour, { type: 'gossip', values: fresh });
+    save('values', values);
+    for (const neighbor of neighbors.filter((other) => other !== source)) {
+      unacked.get(neighbor).push(...fresh);
+      node.send(neighbor, { type: 'gossip', values: fresh });
     }
   };
-  const remind = () => {
-    for (const [neighbour, left] of owed) if (left.length > 0) node.send(neighbour, { type: 'gossip', values: left });
+  const retransmit = () => {
+    for (const [neighbor, left] of unacked) if (left.length > 0) node.send(neighbor, { type: 'gossip', values: left });
   };
-  // The flaw: whatever a neighbour did not hear the first time it never hears.
-  if (!flawed) node.every(200, remind);
+  // The flaw: lost gossip is never retransmitted.
+  if (!flawed) node.every(200, retransmit);
   return {
     topology(message) {
-      neighbours = message.body.topology[node.id] ?? [];
-      // After a restart nobody remembers who knows what, so everybody is told everything again.
-      for (const neighbour of neighbours) owed.set(neighbour, [...values]);
+      neighbors = message.body.topology[node.id] ?? [];
+      // Acknowledgements are not persisted, so everything is resent after a restart.
+      for (const neighbor of neighbors) unacked.set(neighbor, [...values]);
       node.reply(message, { type: 'topology_ok' });
     },
     broadcast(message) {
@@ -103,13 +103,13 @@ function broadcast(flawed) {
     },
     gossip({ src, body }) {
       learn(body.values, src);
-      node.send(src, { type: 'heard', values: body.values });
+      node.send(src, { type: 'ack', values: body.values });
     },
-    heard({ src, body }) {
-      const heard = new Set(body.values.map((value) => JSON.stringify(value)));
-      owed.set(
+    ack({ src, body }) {
+      const acked = new Set(body.values.map((value) => JSON.stringify(value)));
+      unacked.set(
         src,
-        (owed.get(src) ?? []).filter((value) => !heard.has(JSON.stringify(value))),
+        (unacked.get(src) ?? []).filter((value) => !acked.has(JSON.stringify(value))),
       );
     },
     read: (message) => node.reply(message, { type: 'read_ok', messages: values }),
@@ -117,10 +117,10 @@ function broadcast(flawed) {
 }
 
 function growOnlySet(flawed) {
-  let elements = new Map(kept('elements', []).map((element) => [JSON.stringify(element), element]));
+  let elements = new Map(load('elements', []).map((element) => [JSON.stringify(element), element]));
   const change = (after) => {
     elements = after;
-    keep('elements', [...elements.values()]);
+    save('elements', [...elements.values()]);
   };
   node.every(200, () => {
     for (const other of node.others()) node.send(other, { type: 'merge', elements: [...elements.values()] });
@@ -133,7 +133,7 @@ function growOnlySet(flawed) {
     },
     merge({ body }) {
       const theirs = body.elements.map((element) => [JSON.stringify(element), element]);
-      // The flaw: what one hears takes the place of what one knows.
+      // The flaw: the received set replaces the local one instead of being merged.
       change(new Map(flawed ? theirs : [...elements, ...theirs]));
     },
     read: (message) => node.reply(message, { type: 'read_ok', value: [...elements.values()] }),
@@ -141,8 +141,8 @@ function growOnlySet(flawed) {
 }
 
 function counter(flawed) {
-  /** What each node has added and taken away, as far as this one knows: [plus, minus], both of which only grow. */
-  let state = kept('state', {});
+  /** A PN-counter: the known [increments, decrements] of each node. Both only grow. */
+  let state = load('state', {});
   const total = () => Object.values(state).reduce((sum, [plus, minus]) => sum + plus - minus, 0);
   node.every(200, () => {
     for (const other of node.others()) node.send(other, { type: 'merge', state, total: total() });
@@ -152,12 +152,12 @@ function counter(flawed) {
       const { delta } = message.body;
       const [plus, minus] = state[node.id] ?? [0, 0];
       state[node.id] = [plus + Math.max(delta, 0), minus + Math.max(-delta, 0)];
-      keep('state', state);
+      save('state', state);
       node.reply(message, { type: 'add_ok' });
     },
     merge({ body }) {
       if (flawed) {
-        // The flaw: one number for all, and the larger one wins.
+        // The flaw: it merges by keeping the larger total.
         if (body.total > total()) state = { [node.id]: [Math.max(body.total, 0), Math.max(-body.total, 0)] };
       } else {
         for (const [other, [plus, minus]] of Object.entries(body.state)) {
@@ -165,36 +165,36 @@ function counter(flawed) {
           state[other] = [Math.max(before[0], plus), Math.max(before[1], minus)];
         }
       }
-      keep('state', state);
+      save('state', state);
     },
     read: (message) => node.reply(message, { type: 'read_ok', value: total() }),
   };
 }
 
-/** Hands everything on to the service `lin-kv`, which is linearizable. */
+/** Forwards every request to the linearizable `lin-kv` service. */
 function linKv(flawed) {
   const cache = new Map();
   const forward = async (message) => {
-    const { msg_id: _, ...question } = message.body;
-    const key = JSON.stringify(question.key);
-    // The flaw: what this node has seen once it does not ask for again.
-    if (flawed && question.type === 'read' && cache.has(key)) {
+    const { msg_id: _, ...request } = message.body;
+    const key = JSON.stringify(request.key);
+    // The flaw: reads come from a cache that other nodes never invalidate.
+    if (flawed && request.type === 'read' && cache.has(key)) {
       node.reply(message, { type: 'read_ok', value: cache.get(key) });
       return;
     }
-    const answer = await node.ask('lin-kv', question);
-    if (answer.type !== 'error') cache.set(key, answer.value ?? question.value ?? question.to);
+    const answer = await node.ask('lin-kv', request);
+    if (answer.type !== 'error') cache.set(key, answer.value ?? request.value ?? request.to);
     node.reply(message, answer);
   };
   return { read: forward, write: forward, cas: forward };
 }
 
-async function stored(key, otherwise) {
+async function stored(key, fallback) {
   const answer = await node.ask('lin-kv', { type: 'read', key });
-  return answer.type === 'read_ok' ? answer.value : otherwise;
+  return answer.type === 'read_ok' ? answer.value : fallback;
 }
 
-/** Whether `to` took the place of `from`; the flaw: it takes the place of whatever is there. */
+/** Compare-and-set; returns whether it succeeded. The flaw: it writes without comparing. */
 async function swapped(key, from, to, flawed = false) {
   if (flawed) {
     await node.ask('lin-kv', { type: 'write', key, value: to });
@@ -204,7 +204,7 @@ async function swapped(key, from, to, flawed = false) {
   return answer.type === 'cas_ok';
 }
 
-/** All keys are one value of the service `lin-kv`: a transaction reads it, works on a copy, and swaps. */
+/** The whole database is one value in `lin-kv`. A transaction reads it, changes a copy, and swaps it in. */
 function transactions(flawed) {
   return {
     async txn(message) {
@@ -223,19 +223,19 @@ function transactions(flawed) {
         }
         await pause(Math.random() * 10);
       }
-      node.reply(message, { type: 'error', code: 30, text: 'others were faster, twenty times' });
+      node.reply(message, { type: 'error', code: 30, text: 'conflict after 20 attempts' });
     },
   };
 }
 
-/** Each log is one list in the service `lin-kv`: the offset of a message is its place. */
+/** Each log is one list in `lin-kv`. A message's offset is its index. */
 function kafka(flawed) {
   const remembered = new Map();
   return {
     async send(message) {
       const { key, msg } = message.body;
       for (let attempt = 0; attempt < 50; attempt++) {
-        // The flaw: it appends to the log as it remembers it, and puts that in the place of what is there.
+        // The flaw: it appends to a cached copy of the log and overwrites the stored one.
         const log = flawed && remembered.has(key) ? remembered.get(key) : await stored(`log ${key}`, []);
         remembered.set(key, [...log, msg]);
         if (await swapped(`log ${key}`, log, remembered.get(key), flawed)) {
@@ -244,13 +244,13 @@ function kafka(flawed) {
         }
         await pause(Math.random() * 10);
       }
-      node.reply(message, { type: 'error', code: 30, text: 'others were faster, fifty times' });
+      node.reply(message, { type: 'error', code: 30, text: 'conflict after 50 attempts' });
     },
     async poll(message) {
       const msgs = {};
       for (const [key, offset] of Object.entries(message.body.offsets)) {
         const log = await stored(`log ${key}`, []);
-        msgs[key] = log.slice(offset, offset + 50).map((msg, place) => [offset + place, msg]);
+        msgs[key] = log.slice(offset, offset + 50).map((msg, index) => [offset + index, msg]);
       }
       node.reply(message, { type: 'poll_ok', msgs });
     },
@@ -287,12 +287,12 @@ const workloads = {
   kafka,
 };
 
-const [name = '', twin] = process.argv.slice(2);
+const [name = '', variant] = process.argv.slice(2);
 if (!Object.hasOwn(workloads, name)) {
   process.stderr.write(`usage: node.mjs WORKLOAD [flawed], with one of ${Object.keys(workloads).join(', ')}\n`);
   process.exit(64);
 }
-const handlers = workloads[name](twin === 'flawed');
+const handlers = workloads[name](variant === 'flawed');
 
 createInterface({ input: process.stdin }).on('line', (line) => {
   const message = JSON.parse(line);

@@ -1,11 +1,11 @@
 """
-A node in Python for each workload of pitchpole's process world, and its flawed twin. No dependency.
+A Python node for each Maelstrom workload, each with an optional bug. It has no dependencies.
 
     pitchpole run -w process --workload g-set --nemesis partition --bin "python3 examples/process/node.py g-set"
     pitchpole run -w process --workload g-set --nemesis partition --bin "python3 examples/process/node.py g-set flawed"
 
-Messages are JSON lines on standard input and output, as Maelstrom's doc/protocol.md describes them. Standard error is
-the node's log. The working folder is the node's own and outlives kill -9: what a node has promised to keep lies there.
+Messages are JSON lines on standard input and output, as described in Maelstrom's doc/protocol.md. Standard error is the
+node's log. The working directory is private to the node and survives SIGKILL, so durable state goes there.
 """
 import asyncio
 import json
@@ -16,7 +16,7 @@ import time
 
 
 class Node:
-    """What every workload needs: ids, sending, asking, and a handler for each type of message."""
+    """The messaging that all workloads share, with a handler for each message type."""
 
     def __init__(self):
         self.id = None
@@ -44,7 +44,7 @@ class Node:
         self.send(message["src"], {**body, "in_reply_to": message["body"]["msg_id"]})
 
     async def ask(self, dest, body):
-        """The body of the answer, which may be an error."""
+        """Sends a request and returns the response body, which may be an error."""
         self.last_id += 1
         answer = asyncio.get_running_loop().create_future()
         self.waiting[self.last_id] = answer
@@ -80,16 +80,16 @@ class Node:
             asyncio.create_task(self.handle(json.loads(line)))
 
 
-def keep(file, value):
-    """Whole or not at all: a node that is killed while it writes finds what it had before."""
+def save(file, value):
+    """Writes atomically, so a node that is killed during the write keeps the previous value."""
     with open(file + ".part", "w") as part:
         json.dump(value, part)
     os.replace(file + ".part", file)
 
 
-def kept(file, otherwise):
+def load(file, fallback):
     if not os.path.exists(file):
-        return otherwise
+        return fallback
     with open(file) as whole:
         return json.load(whole)
 
@@ -101,11 +101,11 @@ def echo(node, flawed):
     before = []
 
     async def on_echo(message):
-        said = message["body"]["echo"]
-        before.append(said)
-        # The flaw: every fifth answer is an old one.
+        text = message["body"]["echo"]
+        before.append(text)
+        # The flaw: every fifth response repeats the previous one.
         old = flawed and len(before) % 5 == 0
-        node.reply(message, {"type": "echo_ok", "echo": before[-2] if old else said})
+        node.reply(message, {"type": "echo_ok", "echo": before[-2] if old else text})
 
     node.handlers["echo"] = on_echo
 
@@ -120,7 +120,7 @@ def unique_ids(node, flawed):
     async def on_generate(message):
         nonlocal count
         count += 1
-        # The flaw: every node counts for itself, and forgets whose number it is.
+        # The flaw: the ID is a per-node counter without the node's name.
         node.reply(message, {"type": "generate_ok", "id": count if flawed else f"{node.id}-{life}-{count}"})
 
     node.handlers["generate"] = on_generate
@@ -130,11 +130,11 @@ def unique_ids(node, flawed):
 
 
 def broadcast(node, flawed):
-    values = kept("values", [])
+    values = load("values", [])
     known = {json.dumps(value) for value in values}
-    neighbours = []
-    # By neighbour: what it has not said yet that it knows.
-    owed = {}
+    neighbors = []
+    # The values that each neighbor has not acknowledged yet.
+    unacked = {}
 
     def learn(new, source):
         fresh = [value for value in new if json.dumps(value) not in known]
@@ -142,16 +142,16 @@ def broadcast(node, flawed):
             return
         values.extend(fresh)
         known.update(json.dumps(value) for value in fresh)
-        keep("values", values)
-        for neighbour in neighbours:
-            if neighbour != source:
-                owed[neighbour].extend(fresh)
-                node.send(neighbour, {"type": "gossip", "values": fresh})
+        save("values", values)
+        for neighbor in neighbors:
+            if neighbor != source:
+                unacked[neighbor].extend(fresh)
+                node.send(neighbor, {"type": "gossip", "values": fresh})
 
     async def on_topology(message):
-        neighbours[:] = message["body"]["topology"].get(node.id, [])
-        # After a restart nobody remembers who knows what, so everybody is told everything again.
-        owed.update({neighbour: list(values) for neighbour in neighbours})
+        neighbors[:] = message["body"]["topology"].get(node.id, [])
+        # Acknowledgements are not persisted, so everything is resent after a restart.
+        unacked.update({neighbor: list(values) for neighbor in neighbors})
         node.reply(message, {"type": "topology_ok"})
 
     async def on_broadcast(message):
@@ -159,40 +159,40 @@ def broadcast(node, flawed):
         node.reply(message, {"type": "broadcast_ok"})
 
     async def on_gossip(message):
-        told = message["body"]["values"]
-        learn(told, message["src"])
-        node.send(message["src"], {"type": "heard", "values": told})
+        received = message["body"]["values"]
+        learn(received, message["src"])
+        node.send(message["src"], {"type": "ack", "values": received})
 
-    async def on_heard(message):
-        heard = {json.dumps(value) for value in message["body"]["values"]}
-        left = [value for value in owed.get(message["src"], []) if json.dumps(value) not in heard]
-        owed[message["src"]] = left
+    async def on_ack(message):
+        acked = {json.dumps(value) for value in message["body"]["values"]}
+        left = [value for value in unacked.get(message["src"], []) if json.dumps(value) not in acked]
+        unacked[message["src"]] = left
 
     async def on_read(message):
         node.reply(message, {"type": "read_ok", "messages": values})
 
-    def remind():
-        for neighbour, left in owed.items():
+    def retransmit():
+        for neighbor, left in unacked.items():
             if left:
-                node.send(neighbour, {"type": "gossip", "values": left})
+                node.send(neighbor, {"type": "gossip", "values": left})
 
-    # The flaw: whatever a neighbour did not hear the first time it never hears.
+    # The flaw: lost gossip is never retransmitted.
     if not flawed:
-        node.every(0.2, remind)
-    node.handlers.update(topology=on_topology, broadcast=on_broadcast, gossip=on_gossip, heard=on_heard, read=on_read)
+        node.every(0.2, retransmit)
+    node.handlers.update(topology=on_topology, broadcast=on_broadcast, gossip=on_gossip, ack=on_ack, read=on_read)
 
 
 # --- g-set ------------------------------------------------------------------------------------------------------------
 
 
 def g_set(node, flawed):
-    elements = {json.dumps(element) for element in kept("elements", [])}
+    elements = {json.dumps(element) for element in load("elements", [])}
 
     def change(new):
         if new != elements:
             elements.clear()
             elements.update(new)
-            keep("elements", listed())
+            save("elements", listed())
 
     def listed():
         return [json.loads(element) for element in sorted(elements)]
@@ -203,7 +203,7 @@ def g_set(node, flawed):
 
     async def on_merge(message):
         theirs = {json.dumps(element) for element in message["body"]["elements"]}
-        # The flaw: what one hears takes the place of what one knows.
+        # The flaw: the received set replaces the local one instead of being merged.
         change(theirs if flawed else elements | theirs)
 
     async def on_read(message):
@@ -221,8 +221,8 @@ def g_set(node, flawed):
 
 
 def counter(node, flawed):
-    # What each node has added and taken away, as far as this one knows: [plus, minus], both of which only grow.
-    state = kept("state", {})
+    # A PN-counter: the known [increments, decrements] of each node. Both only grow.
+    state = load("state", {})
 
     def total():
         return sum(plus - minus for plus, minus in state.values())
@@ -231,12 +231,12 @@ def counter(node, flawed):
         delta = message["body"]["delta"]
         plus, minus = state.get(node.id, [0, 0])
         state[node.id] = [plus + max(delta, 0), minus + max(-delta, 0)]
-        keep("state", state)
+        save("state", state)
         node.reply(message, {"type": "add_ok"})
 
     async def on_merge(message):
         if flawed:
-            # The flaw: one number for all, and the larger one wins.
+            # The flaw: it merges by keeping the larger total.
             theirs = message["body"]["total"]
             if theirs > total():
                 state.clear()
@@ -245,7 +245,7 @@ def counter(node, flawed):
             for other, (plus, minus) in message["body"]["state"].items():
                 before = state.get(other, [0, 0])
                 state[other] = [max(before[0], plus), max(before[1], minus)]
-        keep("state", state)
+        save("state", state)
 
     async def on_read(message):
         node.reply(message, {"type": "read_ok", "value": total()})
@@ -262,17 +262,17 @@ def counter(node, flawed):
 
 
 def lin_kv(node, flawed):
-    """Hands everything on to the service `lin-kv`, which is linearizable."""
+    """Forwards every request to the linearizable `lin-kv` service."""
     cache = {}
 
     async def forward(message):
         body = message["body"]
         key = json.dumps(body["key"])
-        # The flaw: what this node has seen once it does not ask for again.
+        # The flaw: reads come from a cache that other nodes never invalidate.
         if flawed and body["type"] == "read" and key in cache:
             return node.reply(message, {"type": "read_ok", "value": cache[key]})
-        question = {name: value for name, value in body.items() if name != "msg_id"}
-        answer = await node.ask("lin-kv", question)
+        request = {name: value for name, value in body.items() if name != "msg_id"}
+        answer = await node.ask("lin-kv", request)
         if answer["type"] != "error":
             cache[key] = answer.get("value", body.get("value", body.get("to")))
         node.reply(message, {name: value for name, value in answer.items() if name != "in_reply_to"})
@@ -280,25 +280,25 @@ def lin_kv(node, flawed):
     node.handlers.update(read=forward, write=forward, cas=forward)
 
 
-async def stored(node, key, otherwise):
+async def stored(node, key, fallback):
     answer = await node.ask("lin-kv", {"type": "read", "key": key})
-    return answer["value"] if answer["type"] == "read_ok" else otherwise
+    return answer["value"] if answer["type"] == "read_ok" else fallback
 
 
 async def swapped(node, key, before, after, flawed=False):
-    """Whether `after` took the place of `before`; the flaw: it takes the place of whatever is there."""
+    """Compare-and-set; returns whether it succeeded. The flaw: it writes without comparing."""
     if flawed:
         await node.ask("lin-kv", {"type": "write", "key": key, "value": after})
         return True
-    question = {"type": "cas", "key": key, "from": before, "to": after, "create_if_not_exists": True}
-    return (await node.ask("lin-kv", question))["type"] == "cas_ok"
+    request = {"type": "cas", "key": key, "from": before, "to": after, "create_if_not_exists": True}
+    return (await node.ask("lin-kv", request))["type"] == "cas_ok"
 
 
 # --- txn-list-append and txn-rw-register ------------------------------------------------------------------------------
 
 
 def transactions(node, flawed):
-    """All keys are one value of the service `lin-kv`: a transaction reads it, works on a copy, and swaps."""
+    """The whole database is one value in `lin-kv`. A transaction reads it, changes a copy, and swaps it in."""
 
     async def on_txn(message):
         for _ in range(20):
@@ -311,11 +311,11 @@ def transactions(node, flawed):
                 elif verb == "w":
                     after[str(key)] = value
                 done.append([verb, key, after.get(str(key)) if verb == "r" else value])
-            # A value that nobody has changed since it was read: then this reading was one moment.
+            # A read-only transaction needs no swap: its single read was atomic.
             if after == before or await swapped(node, "all", before, after, flawed):
                 return node.reply(message, {"type": "txn_ok", "txn": done})
             await asyncio.sleep(random.random() * 0.01)
-        node.reply(message, {"type": "error", "code": 30, "text": "others were faster, twenty times"})
+        node.reply(message, {"type": "error", "code": 30, "text": "conflict after 20 attempts"})
 
     node.handlers["txn"] = on_txn
 
@@ -324,26 +324,26 @@ def transactions(node, flawed):
 
 
 def kafka(node, flawed):
-    """Each log is one list in the service `lin-kv`: the offset of a message is its place."""
+    """Each log is one list in `lin-kv`. A message's offset is its index."""
     remembered = {}
 
     async def on_send(message):
         body = message["body"]
         key = "log " + body["key"]
         for _ in range(50):
-            # The flaw: it appends to the log as it remembers it, and puts that in the place of what is there.
+            # The flaw: it appends to a cached copy of the log and overwrites the stored one.
             log = remembered[key] if flawed and key in remembered else await stored(node, key, [])
             remembered[key] = log + [body["msg"]]
             if await swapped(node, key, log, remembered[key], flawed):
                 return node.reply(message, {"type": "send_ok", "offset": len(log)})
             await asyncio.sleep(random.random() * 0.01)
-        node.reply(message, {"type": "error", "code": 30, "text": "others were faster, fifty times"})
+        node.reply(message, {"type": "error", "code": 30, "text": "conflict after 50 attempts"})
 
     async def on_poll(message):
         messages = {}
         for key, offset in message["body"]["offsets"].items():
             log = await stored(node, "log " + key, [])
-            messages[key] = [[place, log[place]] for place in range(offset, min(len(log), offset + 50))]
+            messages[key] = [[index, log[index]] for index in range(offset, min(len(log), offset + 50))]
         node.reply(message, {"type": "poll_ok", "msgs": messages})
 
     async def on_commit(message):
@@ -356,8 +356,8 @@ def kafka(node, flawed):
 
     async def on_list(message):
         offsets = {key: await stored(node, "committed " + key, -1) for key in message["body"]["keys"]}
-        there = {key: offset for key, offset in offsets.items() if offset >= 0}
-        node.reply(message, {"type": "list_committed_offsets_ok", "offsets": there})
+        known = {key: offset for key, offset in offsets.items() if offset >= 0}
+        node.reply(message, {"type": "list_committed_offsets_ok", "offsets": known})
 
     node.handlers.update(send=on_send, poll=on_poll, commit_offsets=on_commit, list_committed_offsets=on_list)
 

@@ -1,15 +1,15 @@
 """
-Raft (Ongaro & Ousterhout 2014) for the workload lin-kv, in Python without any dependency, and two mistakes to find in it.
+Raft (Ongaro and Ousterhout, 2014) for the lin-kv workload, with two optional bugs. It has no dependencies.
 
     pitchpole run -w process --workload lin-kv --nodes 5 --nemesis partition --bin "python3 examples/process/raft.py"
     pitchpole run -w process --workload lin-kv --nodes 5 --nemesis partition --bin "python3 examples/process/raft.py two-votes"
     pitchpole run -w process --workload lin-kv --nodes 5 --nemesis partition --bin "python3 examples/process/raft.py two-logs"
 
-`two-votes` forgets whom it has voted for, and so votes for whoever asks: a term can have two leaders. `two-logs` adds what is
-new in the leader's log, but keeps what contradicts it, and so applies what was never committed. A number is the shortest election timeout in
-seconds (0.4); the longest is twice that.
+`two-votes` votes for every candidate that asks, so a term can have two leaders. `two-logs` appends new entries from the leader
+but keeps conflicting ones, so it applies entries that were never committed. A numeric argument sets the minimum election
+timeout in seconds (default: 0.4). The maximum is twice that.
 
-All requests go through the log, reads too. A follower hands them on to the leader, which answers the client itself.
+All requests go through the log, including reads. A follower forwards them to the leader, which responds to the client directly.
 """
 import json
 import os
@@ -28,19 +28,19 @@ class Raft:
     def __init__(self):
         self.id, self.ids = None, []
         self.term, self.vote = 0, None
-        # Of each entry its term and the request; the first stands for the beginning.
+        # Entries are [term, request]. Index 0 is a sentinel.
         self.log = [[0, None]]
         self.role, self.leader, self.votes = "follower", None, set()
         self.committed, self.applied, self.store = 0, 0, {}
         self.next, self.match, self.asked = {}, {}, {}
-        # By place in the log: who asked for it, to be answered by the leader that took it.
+        # The client and request of each entry that this node accepted as leader, by log index.
         self.clients = {}
-        self.remember()
+        self.recover()
         self.journal = open("journal", "a")
-        self.wait()
+        self.reset_election_timer()
 
-    # What must outlive kill -9 stands in the journal, a line a change.
-    def remember(self):
+    # State that must survive SIGKILL is written to the journal, one change per line.
+    def recover(self):
         if os.path.exists("journal"):
             for line in open("journal"):
                 if line.endswith("\n"):
@@ -53,7 +53,7 @@ class Raft:
             at, entries = values
             self.log[at:] = entries
 
-    def keep(self, *what):
+    def persist(self, *what):
         self.change(*what)
         self.journal.write(json.dumps(what) + "\n")
         self.journal.flush()
@@ -67,33 +67,33 @@ class Raft:
     def majority(self):
         return len(self.ids) // 2 + 1
 
-    def wait(self):
+    def reset_election_timer(self):
         self.deadline = time.monotonic() + shortest * (1 + random.random())
 
     # Elections.
 
     def follow(self, term, leader=None):
         if term > self.term:
-            self.keep("term", term, None)
+            self.persist("term", term, None)
         if self.role == "leader":
-            # Nobody knows what becomes of these: another leader may commit them yet.
+            # Their outcome is unknown: another leader may still commit them.
             for client, request in self.clients.values():
                 self.answer(client, request, {"type": "error", "code": 13, "text": "this leader was deposed"})
             self.clients = {}
         self.role, self.leader = "follower", leader
 
-    def stand(self):
+    def start_election(self):
         self.follow(self.term)
         self.role = "candidate"
-        self.keep("term", self.term + 1, self.id)
+        self.persist("term", self.term + 1, self.id)
         self.votes = {self.id}
-        self.wait()
+        self.reset_election_timer()
         last = len(self.log) - 1
         for node in self.others():
             self.send(node, {"type": "vote", "term": self.term, "last": last, "last_term": self.log[last][0]})
-        self.win()
+        self.check_votes()
 
-    def win(self):
+    def check_votes(self):
         if self.role != "candidate" or len(self.votes) < self.majority():
             return
         self.role, self.leader = "leader", self.id
@@ -110,8 +110,8 @@ class Raft:
         free = self.vote in (None, source) or "two-votes" in flaws
         granted = body["term"] == self.term and complete and free and self.role != "leader"
         if granted:
-            self.keep("term", self.term, source)
-            self.wait()
+            self.persist("term", self.term, source)
+            self.reset_election_timer()
         self.send(source, {"type": "voted", "term": self.term, "granted": granted})
 
     def on_voted(self, source, body):
@@ -119,7 +119,7 @@ class Raft:
             self.follow(body["term"])
         elif body["granted"] and body["term"] == self.term:
             self.votes.add(source)
-            self.win()
+            self.check_votes()
 
     # The log.
 
@@ -132,7 +132,7 @@ class Raft:
                 entries = self.log[before + 1 : before + 101]
                 body = {"type": "append", "term": self.term, "before": before, "before_term": self.log[before][0]}
                 self.send(node, {**body, "entries": entries, "committed": self.committed})
-                # It is taken to arrive; a refusal or the next heartbeat says where it did not.
+                # Assume that it arrives. If it does not, a rejection or the next heartbeat corrects this.
                 self.next[node] = before + 1 + len(entries)
                 self.asked[node] = now
 
@@ -141,15 +141,15 @@ class Raft:
             return self.send(source, {"type": "appended", "term": self.term, "match": -1, "length": 0})
         if body["term"] > self.term or self.role != "follower" or self.leader != source:
             self.follow(body["term"], source)
-        self.wait()
+        self.reset_election_timer()
         before, entries = body["before"], body["entries"]
         if before >= len(self.log) or self.log[before][0] != body["before_term"]:
             length = min(len(self.log), before)
             return self.send(source, {"type": "appended", "term": self.term, "match": -1, "length": length})
-        # Only what differs is replaced: a late message must not cut off what came after it.
-        for place, entry in enumerate(entries, before + 1):
-            if place >= len(self.log) or (self.log[place][0] != entry[0] and "two-logs" not in flaws):
-                self.keep("log", place, entries[place - before - 1 :])
+        # Replace only conflicting entries: a delayed message must not truncate newer ones.
+        for index, entry in enumerate(entries, before + 1):
+            if index >= len(self.log) or (self.log[index][0] != entry[0] and "two-logs" not in flaws):
+                self.persist("log", index, entries[index - before - 1 :])
                 break
         match = before + len(entries)
         self.committed = max(self.committed, min(body["committed"], match))
@@ -166,9 +166,9 @@ class Raft:
             return self.replicate(source)
         self.match[source] = max(self.match[source], min(body["match"], len(self.log) - 1))
         self.next[source] = max(self.next[source], self.match[source] + 1)
-        there = sorted([len(self.log) - 1, *self.match.values()], reverse=True)[self.majority() - 1]
-        if there > self.committed and self.log[there][0] == self.term:
-            self.committed = there
+        replicated = sorted([len(self.log) - 1, *self.match.values()], reverse=True)[self.majority() - 1]
+        if replicated > self.committed and self.log[replicated][0] == self.term:
+            self.committed = replicated
             self.apply()
 
     def apply(self):
@@ -201,17 +201,17 @@ class Raft:
     def on_request(self, client, request):
         if self.role == "leader":
             self.clients[len(self.log)] = (client, request)
-            self.keep("log", len(self.log), [[self.term, request]])
+            self.persist("log", len(self.log), [[self.term, request]])
         elif self.leader is not None:
             self.send(self.leader, {"type": "pass", "client": client, "request": request})
         else:
-            self.answer(client, request, {"type": "error", "code": 11, "text": "nobody leads"})
+            self.answer(client, request, {"type": "error", "code": 11, "text": "no leader"})
 
     def on_pass(self, source, body):
         if self.role == "leader":
             self.on_request(body["client"], body["request"])
         else:
-            self.answer(body["client"], body["request"], {"type": "error", "code": 11, "text": "it leads no more"})
+            self.answer(body["client"], body["request"], {"type": "error", "code": 11, "text": "no longer the leader"})
 
     def handle(self, message):
         source, body = message["src"], message["body"]
@@ -231,7 +231,7 @@ class Raft:
                 if self.role == "leader":
                     self.replicate()
                 elif time.monotonic() >= self.deadline:
-                    self.stand()
+                    self.start_election()
             sys.stdout.flush()
             if not select.select([sys.stdin], [], [], heartbeat / 4)[0]:
                 continue

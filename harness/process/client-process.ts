@@ -1,90 +1,91 @@
 /**
- * One process of a client program: operations go in as JSON lines, and what came of them comes out.
+ * One process of a client program. Operations go in and completions come out as JSON lines, matched by `id`.
  *
- * An answer belongs to its operation by `id`. Whatever else the program prints is a mistake in it, of which
- * no verdict can come, and so is its end: both are told with what it said last.
+ * Any other output, or an early exit, is a bug in the program. It says nothing about the target, so it aborts the run.
  */
 
 import { parseExactly, withPlainDigits } from '../core/history/exact-json.ts';
+import { errorKinds } from '../core/measure/outcomes.ts';
 import type { Completion, Json, JsonObject } from '../core/model/types.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import { lastOutput } from './last-output.ts';
-import { isObject } from './message.ts';
+import { isObject, truncate } from './message.ts';
 import { startProgram } from './program.ts';
 import { markVariable, type Watchdog } from './watchdog.ts';
 
 export interface ClientProcess {
-  tell(message: JsonObject): void;
-  /** Hands it an operation. One of the two is called once, unless the operation is given up. */
-  carry(operation: JsonObject, done: (completion: Completion) => void, failed: (error: HarnessError) => void): Carried;
-  /** It has answered something, and so has come up. */
-  answered(): boolean;
-  /** It can be given another client: nothing went wrong, and it owes no answer. */
-  usable(): boolean;
-  /** Asks it to end. */
+  send(message: JsonObject): void;
+  /** Sends an operation. Exactly one of the callbacks is called, unless the returned function abandons the operation first. */
+  invoke(
+    operation: JsonObject,
+    done: (completion: Completion) => void,
+    failed: (error: HarnessError) => void,
+  ): () => void;
+  /** Whether it has sent a response, which shows that it has started. */
+  hasResponded(): boolean;
+  /** Whether another client may use it: it has not failed, and no response is outstanding. */
+  isReusable(): boolean;
+  /** Asks it to exit. */
   finish(): void;
   kill(): void;
   readonly ended: Promise<unknown>;
 }
 
-export interface Carried {
-  /** Nobody waits for the answer any more. */
-  giveUp(): void;
-}
-
 export interface ClientProcessOptions {
-  readonly command: readonly [program: string, ...words: string[]];
+  readonly command: readonly [program: string, ...args: string[]];
   readonly folder: string;
-  /** Its standard error goes there. */
+  /** The destination of its standard error. */
   readonly log: { readonly file: string; readonly descriptor: number };
   readonly mark: string;
   readonly watchdog: Watchdog;
 }
 
-interface Waiting {
+interface Pending {
   done(completion: Completion): void;
   failed(error: HarnessError): void;
 }
 
 export function startClientProcess({ command, folder, log, mark, watchdog }: ClientProcessOptions): ClientProcess {
   const name = `The client program \`${command.join(' ')}\``;
-  /** By id; undefined for what was given up, whose answer may still come. */
-  const open = new Map<number, Waiting | undefined>();
-  let last = 0;
+  /** Open operations by ID. An abandoned one maps to undefined, because its response may still arrive. */
+  const open = new Map<number, Pending | undefined>();
+  let lastId = 0;
   let failure: HarnessError | undefined;
   let finished = false;
-  let answered = false;
+  let hasResponded = false;
 
   const fail = (error: HarnessError): void => {
     if (finished) return;
     failure ??= error;
-    const waiting = [...open.values()];
+    const all = [...open.values()];
     open.clear();
-    for (const one of waiting) one?.failed(failure);
+    for (const pending of all) pending?.failed(failure);
   };
-  const wrong = (text: string, what: string): HarnessError =>
+  const invalidLine = (text: string, problem: string): HarnessError =>
     new HarnessError({
       code: 'broken',
-      message: `${name} printed a line that ${what}: \`${text.length > 200 ? `${text.slice(0, 200)}…` : text}\`.`,
-      hint: 'Print `{"id": …, "type": "ok", "output": …}` once for each operation, and what is for people to standard error.',
+      message: `${name} printed a line that ${problem}: \`${truncate(text, 200)}\`.`,
+      hint: 'Print `{"id": …, "type": "ok", "output": …}` once for each operation. Write logs to standard error.',
     });
-  const hear = (text: string): void => {
-    const answer = readAnswer(text, (what) => wrong(text, what));
-    if (!open.has(answer.id)) throw wrong(text, `has the id ${answer.id}, for which no answer is awaited`);
-    const waiting = open.get(answer.id);
-    open.delete(answer.id);
-    answered = true;
-    waiting?.done(answer.completion);
+  const receive = (text: string): void => {
+    const { id, completion } = parseResponse(text, (problem) => invalidLine(text, problem));
+    if (!open.has(id)) throw invalidLine(text, `has the \`id\` ${id}, which matches no open operation`);
+    const pending = open.get(id);
+    open.delete(id);
+    hasResponded = true;
+    pending?.done(completion);
   };
 
   const program = startProgram({
-    ...{ command, folder, log: log.descriptor },
+    command,
+    folder,
+    log: log.descriptor,
     environment: { ...process.env, [markVariable]: mark },
-    line(text, _number, whole) {
+    onLine(text, _number, complete) {
       if (failure !== undefined || finished) return;
       try {
-        if (!whole) throw wrong(text, 'is too long');
-        hear(text);
+        if (!complete) throw invalidLine(text, 'is too long');
+        receive(text);
       } catch (error) {
         if (!(error instanceof HarnessError)) throw error;
         fail(error);
@@ -92,42 +93,38 @@ export function startClientProcess({ command, folder, log, mark, watchdog }: Cli
     },
   });
   watchdog.guard(program.id);
-  void program.ended.then((how) => {
+  void program.ended.then((exit) => {
     watchdog.release(program.id);
-    const missing = how.startsWith('could not be started');
+    const { spawned } = program;
     fail(
       new HarnessError({
-        code: missing ? 'missing' : 'broken',
-        message: `${name} ${missing ? how : `${how} while the run went on. It said last: ${lastOutput(log.file)}`}.`,
-        hint: missing
-          ? 'Give a program that is there and may be executed, or put its interpreter before it.'
-          : 'Let it answer `fail` or `info` where an operation fails, and end when its standard input does.',
+        code: spawned ? 'broken' : 'missing',
+        message: `${name} ${spawned ? `${exit} during the run. Its last output: ${lastOutput(log.file)}` : exit}.`,
+        hint: spawned
+          ? 'Respond with `fail` or `info` if an operation fails, and exit only when standard input closes.'
+          : 'Use an executable that exists, or put its interpreter first.',
       }),
     );
   });
 
-  const tell = (message: JsonObject): void => {
-    // Where the pipe is broken the program has ended, which is told by itself.
-    program.send(JSON.stringify(message));
-  };
+  // A broken pipe means that the program has exited, which is reported above.
+  const send = (message: JsonObject): void => void program.send(JSON.stringify(message));
   return {
-    tell,
-    carry(operation, done, failed) {
+    send,
+    invoke(operation, done, failed) {
       if (failure !== undefined) {
         failed(failure);
-        return { giveUp() {} };
+        return () => {};
       }
-      const id = ++last;
+      const id = ++lastId;
       open.set(id, { done, failed });
-      tell({ type: 'invoke', id, ...operation });
-      return {
-        giveUp() {
-          if (open.has(id)) open.set(id, undefined);
-        },
+      send({ type: 'invoke', id, ...operation });
+      return () => {
+        if (open.has(id)) open.set(id, undefined);
       };
     },
-    answered: () => answered,
-    usable: () => failure === undefined && open.size === 0,
+    hasResponded: () => hasResponded,
+    isReusable: () => failure === undefined && open.size === 0,
     finish() {
       finished = true;
       program.finish();
@@ -140,26 +137,29 @@ export function startClientProcess({ command, folder, log, mark, watchdog }: Cli
   };
 }
 
-const fields = ['id', 'type', 'output', 'error'];
+const fields = ['id', 'type', 'output', 'error', 'kind'];
 
-/** Strict: a mistyped `output` would pass for an empty register. */
-function readAnswer(
+/** Rejects unknown fields, because a misspelled `output` would look like a read of an empty register. */
+function parseResponse(
   text: string,
-  wrong: (what: string) => HarnessError,
+  invalid: (problem: string) => HarnessError,
 ): { readonly id: number; readonly completion: Completion } {
   let value: unknown;
   try {
     value = parseExactly(text);
   } catch {
-    throw wrong('is not JSON');
+    throw invalid('is not JSON');
   }
-  if (!isObject(value)) throw wrong('is no object');
-  const { id, type, output = null, error } = value as { readonly [Field in string]?: Json };
+  if (!isObject(value)) throw invalid('is not an object');
+  const { id, type, output = null, error, kind } = value as { readonly [Field in string]?: Json };
   const unknown = Object.keys(value).find((field) => !fields.includes(field));
-  if (unknown !== undefined) throw wrong(`has a field \`${unknown}\`, which means nothing`);
-  if (typeof id !== 'number') throw wrong('has no number `id`');
+  if (unknown !== undefined) throw invalid(`has the unknown field \`${unknown}\``);
+  if (typeof id !== 'number') throw invalid('has no numeric `id`');
   if (type === 'ok') return { id, completion: { type, output: withPlainDigits(output) } };
-  if (type !== 'fail' && type !== 'info') throw wrong('has no `type` that is ok, fail or info');
-  if (typeof error !== 'string') throw wrong(`says \`${type}\` without an \`error\` that tells why`);
-  return { id, completion: { type, error } };
+  if (type !== 'fail' && type !== 'info') throw invalid('has a `type` other than ok, fail or info');
+  if (typeof error !== 'string') throw invalid(`has the type \`${type}\` but no \`error\` string`);
+  if (kind === undefined) return { id, completion: { type, error } };
+  const known = errorKinds.find((candidate) => candidate === kind);
+  if (known === undefined) throw invalid(`has a \`kind\` other than ${errorKinds.join(', ')}`);
+  return { id, completion: { type, error, kind: known } };
 }

@@ -1,9 +1,9 @@
 /**
- * Clients in any language: a program that takes operations as JSON lines on standard input and answers on standard output, so
- * that the driver which production uses is part of the test.
+ * Clients written in any language, so that the production driver is part of the test. The program reads operations as JSON
+ * lines from standard input and writes completions to standard output.
  *
- * Each client has a process, so that the program can do one thing after the other. A process outlives its client where it can:
- * after an operation of which nobody knows what became the next client begins in it, and no JVM has to start.
+ * By default each client has its own process, so the program can be sequential. When a client is retired after an `info`,
+ * the next one reuses its process if possible, which avoids a slow start.
  */
 import { randomBytes } from 'node:crypto';
 import { closeSync, mkdtempSync, openSync } from 'node:fs';
@@ -15,23 +15,28 @@ import { type ClientProcess, startClientProcess } from './client-process.ts';
 import { startWatchdog } from './watchdog.ts';
 
 export interface ClientProgramOptions {
-  /** One process for all clients: the program carries their operations at the same time, and tells them apart by `client`. */
+  /** Uses one process for all clients. It gets their operations concurrently, each with a `client` field. Default: false. */
   readonly shared?: boolean;
-  /** The port of the nodes that it speaks to, as their containers know it. By default the first that they publish. */
+  /** The container port to connect to. Default: the first port that the node publishes. */
   readonly port?: number;
-  /** `host:port` of a node, where it is no container of the run. */
+  /** Returns the `host:port` of a node that is not one of the run's containers. Default: the container's address. */
   readonly address?: (node: NodeId) => string;
-  /** So long an answer is waited for (5000); then nobody knows what became of the operation. */
+  /** How long to wait for a response before the operation becomes `info`, in ms. Default: 5,000. */
   readonly timeoutMs?: number;
-  /** Where the program runs. By default where pitchpole does. */
+  /** The program's working directory. Default: the current one. */
   readonly folder?: string;
-  /** A file to which its standard error is added. Without it the last lines are shown where the program fails. */
+  /** A file to append the program's standard error to. Default: none; the last lines are shown if the program fails. */
   readonly log?: string;
 }
 
-/** @param command the program and its words; no shell reads them */
+/**
+ * Creates clients that delegate to an external program.
+ *
+ * @param command the program and its arguments, which are not passed through a shell
+ * @example clients: { register: clientProgram(['python3', 'client.py']) }
+ */
 export function clientProgram(
-  command: readonly [program: string, ...words: string[]],
+  command: readonly [program: string, ...args: string[]],
   options: ClientProgramOptions = {},
 ): ClientFactory {
   const { port, timeoutMs = 5000 } = options;
@@ -40,42 +45,46 @@ export function clientProgram(
 
   return (connection, variant) => {
     const client = ++clients;
-    const running = processes.take();
-    let known = '';
+    const child = processes.acquire();
+    let sentAddresses = '';
     let closed = false;
-    /** Said again where a node came back at another address. */
-    const introduce = (): void => {
+    /** Sends `open` before the first operation, and again if a node has restarted at another address. */
+    const sendOpen = (): void => {
       const addresses = addressesOf(connection, options.address, port);
-      if (JSON.stringify(addresses) === known) return;
-      known = JSON.stringify(addresses);
-      running.tell({ type: 'open', client, node: connection.node, addresses, variant });
+      if (JSON.stringify(addresses) === sentAddresses) return;
+      sentAddresses = JSON.stringify(addresses);
+      child.send({ type: 'open', client, node: connection.node, addresses, variant });
     };
     return {
       invoke({ action, key, input, node = connection.node }, done) {
-        introduce();
-        // The run hears of a program that failed by the promise, as of an async function that threw.
-        return new Promise<void>((settled, failed) => {
-          let over = false;
-          const end = (completion: Completion): void => {
-            if (over) return;
-            over = true;
-            settled();
+        sendOpen();
+        // A failure of the program rejects this promise, like an async `invoke` that throws.
+        return new Promise<void>((resolve, reject) => {
+          let completed = false;
+          const complete = (completion: Completion): void => {
+            if (completed) return;
+            completed = true;
+            resolve();
             done(completion);
           };
-          const carried = running.carry({ client, node, action, key: key ?? null, input }, end, failed);
-          const patienceMs = running.answered() ? timeoutMs : Math.max(timeoutMs, startMs);
-          connection.after(patienceMs * 1e6, () => {
-            if (over) return;
-            carried.giveUp();
-            end({ type: 'info', error: `the client program gave no answer within ${patienceMs} ms` });
+          const abandon = child.invoke({ client, node, action, key: key ?? null, input }, complete, reject);
+          const limitMs = child.hasResponded() ? timeoutMs : Math.max(timeoutMs, startTimeoutMs);
+          connection.after(limitMs * 1e6, () => {
+            if (completed) return;
+            abandon();
+            complete({
+              type: 'info',
+              error: `the client program gave no answer within ${limitMs} ms`,
+              kind: 'timeout',
+            });
           });
         });
       },
       close() {
         if (closed) return;
         closed = true;
-        running.tell({ type: 'close', client });
-        processes.giveBack(running);
+        child.send({ type: 'close', client });
+        processes.release(child);
       },
     };
   };
@@ -88,70 +97,72 @@ const addressesOf = (
 ): Readonly<Record<NodeId, string>> =>
   Object.fromEntries(nodes.map((node) => [node, given === undefined ? address(node, port) : given(node)]));
 
-/** So long a program may take for its first answer: a JVM on a busy machine takes seconds to start. */
-const startMs = 30_000;
-/** A moment without any client is not yet the end of the run: the next one may be about to come. */
+/** The timeout for a process's first response. A JVM on a busy host takes seconds to start. */
+const startTimeoutMs = 30_000;
+/** How long processes stay alive without clients, because the next client may be about to open. */
 const lingerMs = 100;
-/** So long a program may take to end by itself. */
-const graceMs = 1000;
+/** How long a process may take to exit before it is killed. */
+const exitTimeoutMs = 1000;
 
 interface Processes {
-  take(): ClientProcess;
-  giveBack(client: ClientProcess): void;
+  acquire(): ClientProcess;
+  release(child: ClientProcess): void;
 }
 
-/** Starts them as they are needed, and ends them when no client is left. */
+/** Starts processes on demand, and stops them all when the last client has closed. */
 function createProcesses(
-  command: readonly [program: string, ...words: string[]],
+  command: readonly [program: string, ...args: string[]],
   { shared = false, folder = '.', log }: ClientProgramOptions,
 ): Processes {
   let session: ReturnType<typeof open> | undefined;
-  let taken = 0;
+  let clients = 0;
 
   const open = () => {
     const mark = randomBytes(8).toString('hex');
     const temporary = mkdtempSync(join(tmpdir(), 'pitchpole-client-'));
     const file = log === undefined ? join(temporary, 'log') : resolve(log);
     return {
-      ...{ mark, log: { file, descriptor: openSync(file, 'a') }, watchdog: startWatchdog(mark, temporary) },
+      mark,
+      log: { file, descriptor: openSync(file, 'a') },
+      watchdog: startWatchdog(mark, temporary),
       all: new Set<ClientProcess>(),
       idle: [] as ClientProcess[],
     };
   };
   const end = async ({ all, watchdog, log }: ReturnType<typeof open>): Promise<void> => {
-    for (const one of all) one.finish();
+    for (const child of all) child.finish();
     let timer: NodeJS.Timeout | undefined;
-    const late = new Promise((resolve) => {
-      timer = setTimeout(resolve, graceMs);
+    const timeout = new Promise((resolve) => {
+      timer = setTimeout(resolve, exitTimeoutMs);
     });
-    await Promise.race([Promise.all([...all].map(({ ended }) => ended)), late]);
+    await Promise.race([Promise.all([...all].map(({ ended }) => ended)), timeout]);
     clearTimeout(timer);
-    // It kills what is left, and what that has started.
+    // The watchdog kills any remaining processes and their descendants.
     await watchdog.finish();
     closeSync(log.descriptor);
   };
 
   return {
-    take() {
-      taken++;
+    acquire() {
+      clients++;
       session ??= open();
       const { idle, all, mark, log, watchdog } = session;
       const [common] = shared ? all : [];
-      const taking =
+      const child =
         common ?? idle.pop() ?? startClientProcess({ command, folder: resolve(folder), log, mark, watchdog });
-      all.add(taking);
-      return taking;
+      all.add(child);
+      return child;
     },
-    giveBack(given) {
-      taken--;
-      if (!shared && given.usable()) session?.idle.push(given);
+    release(child) {
+      clients--;
+      if (!shared && child.isReusable()) session?.idle.push(child);
       else if (!shared) {
-        given.kill();
-        session?.all.delete(given);
+        child.kill();
+        session?.all.delete(child);
       }
-      if (taken > 0) return;
+      if (clients > 0) return;
       setTimeout(() => {
-        if (taken > 0 || session === undefined) return;
+        if (clients > 0 || session === undefined) return;
         void end(session);
         session = undefined;
       }, lingerMs);

@@ -1,6 +1,6 @@
 /**
- * What a nemesis may do to processes: signals to their groups, and everything that the simulated network between them
- * can do. The machine that they run on is one and the same, so its power, clocks, disks and limits are out of reach.
+ * The faults of the process world: signals to process groups, and everything that the simulated network supports. All nodes
+ * share one host, so power, clock, disk and resource faults are not available.
  */
 import type { ActiveFault, Capability, Cluster } from '../core/faults/cluster.ts';
 import { methodsOf } from '../core/faults/cluster-methods.ts';
@@ -9,28 +9,23 @@ import type { Evidence, Nanos, NodeId } from '../core/model/types.ts';
 import { assert } from '../core/util/errors.ts';
 import { diskFaultKinds } from '../sim/disk/disk-faults.ts';
 import { type Injector, together } from '../sim/injector.ts';
-import type { SimNetwork } from '../sim/network/network.ts';
 import { networkFaults, type Wired } from '../sim/network/network-faults.ts';
 import { type Machine, stateOf } from './machine.ts';
+import type { Router } from './router.ts';
 import { serviceNames } from './services.ts';
 
 export interface ClusterParts {
   readonly roles: Readonly<Record<NodeId, string>>;
   readonly machines: ReadonlyMap<NodeId, Machine>;
-  readonly network: SimNetwork;
-  /** Between the nodes and, after them, the services. */
-  readonly services: SimNetwork;
+  readonly router: Router;
   now(): Nanos;
   sleep(duration: Nanos): Promise<void>;
-  /** Messages that the node has sent and got from other nodes, for its metrics. */
-  traffic(node: NodeId): { readonly sent: number; readonly received: number };
-  hub(since?: Nanos): NodeId | undefined;
-  /** Somebody may be waiting for what was done. */
-  acted(): void;
+  leader(since?: Nanos): NodeId | undefined;
+  /** Called after each injection and heal, because the run may be waiting for it. */
+  onChange(): void;
 }
 
-export function createCluster(parts: ClusterParts): Cluster {
-  const { roles, machines, network, now, sleep, traffic, acted } = parts;
+export function createCluster({ roles, machines, router, now, sleep, leader, onChange }: ClusterParts): Cluster {
   const nodes = [...machines.keys()];
   const hostOf = (node: NodeId): Machine => {
     const machine = machines.get(node);
@@ -39,17 +34,17 @@ export function createCluster(parts: ClusterParts): Cluster {
   };
   const hostsOf = (ids: readonly NodeId[]): Machine[] => [...new Set(ids)].map(hostOf);
 
-  /** A fault may take its time here; healing it does so once. */
+  /** Injecting and healing may take real time here. Healing is idempotent. */
   const injectOne = async (apply: () => Work, heal: () => Work): Promise<ActiveFault> => {
     const evidence = await apply();
-    acted();
+    onChange();
     let healed: Promise<Evidence> | undefined;
     return {
       evidence,
       async heal() {
         healed ??= Promise.resolve(heal());
         const proof = await healed;
-        acted();
+        onChange();
         return proof;
       },
     };
@@ -59,11 +54,11 @@ export function createCluster(parts: ClusterParts): Cluster {
     apply: (machine: Machine) => Work,
     heal: (machine: Machine) => Work,
   ): Promise<ActiveFault> => {
-    const hit = hostsOf(ids);
+    const targets = hostsOf(ids);
     const each = async (action: (machine: Machine) => Work): Promise<Evidence> =>
       together(
         await Promise.all(
-          hit.map(async (machine) => {
+          targets.map(async (machine) => {
             const evidence = await action(machine);
             return { ...evidence, how: `${machine.id}: ${evidence.how}` };
           }),
@@ -81,40 +76,39 @@ export function createCluster(parts: ClusterParts): Cluster {
     injureEach: (_what, ids, apply, heal) => injectEach(ids, apply, heal),
   };
 
-  const ending =
-    (how: 'SIGKILL' | 'SIGTERM', then?: (machine: Machine) => string) =>
-    ({ nodes: struck }: { readonly nodes: readonly NodeId[] }) =>
+  const terminate =
+    (signal: 'SIGKILL' | 'SIGTERM', then?: (machine: Machine) => string) =>
+    ({ nodes: targets }: { readonly nodes: readonly NodeId[] }) =>
       injectEach(
-        struck,
+        targets,
         async (machine) => {
-          const told = await machine.down(how);
-          return { took: !machine.up(), how: `${told}${then?.(machine) ?? ''}` };
+          const exit = await machine.down(signal);
+          return { took: !machine.up(), how: `${exit}${then?.(machine) ?? ''}` };
         },
         (machine) => machine.release(),
       );
   const { injure } = injector;
-  const toServices = networkFaults({ ...endsOf(machines), injure, injureEach: refuse }, parts.services);
+  const serviceFaults = networkFaults({ ...endpointsOf(machines), injure, injureEach: unsupported }, router.services);
   const table: FaultTable = {
-    ...networkFaults(injector, network),
-    kill: ending('SIGKILL'),
-    stop: ending('SIGTERM'),
-    wipe: ending('SIGKILL', (machine) => {
+    ...networkFaults(injector, router.network),
+    kill: terminate('SIGKILL'),
+    stop: terminate('SIGTERM'),
+    wipe: terminate('SIGKILL', (machine) => {
       machine.wipe();
       return ', and its folder is empty';
     }),
-    pause: ({ nodes: struck }) =>
+    pause: ({ nodes: targets }) =>
       injectEach(
-        struck,
+        targets,
         async (machine) => {
-          const signalled = machine.pause();
+          const signaled = machine.pause();
           const state = await settledState(machine, 'T', sleep);
-          const seen = state === undefined ? 'SIGSTOP was sent' : `its process is in the state ${state}`;
-          return { took: signalled && (state ?? 'T') === 'T', how: seen };
+          const how = state === undefined ? 'SIGSTOP was sent' : `its process is in the state ${state}`;
+          return { took: signaled && (state ?? 'T') === 'T', how };
         },
         async (machine) => {
-          const signalled = machine.resume();
-          const goesOn = !machine.paused();
-          return { took: signalled, how: goesOn ? 'SIGCONT was sent' : 'another fault still pauses it' };
+          const signaled = machine.resume();
+          return { took: signaled, how: machine.paused() ? 'another fault still pauses it' : 'SIGCONT was sent' };
         },
       ),
   };
@@ -131,29 +125,29 @@ export function createCluster(parts: ClusterParts): Cluster {
     async inspect(node) {
       const machine = hostOf(node);
       if (!machine.up() || machine.paused()) return undefined;
-      const { sent, received } = traffic(node);
+      const { sent, received } = router.traffic(node);
       return {
-        state: { process: machine.process()?.id ?? null, life: machine.incarnation() },
+        state: { process: machine.pid() ?? null, life: machine.incarnation() },
         metrics: { messages_sent: sent, messages_received: received },
       };
     },
     inject,
     ...methodsOf(inject),
-    services: { names: serviceNames, inject: injectFrom(toServices, lacking) },
-    hub: parts.hub,
-    // No fault that processes die of can be had here.
+    services: { names: serviceNames, inject: injectFrom(serviceFaults, lacking) },
+    hub: leader,
+    // No fault in this world makes a process exit on its own, so there is never one to restart.
     restart: async () => undefined,
-    trap: refuse,
-    tearWrite: refuse,
+    trap: unsupported,
+    tearWrite: unsupported,
   };
 }
 
-const refuse = async (): Promise<never> => {
-  throw new Error(`this cannot be done here: ${cannotAll}`);
+const unsupported = async (): Promise<never> => {
+  throw new Error(`not supported in the process world: ${sharedHost}`);
 };
 
-/** Nodes and services, as the network between them knows them. */
-function endsOf(machines: ReadonlyMap<NodeId, Machine>): Pick<Injector<Wired>, 'hostOf' | 'hostsOf'> {
+/** Looks up nodes and services as endpoints of the network between them. */
+function endpointsOf(machines: ReadonlyMap<NodeId, Machine>): Pick<Injector<Wired>, 'hostOf' | 'hostsOf'> {
   const hostOf = (id: string): Wired =>
     machines.get(id) ?? { id, index: machines.size + serviceNames.indexOf(id), resetClients: () => 0 };
   return { hostOf, hostsOf: (ids) => [...new Set(ids)].map(hostOf) };
@@ -161,40 +155,42 @@ function endsOf(machines: ReadonlyMap<NodeId, Machine>): Pick<Injector<Wired>, '
 
 type Work = Evidence | Promise<Evidence>;
 
-/** A signal takes a moment to be heard by every thread. A process that is down has no state, and is as still as can be. */
+/** Waits briefly for the process to reach a state, because a signal takes time to reach every thread. Undefined if it is down. */
 async function settledState(
   machine: Machine,
   wanted: string,
   sleep: (duration: Nanos) => Promise<void>,
 ): Promise<string | undefined> {
   for (let round = 0; ; round++) {
-    const process = machine.process();
-    const state = process === undefined ? undefined : stateOf(process.id);
+    const pid = machine.pid();
+    const state = pid === undefined ? undefined : stateOf(pid);
     if (state === undefined || state === wanted || round === 50) return state;
     await sleep(2_000_000);
   }
 }
 
-const wire = 'the simulated network between the processes';
-/** What can be done to any program, whatever it is. */
+const simulatedNetwork = 'the simulated network between the processes';
+/** The supported faults, each with how it is implemented. */
 export const means: ReadonlyMap<Capability, string> = new Map<Capability, string>([
-  ['kill', 'SIGKILL to the process group, and started again'],
-  ['stop', 'SIGTERM to the process group, and started again'],
-  ['wipe', 'SIGKILL to the process group, and its folder emptied'],
+  ['kill', 'SIGKILL to the process group, then a restart'],
+  ['stop', 'SIGTERM to the process group, then a restart'],
+  ['wipe', 'SIGKILL to the process group, then a restart in an empty folder'],
   ['pause', 'SIGSTOP and SIGCONT to the process group'],
   ...(['cut', 'hold', 'reset', 'slow', 'loss', 'duplication', 'reordering', 'bandwidth', 'corruption'] as const).map(
-    (capability) => [capability, wire] as const,
+    (capability) => [capability, simulatedNetwork] as const,
   ),
 ]);
 
-const cannotAll = 'all processes share one machine, whose power, clocks, disks and limits are not touched';
+const sharedHost =
+  "all processes share one host, and pitchpole does not alter the host's power, clock, disks or limits";
+/** The unsupported faults, each with the reason. */
 export const lacking: ReadonlyMap<Capability, string> = new Map<Capability, string>([
   ...(['power', 'clock', 'drift', ...diskFaultKinds, 'disk-rot', 'crash-point', 'torn-write'] as const).map(
-    (capability) => [capability, cannotAll] as const,
+    (capability) => [capability, sharedHost] as const,
   ),
-  ...(['cpu', 'memory', 'files'] as const).map((capability) => [capability, cannotAll] as const),
-  ['connections', 'processes are spoken to by standard input, and have no connections to run out of'],
-  ['upgrade', 'a program is no image'],
-  ['control', "the Maelstrom protocol has no operator's commands"],
-  ['membership', 'the Maelstrom protocol tells nodes once, at the start, who belongs to the cluster'],
+  ...(['cpu', 'memory', 'files'] as const).map((capability) => [capability, sharedHost] as const),
+  ['connections', 'processes communicate over standard input and output, so they have no connections to exhaust'],
+  ['upgrade', 'a program has no container image to replace'],
+  ['control', 'the Maelstrom protocol has no operator commands'],
+  ['membership', 'the Maelstrom protocol fixes the membership at startup'],
 ]);

@@ -1,34 +1,32 @@
 /**
- * From the text after `--bin` to the words of a command. No shell reads it: there is nothing to expand, and no shell
- * that could be left behind.
+ * Splits the value of `--bin` into a command and its arguments. No shell is involved, so nothing is expanded.
  *
- * Words that name a file where the person stands become absolute, because each node runs in a folder of its
- * own, in which `node.py` would be another file.
+ * Arguments that name a file in the current folder become absolute paths, because each node runs in its own folder.
  */
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
 import { HarnessError } from '../core/util/errors.ts';
 import { splitWords } from '../core/util/shell.ts';
 
-/** @throws HarnessError `bad-usage` where there is no word, or a quotation mark without its partner. */
-export function commandOf(text: string, folder: string): readonly [program: string, ...words: string[]] {
+/** @throws HarnessError if the text is empty or has an unmatched quote */
+export function commandOf(text: string, folder: string): readonly [program: string, ...args: string[]] {
   const [program, ...rest] = splitWords(text, '--bin');
   if (program === undefined) {
     throw new HarnessError({
       code: 'bad-usage',
       message: '--bin is empty.',
-      hint: 'Give the command that starts one node, such as --bin "python3 node.py".',
+      hint: 'Pass the command that starts one node, such as --bin "python3 node.py".',
     });
   }
-  const here = (word: string): string => (existsSync(resolve(folder, word)) ? resolve(folder, word) : word);
-  return [isHere(program, folder) ? resolve(folder, program) : program, ...rest.map(here)];
+  const absolute = (arg: string): string => (existsSync(resolve(folder, arg)) ? resolve(folder, arg) : arg);
+  return [isLocal(program, folder) ? resolve(folder, program) : program, ...rest.map(absolute)];
 }
 
 /**
- * Maelstrom takes `--bin echo` for the file beside you, though there is an `echo` in PATH. What cannot be executed is only
- * meant where PATH has no such program.
+ * As in Maelstrom, `--bin echo` means an executable in the current folder even if PATH has an `echo`. A local file that is
+ * not executable is used only if PATH has no such program.
  */
-function isHere(program: string, folder: string): boolean {
+function isLocal(program: string, folder: string): boolean {
   if (program.includes('/')) return true;
   const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() === true;
   const isProgram = (file: string): boolean => {
@@ -42,6 +40,6 @@ function isHere(program: string, folder: string): boolean {
   if (isProgram(resolve(folder, program))) return true;
   const isInPath = (process.env.PATH ?? '')
     .split(delimiter)
-    .some((place) => isProgram(resolve(folder, place, program)));
+    .some((entry) => isProgram(resolve(folder, entry, program)));
   return !isInPath && isFile(resolve(folder, program));
 }

@@ -1,7 +1,7 @@
-/** What a program said last, for whoever is told that it ended. */
+/** Reads the end of a program's log, for messages about its exit. */
 import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs';
 
-/** The last lines of a log, on one line. */
+/** The last lines of the log, joined into one. */
 export function lastOutput(file: string): string {
   if (!existsSync(file)) return 'none';
   const { size } = statSync(file);

@@ -1,35 +1,35 @@
 import { describe, expect, it } from 'vitest';
-import { createHub } from './leader-detection.ts';
+import { createLeaderDetector } from './leader-detection.ts';
 
 const ms = 1_000_000;
 
-describe('who leads, as the traffic shows it', () => {
-  /** Messages of one millisecond each, there and back. */
-  const heard = (count: number, pairs: readonly (readonly [number, number])[], rounds = 5) => {
-    const hub = createHub(count);
+describe('the leader, inferred from traffic,', () => {
+  /** Each pair of nodes exchanges a request and a response, 1 ms after the previous pair. */
+  const exchange = (count: number, pairs: readonly (readonly [number, number])[], rounds = 5) => {
+    const detector = createLeaderDetector(count);
     let at = 0;
     for (let round = 0; round < rounds; round++) {
-      for (const [one, other] of pairs) {
+      for (const [a, b] of pairs) {
         at += ms;
-        hub.arrived(one, other, at);
-        hub.arrived(other, one, at);
+        detector.delivered(a, b, at);
+        detector.delivered(b, a, at);
       }
     }
-    return { hub, at };
+    return { detector, at };
   };
 
-  it('is the node that talks with all others, while these talk with nobody else', () => {
-    const { hub, at } = heard(4, [
+  it('is the center of a star', () => {
+    const { detector, at } = exchange(4, [
       [2, 0],
       [2, 1],
       [2, 3],
     ]);
-    expect(hub.at(at)).toBe(2);
+    expect(detector.leader(at)).toBe(2);
   });
 
   it.each([
     [
-      'everybody talks with everybody',
+      'all nodes talk to each other',
       3,
       [
         [0, 1],
@@ -37,21 +37,21 @@ describe('who leads, as the traffic shows it', () => {
         [2, 0],
       ],
     ],
-    ['there are only two', 2, [[0, 1]]],
-    ['two talk with each other, and a third with nobody', 3, [[0, 1]]],
-    ['nobody says anything', 3, []],
-  ] as const)('cannot be told where %s', (_why, count, pairs) => {
-    const { hub, at } = heard(count, pairs);
-    expect(hub.at(at)).toBeUndefined();
+    ['there are only two nodes', 2, [[0, 1]]],
+    ['only two of three nodes talk', 3, [[0, 1]]],
+    ['there are no messages', 3, []],
+  ] as const)('is unknown if %s', (_why, count, pairs) => {
+    const { detector, at } = exchange(count, pairs);
+    expect(detector.leader(at)).toBeUndefined();
   });
 
-  it('is forgotten after a second, and not counted before the time that is asked for', () => {
+  it('ignores messages older than a second or than `since`', () => {
     const pairs = [
       [0, 1],
       [0, 2],
     ] as const;
-    const { hub, at } = heard(3, pairs);
-    expect(hub.at(at, at)).toBeUndefined();
-    expect(hub.at(at + 1001 * ms)).toBeUndefined();
+    const { detector, at } = exchange(3, pairs);
+    expect(detector.leader(at, at)).toBeUndefined();
+    expect(detector.leader(at + 1001 * ms)).toBeUndefined();
   });
 });

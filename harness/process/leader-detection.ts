@@ -1,47 +1,47 @@
 /**
- * Which node leads, told by the messages between nodes alone: whoever replicates a log talks with everybody, and the others
- * talk with nobody else.
+ * Infers the leader from traffic alone: a node that replicates a log exchanges messages with all others, and they exchange
+ * messages only with it.
  *
- * Only what arrives counts, so that a leader who is cut off is none, though it goes on talking.
+ * Only delivered messages count, so an isolated leader is not detected even though it keeps sending.
  */
 import type { Nanos } from '../core/model/types.ts';
 
-export interface Hub {
-  /** A message between two places of the cluster has arrived. */
-  arrived(from: number, to: number, at: Nanos): void;
-  /** The place of whoever leads, by the messages since then; undefined where nobody does, or where it cannot be told. */
-  at(now: Nanos, since?: Nanos): number | undefined;
+export interface LeaderDetector {
+  /** Records a delivered message between two node indices. */
+  delivered(from: number, to: number, at: Nanos): void;
+  /** The leader's index according to the messages since `since`. Undefined if there is none, or if it is unclear. */
+  leader(now: Nanos, since?: Nanos): number | undefined;
 }
 
-/** So far back messages count: in a second every leader says something to everybody. */
-const memory: Nanos = 1_000_000_000;
-/** Of these, so great a share has the leader at one end. An election is a few messages more. */
-const share = 0.85;
-const fewest = 6;
+/** How long messages count. A leader contacts every follower within this time. */
+const window: Nanos = 1_000_000_000;
+/** The share of messages that must involve the leader. The rest allows for an election. */
+const minShare = 0.85;
+const minMessages = 6;
 
-export function createHub(count: number): Hub {
+export function createLeaderDetector(nodeCount: number): LeaderDetector {
   let messages: { readonly from: number; readonly to: number; readonly at: Nanos }[] = [];
-  const forget = (now: Nanos): void => {
-    messages = messages.filter(({ at }) => at > now - memory);
+  const prune = (now: Nanos): void => {
+    messages = messages.filter(({ at }) => at > now - window);
   };
-  let forgotten = 0;
+  let prunedAt = 0;
   return {
-    arrived(from, to, at) {
+    delivered(from, to, at) {
       messages.push({ from, to, at });
-      if (at < forgotten + memory) return;
-      forgotten = at;
-      forget(at);
+      if (at < prunedAt + window) return;
+      prunedAt = at;
+      prune(at);
     },
-    at(now, since = now - memory) {
-      forget(now);
-      const heard = messages.filter(({ at }) => at >= since);
-      // Of two nodes each is at one end of every message.
-      if (count < 3 || heard.length < fewest) return undefined;
-      const ends = new Array<number>(count).fill(0);
-      for (const { from, to } of heard) for (const end of [from, to]) ends[end] = (ends[end] as number) + 1;
-      const most = Math.max(...ends);
-      const talking = ends.filter((messages) => messages > 0).length;
-      return talking >= 3 && most >= share * heard.length ? ends.indexOf(most) : undefined;
+    leader(now, since = now - window) {
+      prune(now);
+      const recent = messages.filter(({ at }) => at >= since);
+      // With two nodes, both are involved in every message.
+      if (nodeCount < 3 || recent.length < minMessages) return undefined;
+      const counts = new Array<number>(nodeCount).fill(0);
+      for (const { from, to } of recent) for (const node of [from, to]) counts[node] = (counts[node] as number) + 1;
+      const max = Math.max(...counts);
+      const activeNodes = counts.filter((count) => count > 0).length;
+      return activeNodes >= 3 && max >= minShare * recent.length ? counts.indexOf(max) : undefined;
     },
   };
 }

@@ -1,260 +1,267 @@
 /**
- * The machine of one node: its folder, its log, and its process, which is started, greeted, killed and started again.
+ * Manages one node: its folder, its log, and its process across kills and restarts.
  *
- * Faults are counted, as in the simulator. What two faults hold down starts when the second lets go,
- * and what is started while a fault pauses it is paused before it could say a word.
+ * Overlapping faults are counted, as in the simulator. A node that two faults hold down restarts when both are healed, and
+ * a node that restarts during a pause is paused immediately.
  */
 import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { writeExactly } from '../core/history/exact-json.ts';
-import type { JsonObject, NodeEvent, NodeId } from '../core/model/types.ts';
+import type { Evidence, JsonObject, NodeEvent, NodeId } from '../core/model/types.ts';
 import { HarnessError, wordsOf } from '../core/util/errors.ts';
 import { lastOutput } from './last-output.ts';
-import type { Letter } from './message.ts';
-import { readLetters, tooLong } from './message.ts';
+import { type Envelope, parseMessages, tooLong, truncate } from './message.ts';
 import { type Program, startProgram } from './program.ts';
 import { markVariable, type Watchdog } from './watchdog.ts';
-
-export interface Machine {
-  readonly id: NodeId;
-  /** Its place in the cluster's list. */
-  readonly index: number;
-  /** Counts its lives. */
-  incarnation(): number;
-  /** It runs and has answered all that it is told at its start: clients may come. */
-  up(): boolean;
-  paused(): boolean;
-  /** Of the running process, for evidence. */
-  process(): Program | undefined;
-  /**
-   * Hands it a message; false where nobody is there to take it. What comes before the process has said a first word waits:
-   * until then it may not know who it is.
-   *
-   * @param text of the body, where it is to arrive as it was written
-   */
-  deliver(from: string, body: JsonObject, text?: string): boolean;
-  /** The first start: resolves when `init` is answered. @throws HarnessError where it does not come up. */
-  boot(): Promise<void>;
-  /** Tells it what follows `init`, once all others have been started too. @throws as `boot` */
-  introduce(): Promise<void>;
-  /** Ends the process, for as long as this and every other `down` is not taken back. Says how it ended. */
-  down(how: 'SIGKILL' | 'SIGTERM'): Promise<string>;
-  /** Takes one `down` back; says what came of it. */
-  release(): Promise<{ readonly took: boolean; readonly how: string }>;
-  /** Everything in its folder is gone. */
-  wipe(): void;
-  pause(): boolean;
-  resume(): boolean;
-  /** The connections of its clients break; says how many requests were open. */
-  resetClients(): number;
-  /** Kills the process; resolves when it is gone, which takes the watchdog where something that it started has run off. */
-  close(): Promise<void>;
-}
 
 export interface MachineOptions {
   readonly id: NodeId;
   readonly index: number;
-  readonly command: readonly [program: string, ...words: string[]];
+  readonly command: readonly [program: string, ...args: string[]];
   readonly folder: string;
   readonly logFile: string;
   readonly mark: string;
   readonly watchdog: Watchdog;
-  /** What it says to others. */
-  said(letter: Letter): void;
-  /** Asks the node as the harness itself; resolves with the answer's body. */
-  ask(body: JsonObject): Promise<JsonObject>;
   readonly init: JsonObject;
-  /** What it is told after `init`, at each start. */
-  readonly greetings: readonly JsonObject[];
-  /** Whether there is a node, a service or a client of this name. */
+  /** Requests that follow `init` at every start. */
+  readonly setup: readonly JsonObject[];
+  /** Whether a node, service or client has this name. */
   isKnown(name: string): boolean;
-  event(kind: NodeEvent['kind'], name?: string): void;
-  /** What the node did is wrong, and the run cannot go on. */
-  failed(error: unknown): void;
-  /** Nobody will answer the requests that it had: says how many there were. */
-  forget(): number;
+  onMessage(envelope: Envelope): void;
+  onEvent(kind: NodeEvent['kind'], name?: string): void;
+  /** The node violated the protocol, so the run cannot continue. */
+  onError(error: unknown): void;
+  /** Sends the node a request from the harness, and resolves with the response body. */
+  request(body: JsonObject): Promise<JsonObject>;
+  /** Ends the node's open client requests as indefinite, and returns how many there were. */
+  resetRequests(): number;
 }
 
-/** How long a process may take to answer its greeting: a JVM on a busy machine takes seconds. */
-const patienceMs = 20_000;
-/** How long a process that was asked to end may take. */
-const graceMs = 5000;
+/** The time to respond to `init` or to the setup requests. A JVM on a busy host takes seconds to start. */
+const startTimeoutMs = 20_000;
+/** The time between SIGTERM and SIGKILL. */
+const stopTimeoutMs = 5000;
 
-export function createMachine(options: MachineOptions): Machine {
-  const { id, index, folder, watchdog, event } = options;
-  let program: Program | undefined;
-  let life = 0;
-  let ready = false;
-  let downs = 0;
-  let pauses = 0;
-  let delivered = 0;
-  let closed = false;
-  mkdirSync(folder, { recursive: true });
-  const log = openSync(options.logFile, 'a');
+export class Machine {
+  readonly id: NodeId;
+  /** Its position in the cluster's list of nodes. */
+  readonly index: number;
+  readonly #options: MachineOptions;
+  readonly #log: number;
+  #program: Program | undefined;
+  #incarnation = 0;
+  #ready = false;
+  #downs = 0;
+  #pauses = 0;
+  #delivered = 0;
+  #closed = false;
 
-  const start = (): { program: Program; initialised: Promise<void> } => {
-    life++;
-    let spoke = false;
-    const started = startProgram({
-      ...{ command: options.command, folder, log },
+  constructor(options: MachineOptions) {
+    this.id = options.id;
+    this.index = options.index;
+    this.#options = options;
+    mkdirSync(options.folder, { recursive: true });
+    this.#log = openSync(options.logFile, 'a');
+  }
+
+  /** How many times it has been started. */
+  incarnation(): number {
+    return this.#incarnation;
+  }
+
+  /** Whether it is running and has completed its setup, so that clients may send requests. */
+  up(): boolean {
+    return this.#ready && this.#program !== undefined;
+  }
+
+  paused(): boolean {
+    return this.#pauses > 0;
+  }
+
+  /** The ID of the running process. */
+  pid(): number | undefined {
+    return this.#program?.id;
+  }
+
+  /**
+   * Writes a message to the node. Returns false if it is not running. Messages are buffered until the node's first output,
+   * because it may not know its own ID before that.
+   *
+   * @param text the body as its sender wrote it
+   */
+  deliver(from: string, body: JsonObject, text = writeExactly(body)): boolean {
+    // Maelstrom numbers its messages, and some programs read that field.
+    const head = `{"id":${this.#delivered++},"src":${JSON.stringify(from)},"dest":${JSON.stringify(this.id)}`;
+    return this.#program?.send(`${head},"body":${text}}`) ?? false;
+  }
+
+  /** Starts the node for the first time. @throws HarnessError if it does not respond to `init` */
+  boot(): Promise<void> {
+    return this.#start().initialized;
+  }
+
+  /** Sends the setup requests, after all nodes have booted. @throws HarnessError if it does not respond */
+  async setUp(program = this.#program): Promise<void> {
+    if (program === undefined) return;
+    await this.#requestAll(program, this.#options.setup);
+    if (this.#program !== program) return;
+    this.#ready = true;
+    this.#options.onEvent('started');
+  }
+
+  /** Ends the process and keeps it down until every `down` has had its `release`. Returns how it ended. */
+  async down(signal: 'SIGKILL' | 'SIGTERM'): Promise<string> {
+    this.#downs++;
+    const program = this.#program;
+    if (program === undefined) return 'was not running';
+    this.#ready = false;
+    program.signal(signal);
+    // A stopped process cannot handle SIGTERM.
+    if (signal === 'SIGTERM' && this.paused()) program.signal('SIGCONT');
+    const timer = signal === 'SIGTERM' ? setTimeout(() => program.signal('SIGKILL'), stopTimeoutMs) : undefined;
+    const exit = await program.ended;
+    clearTimeout(timer);
+    this.#options.onEvent(signal === 'SIGKILL' ? 'killed' : 'stopped');
+    return `process ${program.id} ${exit}`;
+  }
+
+  /** Undoes one `down`, and restarts the node if it was the last. */
+  async release(): Promise<Evidence> {
+    if (--this.#downs > 0) return { took: true, how: 'another fault still keeps it down' };
+    if (this.#closed || this.#program !== undefined) return { took: true, how: 'it is running' };
+    const began = performance.now();
+    const { program, initialized } = this.#start();
+    const ready = initialized.then(() => this.setUp(program));
+    if (this.paused()) {
+      ready.catch(() => {});
+      return { took: true, how: `process ${program.id} started, but another fault pauses it` };
+    }
+    try {
+      await ready;
+    } catch (error) {
+      if (this.#downs > 0) return { took: true, how: 'another fault took it down again' };
+      return { took: false, how: wordsOf(error) };
+    }
+    return { took: true, how: `process ${program.id} was ready after ${Math.round(performance.now() - began)} ms` };
+  }
+
+  /** Empties its folder. */
+  wipe(): void {
+    rmSync(this.#options.folder, { recursive: true, force: true });
+    mkdirSync(this.#options.folder, { recursive: true });
+  }
+
+  pause(): boolean {
+    this.#pauses++;
+    this.#options.onEvent('paused');
+    return this.#program?.signal('SIGSTOP') ?? true;
+  }
+
+  resume(): boolean {
+    if (--this.#pauses > 0) return true;
+    this.#options.onEvent('resumed');
+    return this.#program?.signal('SIGCONT') ?? true;
+  }
+
+  /** Resets its clients' connections, and returns how many requests were open. */
+  resetClients(): number {
+    return this.#options.resetRequests();
+  }
+
+  /** Kills the process and resolves when it is gone. If a child has left the process group, that needs the watchdog. */
+  async close(): Promise<void> {
+    this.#closed = true;
+    this.#ready = false;
+    const program = this.#program;
+    program?.signal('SIGKILL');
+    closeSync(this.#log);
+    await program?.ended;
+  }
+
+  #start(): { program: Program; initialized: Promise<void> } {
+    const options = this.#options;
+    const { id, watchdog } = options;
+    this.#incarnation++;
+    let hasPrinted = false;
+    const program = startProgram({
+      command: options.command,
+      folder: options.folder,
+      log: this.#log,
       environment: { ...process.env, [markVariable]: options.mark },
-      line(text, number, whole) {
-        if (closed) return;
+      onLine: (text, number, complete) => {
+        if (this.#closed) return;
         try {
-          if (!whole) throw tooLong(id, text, number);
-          const letters = readLetters(id, text, number, options.isKnown);
-          if (!spoke) started.listen();
-          spoke = true;
-          for (const letter of letters) options.said(letter);
+          if (!complete) throw tooLong(id, text, number);
+          const envelopes = parseMessages(id, text, number, options.isKnown);
+          if (!hasPrinted) program.uncork();
+          hasPrinted = true;
+          for (const envelope of envelopes) options.onMessage(envelope);
         } catch (error) {
-          options.failed(error);
+          options.onError(error);
         }
       },
     });
-    program = started;
-    watchdog.guard(started.id);
-    void started.ended.then((how) => {
-      watchdog.release(started.id);
-      if (program !== started) return;
-      program = undefined;
-      ready = false;
-      options.forget();
-      // Nobody killed it: it went by itself.
-      if (!closed && downs === 0) event('crashed', `${how}; its last output: ${lastOutput(options.logFile)}`);
+    this.#program = program;
+    watchdog.guard(program.id);
+    void program.ended.then((exit) => {
+      watchdog.release(program.id);
+      if (this.#program !== program) return;
+      this.#program = undefined;
+      this.#ready = false;
+      options.resetRequests();
+      const wasKilled = this.#closed || this.#downs > 0;
+      if (!wasKilled) options.onEvent('crashed', `${exit}; its last output: ${lastOutput(options.logFile)}`);
     });
-    if (pauses > 0) started.signal('SIGSTOP');
-    const initialised = tell(started, [options.init]);
-    started.hold();
-    return { program: started, initialised };
-  };
+    if (this.paused()) program.signal('SIGSTOP');
+    const initialized = this.#requestAll(program, [options.init]);
+    program.cork();
+    return { program, initialized };
+  }
 
-  /** Requests that must be answered, one after the other. */
-  const tell = async (started: Program, requests: readonly JsonObject[]): Promise<void> => {
+  /** Sends the requests in order, and waits for each response. */
+  async #requestAll(program: Program, requests: readonly JsonObject[]): Promise<void> {
     let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<string>((resolve) => {
-      timer = setTimeout(resolve, patienceMs, `did not answer within ${patienceMs / 1000} s`);
+    const timeout = new Promise<string>((resolve) => {
+      timer = setTimeout(resolve, startTimeoutMs, `did not respond within ${startTimeoutMs / 1000} s`);
     });
     try {
       for (const request of requests) {
-        const answer = await Promise.race([options.ask(request), started.ended, late]);
-        const failure = typeof answer === 'string' ? answer : refusalOf(request, answer);
-        if (failure !== undefined) throw notUp(options, String(request.type), failure);
+        const result = await Promise.race([this.#options.request(request), program.ended, timeout]);
+        const problem = typeof result === 'string' ? result : rejectionOf(request, result);
+        if (problem !== undefined) throw startError(this.#options, program, String(request.type), problem);
       }
     } finally {
       clearTimeout(timer);
     }
-  };
-  const introduce = async (started: Program): Promise<void> => {
-    await tell(started, options.greetings);
-    if (program !== started) return;
-    ready = true;
-    event('started');
-  };
-
-  const end = async (how: 'SIGKILL' | 'SIGTERM'): Promise<string> => {
-    const ending = program;
-    if (ending === undefined) return 'was not running';
-    ready = false;
-    ending.signal(how);
-    // A stopped process does not hear that it shall end.
-    if (how === 'SIGTERM' && pauses > 0) ending.signal('SIGCONT');
-    let timer: NodeJS.Timeout | undefined;
-    if (how === 'SIGTERM') timer = setTimeout(() => ending.signal('SIGKILL'), graceMs);
-    const said = await ending.ended;
-    clearTimeout(timer);
-    event(how === 'SIGKILL' ? 'killed' : 'stopped');
-    return `process ${ending.id} ${said}`;
-  };
-
-  return {
-    id,
-    index,
-    incarnation: () => life,
-    up: () => ready && program !== undefined,
-    paused: () => pauses > 0,
-    process: () => program,
-    deliver(from, body, text = writeExactly(body)) {
-      // Maelstrom numbers its messages, and some programs read the number.
-      const head = `{"id":${delivered++},"src":${JSON.stringify(from)},"dest":${JSON.stringify(id)}`;
-      return program?.send(`${head},"body":${text}}`) ?? false;
-    },
-    boot: () => start().initialised,
-    async introduce() {
-      if (program !== undefined) await introduce(program);
-    },
-    down(how) {
-      downs++;
-      return end(how);
-    },
-    async release() {
-      downs--;
-      if (downs > 0) return { took: true, how: 'another fault still holds it down' };
-      if (closed || program !== undefined) return { took: true, how: 'it runs' };
-      const began = performance.now();
-      const started = start();
-      const greeted = started.initialised.then(() => introduce(started.program));
-      if (pauses > 0) {
-        greeted.catch(() => {});
-        return { took: true, how: `process ${started.program.id} is started, and paused by another fault` };
-      }
-      try {
-        await greeted;
-      } catch (error) {
-        if (downs > 0) return { took: true, how: 'another fault has hit it down again' };
-        return { took: false, how: wordsOf(error) };
-      }
-      const took = Math.round(performance.now() - began);
-      return { took: true, how: `process ${started.program.id} answered its greeting after ${took} ms` };
-    },
-    wipe() {
-      rmSync(folder, { recursive: true, force: true });
-      mkdirSync(folder, { recursive: true });
-    },
-    pause() {
-      pauses++;
-      event('paused');
-      return program?.signal('SIGSTOP') ?? true;
-    },
-    resume() {
-      pauses--;
-      if (pauses > 0) return true;
-      event('resumed');
-      return program?.signal('SIGCONT') ?? true;
-    },
-    resetClients: () => options.forget(),
-    async close() {
-      closed = true;
-      ready = false;
-      const last = program;
-      last?.signal('SIGKILL');
-      closeSync(log);
-      await last?.ended;
-    },
-  };
+  }
 }
 
-function notUp({ id, command, logFile }: MachineOptions, greeting: string, failure: string): HarnessError {
-  if (failure.startsWith('could not be started')) {
+function startError(
+  { id, command, logFile }: MachineOptions,
+  program: Program,
+  type: string,
+  problem: string,
+): HarnessError {
+  if (!program.spawned) {
     return new HarnessError({
       code: 'missing',
-      message: `\`${command[0]}\` ${failure}.`,
-      hint: 'Give --bin a program that is there and may be executed, or put its interpreter before it.',
+      message: `\`${command[0]}\` ${problem}.`,
+      hint: 'Pass --bin an executable that exists, or put its interpreter first.',
     });
   }
   return new HarnessError({
     code: 'bad-input',
-    message: `${id} did not come up: on \`${greeting}\` it ${failure}. Its last output: ${lastOutput(logFile)}.`,
-    hint: `A node answers \`init\` with \`init_ok\`, whose \`in_reply_to\` is the number in \`msg_id\`, and flushes its output. Its standard error is in ${logFile}.`,
+    message: `${id} failed to start: on \`${type}\` it ${problem}. Its last output: ${lastOutput(logFile)}.`,
+    hint: `A node must respond to \`init\` with \`init_ok\`, copy \`msg_id\` to \`in_reply_to\`, and flush its output. Its standard error is in ${logFile}.`,
   });
 }
 
-/** Only `init` must be answered with its `_ok`; who has no use for a topology may say so. */
-function refusalOf({ type }: JsonObject, answer: JsonObject): string | undefined {
-  if (type !== 'init' || answer.type === 'init_ok') return undefined;
-  const text = writeExactly(answer);
-  return `answered ${text.length > 200 ? `${text.slice(0, 200)}…` : text}`;
-}
+/** Only `init` must succeed. A node that has no use for the topology may reject it. */
+const rejectionOf = ({ type }: JsonObject, response: JsonObject): string | undefined =>
+  type !== 'init' || response.type === 'init_ok'
+    ? undefined
+    : `responded with ${truncate(writeExactly(response), 200)}`;
 
-/** `T` for a stopped process, from proc(5); undefined where there is no /proc. */
+/** The state of a process from proc(5), such as `T` for stopped. Undefined if there is no /proc. */
 export function stateOf(process: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${process}/stat`, 'latin1');

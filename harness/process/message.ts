@@ -1,51 +1,51 @@
 /**
- * A line of the Maelstrom protocol: `{"src": "n1", "dest": "n2", "body": {…}}`. What a node prints is a stranger's input:
- * it is bounded, and what is no message is told with its line.
+ * Parses lines of the Maelstrom protocol: `{"src": "n1", "dest": "n2", "body": {…}}`. A node's output is untrusted, so its
+ * length is limited, and an invalid line is reported with its number.
  *
- * The text of the body is kept. Another node gets it as it was written, so that `1.0`, the order of keys
- * and the like arrive as they were meant.
+ * The body's original text is kept and delivered unchanged, which preserves details such as `1.0` and the order of keys.
  *
  * Source: doc/protocol.md and src/maelstrom/{process,net}.clj of jepsen-io/maelstrom.
  */
 
 import { parseExactly } from '../core/history/exact-json.ts';
+import { formatCount } from '../core/measure/format.ts';
 import type { JsonObject, NodeId } from '../core/model/types.ts';
 import { HarnessError } from '../core/util/errors.ts';
 
-/** Longest line that a node may print, in characters. Maelstrom has no limit; an endless line would take all memory. */
-export const longestLine = 4_000_000;
+/** The maximum length of a line, in characters. Maelstrom has no limit, but an endless line would exhaust memory. */
+export const maxLineLength = 4_000_000;
 
-export interface Letter {
-  /** Mostly the node that printed it. A node that hands on a client's request may leave the client's name there. */
+export interface Envelope {
+  /** Usually the node that printed it. A node that forwards a client's request may keep the client's name. */
   readonly src: string;
   readonly dest: string;
   readonly body: JsonObject;
-  /** Of the body, as it was written. */
+  /** The body as it was written. */
   readonly text: string;
 }
 
 /**
- * Mostly one. Two threads that print at once may put both their messages on a line, and both their line ends behind them.
+ * Parses the messages on a line. There is usually one, but two threads that print at once may put both on the same line.
  *
- * @param isKnown whether there is anybody of this name
- * @throws HarnessError `bad-input` that names the node, the line and what is wrong with it.
+ * @param isKnown whether a node, service or client has this name
+ * @throws HarnessError that names the node, the line and the problem
  */
-export function readLetters(
+export function parseMessages(
   node: NodeId,
   line: string,
   number: number,
   isKnown: (name: string) => boolean,
-): readonly Letter[] {
+): readonly Envelope[] {
   try {
-    return [readLetter(node, line, number, isKnown)];
+    return [parseMessage(node, line, number, isKnown)];
   } catch (error) {
     const parts = objectsOf(line);
     if (parts.length < 2) throw error;
-    return parts.map((part) => readLetter(node, part, number, isKnown));
+    return parts.map((part) => parseMessage(node, part, number, isKnown));
   }
 }
 
-/** The objects that follow each other in a text; none where there is anything else between them. */
+/** Splits a line into consecutive JSON objects. Returns none if other text follows them. */
 function objectsOf(line: string): readonly string[] {
   const parts: string[] = [];
   let depth = 0;
@@ -60,52 +60,55 @@ function objectsOf(line: string): readonly string[] {
   return line.slice(begin).trim() === '' ? parts : [];
 }
 
-function readLetter(node: NodeId, line: string, number: number, isKnown: (name: string) => boolean): Letter {
+function parseMessage(node: NodeId, line: string, number: number, isKnown: (name: string) => boolean): Envelope {
   let value: unknown;
   try {
-    // Not only blanks and a carriage return go with `trim`, but also the byte order mark that some runtimes begin with.
+    // `trim` also removes the byte order mark that some runtimes print first.
     value = parseExactly(line.trim());
   } catch {
-    throw garbage(node, line, number, 'is not JSON');
+    throw invalidLine(node, line, number, 'is not JSON');
   }
-  if (!isObject(value)) throw garbage(node, line, number, 'is not an object');
+  if (!isObject(value)) throw invalidLine(node, line, number, 'is not an object');
   const { src, dest, body } = value as { readonly src?: unknown; readonly dest?: unknown; readonly body?: unknown };
-  if (typeof dest !== 'string') throw garbage(node, line, number, 'has no `dest`');
-  if (!isObject(body)) throw garbage(node, line, number, 'has no object `body`');
+  if (typeof dest !== 'string') throw invalidLine(node, line, number, 'has no `dest`');
+  if (!isObject(body)) throw invalidLine(node, line, number, 'has no `body` object');
   if (typeof src !== 'string' || !isKnown(src)) {
-    const what = src === undefined ? 'has no `src`' : `has the \`src\` ${JSON.stringify(src)}, which is nobody's name`;
-    throw garbage(node, line, number, what, `Its \`src\` must be the node's own id, "${node}": \`init\` tells it.`);
+    const problem = src === undefined ? 'has no `src`' : `has the unknown \`src\` ${JSON.stringify(src)}`;
+    throw invalidLine(
+      node,
+      line,
+      number,
+      problem,
+      `Set \`src\` to the node's own ID, "${node}", which it receives in \`init\`.`,
+    );
   }
   return { src, dest, body: body as JsonObject, text: textOfBody(line) };
 }
 
 export const tooLong = (node: NodeId, line: string, number: number): HarnessError =>
-  garbage(node, line, number, `is longer than ${longestLine} characters`);
+  invalidLine(node, line, number, `is longer than ${formatCount(maxLineLength)} characters`);
+
+export const truncate = (text: string, length: number): string =>
+  text.length > length ? `${text.slice(0, length)}…` : text;
 
 export const isObject = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 export const isClient = (name: string): boolean => /^c\d+$/.test(name);
 
-/** The message id, or undefined where there is none that could be answered. */
-export const messageId = (body: JsonObject, field: 'msg_id' | 'in_reply_to'): number | undefined => {
-  const id = body[field];
-  return typeof id === 'number' ? id : undefined;
-};
-
-/** The ids of clients' requests are numbers, and to what is none nobody would ever find the request. @throws HarnessError `bad-input` */
+/** @throws HarnessError if `in_reply_to` is a string. Clients use numeric IDs, so the response would never match. */
 export function refuseTextId(node: NodeId, { in_reply_to: id }: JsonObject): void {
   if (typeof id !== 'string') return;
   throw new HarnessError({
     code: 'bad-input',
-    message: `${node} answered a client with the text ${JSON.stringify(id)} as its \`in_reply_to\`, and ids are numbers.`,
-    hint: 'Give back the `msg_id` of the request as it came.',
+    message: `${node} responded to a client with the string ${JSON.stringify(id)} as \`in_reply_to\`, but message IDs are numbers.`,
+    hint: "Copy the request's `msg_id` unchanged.",
   });
 }
 
 const stringOrBracket = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\]]/g;
 
-/** Of a line that is known to be an object with an object `body`. */
+/** Extracts the text of `body` from a line that has already been validated. */
 function textOfBody(line: string): string {
   let depth = 0;
   let key = '';
@@ -117,24 +120,23 @@ function textOfBody(line: string): string {
       depth++;
     } else if (token === '}' || token === ']') {
       depth--;
-      // The last string before a bracket on this level is the key of what the brackets hold.
+      // At this depth, the last string before an opening bracket is the key of the bracketed value.
       if (depth === 1 && JSON.parse(key) === 'body') text = line.slice(begin, index + 1);
     } else if (depth === 1) key = token;
   }
   return text;
 }
 
-function garbage(
+function invalidLine(
   node: NodeId,
   line: string,
   number: number,
-  what: string,
-  hint = 'Print one JSON object a line with `src`, `dest` and `body`, and what is for people to standard error.',
+  problem: string,
+  hint = 'Print one JSON object per line, with `src`, `dest` and `body`. Write logs to standard error.',
 ): HarnessError {
-  const shown = line.length > 120 ? `${line.slice(0, 120)}…` : line;
   return new HarnessError({
     code: 'bad-input',
-    message: `${node} printed a line that is no message: line ${number} of its standard output ${what}: \`${shown}\`.`,
+    message: `${node} printed an invalid message: line ${number} of its standard output ${problem}: \`${truncate(line, 120)}\`.`,
     hint,
   });
 }

@@ -7,12 +7,12 @@ import type { Json, JsonObject } from '../core/model/types.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import { createRandom } from '../core/util/random.ts';
 import { commandOf } from './command.ts';
-import { readLetters } from './message.ts';
+import { parseMessages } from './message.ts';
 import { createServices, type Service } from './services.ts';
 import { createTimerQueue } from './timer-queue.ts';
 
 describe('the command of a node', () => {
-  it('is words, and a file among them is the one where the person stands', () => {
+  it('is split into arguments, and local files become absolute paths', () => {
     const folder = new URL('../..', import.meta.url).pathname;
     expect(commandOf('python3 package.json --seed 7', folder)).toEqual([
       'python3',
@@ -22,13 +22,13 @@ describe('the command of a node', () => {
     ]);
   });
 
-  it('is a bare name where PATH decides, though a folder here has that name', () => {
+  it('is looked up in PATH even if a local folder has the same name', () => {
     const folder = new URL('../..', import.meta.url).pathname;
     expect(commandOf('harness', folder)).toEqual(['harness']);
     expect(commandOf('./harness', folder)).toEqual([`${folder}harness`]);
   });
 
-  it('is the file beside the person where there is one that can be executed, or where PATH has none', () => {
+  it('is a local file if that is executable, or if PATH has no such program', () => {
     const folder = mkdtempSync(join(tmpdir(), 'pitchpole-command-'));
     for (const name of ['echo', 'ls', 'my-node']) writeFileSync(join(folder, name), '#!/bin/sh\n');
     chmodSync(join(folder, 'echo'), 0o755);
@@ -39,63 +39,63 @@ describe('the command of a node', () => {
     rmSync(folder, { recursive: true });
   });
 
-  it('keeps blanks between quotation marks and after a backslash', () => {
+  it('keeps quoted and escaped spaces', () => {
     expect(commandOf(`node -e 'a "b" c' "d e" f\\ g ''`, '/')).toEqual(['node', '-e', 'a "b" c', 'd e', 'f g', '/']);
   });
 
   it.each([
     ['  ', /--bin is empty/],
-    ['node "a', /has a " without its partner/],
-  ])('%j is refused', (text, message) => {
+    ['node "a', /--bin.*"/],
+  ])('%j is rejected', (text, message) => {
     expect(() => commandOf(text, '/')).toThrow(message);
   });
 });
 
-describe('a line that is no message', () => {
+describe('an invalid line', () => {
   it.each([
     ['hello', 'is not JSON: `hello`'],
     ['[1]', 'is not an object'],
     ['{"body":{}}', 'has no `dest`'],
-    ['{"dest":"n1","body":[]}', 'has no object `body`'],
+    ['{"dest":"n1","body":[]}', 'has no `body` object'],
     ['{"dest":"n1","body":{}}', 'has no `src`'],
-    ['{"src":"","dest":"n1","body":{}}', 'has the `src` "", which is nobody\'s name'],
-  ])('%s is named with its node and number', (line, what) => {
-    const read = () => readLetters('n2', line, 7, (name) => name === 'n2');
+    ['{"src":"","dest":"n1","body":{}}', 'has the unknown `src` ""'],
+  ])('%s is reported with its node and line number', (line, what) => {
+    const read = () => parseMessages('n2', line, 7, (name) => name === 'n2');
     expect(read).toThrow(HarnessError);
-    expect(read).toThrow(`n2 printed a line that is no message: line 7 of its standard output ${what}`);
+    expect(read).toThrow(`n2 printed an invalid message: line 7 of its standard output ${what}`);
   });
 });
 
 describe('a message', () => {
-  const readAll = (line: string) => readLetters('n2', line, 1, () => true);
+  const readAll = (line: string) => parseMessages('n2', line, 1, () => true);
   const read = (line: string) => readAll(line)[0];
 
-  it('keeps the text of its body, whatever stands around and within it', () => {
-    const body = '{"2":1.0,"1":[{"body":{}}],"said":"\\"}{\\u00e9"}';
+  it('keeps the exact text of its body', () => {
+    const body = '{"2":1.0,"1":[{"body":{}}],"text":"\\"}{\\u00e9"}';
     expect(read(`{"id": {"body": 1}, "body" : ${body} ,"src":"n2","dest":"n1"}`)?.text).toBe(body);
     expect(read(`{"src":"n2","dest":"n1","b\\u006fdy":${body}}`)?.text).toBe(body);
   });
 
-  it('may stand on a line with another one, as threads print them that do not wait for each other', () => {
-    const one = (to: string) => `{"src":"n2","dest":"${to}","body":{"said":"}{"}}`;
-    expect(readAll(`${one('n1')}${one('n3')}`).map(({ dest }) => dest)).toEqual(['n1', 'n3']);
-    expect(() => readAll(`${one('n1')} and ${one('n3')}`)).toThrow('is not JSON');
-    expect(() => readAll(`${one('n1')}{"src":`)).toThrow('is not JSON');
+  it('may share a line with another, as happens when threads print concurrently', () => {
+    const message = (to: string) => `{"src":"n2","dest":"${to}","body":{"text":"}{"}}`;
+    expect(readAll(`${message('n1')}${message('n3')}`).map(({ dest }) => dest)).toEqual(['n1', 'n3']);
+    expect(() => readAll(`${message('n1')} and ${message('n3')}`)).toThrow('is not JSON');
+    expect(() => readAll(`${message('n1')}{"src":`)).toThrow('is not JSON');
   });
 
-  it('may begin with a byte order mark and end as on Windows', () => {
+  it('may start with a byte order mark and end with a carriage return', () => {
     expect(read('\ufeff{"src":"n2","dest":"n1","body":{}}\r')).toMatchObject({ dest: 'n1', body: {}, text: '{}' });
   });
 });
 
-describe('whole numbers beyond 2^53', () => {
+describe('integers above 2^53', () => {
   const text = '{"id":9007199254740993,"of":[-9223372036854775808,"9007199254740993",12,1.5e+300,0.1234567890123456]}';
 
-  it('keep their digits from one line to another', () => {
+  it('keep their digits through parsing and writing', () => {
     expect(writeExactly(parseExactly(text) as Json)).toBe(text);
   });
 
-  it('are different where their digits are, and stand in histories as digits', () => {
+  it('stay distinct, and appear in histories as strings of digits', () => {
     const [a, b] = parseExactly('[9007199254740992, 9007199254740993]') as Json[];
     expect(a).not.toEqual(b);
     expect(withPlainDigits([a ?? 0, b ?? 0])).toEqual(['9007199254740992', '9007199254740993']);
@@ -103,7 +103,7 @@ describe('whole numbers beyond 2^53', () => {
 });
 
 describe('the timer queue', () => {
-  it('keeps the order of times, and of what was put in for the same time', async () => {
+  it('runs actions in time order, and ties in insertion order', async () => {
     const timers = createTimerQueue();
     const seen: string[] = [];
     await new Promise<void>((resolve) => {
@@ -120,7 +120,7 @@ describe('the timer queue', () => {
     expect(seen).toEqual(['early', 'first', 'second', 'late']);
   });
 
-  it('is never early, and silent once it is cleared', async () => {
+  it('never runs an action early, or after it is cleared', async () => {
     const timers = createTimerQueue();
     const due = timers.now + 3_300_000;
     const came = await new Promise<number>((resolve) => timers.at(due, () => resolve(timers.now), undefined));
@@ -138,7 +138,7 @@ describe('services', () => {
   const write = (value: number): JsonObject => ({ type: 'write', key: 'x', value });
   const read: JsonObject = { type: 'read', key: 'x' };
 
-  it('lin-kv reads what was written, compares by content, and says why it does not swap', () => {
+  it('lin-kv reads what was written, compares by value, and reports why a cas fails', () => {
     const { handle } = service('lin-kv');
     expect(handle('n1', read)).toMatchObject({ type: 'error', code: 20 });
     expect(handle('n1', { type: 'cas', key: 'x', from: 1, to: 2 })).toMatchObject({ code: 20 });
@@ -152,7 +152,7 @@ describe('services', () => {
     expect(handle('n1', { type: 'delete' })).toMatchObject({ code: 10 });
   });
 
-  it('seq-kv may answer from the past, but leads no client back, and shows a client its own writes', () => {
+  it('seq-kv may return stale values, but keeps monotonic reads and read-your-writes', () => {
     let stale = 0;
     for (let seed = 0; seed < 50; seed++) {
       const { handle } = service('seq-kv', seed);
@@ -170,8 +170,8 @@ describe('services', () => {
     expect(stale).toBeGreaterThan(0);
   });
 
-  it('seq-kv may put a write that changes nothing into the past, after which its client still does not see the present', () => {
-    // The example of Maelstrom's doc/services.md: n1 writes 1, n2 swaps 1 for 2, n1 writes 1 again, and 2 is what is there.
+  it('seq-kv may order a no-op write in the past, so that its client still sees a stale state', () => {
+    // From Maelstrom's doc/services.md: n1 writes 1, n2 swaps 1 for 2, n1 writes 1 again, and the value remains 2.
     const ends = Array.from({ length: 50 }, (_, seed) => {
       const { handle } = service('seq-kv', seed);
       handle('n1', write(1));
@@ -191,7 +191,7 @@ describe('services', () => {
     expect(new Set(kept)).toEqual(new Set([1, 2]));
   });
 
-  it('lww-kv forgets, which is what it is for', () => {
+  it('lww-kv loses writes', () => {
     const { handle } = service('lww-kv');
     const read10 = Array.from({ length: 30 }, (_, value) => {
       handle('n1', write(value));
@@ -200,9 +200,9 @@ describe('services', () => {
     expect(new Set(read10)).toEqual(new Set([true, false]));
   });
 
-  it('lin-tso counts, and never says a number twice', () => {
+  it('lin-tso returns increasing timestamps', () => {
     const { handle } = service('lin-tso');
-    const said = Array.from({ length: 5 }, () => handle('n1', { type: 'ts' }).ts);
-    expect(said).toEqual([0, 1, 2, 3, 4]);
+    const timestamps = Array.from({ length: 5 }, () => handle('n1', { type: 'ts' }).ts);
+    expect(timestamps).toEqual([0, 1, 2, 3, 4]);
   });
 });

@@ -1,55 +1,56 @@
 /**
- * One life of a node's process: started in a group of its own, spoken to by lines, ended by signals to the whole group.
+ * Runs a child process in its own process group, exchanges lines with it, and signals the whole group.
  *
- * Its end is told only when its standard output has been read to the end, since what it printed before
- * it died had been sent.
+ * Its exit is reported only after all its output has been read, because messages that it printed before dying were sent.
  */
 import { spawn } from 'node:child_process';
-import { longestLine } from './message.ts';
+import { maxLineLength } from './message.ts';
 
 export interface Program {
-  /** Of the process, and of its group. */
+  /** The ID of the process and of its group. */
   readonly id: number;
-  /** False where the pipe is broken or holds more than it may: the line is lost. */
+  /** False if it could not be started. */
+  readonly spawned: boolean;
+  /** Returns false, and drops the line, if the pipe is broken or its buffer is full. */
   send(line: string): boolean;
-  /** Keeps back what is sent from now on, until `listen`. */
-  hold(): void;
-  listen(): void;
-  /** It will be sent nothing more, which is how it hears that it may end. */
+  /** Buffers further lines until `uncork`. */
+  cork(): void;
+  uncork(): void;
+  /** Closes its standard input, which asks it to exit. */
   finish(): void;
-  /** To the whole group; false where it is gone. */
+  /** Signals the whole group. Returns false if the group no longer exists. */
   signal(signal: NodeJS.Signals): boolean;
-  /** How it ended, in words: `exited with code 1`, `ended by SIGKILL`, `could not be started (ENOENT)`. */
+  /** Describes its exit: `exited with code 1`, `ended by SIGKILL` or `could not be started (ENOENT)`. */
   readonly ended: Promise<string>;
 }
 
 export interface ProgramOptions {
-  readonly command: readonly [program: string, ...words: string[]];
+  readonly command: readonly [program: string, ...args: string[]];
   readonly folder: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** File descriptor that standard error is written to, by the kernel: a log that no busy controller can lose. */
+  /** The file descriptor for standard error. The process writes to it directly, so a busy harness cannot lose log lines. */
   readonly log: number;
-  /** Each line of standard output, with its number from 1; `whole` is false where it was longer than may be. */
-  line(text: string, number: number, whole: boolean): void;
+  /** Receives each line of standard output, numbered from 1. `complete` is false if it exceeded the maximum length. */
+  onLine(text: string, number: number, complete: boolean): void;
 }
 
-/** How long the output of a dead process is read on, where something that it started still holds it. */
-const strayMs = 500;
-/** What may wait for a process that does not read: a paused one must not take all memory. */
-const longestQueue = 32_000_000;
+/** How long to keep reading a dead process's output if one of its children still holds the pipe open. */
+const drainMs = 500;
+/** The maximum input to buffer for a process that is not reading, such as a paused one. */
+const maxBufferedBytes = 32_000_000;
 
-export function startProgram({ command, folder, environment, log, line }: ProgramOptions): Program {
-  const [file, ...words] = command;
-  const child = spawn(file, words, {
+export function startProgram({ command, folder, environment, log, onLine }: ProgramOptions): Program {
+  const [file, ...args] = command;
+  const child = spawn(file, args, {
     cwd: folder,
     env: environment,
-    // A session and a group of its own: a signal reaches what it has started too, and Ctrl-C at the terminal does not.
+    // With its own session and group, our signals reach its children too, and Ctrl-C in the terminal does not.
     detached: true,
     stdio: ['pipe', 'pipe', log],
   });
   const { pid, stdin, stdout } = child;
   if (stdin === null || stdout === null) throw new Error('a process without standard input or output');
-  readLines(stdout.setEncoding('utf8'), line);
+  readLines(stdout.setEncoding('utf8'), onLine);
   stdin.on('error', () => {});
   const signal = (name: NodeJS.Signals): boolean => {
     if (pid === undefined) return false;
@@ -66,49 +67,50 @@ export function startProgram({ command, folder, environment, log, line }: Progra
     });
     child.on('exit', (code, name) => {
       how = name === null ? `exited with code ${code}` : `ended by ${name}`;
-      // What it has started and not waited for would keep its standard output open, and so would what has left the group.
+      // Remaining children would keep its standard output open. The timer covers any that have left the group.
       signal('SIGKILL');
-      setTimeout(() => stdout.destroy(), strayMs).unref();
+      setTimeout(() => stdout.destroy(), drainMs).unref();
     });
     child.on('close', () => resolve(how));
   });
   return {
     id: pid ?? 0,
+    spawned: pid !== undefined,
     send(text) {
-      if (!stdin.writable || stdin.writableLength > longestQueue) return false;
+      if (!stdin.writable || stdin.writableLength > maxBufferedBytes) return false;
       stdin.write(`${text}\n`);
       return true;
     },
-    hold: () => stdin.cork(),
-    listen: () => stdin.uncork(),
+    cork: () => stdin.cork(),
+    uncork: () => stdin.uncork(),
     finish: () => stdin.end(),
     signal,
     ended,
   };
 }
 
-function readLines(stream: NodeJS.ReadableStream, line: ProgramOptions['line']): void {
+function readLines(stream: NodeJS.ReadableStream, onLine: ProgramOptions['onLine']): void {
   let rest = '';
   let number = 0;
   let skipping = false;
-  const give = (text: string, whole: boolean): void => {
+  const emit = (text: string, complete: boolean): void => {
     number++;
-    if (text.trim() !== '') line(text, number, whole);
+    if (text.trim() !== '') onLine(text, number, complete);
   };
   stream.on('data', (text: string) => {
     const lines = (rest + text).split('\n');
     rest = lines.pop() ?? '';
-    for (const whole of lines) {
+    for (const line of lines) {
       if (skipping) skipping = false;
-      else give(whole, whole.length <= longestLine);
+      else emit(line, line.length <= maxLineLength);
     }
-    if (rest.length <= longestLine) return;
-    if (!skipping) give(rest, false);
+    if (rest.length <= maxLineLength) return;
+    if (!skipping) emit(rest, false);
     skipping = true;
     rest = '';
   });
-  // The last line of a program may lack its end.
+  // The last line may lack a newline.
   stream.on('end', () => {
-    if (!skipping) give(rest, true);
+    if (!skipping) emit(rest, true);
   });
 }

@@ -1,4 +1,4 @@
-/** What programs rely on that were written for Maelstrom, each shown by a small one that does. */
+/** Behavior that Maelstrom programs rely on, each tested with a minimal program. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,7 +16,7 @@ afterEach(async () => {
   world = undefined;
 });
 
-/** A node in a few lines: `on` has its handlers, and `init` is answered unless one of them does. */
+/** A minimal node with the given handlers. It responds to `init` unless they override that. */
 const node = (handlers: string): ProcessOptions['command'] => [
   process.execPath,
   '-e',
@@ -41,12 +41,22 @@ const nodes = ['n0', 'n1', 'n2'];
 async function open(handlers: string, options: Partial<ProcessOptions> = {}): Promise<void> {
   const roles = Object.fromEntries(nodes.map((id) => [id, 'node']));
   const target = {
-    ...({ name: 'probe', kind: 'system', worlds: ['process'], defaultNodes: 3, roles: () => roles } as const),
-    ...{ reference: {}, clients: {}, patterns: [] },
-  };
+    name: 'probe',
+    kind: 'system',
+    worlds: ['process'],
+    defaultNodes: 3,
+    roles: () => roles,
+    reference: {},
+    clients: {},
+    patterns: [],
+  } as const;
   const header = { target: 'probe', world: 'process', seed: 5, variant: {}, nodes, concurrency: 1 } as const;
   world = await createProcessWorld({
-    ...{ target, variant: {}, roles, seed: 5, messages: false },
+    target,
+    variant: {},
+    roles,
+    seed: 5,
+    messages: false,
     recorder: createRecorder({ ...header, pitchpole: 1, workload: 'none', schedule: [] }),
     command: node(handlers),
     logs: join(folder, 'probe'),
@@ -61,20 +71,20 @@ const ask = (to: NodeId, body: JsonObject): Promise<Json> =>
       .request(to, body, 10e9, (reply) => resolve(reply.kind === 'answer' ? reply.body : reply.kind)),
   );
 
-test('what a node is told after `init`, it can tell nodes that take long to start', async () => {
+test('setup requests wait for all nodes, so a node can contact a slow starter in response', async () => {
   await open(
     `init(message) { setTimeout(reply, me === 'n2' ? 400 : 0, message, { type: 'init_ok' }); },
     topology(message) { for (const other of all) put(other, { type: 'hello' }); reply(message, { type: 'topology_ok' }); },
-    hello({ src }) { (on.heard ??= []).push(src); },
-    who(message) { reply(message, { type: 'who_ok', heard: on.heard.sort() }); }`,
+    hello({ src }) { (on.greeted ??= []).push(src); },
+    who(message) { reply(message, { type: 'who_ok', greeted: on.greeted.sort() }); }`,
     { greetings: () => [{ type: 'topology', topology: {} }] },
   );
   await world?.cluster.sleep(20e6);
-  for (const id of nodes) expect(await ask(id, { type: 'who' })).toMatchObject({ heard: nodes });
+  for (const id of nodes) expect(await ask(id, { type: 'who' })).toMatchObject({ greeted: nodes });
 });
 
-test('a node that is spoken to before it knows its name hears of it afterwards', async () => {
-  // n0 begins to speak at once; the others take a while until they read what they are told.
+test('messages to a node that has not finished `init` are delivered afterwards', async () => {
+  // n0 sends immediately, while the others take 200 ms to handle `init`.
   await open(
     `async init(message) {
       if (me === 'n0') for (const other of all) put(other, { type: 'early' });
@@ -88,7 +98,7 @@ test('a node that is spoken to before it knows its name hears of it afterwards',
   for (const id of ['n1', 'n2']) expect(await ask(id, { type: 'order' })).toMatchObject({ order: true });
 });
 
-test('services answer a node that asks them before it answers `init`', async () => {
+test('services respond to a node that has not finished `init`', async () => {
   await open(
     `async init(message) {
       await ask('lin-kv', { type: 'write', key: me, value: 1 });
@@ -98,7 +108,7 @@ test('services answer a node that asks them before it answers `init`', async () 
   expect(world?.cluster.nodes).toEqual(nodes);
 });
 
-test('whole numbers keep their digits between nodes, to services and back, and in what a client is told', async () => {
+test('large integers keep their digits between nodes, services and clients', async () => {
   const digits = '9007199254740993';
   await open(
     `ask(message) { on.asker = message; put('n1', { type: 'pass' }); },
@@ -110,8 +120,8 @@ test('whole numbers keep their digits between nodes, to services and back, and i
     write_ok({ body }) { on.named = body.in_reply_to; put('lin-kv', { type: 'read', key: 1, msg_id: 7 }); },
     read_ok(_, line) {
       const whole = [on.line, line].map((text) => text.includes(':${digits}'));
-      const said = { type: 'ask_ok', whole, float: on.line.includes('"f":1.0'), named: on.named, in_reply_to: on.asker.body.msg_id };
-      const text = JSON.stringify({ src: me, dest: on.asker.src, body: said });
+      const response = { type: 'ask_ok', whole, float: on.line.includes('"f":1.0'), named: on.named, in_reply_to: on.asker.body.msg_id };
+      const text = JSON.stringify({ src: me, dest: on.asker.src, body: response });
       print(text.replace('"whole"', '"id":${digits},"whole"'));
     }`,
   );
@@ -123,7 +133,7 @@ test('whole numbers keep their digits between nodes, to services and back, and i
   });
 });
 
-test('who hands a request on may leave it in the name of its client, who is answered by whoever has it', async () => {
+test("a forwarded request may keep the client's `src`, and the recipient responds to the client", async () => {
   await open(
     `who(message) { me === 'n0' ? reply(message, { type: 'who_ok', me }) : put('n0', message.body, message.src); },
     read(message) { put('lin-kv', message.body, message.src); }`,
@@ -132,7 +142,7 @@ test('who hands a request on may leave it in the name of its client, who is answ
   expect(await ask('n1', { type: 'read', key: 1 })).toMatchObject({ type: 'error', code: 20 });
 });
 
-test('a message to nobody is answered with an error if it is a request, and else with nothing', async () => {
+test('a request to an unknown node gets an error, and other messages to it are dropped', async () => {
   await open(
     `async try(message) {
       put('n9', { type: 'one-way' });
@@ -148,15 +158,15 @@ test('a message to nobody is answered with an error if it is a request, and else
 test.each([
   [
     'init(message) { reply(message, { type: "error", code: 13, text: "no disk" }); }',
-    'answered {"type":"error","code":13,"text":"no disk"',
+    'responded with {"type":"error","code":13,"text":"no disk"',
   ],
-  ['init(message) { me = ""; reply(message, { type: "init_ok" }); }', 'has the `src` ""'],
+  ['init(message) { me = ""; reply(message, { type: "init_ok" }); }', 'has the unknown `src` ""'],
   [
     'init(message) { put(message.src, { type: "init_ok", in_reply_to: String(message.body.msg_id) }); }',
-    // Whichever of the nodes is heard first.
-    'as its `in_reply_to`, and ids are numbers.',
+    // The message names whichever node responds first.
+    'as `in_reply_to`, but message IDs are numbers.',
   ],
-  ['init(message) { me = "node"; reply(message, { type: "init_ok" }); }', 'has the `src` "node"'],
-])('%s is refused', async (handlers, sentence) => {
+  ['init(message) { me = "node"; reply(message, { type: "init_ok" }); }', 'has the unknown `src` "node"'],
+])('%s is rejected', async (handlers, sentence) => {
   await expect(open(handlers)).rejects.toThrow(sentence);
 });

@@ -1,26 +1,25 @@
 /**
- * The post between clients and nodes: each request gets a message id, and is answered once: by the node, by the end of
- * its time, or by the node's death.
+ * Matches client requests with their responses. Each request gets a message ID and ends exactly once: with a response, a
+ * timeout, or the death of the node.
  *
- * An answer is taken from whichever node gives it. In Maelstrom's protocol an answer belongs to a
- * request by its `in_reply_to` alone, and nodes hand requests on to each other.
+ * Any node may send the response. In Maelstrom's protocol only `in_reply_to` identifies the request, and nodes forward
+ * requests to each other.
  */
 import { withPlainDigits } from '../core/history/exact-json.ts';
 import type { Reply } from '../core/model/target.ts';
 import type { JsonObject, Nanos, NodeId } from '../core/model/types.ts';
 import type { Machine } from './machine.ts';
-import { messageId } from './message.ts';
 import type { TimerQueue } from './timer-queue.ts';
 
-export interface Post {
-  /** `done` runs exactly once, unless the post is closed before. */
+export interface Rpc {
+  /** Calls `done` exactly once, unless `close` is called first. */
   request(client: string, machine: Machine, body: JsonObject, timeout: Nanos, done: (reply: Reply) => void): void;
-  /** As the harness itself, at once, without end: for greetings, which are sent before a node counts as up. */
-  ask(machine: Machine, body: JsonObject): Promise<JsonObject>;
-  /** What a node wrote to a client. */
-  answer(client: string, body: JsonObject): void;
-  /** No answer will come from this node to what it has got; says how many requests those were. */
-  forget(node: NodeId): number;
+  /** Sends a request with no delay and no timeout, even if the node is not up yet. For `init` and setup requests. */
+  requestAsHarness(machine: Machine, body: JsonObject): Promise<JsonObject>;
+  /** Handles a message that a node addressed to a client. */
+  respond(client: string, body: JsonObject): void;
+  /** Ends all requests that the node has received as indefinite, and returns how many there were. */
+  reset(node: NodeId): number;
   close(): void;
 }
 
@@ -32,56 +31,56 @@ interface Request {
 
 const harness = 'c0';
 
-export function createPost(
-  timers: TimerQueue,
-  delay: (index: number) => Nanos,
-  guarded: (action: () => void) => void,
-): Post {
+/**
+ * @param delay draws the one-way delay between a client and a node
+ * @param guard runs a client's callback and handles its errors
+ */
+export function createRpc(timers: TimerQueue, delay: () => Nanos, guard: (action: () => void) => void): Rpc {
   const open = new Map<number, Request>();
-  const asked = new Map<number, (body: JsonObject) => void>();
-  let last = 0;
+  const harnessRequests = new Map<number, (body: JsonObject) => void>();
+  let lastId = 0;
   let closed = false;
   const later = (by: Nanos, action: () => void): void => timers.at(timers.now + by, action, undefined);
 
   return {
-    request(_client, machine, body, timeout, done) {
-      const id = ++last;
+    request(client, machine, body, timeout, done) {
+      const id = ++lastId;
       const request: Request = {
         node: machine.id,
         delivered: false,
         settle(reply) {
           if (closed || !open.delete(id)) return;
-          guarded(() => done(reply));
+          guard(() => done(reply));
         },
       };
       open.set(id, request);
-      const back = (reply: Reply): void => later(delay(machine.index), () => request.settle(reply));
+      const replyWith = (reply: Reply): void => later(delay(), () => request.settle(reply));
       later(timeout, () => request.settle({ kind: 'lost', reason: 'timeout' }));
-      later(delay(machine.index), () => {
+      later(delay(), () => {
         if (!open.has(id)) return;
-        if (!machine.up()) back({ kind: 'refused', reason: `${machine.id} is down` });
-        else if (machine.deliver(_client, { ...body, msg_id: id })) request.delivered = true;
-        else back({ kind: 'lost', reason: 'its pipe is broken' });
+        if (!machine.up()) replyWith({ kind: 'refused', reason: `${machine.id} is down` });
+        else if (machine.deliver(client, { ...body, msg_id: id })) request.delivered = true;
+        else replyWith({ kind: 'lost', reason: 'its pipe is broken' });
       });
     },
-    ask: (machine, body) =>
+    requestAsHarness: (machine, body) =>
       new Promise((resolve) => {
-        const id = ++last;
-        asked.set(id, resolve);
+        const id = ++lastId;
+        harnessRequests.set(id, resolve);
         machine.deliver(harness, { ...body, msg_id: id });
       }),
-    answer(client, body) {
-      const id = messageId(body, 'in_reply_to');
-      if (id === undefined) return;
+    respond(client, body) {
+      const id = body.in_reply_to;
+      if (typeof id !== 'number') return;
       if (client === harness) {
-        asked.get(id)?.(body);
-        asked.delete(id);
+        harnessRequests.get(id)?.(body);
+        harnessRequests.delete(id);
         return;
       }
       const request = open.get(id);
-      if (request !== undefined) later(delay(0), () => request.settle({ kind: 'answer', body: withPlainDigits(body) }));
+      if (request !== undefined) later(delay(), () => request.settle({ kind: 'answer', body: withPlainDigits(body) }));
     },
-    forget(node) {
+    reset(node) {
       const lost = [...open.values()].filter((request) => request.node === node && request.delivered);
       for (const request of lost) request.settle({ kind: 'lost', reason: 'reset' });
       return lost.length;
@@ -89,7 +88,7 @@ export function createPost(
     close() {
       closed = true;
       open.clear();
-      asked.clear();
+      harnessRequests.clear();
     },
   };
 }

@@ -1,8 +1,7 @@
 /**
- * The way between nodes and services: a network of its own, in which answers take a drawn time, so that there is time for a
- * race between two requests of one node.
+ * The network between nodes and services. Its random delays leave room for races between two requests of a node.
  *
- * A partition of the nodes does not reach it, as in Maelstrom. Only faults that are aimed at services do.
+ * As in Maelstrom, partitions between nodes do not affect it. Only faults that target services do.
  */
 
 import type { Json, JsonObject, NodeId } from '../core/model/types.ts';
@@ -12,17 +11,17 @@ import { createNetwork, type Packet, type SimNetwork } from '../sim/network/netw
 import { type NetworkOptions, networkDefaults } from '../sim/options.ts';
 import type { Scheduler } from '../sim/scheduler.ts';
 import type { Machine } from './machine.ts';
-import { isClient, type Letter } from './message.ts';
+import { type Envelope, isClient } from './message.ts';
 import { createServices, serviceNames } from './services.ts';
 
 export interface ServiceLinks {
-  /** Carries a node's request to a service, and the answer back: to the client, where it is a client's that is handed on. */
-  ask(from: Machine, request: Letter): void;
-  /** Its places are those of the nodes, and after them those of the services. */
+  /** Sends a request to a service. The response goes to the node, or to the client if the node forwarded its request. */
+  request(from: Machine, envelope: Envelope): void;
+  /** Its endpoints are the nodes, followed by the services. */
   readonly network: SimNetwork;
 }
 
-/** Each way. Of a hundred messages ten are late, and two by so much that others can act meanwhile. */
+/** The one-way delay. 10% of messages are slow, and about 2% slow enough for other nodes to act in between. */
 const delay: DelayOptions = {
   median: [1_000_000, 4_000_000],
   spread: 0.7,
@@ -31,9 +30,9 @@ const delay: DelayOptions = {
   max: 250_000_000,
 };
 
-interface Sent extends Packet {
-  /** Who is named as the one that asks. */
-  readonly asker: string;
+interface ServicePacket extends Packet {
+  /** The `src` of the request. */
+  readonly requester: string;
 }
 
 export function createServiceLinks(options: {
@@ -43,25 +42,34 @@ export function createServiceLinks(options: {
   readonly random: Random;
   readonly network?: Partial<NetworkOptions> | undefined;
   toClient(client: string, body: JsonObject): void;
-  /** A number for each message, none twice. */
+  /** Returns a unique message ID. */
   nextId(): number;
-  /** What became of a message. */
-  fate(packet: Packet, lost?: string): void;
+  /** Records that a message was delivered or, with a reason, lost. */
+  record(packet: Packet, lost?: string): void;
 }): ServiceLinks {
-  const { nodes, machine, scheduler, random, toClient, nextId, fate } = options;
+  const { nodes, machine, scheduler, random, toClient, nextId, record } = options;
   const services = createServices(random);
-  const send = (from: number, to: number, incarnation: number, body: Json, asker: string): void => {
-    const sent: Sent = { id: nextId(), from, to, incarnation, body, checksum: 0, sentAt: scheduler.now, asker };
-    network.send(sent);
+  const send = (from: number, to: number, incarnation: number, body: Json, requester: string): void => {
+    const packet: ServicePacket = {
+      id: nextId(),
+      from,
+      to,
+      incarnation,
+      body,
+      checksum: 0,
+      sentAt: scheduler.now,
+      requester,
+    };
+    network.send(packet);
   };
 
-  const serve = ({ from, to, incarnation, body, asker }: Sent): void => {
+  const serve = ({ from, to, incarnation, body, requester }: ServicePacket): void => {
     const service = services.get(serviceNames[to - nodes.length] as string);
     if (service === undefined) return;
     const request = body as JsonObject;
-    const answer = service.handle(asker, request);
-    const said = request.msg_id === undefined ? answer : { ...answer, in_reply_to: request.msg_id };
-    send(to, from, incarnation, said, asker);
+    const response = service.handle(requester, request);
+    const reply = request.msg_id === undefined ? response : { ...response, in_reply_to: request.msg_id };
+    send(to, from, incarnation, reply, requester);
   };
 
   const network = createNetwork(
@@ -72,27 +80,27 @@ export function createServiceLinks(options: {
     {
       arrive(packet) {
         if (packet.to >= nodes.length) {
-          fate(packet);
-          serve(packet as Sent);
+          record(packet);
+          serve(packet as ServicePacket);
           return;
         }
-        const { asker } = packet as Sent;
-        if (isClient(asker)) {
-          fate(packet);
-          toClient(asker, packet.body as JsonObject);
+        const { requester } = packet as ServicePacket;
+        if (isClient(requester)) {
+          record(packet);
+          toClient(requester, packet.body as JsonObject);
           return;
         }
         const to = machine(packet.to);
-        const there = to !== undefined && to.incarnation() === packet.incarnation;
+        const isSameProcess = to !== undefined && to.incarnation() === packet.incarnation;
         const from = serviceNames[packet.from - nodes.length] as string;
-        fate(packet, there && to.deliver(from, packet.body as JsonObject) ? undefined : 'down');
+        record(packet, isSameProcess && to.deliver(from, packet.body as JsonObject) ? undefined : 'down');
       },
-      lose: fate,
+      lose: record,
     },
   );
   return {
     network,
-    ask: (from, { src, dest, body }) =>
+    request: (from, { src, dest, body }) =>
       send(from.index, nodes.length + serviceNames.indexOf(dest), from.incarnation(), body, src),
   };
 }

@@ -1,9 +1,9 @@
 /**
- * The services that Maelstrom offers to nodes as other nodes: lin-kv, seq-kv, lww-kv and lin-tso. Each is an actor that
- * is given one request at a time; how long requests and answers are on their way is the matter of `service-links.ts`.
+ * Maelstrom's services, which nodes address like other nodes: lin-kv, seq-kv, lww-kv and lin-tso. Each handles one request
+ * at a time. Message delays are in `service-links.ts`.
  *
- * seq-kv promises little: a request that changes nothing may be answered from any past state that
- * the client has not yet gone beyond, and to write what is there already changes nothing.
+ * seq-kv is deliberately weak: a request that changes nothing, including a write of the current value, may run against any
+ * past state that is not older than the last one its client saw.
  *
  * Source: doc/services.md and src/maelstrom/service.clj of jepsen-io/maelstrom.
  */
@@ -12,7 +12,7 @@ import type { Json, JsonObject } from '../core/model/types.ts';
 import type { Random } from '../core/util/random.ts';
 
 export interface Service {
-  /** The body of the answer, without its ids. */
+  /** Returns the response body, without message IDs. */
   handle(from: string, body: JsonObject): JsonObject;
 }
 
@@ -30,41 +30,43 @@ export function createServices(random: Random): ReadonlyMap<string, Service> {
 type Store = ReadonlyMap<string, Json>;
 
 interface Outcome {
-  readonly answer: JsonObject;
-  /** Absent where the state stays what it is. */
+  readonly response: JsonObject;
+  /** Absent if the state is unchanged. */
   readonly change?: readonly [key: string, value: Json];
 }
 
 const error = (code: number, text: string): JsonObject => ({ type: 'error', code, text });
 
-/** One request to one state; all three stores speak the same language. */
+/** Applies a request to a state. All three stores share this protocol. */
 function apply(store: Pick<Store, 'get'>, body: JsonObject): Outcome {
   const { type } = body;
   if (type !== 'read' && type !== 'write' && type !== 'cas') {
-    return { answer: error(10, `this service does not know ${JSON.stringify(type ?? null)}`) };
+    return { response: error(10, `unsupported request type ${JSON.stringify(type ?? null)}`) };
   }
   const key = JSON.stringify(body.key ?? null);
-  const held = store.get(key);
-  const set = (answer: string, value: Json): Outcome =>
-    held !== undefined && same(held, value)
-      ? { answer: { type: answer } }
-      : { answer: { type: answer }, change: [key, value] };
+  const current = store.get(key);
+  const set = (response: string, value: Json): Outcome =>
+    current !== undefined && same(current, value)
+      ? { response: { type: response } }
+      : { response: { type: response }, change: [key, value] };
   if (type === 'write') return set('write_ok', body.value ?? null);
   if (type === 'read') {
-    return { answer: held === undefined ? error(20, `there is no key ${key}`) : { type: 'read_ok', value: held } };
+    return {
+      response: current === undefined ? error(20, `there is no key ${key}`) : { type: 'read_ok', value: current },
+    };
   }
   const { from = null, to = null } = body;
-  if (held === undefined) {
+  if (current === undefined) {
     if (body.create_if_not_exists === true) return set('cas_ok', to);
-    return { answer: error(20, `there is no key ${key}`) };
+    return { response: error(20, `there is no key ${key}`) };
   }
-  if (!same(held, from)) {
-    return { answer: error(22, `expected ${JSON.stringify(from)}, but had ${JSON.stringify(held)}`) };
+  if (!same(current, from)) {
+    return { response: error(22, `expected ${JSON.stringify(from)}, but had ${JSON.stringify(current)}`) };
   }
   return set('cas_ok', to);
 }
 
-/** Equal whatever the order of keys. */
+/** Deep equality, ignoring the order of keys. */
 function same(a: Json, b: Json): boolean {
   if (a === b) return true;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
@@ -80,21 +82,21 @@ function createLinear(): Service {
   const store = new Map<string, Json>();
   return {
     handle(_from, body) {
-      const { answer, change } = apply(store, body);
+      const { response, change } = apply(store, body);
       if (change !== undefined) store.set(...change);
-      return answer;
+      return response;
     },
   };
 }
 
-/** So many past states are kept. */
-const memory = 32;
+/** The number of past states that seq-kv keeps. */
+const maxStates = 32;
 
 function createSequential(random: Random): Service {
   const states: Store[] = [new Map()];
-  /** Number of the oldest state that is kept. */
+  /** The version of the oldest state in `states`. */
   let first = 0;
-  /** Number of the last state that each client has seen. */
+  /** The latest version that each client has seen. */
   const seen = new Map<string, number>();
   return {
     handle(from, body) {
@@ -103,45 +105,45 @@ function createSequential(random: Random): Service {
       const past = apply(states[chosen - first] as Store, body);
       if (past.change === undefined) {
         seen.set(from, chosen);
-        return past.answer;
+        return past.response;
       }
       const present = apply(states.at(-1) as Store, body);
       if (present.change === undefined) {
         seen.set(from, latest);
-        return present.answer;
+        return present.response;
       }
       states.push(new Map(states.at(-1)).set(...present.change));
-      if (states.length > memory) {
+      if (states.length > maxStates) {
         states.shift();
         first++;
       }
       seen.set(from, latest + 1);
-      return present.answer;
+      return present.response;
     },
   };
 }
 
-/** Maelstrom's documentation speaks of five, its source has two. */
+/** Maelstrom's documentation says five, but its source uses two. */
 const replicaCount = 2;
 
 interface Replica {
-  /** Counts its own changes, and takes over a higher count when it hears of one (Lamport 1978). */
+  /** A Lamport clock. */
   clock: number;
   readonly values: Map<string, { readonly at: number; readonly value: Json }>;
 }
 
-/** Wrong on purpose: each replica answers by itself, and a later write may have the lower timestamp, and be lost. */
+/** Deliberately inconsistent: replicas respond independently, so a later write may get a lower timestamp and be lost. */
 function createLastWriteWins(random: Random): Service {
   const replicas = Array.from({ length: replicaCount }, (): Replica => ({ clock: 0, values: new Map() }));
   return {
     handle(_from, body) {
       gossip(random.pick(replicas), random.pick(replicas));
       const replica = random.pick(replicas);
-      const { answer, change } = apply({ get: (key) => replica.values.get(key)?.value }, body);
-      // To write what is there already counts too: it has a new time.
-      const written = change ?? rewritten(answer, body);
+      const { response, change } = apply({ get: (key) => replica.values.get(key)?.value }, body);
+      // Writing the current value still updates its timestamp.
+      const written = change ?? rewritten(response, body);
       if (written !== undefined) replica.values.set(written[0], { at: replica.clock++, value: written[1] });
-      return answer;
+      return response;
     },
   };
 }
@@ -151,7 +153,7 @@ function rewritten({ type }: JsonObject, body: JsonObject): Outcome['change'] {
   return [JSON.stringify(body.key ?? null), (type === 'write_ok' ? body.value : body.to) ?? null];
 }
 
-/** One replica hears of another's values, and keeps the later ones. */
+/** Merges one replica into another, keeping the newer value of each key. */
 function gossip(from: Replica, to: Replica): void {
   to.clock = Math.max(to.clock, from.clock);
   for (const [key, theirs] of from.values) {
@@ -164,7 +166,7 @@ function createOracle(): Service {
   let last = -1;
   return {
     handle(_from, { type }) {
-      if (type !== 'ts') return error(10, `this service does not know ${JSON.stringify(type ?? null)}`);
+      if (type !== 'ts') return error(10, `unsupported request type ${JSON.stringify(type ?? null)}`);
       last++;
       return { type: 'ts_ok', ts: last };
     },

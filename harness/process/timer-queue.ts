@@ -1,18 +1,16 @@
 /**
- * Real time for what was written for virtual time: actions at their moments, in the order of their moments, and those of
- * one moment in the order in which they were put in.
+ * A real-time scheduler with the ordering of the simulator's: actions run in time order, and ties in insertion order.
  *
- * One timer for all. With a timer each, two messages of one link whose times differ by less than a
- * millisecond could overtake each other.
+ * It uses a single timer. With one timer per action, messages less than a millisecond apart could overtake each other.
  */
 import type { Nanos } from '../core/model/types.ts';
 
 export interface TimerQueue {
-  /** Since the timer queue was made, by the machine's monotonic clock. */
+  /** The monotonic time since the queue was created. */
   readonly now: Nanos;
-  /** Runs `action(subject)` at `time` or as soon after as can be; never early. */
+  /** Runs `action(subject)` at `time` or as soon as possible afterwards, never earlier. */
   at<T>(time: Nanos, action: (subject: T) => void, subject: T): void;
-  /** Nothing more will be run. */
+  /** Cancels all pending and future actions. */
   clear(): void;
 }
 
@@ -24,23 +22,23 @@ interface Entry {
 export function createTimerQueue(): TimerQueue {
   const zero = process.hrtime.bigint();
   const now = (): Nanos => Number(process.hrtime.bigint() - zero);
-  /** Earliest last, so that taking it is cheap. */
+  /** Sorted with the earliest last, so that removing it is cheap. */
   const entries: Entry[] = [];
   let timer: NodeJS.Timeout | undefined;
   let armedFor = Number.POSITIVE_INFINITY;
-  let over = false;
+  let cleared = false;
 
   const arm = (): void => {
     const next = entries.at(-1);
-    if (over || next === undefined || next.time >= armedFor) return;
+    if (cleared || next === undefined || next.time >= armedFor) return;
     clearTimeout(timer);
     armedFor = next.time;
-    timer = setTimeout(act, Math.max(0, Math.ceil((next.time - now()) / 1e6)));
+    timer = setTimeout(runDue, Math.max(0, Math.ceil((next.time - now()) / 1e6)));
   };
-  const act = (): void => {
+  const runDue = (): void => {
     armedFor = Number.POSITIVE_INFINITY;
     const moment = now();
-    while (!over && entries.length > 0 && (entries.at(-1) as Entry).time <= moment) (entries.pop() as Entry).run();
+    while (!cleared && entries.length > 0 && (entries.at(-1) as Entry).time <= moment) (entries.pop() as Entry).run();
     arm();
   };
 
@@ -49,8 +47,8 @@ export function createTimerQueue(): TimerQueue {
       return now();
     },
     at(time, action, subject) {
-      if (over) return;
-      // Before those of the same time: what stands last is run first.
+      if (cleared) return;
+      // Insert before entries with the same time, because the last entry runs first.
       let low = 0;
       let high = entries.length;
       while (low < high) {
@@ -62,7 +60,7 @@ export function createTimerQueue(): TimerQueue {
       arm();
     },
     clear() {
-      over = true;
+      cleared = true;
       entries.length = 0;
       clearTimeout(timer);
     },

@@ -1,10 +1,10 @@
 /**
- * Sees to it that no process outlives its run, though the controller be killed with -9: a small process in a session of
- * its own that waits for its standard input to end, and then kills all that bears the run's mark and removes the folder.
+ * Ensures that no process outlives its run, even if pitchpole gets SIGKILL. The watchdog is a small process in its own
+ * session. When its standard input closes, it kills every process that carries the run's mark and removes the run's folder.
  *
- * A mark, not a list of ids. It stands in the environment of each node's process, and so of everything
- * that this starts in turn, wherever that may have run off to; a list would have to be told, and the teller may be dead.
- * Without /proc (not Linux) there is no reading of environments, and the process groups it was told of must do.
+ * The mark is an environment variable, so all descendants of a node inherit it, even those that leave its process group.
+ * A list of IDs would depend on a live parent to maintain it. Without /proc (outside Linux), environments cannot be read,
+ * so the watchdog falls back to the registered process groups.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -13,10 +13,10 @@ import { once } from 'node:events';
 export const markVariable = 'PITCHPOLE_PROCESS_RUN';
 
 export interface Watchdog {
-  /** Told of each process group, for systems without /proc. */
+  /** Registers a process group, for systems without /proc. */
   guard(group: number): void;
   release(group: number): void;
-  /** Kills what is left of the run and removes its folder. Idempotent. */
+  /** Kills the run's remaining processes and removes its folder. Idempotent. */
   finish(): Promise<void>;
 }
 
@@ -33,14 +33,14 @@ export function startWatchdog(mark: string, folder: string): Watchdog {
   });
   const gone = once(child, 'exit').catch(() => undefined);
   child.stdin.on('error', () => {});
-  // It must not keep this process alive: it is the one that outlives.
+  // The watchdog must not keep this process alive.
   child.unref();
-  const tell = (line: string): void => {
+  const send = (line: string): void => {
     child.stdin.write(`${line}\n`);
   };
   return {
-    guard: (group) => tell(`+ ${group}`),
-    release: (group) => tell(`- ${group}`),
+    guard: (group) => send(`+ ${group}`),
+    release: (group) => send(`- ${group}`),
     async finish() {
       child.ref();
       child.stdin.end();
@@ -49,7 +49,7 @@ export function startWatchdog(mark: string, folder: string): Watchdog {
   };
 }
 
-/** Plain JavaScript as text: the same from the sources, from a test and from the built package. */
+/** The watchdog's source, as a string so that it runs the same from the sources, in tests and from the built package. */
 const program = `
 const { readdirSync, readFileSync, rmSync } = require('node:fs');
 const [mark, folder] = process.argv.slice(1);

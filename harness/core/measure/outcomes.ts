@@ -23,6 +23,8 @@ const errorTexts: Readonly<Record<ErrorKind, RegExp | undefined>> = {
   other: undefined,
 };
 
+export const errorKinds = Object.keys(errorTexts) as readonly ErrorKind[];
+
 /** Whether the operation ended with an error of this kind. The completion's own `kind` takes precedence over its text. */
 export function hasErrorKind({ type, kind, error = '' }: CompletionSummary, wanted: ErrorKind): boolean {
   if (type === 'ok') return false;
