@@ -30,6 +30,27 @@ test('an exception is a crash, and repeats of the same error are one anomaly', (
   ]);
 });
 
+describe('with a restart policy', () => {
+  const killDb = [fault('kill', ['db'], 1000, 2000)];
+  const exit = (at: number, code = 1): NodeEvent => ({
+    ...event('worker', 'crashed', at, 'TypeError: fetch failed'),
+    data: { restartedAfterCode: code },
+  });
+
+  test('an exit during or soon after a fault on another node is expected', () => {
+    expect(check([exit(1500), exit(2500)], killDb).valid).toBe('valid');
+  });
+
+  test('a clean exit is not a crash', () => {
+    expect(check([exit(500, 0)]).valid).toBe('valid');
+  });
+
+  test('a crash before any fault, or long after the last heal, is still a crash', () => {
+    expect(check([exit(500)], killDb).valid).toBe('invalid');
+    expect(check([exit(1500), exit(13_000)], killDb).valid).toBe('invalid');
+  });
+});
+
 describe('during a fault that can be fatal to a correct process', () => {
   const full = fault('disk-full', ['n1'], 1000, 2000, { mayKill: ['disk-full'] });
   const failing = fault('disk-error', ['n1'], 1000, 2000, { mayKill: ['disk-error'] });

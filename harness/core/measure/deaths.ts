@@ -4,10 +4,13 @@
  * A correct process may exit when fsync fails or its disk is read-only. Such an exit is expected if the fault targets
  * that node, is of a kind that can be fatal, is still active, and is named in the node's last output. A programming
  * error, such as a TypeError, is a bug even during a fault. If the output names no cause, the cause is unclear.
+ *
+ * A container with a restart policy may be designed to exit on any error, such as the loss of its database. Its exits are
+ * expected once any fault has been injected, unless it keeps crashing after the last heal.
  */
 
 import type { Capability } from '../faults/cluster.ts';
-import type { Fault, History, Nanos, NodeEvent } from '../model/types.ts';
+import type { Fault, History, JsonObject, Nanos, NodeEvent } from '../model/types.ts';
 
 export interface Death {
   /** The `crashed` event. */
@@ -56,25 +59,37 @@ const programmingError = /^(Type|Reference|Range)Error\b|^panic: runtime error\b
 /** How long after a heal a process may still exit because of an earlier error, including the time to notice the exit. */
 export const aftermath: Nanos = 1_000_000_000;
 
-/** All crashes of the history, in order. */
+/** How long after the last heal a node may still exit because its dependencies are recovering. */
+const recoveryTime: Nanos = 10_000_000_000;
+
+/** The exit code of a container that its restart policy then restarted. */
+const restartCodeOf = ({ data }: NodeEvent) => (data as JsonObject | undefined)?.restartedAfterCode;
+
+/** All crashes of the history, in order. A clean exit that is followed by a restart is not a crash. */
 export function deathsOf({ events, faults }: Pick<History, 'events' | 'faults'>): readonly Death[] {
-  return events
-    .filter(({ kind }) => kind === 'crashed')
-    .map((event) => {
-      const { at, node, name: lastOutput = '' } = event;
-      if (programmingError.test(lastOutput)) return { event, of: 'bug' };
-      let suspect: Fault | undefined;
-      for (const fault of faults) {
-        if (fault.skipped !== undefined || !fault.nodes.includes(node) || at < fault.from) continue;
-        for (const { output, permanent } of (fault.mayKill ?? []).flatMap((need) => causeOf(need) ?? [])) {
-          const active = permanent === true || fault.until === undefined || at < fault.until;
-          const affected = active || at - lastAffectedAt(fault.until as Nanos, event, events) <= aftermath;
-          if (affected && output.test(lastOutput)) return { event, of: 'fault', fault };
-          if (active) suspect ??= fault;
-        }
+  const crashes = events.filter((event) => event.kind === 'crashed' && restartCodeOf(event) !== 0);
+  const injected = faults.filter(({ skipped }) => skipped === undefined);
+  const healedAt = injected.reduce((last, { until = Number.POSITIVE_INFINITY }) => Math.max(last, until), 0);
+  const lateCrashes = crashes.filter(({ at }) => at > healedAt + recoveryTime);
+  return crashes.map((event) => {
+    const { at, node, name: lastOutput = '' } = event;
+    if (restartCodeOf(event) !== undefined && !lateCrashes.some((late) => late.node === node)) {
+      const fault = injected.findLast(({ from }) => from <= at);
+      if (fault !== undefined) return { event, of: 'fault', fault };
+    }
+    if (programmingError.test(lastOutput)) return { event, of: 'bug' };
+    let suspect: Fault | undefined;
+    for (const fault of faults) {
+      if (fault.skipped !== undefined || !fault.nodes.includes(node) || at < fault.from) continue;
+      for (const { output, permanent } of (fault.mayKill ?? []).flatMap((need) => causeOf(need) ?? [])) {
+        const active = permanent === true || fault.until === undefined || at < fault.until;
+        const affected = active || at - lastAffectedAt(fault.until as Nanos, event, events) <= aftermath;
+        if (affected && output.test(lastOutput)) return { event, of: 'fault', fault };
+        if (active) suspect ??= fault;
       }
-      return suspect === undefined ? { event, of: 'bug' } : { event, of: 'unclear', fault: suspect };
-    });
+    }
+    return suspect === undefined ? { event, of: 'bug' } : { event, of: 'unclear', fault: suspect };
+  });
 }
 
 /** The last time the node could see an error from the fault. A node that is paused at the heal sees it when it resumes. */

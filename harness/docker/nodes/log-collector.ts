@@ -52,7 +52,8 @@ export function createHearing(
       // Restarting until a dependency is up is part of a normal start.
       if (restarts && clock.now() === 0) return;
       const name = lastOutput === '' ? 'the process ended without a word' : lastOutput;
-      if (!clock.isOver()) recorder.event({ at: clock.sinceBegin(at), node, kind: 'crashed', name });
+      const restart = restarts ? { data: { restartedAfterCode: code } } : {};
+      if (!clock.isOver()) recorder.event({ at: clock.sinceBegin(at), node, kind: 'crashed', name, ...restart });
     },
   };
   return {
