@@ -6,7 +6,7 @@ import { parseEDNString } from 'edn-data';
 import { afterAll, describe, expect, it } from 'vitest';
 import { specimens } from '../harness/histories/formats/testing/specimens.ts';
 import { convert } from './commands/convert.ts';
-import { type Judged, judge } from './history-check/check-history.ts';
+import { type CheckResult, judge } from './history-check/check-history.ts';
 import { type Registry, registryOf } from './registry.ts';
 
 const shipped = registryOf({});
@@ -16,7 +16,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const registry = (): Promise<Registry> =>
   Promise.resolve({ targets: {}, workloads: {}, nemeses: {}, checkers: {} } as unknown as Registry);
-const judged = (bytes: Uint8Array): Promise<Judged> => judge(bytes, 'x', {}, registry);
+const judged = (bytes: Uint8Array): Promise<CheckResult> => judge(bytes, 'x', {}, registry);
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 async function converted(bytes: Uint8Array, to: string, key?: string): Promise<{ text: string; said: string }> {

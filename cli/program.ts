@@ -88,6 +88,10 @@ const config = option('--config <file>', 'the config file (default: pitchpole.co
 const flaw = option('--flaw <name>', "which of the pattern's flaws (default: its first)");
 const twin = option('--variant <variant>', 'flawed or fixed (default: flawed)');
 const independent = option('--independent', 'every value is [key value], as of jepsen.independent');
+const mapAction = option(
+  '--map-action <name=action>',
+  "Rename an action to one of the model's, such as write-set=add. Can be repeated.",
+).argParser((value, previous: readonly string[] = []) => [...previous, value]);
 const json = option('--json', 'print one JSON document');
 
 const commands: Readonly<Record<string, CommandRow>> = {
@@ -259,6 +263,7 @@ const commands: Readonly<Record<string, CommandRow>> = {
       option('--format <name>', 'the format of the files (default: found out from their content)'),
       option('--initial <json>', 'what a register holds at first (default: null; 0 for several registers)'),
       independent,
+      mapAction,
       option(
         '--certificate',
         'print the evidence: an order that explains the history, or the few operations that have none',
@@ -280,6 +285,7 @@ const commands: Readonly<Record<string, CommandRow>> = {
       option('-o, --output <file>', 'where to write (default: standard output)'),
       option('--format <name>', 'the format of the file (default: found out from its content)'),
       independent,
+      mapAction,
       option('--key <key>', 'write only what was done to this key, as Knossos and elle-cli want it'),
     ],
     examples: ['pitchpole convert history.jsonl --to edn --output history.edn'],

@@ -1,43 +1,28 @@
-/**
- * What a history of sends and polls says of the logs: which message was seen at which offset, by which operation.
- */
+/** Reconstructs the logs from a history of sends and polls: which operation saw which message at which offset. */
 import { compareWhole, type Whole } from '../../harness/core/history/exact-json.ts';
 import type { Json, JsonObject, Operation } from '../../harness/core/model/types.ts';
+import { append } from '../models/collections.ts';
+import type { Sighting } from './kafka-anomalies.ts';
 
-/** A message at an offset, as an acknowledged send or a poll told it. */
-export interface Sighting {
-  readonly offset: Whole;
-  /** The message, as JSON. */
-  readonly id: string;
-  readonly operation: Operation;
-}
-
+/** Messages are identified by their JSON text. */
 export interface Log {
-  readonly at: ReadonlyMap<Whole, readonly Sighting[]>;
-  readonly of: ReadonlyMap<string, readonly Sighting[]>;
-  /** Every send, whatever became of it. */
-  readonly asked: ReadonlyMap<string, Operation>;
-  /** Those that were acknowledged. */
-  readonly sent: ReadonlyMap<string, Sighting>;
-  /** Messages that were polled. */
-  readonly seen: ReadonlySet<string>;
-  /** Offsets that a node says are damaged: `{ "damaged": true }` in place of the message. */
-  readonly damaged: ReadonlyMap<Whole, Operation>;
-  /** The highest offset up to which a node says that nothing is kept any more. */
-  readonly expired: Expiry | undefined;
-  /** The highest offset that was polled. */
-  readonly last: Sighting | undefined;
-  /** All offsets that are known to hold something, ascending. */
-  readonly offsets: readonly Whole[];
+  readonly byOffset: Map<Whole, Sighting[]>;
+  readonly byMessage: Map<string, Sighting[]>;
+  /** The send of each message, whatever its outcome. */
+  readonly senders: Map<string, Operation>;
+  readonly acknowledged: Map<string, Sighting>;
+  readonly polled: Set<string>;
+  /** Offsets that a poll reported as damaged. */
+  readonly damaged: Map<Whole, Operation>;
+  /** The highest offset that a poll reported as expired. */
+  expired: Whole | undefined;
+  /** The polled message with the highest offset. */
+  highest: Sighting | undefined;
+  /** The offsets known to hold a message, ascending. */
+  offsets: readonly Whole[];
 }
 
-/** `{ "expired": true }` in place of a message: it and all before it are no longer kept. */
-export interface Expiry {
-  readonly offset: Whole;
-  readonly operation: Operation;
-}
-
-/** What one poll brought of one key. */
+/** The result of one poll for one key. */
 export interface Poll {
   readonly operation: Operation;
   readonly key: string;
@@ -45,7 +30,7 @@ export interface Poll {
   readonly ids: readonly string[];
   readonly damaged: readonly Whole[];
   readonly expired: Whole | undefined;
-  /** Where it was asked to begin, where the operation says so. */
+  /** The requested start offset, if the operation gives one. */
   readonly from: Whole | undefined;
 }
 
@@ -56,87 +41,71 @@ export function pollsOf(operations: readonly Operation[]): Poll[] {
     const messages = completion.output as Readonly<Record<string, readonly (readonly [Whole, Json])[]>>;
     const starts = Array.isArray(input) ? {} : ((input ?? {}) as Readonly<Record<string, Whole>>);
     return Object.entries(messages).map(([key, all]) => {
-      const pairs = all.filter(([, message]) => !says('damaged', message) && !says('expired', message));
+      const pairs = all.filter(([, message]) => !isMarker('damaged', message) && !isMarker('expired', message));
       return {
         operation,
         key,
         offsets: pairs.map(([offset]) => offset),
         ids: pairs.map(([, message]) => JSON.stringify(message)),
-        damaged: all.filter(([, message]) => says('damaged', message)).map(([offset]) => offset),
-        expired: all.findLast(([, message]) => says('expired', message))?.[0],
+        damaged: all.filter(([, message]) => isMarker('damaged', message)).map(([offset]) => offset),
+        expired: all.findLast(([, message]) => isMarker('expired', message))?.[0],
         from: starts[key],
       };
     });
   });
 }
 
-const says = (word: 'damaged' | 'expired', message: Json): boolean =>
-  typeof message === 'object' && message !== null && !Array.isArray(message) && (message as JsonObject)[word] === true;
+const isMarker = (kind: 'damaged' | 'expired', message: Json): boolean =>
+  typeof message === 'object' && message !== null && !Array.isArray(message) && (message as JsonObject)[kind] === true;
 
-interface Growing {
-  readonly at: Map<Whole, Sighting[]>;
-  readonly of: Map<string, Sighting[]>;
-  readonly asked: Map<string, Operation>;
-  readonly sent: Map<string, Sighting>;
-  readonly seen: Set<string>;
-  readonly damaged: Map<Whole, Operation>;
-  expired: Expiry | undefined;
-  last: Sighting | undefined;
-  offsets: Whole[];
-}
+const emptyLog = (): Log => ({
+  byOffset: new Map(),
+  byMessage: new Map(),
+  senders: new Map(),
+  acknowledged: new Map(),
+  polled: new Set(),
+  damaged: new Map(),
+  expired: undefined,
+  highest: undefined,
+  offsets: [],
+});
 
 export function readLogs(operations: readonly Operation[], polls: readonly Poll[]): ReadonlyMap<string, Log> {
-  const logs = new Map<string, Growing>();
-  const logOf = (key: string): Growing => {
-    let log = logs.get(key);
-    if (log === undefined) {
-      log = {
-        ...{ at: new Map(), of: new Map(), asked: new Map(), sent: new Map(), seen: new Set(), damaged: new Map() },
-        expired: undefined,
-        last: undefined,
-        offsets: [],
-      };
-      logs.set(key, log);
-    }
+  const logs = new Map<string, Log>();
+  const logOf = (key: string): Log => {
+    const log = logs.get(key) ?? emptyLog();
+    logs.set(key, log);
     return log;
   };
-  const see = (log: Growing, sighting: Sighting): void => {
-    grow(log.at, sighting.offset, sighting);
-    grow(log.of, sighting.id, sighting);
+  const record = (log: Log, sighting: Sighting): void => {
+    append(log.byOffset, sighting.offset, sighting);
+    append(log.byMessage, sighting.id, sighting);
   };
   for (const operation of operations) {
     const { action, completion, input, key = '' } = operation;
     if (action !== 'send') continue;
     const log = logOf(key);
     const id = JSON.stringify(input);
-    log.asked.set(id, operation);
+    log.senders.set(id, operation);
     if (completion.type !== 'ok') continue;
     const sighting = { offset: completion.output as Whole, id, operation };
-    log.sent.set(id, sighting);
-    see(log, sighting);
+    log.acknowledged.set(id, sighting);
+    record(log, sighting);
   }
   for (const { operation, key, offsets, ids, damaged, expired } of polls) {
     const log = logOf(key);
-    if (expired !== undefined && (log.expired === undefined || compareWhole(expired, log.expired.offset) > 0))
-      log.expired = { offset: expired, operation };
+    if (expired !== undefined && (log.expired === undefined || compareWhole(expired, log.expired) > 0))
+      log.expired = expired;
     for (const offset of damaged) if (!log.damaged.has(offset)) log.damaged.set(offset, operation);
-    for (const [place, offset] of offsets.entries()) {
-      const sighting = { offset, id: ids[place] as string, operation };
-      log.seen.add(sighting.id);
-      if (log.last === undefined || compareWhole(offset, log.last.offset) > 0) log.last = sighting;
-      // Polls repeat each other without end: only what is new is kept.
-      const known = log.at.get(offset);
-      if (known?.some(({ id, operation: by }) => id === sighting.id && by.action === 'poll') !== true) {
-        see(log, sighting);
-      }
+    for (const [position, offset] of offsets.entries()) {
+      const sighting = { offset, id: ids[position] as string, operation };
+      log.polled.add(sighting.id);
+      if (log.highest === undefined || compareWhole(offset, log.highest.offset) > 0) log.highest = sighting;
+      // Many polls return the same message, so only the first one is recorded.
+      const isRepeat = log.byOffset.get(offset)?.some((seen) => seen.id === sighting.id && seen.operation.action === 'poll');
+      if (isRepeat !== true) record(log, sighting);
     }
   }
-  for (const log of logs.values()) log.offsets = [...log.at.keys()].sort(compareWhole);
+  for (const log of logs.values()) log.offsets = [...log.byOffset.keys()].sort(compareWhole);
   return logs;
-}
-
-function grow<K>(map: Map<K, Sighting[]>, key: K, sighting: Sighting): void {
-  const known = map.get(key);
-  if (known === undefined) map.set(key, [sighting]);
-  else known.push(sighting);
 }

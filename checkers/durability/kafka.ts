@@ -1,259 +1,193 @@
 /**
- * Logs in the manner of Kafka: what was acknowledged is where it was said to be, nobody is led past it, nothing is there
- * twice. For the workload `kafka`, after Jepsen's `jepsen.tests.kafka`.
+ * Checks Kafka-style logs, for the `kafka` workload: every acknowledged message is at its offset, no consumer skips it, and
+ * no message appears twice. The anomalies are those of `jepsen.tests.kafka`.
  *
- * A message is lost only once somebody has polled one behind it, as there is no promise of recency; what
- * even the last polls do not show is `unknown`, not valid. And a client may be led back or past messages by an `assign`,
- * which is why its polls are compared only between two of them.
+ * Polls may lag, so a message counts as lost only after a later one was polled. A message that no poll reached makes the
+ * verdict unknown. An `assign` may move a client, so its polls are compared only between two assigns.
  *
- * A node may say that a message is damaged (`{ "damaged": true }` in its place), which is honest where a fault damaged its disk. Where only
- * so many messages are kept, it may say that one and all before it are gone (`{ "expired": true }`).
+ * Instead of a message, a node may return `{ "damaged": true }`, which is tolerated after a disk fault, or
+ * `{ "expired": true }`, which means that retention has dropped this message and all earlier ones.
  */
 
 import { compareWhole, plus, type Whole } from '../../harness/core/history/exact-json.ts';
 import type { Fault, History, Operation } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
-import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
-import { defined } from '../../harness/core/util/defined.ts';
-import { type Log, type Poll, pollsOf, readLogs, type Sighting } from './kafka-logs.ts';
-
-const name = 'kafka';
-/** Anomalies of one kind that are told one by one; the rest are counted. */
-const told = 3;
+import { append } from '../models/collections.ts';
+import {
+  type Advance,
+  anomaly,
+  checkAdvance,
+  checkSender,
+  checkSendOrder,
+  duplicateWrite,
+  inconsistentOffsets,
+  kafkaVerdict,
+  lostWrite,
+  offsetsBetween,
+  type Sighting,
+} from './kafka-anomalies.ts';
+import { type Log, type Poll, pollsOf, readLogs } from './kafka-logs.ts';
 
 export interface KafkaOptions {
-  /** So many of the newest messages of a log are always kept (all). */
+  /** The number of most recent messages that each log must retain. Default: all. */
   readonly retains?: number;
 }
 
 export const kafka = ({ retains = Number.POSITIVE_INFINITY }: KafkaOptions = {}): Checker => ({
-  name,
-  check: (history) => judge(history, retains),
+  name: 'kafka',
+  check: (history) => check(history, retains),
 });
 
-function judge({ operations, faults }: History, retains: number): Verdict {
+type Logs = ReadonlyMap<string, Log>;
+
+function check({ operations, faults }: History, retains: number): Verdict {
   const polls = pollsOf(operations);
   const logs = readLogs(operations, polls);
-  const found = [
-    ...[...logs].flatMap(([key, log]) => wrongInLog(key, log)),
-    ...wrongReports(logs, faults),
-    ...wrongExpiries(logs, polls, retains),
-    ...wrongWithin(polls, logs),
-    ...wrongBetween(operations, polls, logs),
-    ...wrongSends(operations),
-    ...wrongCommits(operations),
+  const anomalies = [
+    ...[...logs].flatMap(([key, log]) => checkLog(key, log)),
+    ...checkDamage(logs, faults),
+    ...checkRetention(logs, polls, retains),
+    ...checkWithinPolls(polls, logs),
+    ...checkBetweenPolls(operations, polls, logs),
+    ...checkSends(operations),
+    ...checkCommits(operations),
   ];
-  const shown = new Map<string, number>();
-  const anomalies = found.filter((anomaly) => {
-    const count = (shown.get(anomaly.name) ?? 0) + 1;
-    shown.set(anomaly.name, count);
-    return count <= told;
-  });
   const all = [...logs.values()];
-  const sent = all.reduce((sum, log) => sum + log.sent.size, 0);
-  const unseen = all.reduce(
-    (sum, log) => sum + [...log.sent].filter(([id, { offset }]) => !log.seen.has(id) && !isExcused(log, offset)).length,
-    0,
-  );
-  const kinds = [...shown].map(([kind, count]) => `${count} ${kind}`).join(', ');
-  const text = `${sent} messages acknowledged in ${logs.size} logs, ${polls.length} polls, ${unseen} never polled`;
-  const details = { sent, logs: logs.size, polls: polls.length, unseen, anomalies: Object.fromEntries(shown) };
-  if (anomalies.length > 0) return invalid(name, anomalies, `${text}: ${kinds}. ${anomalies[0]?.because}`, details);
-  if (sent === 0) return unknown(name, 'no message was acknowledged', details);
-  return unseen > 0 ? unknown(name, text, details) : valid(name, text, details);
+  const sent = all.reduce((sum, log) => sum + log.acknowledged.size, 0);
+  const unseen = all.reduce((sum, log) => sum + unseenIn(log).length, 0);
+  return kafkaVerdict(anomalies, { sent, logs: logs.size, polls: polls.length, unseen });
 }
 
-const anomaly = (kind: string, because: string, ...operations: readonly (Operation | undefined)[]): Anomaly => {
-  const there = operations.filter((operation) => operation !== undefined);
-  const at = there.at(-1)?.returnedAt;
-  return { name: kind, because, operations: there.map(({ index }) => index), ...defined({ at }) };
-};
+/** Acknowledged messages that were neither polled nor reported as damaged or expired. */
+const unseenIn = ({ acknowledged, polled, damaged, expired }: Log): Sighting[] =>
+  [...acknowledged.values()].filter(
+    ({ id, offset }) =>
+      !polled.has(id) && !damaged.has(offset) && (expired === undefined || compareWhole(offset, expired) > 0),
+  );
 
-/** A node has said that it is damaged, or no longer kept. */
-const isExcused = ({ damaged, expired }: Log, offset: Whole): boolean =>
-  damaged.has(offset) || (expired !== undefined && compareWhole(offset, expired.offset) <= 0);
-
-/** What offsets and messages say against each other, over the whole run. */
-function wrongInLog(key: string, log: Log): Anomaly[] {
+/** Compares all observations of one log with each other. */
+function checkLog(key: string, log: Log): Anomaly[] {
   const anomalies: Anomaly[] = [];
-  for (const [offset, sightings] of log.at) {
+  for (const sightings of log.byOffset.values()) {
     const [first, second] = distinct(sightings, ({ id }) => id);
-    if (first === undefined || second === undefined) continue;
-    const because = `${key} has ${first.id} at offset ${offset} (operation ${first.operation.index}), and ${second.id} at the same offset (operation ${second.operation.index}).`;
-    anomalies.push(anomaly('inconsistent-offsets', because, first.operation, second.operation));
+    if (first !== undefined && second !== undefined) anomalies.push(inconsistentOffsets(key, first, second));
   }
-  for (const [id, sightings] of log.of) {
+  for (const [id, sightings] of log.byMessage) {
     const [first, second] = distinct(sightings, ({ offset }) => offset);
-    if (first !== undefined && second !== undefined) {
-      const because = `${key} has ${id} at offset ${first.offset} (operation ${first.operation.index}), and again at offset ${second.offset} (operation ${second.operation.index}).`;
-      anomalies.push(anomaly('duplicate-write', because, first.operation, second.operation));
-    }
-    const sender = log.asked.get(id);
-    const sight = sightings.find(({ operation }) => operation.action === 'poll');
-    if (sight === undefined) continue;
-    if (sender === undefined) {
-      anomalies.push(anomaly('phantom-read', `${key} has ${id}, which nobody sent.`, sight.operation));
-    } else if (sender.completion.type === 'fail') {
-      const because = `${key} has ${id}, whose send (operation ${sender.index}) was refused.`;
-      anomalies.push(anomaly('aborted-read', because, sender, sight.operation));
-    }
+    if (first !== undefined && second !== undefined) anomalies.push(duplicateWrite(key, first, second));
+    const poll = sightings.find(({ operation }) => operation.action === 'poll');
+    if (poll !== undefined) anomalies.push(...checkSender(key, id, log.senders.get(id), poll.operation));
   }
-  const { last } = log;
-  for (const [id, { offset, operation }] of log.sent) {
-    if (last === undefined || log.seen.has(id) || isExcused(log, offset)) continue;
-    if (compareWhole(offset, last.offset) >= 0) continue;
-    const because = `${key} has acknowledged ${id} at offset ${offset} (operation ${operation.index}), nobody polled it, and operation ${last.operation.index} polled offset ${last.offset} behind it.`;
-    anomalies.push(anomaly('lost-write', because, operation, last.operation));
+  const { highest } = log;
+  for (const sent of unseenIn(log)) {
+    if (highest !== undefined && compareWhole(sent.offset, highest.offset) < 0) anomalies.push(lostWrite(key, sent, highest));
   }
   return anomalies;
 }
 
-/** What was acknowledged may be reported as damaged, though not more of it than faults can have damaged. */
-function wrongReports(logs: ReadonlyMap<string, Log>, faults: readonly Fault[]): Anomaly[] {
+/** Nodes may report at most as many damaged messages as disk faults can explain. */
+function checkDamage(logs: Logs, faults: readonly Fault[]): Anomaly[] {
   const reported = [...logs].flatMap(([key, log]) =>
-    [...log.sent].flatMap(([id, { offset, operation }]) => {
+    [...log.acknowledged].flatMap(([id, { offset, operation }]) => {
       const report = log.damaged.get(offset);
       return report === undefined ? [] : [{ key, id, offset, operation, report }];
     }),
   );
-  // A flipped bit costs one record, and so at most does each byte that is missing.
-  const places = faults
+  // Each flipped bit or missing byte damages at most one record.
+  const limit = faults
     .filter(({ mayKill, skipped }) => skipped === undefined && mayKill?.includes('disk-rot') === true)
     .reduce((sum, { options, nodes }) => sum + nodes.length * Number(options.bits ?? options.bytes ?? 100), 0);
-  return reported.slice(places).map(({ key, id, offset, operation, report }) => {
-    const because = `${key} acknowledged ${id} at offset ${offset}, and ${report.node} has lost it: ${reported.length} messages are damaged, and faults damaged ${places} places.`;
-    return anomaly('lost-write', because, operation, report);
+  return reported.slice(limit).map(({ key, id, offset, operation, report }) => {
+    const because = `Lost write: ${report.node} reported the acknowledged message ${id} at offset ${offset} of log ${key} as damaged. ${reported.length} messages are damaged, and disk faults explain at most ${limit}.`;
+    return anomaly('lost-write', because, { key, ids: [id], operations: [operation, report] });
   });
 }
 
-/** A message is given up only when so many newer ones were there. */
-function wrongExpiries(logs: ReadonlyMap<string, Log>, polls: readonly Poll[], retains: number): Anomaly[] {
+/** A message may expire only after `retains` newer ones were sent. */
+function checkRetention(logs: Logs, polls: readonly Poll[], retains: number): Anomaly[] {
   return polls.flatMap(({ operation, key, expired }): Anomaly[] => {
     if (expired === undefined) return [];
     const { returnedAt = Number.POSITIVE_INFINITY } = operation;
-    const newer = [...(logs.get(key)?.at ?? [])].filter(
+    const newer = [...(logs.get(key)?.byOffset ?? [])].filter(
       ([offset, [first]]) => compareWhole(offset, expired) > 0 && (first?.operation.calledAt ?? 0) <= returnedAt,
     ).length;
-    const given = [...(logs.get(key)?.sent.values() ?? [])].find(({ offset }) => offset === expired);
-    if (newer >= retains || given === undefined) return [];
-    const because = `${key} no longer keeps ${given.id} at offset ${expired} (operation ${given.operation.index}), and only ${newer} newer messages were there.`;
-    return [anomaly('lost-write', because, given.operation, operation)];
+    const dropped = [...(logs.get(key)?.acknowledged.values() ?? [])].find(({ offset }) => offset === expired);
+    if (newer >= retains || dropped === undefined) return [];
+    const because = `Lost write: ${dropped.id} at offset ${expired} of log ${key} (operation ${dropped.operation.index}) expired when there were only ${newer} newer messages.`;
+    return [anomaly('lost-write', because, { key, ids: [dropped.id], operations: [dropped.operation, operation] })];
   });
 }
 
-/** The first sightings that differ in something. */
-function distinct<T>(sightings: readonly Sighting[], of: (sighting: Sighting) => T): Sighting[] {
-  return [...new Map([...sightings].reverse().map((sighting) => [of(sighting), sighting])).values()].reverse();
+/** The first sighting for each distinct value of a field. */
+function distinct<T>(sightings: readonly Sighting[], field: (sighting: Sighting) => T): Sighting[] {
+  return [...new Map([...sightings].reverse().map((sighting) => [field(sighting), sighting])).values()].reverse();
 }
 
-/** In one poll the offsets of a key rise, and leave out none that exists. */
-function wrongWithin(polls: readonly Poll[], logs: ReadonlyMap<string, Log>): Anomaly[] {
+function checkWithinPolls(polls: readonly Poll[], logs: Logs): Anomaly[] {
   return polls.flatMap(({ operation, key, offsets, from, expired }) => {
-    const anomalies: Anomaly[] = [];
-    let before = expired ?? (from === undefined ? undefined : plus(from, -1));
-    for (const offset of offsets) {
-      if (before !== undefined) {
-        anomalies.push(...stepping(logs.get(key), key, before, offset, 'in one poll', operation));
-      }
-      before = offset;
-    }
-    return anomalies;
+    const start = expired ?? (from === undefined ? undefined : plus(from, -1));
+    return offsets.flatMap((to, position) => {
+      const previous = offsets[position - 1] ?? start;
+      return previous === undefined ? [] : checkPollOrder(logs, { key, from: previous, to, polls: [operation] });
+    });
   });
 }
 
-/** From one poll of a client to its next, unless it was assigned in between. */
-function wrongBetween(
-  operations: readonly Operation[],
-  polls: readonly Poll[],
-  logs: ReadonlyMap<string, Log>,
-): Anomaly[] {
-  const of = new Map<number, Poll[]>();
-  for (const poll of polls) of.set(poll.operation.index, [...(of.get(poll.operation.index) ?? []), poll]);
-  const places = new Map<number, Map<string, { readonly offset: Whole; readonly operation: Operation }>>();
+/** Compares each poll of a client with its previous one, unless an assign came between them. */
+function checkBetweenPolls(operations: readonly Operation[], polls: readonly Poll[], logs: Logs): Anomaly[] {
+  const pollsByOperation = new Map<Operation, Poll[]>();
+  for (const poll of polls) append(pollsByOperation, poll.operation, poll);
+  const clients = new Map<number, Map<string, Pick<Sighting, 'offset' | 'operation'>>>();
   const anomalies: Anomaly[] = [];
   for (const operation of operations) {
-    const { process, action, completion, phase, index } = operation;
+    const { process, action, phase } = operation;
     if (phase === 'final') break;
-    if (action === 'assign') places.delete(process);
-    if (action !== 'poll' || completion.type !== 'ok') continue;
-    const place = places.get(process) ?? new Map();
-    places.set(process, place);
-    for (const { key, offsets, expired } of of.get(index) ?? []) {
+    if (action === 'assign') clients.delete(process);
+    for (const { key, offsets, expired } of pollsByOperation.get(operation) ?? []) {
       const [first, last] = [offsets[0], offsets.at(-1)];
       if (first === undefined || last === undefined) continue;
-      const before = place.get(key);
-      if (before !== undefined) {
-        const between = `from one poll of a client to the next (operations ${before.operation.index} and ${index})`;
-        const from = expired === undefined || compareWhole(expired, before.offset) < 0 ? before.offset : expired;
-        anomalies.push(...stepping(logs.get(key), key, from, first, between, before.operation, operation));
+      const previous = clients.get(process)?.get(key);
+      if (previous !== undefined) {
+        const from = expired === undefined || compareWhole(expired, previous.offset) < 0 ? previous.offset : expired;
+        anomalies.push(...checkPollOrder(logs, { key, from, to: first, polls: [previous.operation, operation] }));
       }
-      place.set(key, { offset: last, operation });
+      clients.set(process, (clients.get(process) ?? new Map()).set(key, { offset: last, operation }));
     }
   }
   return anomalies;
 }
 
-function stepping(
-  log: Log | undefined,
-  key: string,
-  before: Whole,
-  after: Whole,
-  where: string,
-  ...operations: readonly Operation[]
-): Anomaly[] {
-  if (compareWhole(after, before) <= 0) {
-    const because = `${key} went from offset ${before} to ${after} ${where}.`;
-    return [anomaly('nonmonotonic-poll', because, ...operations)];
-  }
-  const skipped =
-    log === undefined ? [] : between(log.offsets, before, after).filter((offset) => !log.damaged.has(offset));
-  if (skipped.length === 0) return [];
-  const sight = log?.at.get(skipped[0] as Whole)?.[0];
-  const more = skipped.length === 1 ? '' : ` and ${skipped.length - 1} more`;
-  const begin = compareWhole(before, 0) < 0 ? 'the beginning' : `offset ${before}`;
-  const because = `${key} left out offset ${skipped[0]} (${sight?.id})${more} ${where}: it went from ${begin} to offset ${after}.`;
-  return [anomaly('poll-skip', because, sight?.operation, ...operations)];
+function checkPollOrder(logs: Logs, advance: Advance): Anomaly[] {
+  const log = logs.get(advance.key);
+  const skipped = offsetsBetween(log?.offsets ?? [], advance.from, advance.to).filter(
+    (offset) => !log?.damaged.has(offset),
+  );
+  return checkAdvance(advance, skipped.length, log?.byOffset.get(skipped[0] as Whole)?.[0]);
 }
 
-/** Those that lie between the two, of ascending ones. */
-function between(offsets: readonly Whole[], before: Whole, after: Whole): readonly Whole[] {
-  let [low, high] = [0, offsets.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (compareWhole(offsets[middle] as Whole, before) > 0) high = middle;
-    else low = middle + 1;
-  }
-  let end = low;
-  while (end < offsets.length && compareWhole(offsets[end] as Whole, after) < 0) end++;
-  return offsets.slice(low, end);
-}
-
-/** What one client sends to a key gets rising offsets. */
-function wrongSends(operations: readonly Operation[]): Anomaly[] {
-  const lasts = new Map<string, Operation>();
-  const offsetOf = ({ completion }: Operation): Whole => (completion.type === 'ok' ? (completion.output as Whole) : -1);
+function checkSends(operations: readonly Operation[]): Anomaly[] {
+  const lastSends = new Map<string, Sighting>();
   return operations.flatMap((operation) => {
-    const { action, completion, process, key } = operation;
+    const { action, input, completion, process, key = '' } = operation;
     if (action !== 'send' || completion.type !== 'ok') return [];
-    const place = JSON.stringify([process, key ?? '']);
-    const before = lasts.get(place);
-    lasts.set(place, operation);
-    if (before === undefined || compareWhole(offsetOf(before), offsetOf(operation)) < 0) return [];
-    const because = `One client sent ${JSON.stringify(before.input)} to offset ${offsetOf(before)} of ${key}, and then ${JSON.stringify(operation.input)} to offset ${offsetOf(operation)}.`;
-    return [anomaly('nonmonotonic-send', because, before, operation)];
+    const sent = { offset: completion.output as Whole, id: JSON.stringify(input), operation };
+    const producer = JSON.stringify([process, key]);
+    const previous = lastSends.get(producer);
+    lastSends.set(producer, sent);
+    return previous === undefined ? [] : checkSendOrder(key, previous, sent);
   });
 }
 
-/** Nobody begins behind what anybody had committed by then. */
-function wrongCommits(operations: readonly Operation[]): Anomaly[] {
+/** An assign must not start a client beyond the offsets that had been committed by then. */
+function checkCommits(operations: readonly Operation[]): Anomaly[] {
   const commits = operations.filter(({ action }) => action === 'commit');
-  // What such a one was to commit is not known, so from then on nothing is claimed.
-  const unsure = commits.filter(({ completion }) => completion.type === 'info');
+  // A commit with an unknown outcome does not record its offsets, so it can explain any later start.
+  const indefinite = commits.filter(({ completion }) => completion.type === 'info');
   return operations.flatMap((operation) => {
     const { action, completion, returnedAt = 0 } = operation;
     if (action !== 'assign' || completion.type !== 'ok') return [];
     return Object.entries(completion.output as Readonly<Record<string, Whole>>).flatMap(([key, start]): Anomaly[] => {
-      if (start === 0 || unsure.some(({ calledAt }) => calledAt <= returnedAt)) return [];
+      if (start === 0 || indefinite.some(({ calledAt }) => calledAt <= returnedAt)) return [];
       const covered = commits.some(
         (commit) =>
           commit.calledAt <= returnedAt &&
@@ -261,8 +195,8 @@ function wrongCommits(operations: readonly Operation[]): Anomaly[] {
           compareWhole((commit.completion.output as Readonly<Record<string, Whole>>)[key] ?? -1, plus(start, -1)) >= 0,
       );
       if (covered) return [];
-      const because = `A client was assigned ${key} from offset ${start} on, but nobody had committed so far (operation ${operation.index}).`;
-      return [anomaly('invented-commit', because, operation)];
+      const because = `Invented commit: operation ${operation.index} was assigned log ${key} from offset ${start}, but no client had committed that far.`;
+      return [anomaly('invented-commit', because, { key, operations: [operation] })];
     });
   });
 }

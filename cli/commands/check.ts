@@ -1,17 +1,18 @@
 /**
- * `pitchpole check`: anyone's history gets a verdict. One line a file, the verdict first, and then which level of
- * consistency still holds.
- *
- * A file that cannot be read to its end gets no verdict at all, however much of it there was.
+ * `pitchpole check`: checks stored histories and prints one line per file, with the verdict and the consistency levels that
+ * still hold. A file that cannot be read to its end gets no verdict.
  */
 import { Chalk } from 'chalk';
 import type { Json } from '../../harness/core/model/types.ts';
+import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import type { Context } from '../context.ts';
 import { formatNamed, historyAt, readBytes } from '../files.ts';
-import { type Ask, type Judged, judge } from '../history-check/check-history.ts';
+import type { CheckOptions, CheckResult } from '../history-check/check-history.ts';
+import { openRegistry } from '../history-check/jobs.ts';
 import { knownLevel, knownModel } from '../history-check/levels.ts';
-import { openProject } from '../lookup.ts';
+import { parseActionMap } from '../history-check/map-actions.ts';
+import { OutOfMemoryError, runGuarded } from '../history-check/memory-guard.ts';
 import type { Registry } from '../registry.ts';
 
 interface Flags {
@@ -20,95 +21,99 @@ interface Flags {
   readonly format?: string;
   readonly initial?: string;
   readonly independent?: boolean;
+  readonly mapAction?: readonly string[];
   readonly certificate?: boolean;
   readonly json?: boolean;
   readonly config?: string;
 }
 
-type Told = Judged | { readonly file: string; readonly verdict: 'unreadable'; readonly because: string };
+type FileResult =
+  | CheckResult
+  | { readonly file: string; readonly verdict: 'unreadable' | 'unknown'; readonly because: string };
 
-export async function check(context: Context, files: readonly string[], flags: Flags): Promise<number> {
-  const ask = askOf(flags);
-  let project: Promise<Registry> | undefined;
+export async function check(context: Context, paths: readonly string[], flags: Flags): Promise<number> {
+  const { folder } = context;
+  const options = optionsOf(flags);
+  let opened: Promise<Registry> | undefined;
   const registry = (): Promise<Registry> => {
-    project ??= openProject(context.folder, flags.config).then((opened) => opened.registry);
-    return project;
+    opened ??= openRegistry(folder, flags.config);
+    return opened;
   };
-  const told: Told[] = [];
-  for (const path of files) {
+  const results: FileResult[] = [];
+  for (const path of paths) {
     let file = path;
-    let one: Told;
+    let result: FileResult;
     try {
-      file = historyAt(context.folder, path);
-      one = await judge(readBytes(context.folder, file), file, ask, registry);
-      if (one.torn !== undefined) context.stderr.write(`${file}: ${one.torn}\n`);
+      file = historyAt(folder, path);
+      const bytes = readBytes(folder, file);
+      result = await runGuarded(context, { kind: 'check', bytes, file, folder, config: flags.config, options }, registry);
+      if (result.torn !== undefined) context.stderr.write(`${file}: ${result.torn}\n`);
     } catch (error) {
-      // Only what is wrong with the file; a wrong flag is wrong for all of them.
+      // A bad file affects only its own result. A bad flag ends the command.
       if (!(error instanceof HarnessError) || error.code !== 'bad-input') throw error;
-      one = { file, verdict: 'unreadable', because: `${error.message} ${error.hint}` };
+      const verdict = error instanceof OutOfMemoryError ? 'unknown' : 'unreadable';
+      result = { file, verdict, because: `${error.message} ${error.hint}` };
     }
-    told.push(one);
-    if (!flags.json) tell(context, one, flags.certificate === true);
+    results.push(result);
+    if (!flags.json) print(context, result, flags.certificate === true);
   }
-  if (flags.json) context.stdout.write(`${JSON.stringify({ files: told }, null, 2)}\n`);
-  return codeOf(told);
+  if (flags.json) context.stdout.write(`${JSON.stringify({ files: results }, null, 2)}\n`);
+  return exitCodeOf(results);
 }
 
-function askOf({ model, consistency, format, initial, independent, certificate }: Flags): Ask {
+function optionsOf({ model, consistency, format, initial, independent, mapAction, certificate }: Flags): CheckOptions {
   return {
     ...(model === undefined ? {} : { model: knownModel(model) }),
     ...(consistency === undefined ? {} : { consistency: knownLevel(consistency) }),
     ...(format === undefined ? {} : { format: formatNamed(format) }),
-    ...(initial === undefined ? {} : { initial: jsonOf(initial) }),
-    ...(independent === true ? { independent } : {}),
-    ...(certificate === true ? { certificate } : {}),
+    ...(initial === undefined ? {} : { initial: parseInitial(initial) }),
+    ...defined({ independent, certificate, actionMap: mapAction && parseActionMap(mapAction, model) }),
   };
 }
 
-const tints = { valid: 'green', unknown: 'yellow', invalid: 'red', unreadable: 'magenta' } as const;
+const colors = { valid: 'green', unknown: 'yellow', invalid: 'red', unreadable: 'magenta' } as const;
 
-function tell({ stdout }: Context, one: Told, certificate: boolean): void {
-  const { file, verdict, because } = one;
+function print({ stdout }: Context, result: FileResult, certificate: boolean): void {
+  const { file, verdict, because } = result;
   const chalk = new Chalk({ level: stdout.colors });
-  stdout.write(`${chalk[tints[verdict]](verdict.padEnd(10))} ${file}  ${chalk.dim(because)}\n`);
-  if (certificate && 'verdicts' in one) for (const line of evidence(one)) stdout.write(`           ${line}\n`);
+  stdout.write(`${chalk[colors[verdict]](verdict.padEnd(10))} ${file}  ${chalk.dim(because)}\n`);
+  if (!certificate || !('verdicts' in result)) return;
+  for (const line of certificateLines(result)) stdout.write(`           ${line}\n`);
 }
 
-/** The evidence as text, a line an order, core or anomaly; operations by their index in the history. */
-function* evidence({ verdicts }: Judged): Generator<string> {
-  for (const { details, anomalies, checker } of verdicts) {
-    const { orders = [], cores = [] } = ((details as Details | undefined)?.certificate ?? {}) as Evidence;
-    for (const { key, operations } of orders) yield `${of(key)}in this order: ${operations.join(' ')}`;
-    for (const { key, operations } of cores) yield `${of(key)}these alone have no order: ${operations.join(' ')}`;
-    if (cores.length > 0) continue;
-    for (const { name, because, operations } of anomalies) {
-      const where = operations.length === 0 ? '' : `, operations ${operations.join(' ')}`;
-      yield `${checker}: ${name}${where}: ${because}`;
-    }
-  }
-}
-
-type Details = { readonly certificate?: unknown };
-interface Evidence {
-  readonly orders?: readonly Keyed[];
-  readonly cores?: readonly Keyed[];
-}
-interface Keyed {
+interface KeyedOperations {
   readonly key?: string;
   readonly operations: readonly number[];
 }
 
-const of = (key: string | undefined): string => (key === undefined ? '' : `${key}: `);
+interface Details {
+  readonly certificate?: { readonly orders?: readonly KeyedOperations[]; readonly cores?: readonly KeyedOperations[] };
+}
 
-function codeOf(told: readonly Told[]): number {
-  const has = (verdict: Told['verdict']): boolean => told.some((one) => one.verdict === verdict);
+/** One line per order, core or anomaly. Operations are identified by their index in the history. */
+function* certificateLines({ verdicts }: CheckResult): Generator<string> {
+  const prefix = (key: string | undefined): string => (key === undefined ? '' : `${key}: `);
+  for (const { details, anomalies, checker } of verdicts) {
+    const { orders = [], cores = [] } = (details as Details | undefined)?.certificate ?? {};
+    for (const { key, operations } of orders) yield `${prefix(key)}in this order: ${operations.join(' ')}`;
+    for (const { key, operations } of cores) yield `${prefix(key)}these alone have no order: ${operations.join(' ')}`;
+    if (cores.length > 0) continue;
+    for (const { name, because, operations } of anomalies) {
+      const indices = operations.length === 0 ? '' : `, operations ${operations.join(' ')}`;
+      yield `${checker}: ${name}${indices}: ${because}`;
+    }
+  }
+}
+
+function exitCodeOf(results: readonly FileResult[]): number {
+  const has = (verdict: FileResult['verdict']): boolean => results.some((result) => result.verdict === verdict);
   if (has('unreadable')) return exitCodes['bad-input'];
   if (has('invalid')) return 1;
   return has('unknown') ? 2 : 0;
 }
 
-/** A value as JSON, or a text whose quotes the shell has taken: nothing, or one word. */
-function jsonOf(text: string): Json {
+/** Accepts JSON, `nil`, and a string whose quotes the shell has removed (empty, or a single word). */
+function parseInitial(text: string): Json {
   if (text === 'nil') return null;
   if (text === '' || (/^[\p{L}_][\p{L}\p{N}_-]*$/u.test(text) && !['null', 'true', 'false'].includes(text)))
     return text;
@@ -118,7 +123,7 @@ function jsonOf(text: string): Json {
     throw new HarnessError({
       code: 'bad-usage',
       message: `--initial does not take \`${text}\`.`,
-      hint: 'Give a JSON value, such as 0, null or "a".',
+      hint: 'Pass a JSON value, such as 0, null or "a".',
       cause,
     });
   }

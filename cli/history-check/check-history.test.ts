@@ -3,12 +3,12 @@ import { describe, expect, it } from 'vitest';
 import { specimens } from '../../harness/histories/formats/testing/specimens.ts';
 import { type Registry, registryOf } from '../registry.ts';
 import { examine, mutantOf } from '../testing/fuzz.ts';
-import { type Ask, judge } from './check-history.ts';
-import { answer, levelNames, modelNames } from './levels.ts';
+import { type CheckOptions, judge } from './check-history.ts';
+import { checkModel, levelNames, modelNames } from './levels.ts';
 
 const all = specimens();
 const registry = () => Promise.reject<Registry>(new Error('no pattern is named'));
-const judged = (text: string, ask: Ask = {}) => judge(new TextEncoder().encode(text), 'x', ask, registry);
+const judged = (text: string, ask: CheckOptions = {}) => judge(new TextEncoder().encode(text), 'x', ask, registry);
 
 const edn = (...ops: readonly string[]): string => ops.map((op) => `{${op}}`).join('\n');
 const write = (process: number, value: string) => [
@@ -119,9 +119,9 @@ describe('the level', () => {
   });
 
   it('every name of a model and of a level is taken', () => {
-    const history = { header: {}, operations: [] } as unknown as Parameters<typeof answer>[0];
+    const history = { header: {}, operations: [] } as unknown as Parameters<typeof checkModel>[0];
     for (const model of modelNames) {
-      for (const consistency of levelNames) expect(() => answer(history, { model, consistency })).not.toThrow();
+      for (const consistency of levelNames) expect(() => checkModel(history, { model, consistency })).not.toThrow();
     }
   });
 });

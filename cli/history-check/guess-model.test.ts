@@ -1,12 +1,12 @@
 /** What strangers' histories are taken for, and that nobody is convicted for a promise that was not made. */
 import { describe, expect, it } from 'vitest';
 import type { Registry } from '../registry.ts';
-import { type Ask, judge } from './check-history.ts';
+import { type CheckOptions, judge } from './check-history.ts';
 
 const registry = () => Promise.reject<Registry>(new Error('no pattern is named'));
 
 /** `0 write 1`, `1 read nil 5`: a process, what it did, what it asked for, and what it was told where that is something else. */
-function judged(lines: readonly string[], ask: Ask = {}) {
+function judged(lines: readonly string[], ask: CheckOptions = {}) {
   const text = lines.map((line) => {
     const [process, f, asked = 'nil', told = asked] = line.split(' | ');
     const [type, verb] = f?.startsWith('!')

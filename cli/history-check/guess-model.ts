@@ -1,56 +1,51 @@
 /**
- * What the operations of a history act on, where neither its format nor anybody says: found from their values, and not only
- * from their names.
+ * Infers the model of a history from its actions and values.
  *
- * There may be two answers. Jepsen's library has weaker checks for some objects, and a history does not say
- * which was meant. So whoever judges has to ask both before it convicts.
+ * Two models may fit: for some objects Jepsen has a weaker checker, and a history does not record which one was intended.
  */
 
-import { isJepsens } from '../../checkers/durability/kafka-of-jepsen.ts';
+import { isKafkaTransaction } from '../../checkers/durability/jepsen-kafka-logs.ts';
 import { balancesOf } from '../../checkers/models/jepsen-workloads.ts';
 import { models } from '../../checkers/models/models.ts';
 import type { History, Json, Operation } from '../../harness/core/model/types.ts';
 import type { Format } from '../../harness/histories/formats/detect.ts';
 
-/** The likeliest first; none where nothing fits. */
+/** The models that fit, the most likely first. */
 export function modelsOf(format: Format, { operations, header }: History): readonly string[] {
   if (format === 'pitchpole') return header.model === undefined ? [] : [header.model];
   const actions = new Set(operations.map(({ action }) => action));
-  const isOnly = (...names: readonly string[]): boolean => [...actions].every((action) => names.includes(action));
-  if (operations.some(isJepsens)) return ['kafka'];
-  if (isOnly('txn')) return modelsOfTransactions(operations);
-  if (format === 'jepsen-log' && isOnly('read', 'write', 'cas')) return ['cas-register-observed'];
+  const hasOnly = (...names: readonly string[]): boolean => [...actions].every((action) => names.includes(action));
+  if (operations.some(isKafkaTransaction)) return ['kafka'];
+  if (hasOnly('txn')) return transactionModels(operations);
+  if (format === 'jepsen-log' && hasOnly('read', 'write', 'cas')) return ['cas-register-observed'];
   if (format === 'kv-log') return ['key-value'];
 
-  const outputs = operations.flatMap(({ action, completion }) =>
-    action === 'read' && completion.type === 'ok' && completion.output !== null ? [completion.output] : [],
+  const reads = operations.flatMap(({ action, completion }) =>
+    action === 'read' && completion.type === 'ok' ? [completion.output] : [],
   );
-  const isEach = (is: (output: Json) => boolean): boolean => outputs.length > 0 && outputs.every(is);
-  if (isOnly('read', 'transfer') && (actions.has('transfer') || isEach(isBalances))) return ['bank'];
-  if (isOnly('insert') && operations.every(({ input }) => isPairOfRows(input))) return ['g2'];
-  if (isOnly('read-init', 'read', 'write') && actions.has('read-init')) return ['causal'];
-  if (isOnly('generate')) return ['unique-ids'];
-  if (isOnly('echo')) return ['echo'];
-  if (isOnly('broadcast', 'read') && actions.has('broadcast')) return ['broadcast'];
-  if (isOnly('send', 'poll', 'assign', 'commit')) return ['kafka'];
-  // Who marks the last reads has promised nothing of those before.
-  if (isOnly('add', 'read') && operations.some(({ phase }) => phase === 'final')) {
-    return isEach(Array.isArray) ? ['g-set'] : ['pn-counter'];
+  const outputs = reads.filter((output) => output !== null);
+  const allReads = (test: (output: Json) => boolean): boolean => outputs.length > 0 && outputs.every(test);
+  const isNumber = (output: Json): boolean => typeof output === 'number';
+  if (hasOnly('read', 'transfer') && (actions.has('transfer') || allReads(isBalances))) return ['bank'];
+  if (hasOnly('insert') && operations.every(({ input }) => isPairOfRows(input))) return ['g2'];
+  if (hasOnly('read-init', 'read', 'write') && actions.has('read-init')) return ['causal'];
+  if (hasOnly('generate')) return ['unique-ids'];
+  if (hasOnly('echo')) return ['echo'];
+  if (hasOnly('broadcast', 'read') && actions.has('broadcast')) return ['broadcast'];
+  if (hasOnly('send', 'poll', 'assign', 'commit')) return ['kafka'];
+  const readsSets = allReads(Array.isArray) || (reads.length > 0 && outputs.length === 0);
+  // A workload that marks its final reads is eventually consistent: earlier reads may be stale.
+  if (hasOnly('add', 'read') && operations.some(({ phase }) => phase === 'final')) {
+    return readsSets ? ['g-set'] : ['pn-counter'];
   }
-  if (isOnly('read', 'write', 'cas')) return modelsOfRegister(operations, outputs);
-  if (isOnly('add', 'read') && isEach(Array.isArray)) return ['set', 'set-full'];
-  if (isOnly('enqueue', 'dequeue')) return ['queue', 'total-queue'];
-  const candidates = [
-    ...['mutex', 'queue', 'key-value'],
-    ...(isEach(Array.isArray) ? ['append-list', 'set'] : []),
-    ...(isEach((output) => typeof output === 'number') ? ['counter'] : []),
-  ];
-  const found = candidates.find((name) => [...actions].every((action) => models[name]?.actions.includes(action)));
-  return found === undefined ? [] : [found];
+  if (hasOnly('read') && allReads(isNumber)) return ['cas-register', 'counter'];
+  if (hasOnly('read', 'write', 'cas')) return registerModels(operations, outputs);
+  if (hasOnly('add', 'read') && readsSets) return ['set', 'set-full'];
+  if (hasOnly('add', 'read') && allReads(isNumber)) return ['counter', 'counter-bounds'];
+  if (hasOnly('enqueue', 'dequeue')) return ['queue', 'total-queue'];
+  const candidates = ['mutex', 'queue', 'key-value', ...(allReads(Array.isArray) ? ['append-list', 'set'] : [])];
+  return candidates.filter((name) => hasOnly(...(models[name]?.actions ?? []))).slice(0, 1);
 }
-
-/** For `convert`, which writes one down. */
-export const modelOf = (format: Format, history: History): string | undefined => modelsOf(format, history)[0];
 
 const isBalances = (value: Json): boolean => !Array.isArray(value) && balancesOf(value) !== undefined;
 
@@ -61,47 +56,45 @@ function isPairOfRows(value: Json): boolean {
   return (first === null) !== (second === null) || isPairOfRows(second);
 }
 
-/** A register returns what was written to it; who reads a list of what was written reads something else. */
-function modelsOfRegister(operations: readonly Operation[], outputs: readonly Json[]): readonly string[] {
-  const compound = outputs.filter((output) => typeof output === 'object');
-  if (compound.length === 0) return ['cas-register'];
+/** A register returns a written value. Reads that return lists of written values belong to the causal-reverse workload. */
+function registerModels(operations: readonly Operation[], outputs: readonly Json[]): readonly string[] {
+  if (!outputs.some((output) => typeof output === 'object')) return ['cas-register'];
   const written = new Set(
     operations.flatMap(({ action, input }) => {
       if (action === 'write') return [JSON.stringify(input)];
       return action === 'cas' && Array.isArray(input)
-        ? (input as readonly Json[]).map((one) => JSON.stringify(one))
+        ? (input as readonly Json[]).map((value) => JSON.stringify(value))
         : [];
     }),
   );
   if ([...written].some((text) => /^[[{]/.test(text))) return ['cas-register'];
-  // Of a long run often only a part is kept, so some of what was read may have no write.
-  const isList = (output: Json): boolean =>
-    Array.isArray(output) && (output.length === 0 || output.some((one: Json) => written.has(JSON.stringify(one))));
-  return written.size > 0 && outputs.every(isList) ? ['causal-reverse'] : [];
+  // The file may be an excerpt of a long run, so some values that were read may have no write.
+  const listsWrites = (output: Json): boolean =>
+    Array.isArray(output) && (output.length === 0 || output.some((value: Json) => written.has(JSON.stringify(value))));
+  return written.size > 0 && outputs.every(listsWrites) ? ['causal-reverse'] : [];
 }
 
-/** By the first word of each step: `append` and `r`, `w` and `r`, `read` and `write`. */
-function modelsOfTransactions(operations: readonly Operation[]): readonly string[] {
+/** Decides by the verbs of the steps: `append` and `r`, `w` and `r`, or `read` and `write`. */
+function transactionModels(operations: readonly Operation[]): readonly string[] {
   const verbs = new Set<Json | undefined>();
-  let lists = false;
+  let readsLists = false;
   for (const { input, completion } of operations) {
     for (const steps of [input, completion.type === 'ok' ? completion.output : null]) {
       if (!Array.isArray(steps)) continue;
       for (const step of steps as readonly Json[]) {
         const [verb, , value] = Array.isArray(step) ? (step as readonly Json[]) : [];
         verbs.add(verb);
-        lists ||= verb === 'r' && Array.isArray(value);
+        readsLists ||= verb === 'r' && Array.isArray(value);
       }
     }
   }
-  const isOnly = (...words: readonly string[]): boolean =>
-    [...verbs].every((verb) => words.some((word) => word === verb));
-  if (isOnly('append', 'r')) return [verbs.has('append') || lists ? 'list-append' : 'rw-register'];
-  if (isOnly('w', 'r')) return isLongFork(operations) ? ['rw-register', 'long-fork'] : ['rw-register'];
-  return isOnly('read', 'write') ? ['multi-register'] : [];
+  const hasOnly = (...names: readonly (Json | undefined)[]): boolean => [...verbs].every((verb) => names.includes(verb));
+  if (hasOnly('append', 'r')) return [verbs.has('append') || readsLists ? 'list-append' : 'rw-register'];
+  if (hasOnly('w', 'r')) return isLongFork(operations) ? ['rw-register', 'long-fork'] : ['rw-register'];
+  return hasOnly('read', 'write') ? ['multi-register'] : [];
 }
 
-/** Each key is written once and alone, and whoever reads reads several. */
+/** In the long-fork workload, each key is written once by a single-step transaction, and each read covers several keys. */
 function isLongFork(operations: readonly Operation[]): boolean {
   const written = new Set<string>();
   let reads = 0;

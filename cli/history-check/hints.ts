@@ -1,42 +1,46 @@
 /**
- * What a conviction may really come from: how the history was recorded, or what the object held at first. Said after the
- * verdict, which it does not change.
- *
- * The initial value is not guessed but tried, so the hint is only there where it would help.
+ * Hints at recording mistakes that can cause an invalid verdict: a timeout recorded as a failure, or a different initial
+ * value. A hint is appended to the explanation and never changes the verdict.
  */
+import { list } from '../../checkers/models/model-adapter.ts';
 import type { History, Json, Operation } from '../../harness/core/model/types.ts';
 import type { Verdict } from '../../harness/core/model/verdict.ts';
 
-/** Who wrote what was read, where that write is recorded as failed. */
-export function hintAtFailures({ operations }: History, { anomalies }: Verdict): string | undefined {
+/** Points out a value that was read although its only write is recorded as failed. */
+export function failedWriteHint({ operations }: History, { anomalies }: Verdict): string | undefined {
   const failed = new Map<string, Operation>();
   for (const operation of operations) {
     if (operation.completion.type !== 'fail') continue;
-    for (const value of valuesWritten(operation)) failed.set(nameOf(operation, value), operation);
+    for (const value of valuesWritten(operation)) failed.set(idOf(operation, value), operation);
   }
   if (failed.size === 0) return undefined;
   for (const index of anomalies[0]?.operations ?? []) {
     const reader = operations[index];
     for (const value of reader === undefined ? [] : valuesRead(reader)) {
-      const name = nameOf(reader, value);
-      const writer = failed.get(name);
+      const id = idOf(reader, value);
+      const writer = failed.get(id);
       if (writer?.completion.type !== 'fail') continue;
-      const isWrittenAgain = operations.some(
-        (one) => one.completion.type !== 'fail' && valuesWritten(one).some((other) => nameOf(one, other) === name),
+      const hasOtherWrite = operations.some(
+        (other) => other.completion.type !== 'fail' && valuesWritten(other).some((written) => idOf(other, written) === id),
       );
-      if (isWrittenAgain) continue;
+      if (hasOtherWrite) continue;
       const shown = JSON.stringify(reader?.action === 'txn' ? list(value)[1] : value);
-      return `${shown} was written by operation ${writer.index}, which is recorded as failed (${writer.completion.error}): as one that did not happen. If it was a time-out, record it as :info.`;
+      return `${shown} was written by operation ${writer.index}, which is recorded as failed (${writer.completion.error}), meaning that it had no effect. If it timed out, record it as :info.`;
     }
   }
   return undefined;
 }
 
-const nameOf = (operation: Operation | undefined, value: Json): string =>
-  JSON.stringify([operation?.key ?? null, value]);
+const idOf = (operation: Operation | undefined, value: Json): string => JSON.stringify([operation?.key ?? null, value]);
 
-/** @param isValidFrom whether the history would be valid, had the object held this at first. */
-export function hintAtInitial(
+/** The number of reads per transaction that are considered as initial values. */
+const maxReads = 9;
+
+/**
+ * Suggests an `--initial` value, after verifying that it makes the history valid.
+ * @param isValidFrom Checks the history again with the given initial value.
+ */
+export function initialValueHint(
   { operations }: History,
   { anomalies }: Verdict,
   isValidFrom: (initial: Json) => boolean,
@@ -48,26 +52,18 @@ export function hintAtInitial(
     const until = stuck.returnedAt ?? stuck.calledAt;
     const before = operations.filter(({ calledAt, completion }) => calledAt <= until && completion.type !== 'fail');
     const written = new Set(before.flatMap(valuesWritten).map((value) => JSON.stringify(value)));
-    const seen = stuck.action === 'cas' ? list(stuck.input).slice(0, 1) : valuesRead(stuck).slice(0, 1 + mostSteps);
+    const seen = stuck.action === 'cas' ? list(stuck.input).slice(0, 1) : valuesRead(stuck).slice(0, maxReads);
     for (const value of seen) {
       if (written.has(JSON.stringify(value))) continue;
       const initial = stuck.action === 'txn' ? (list(value)[1] ?? null) : value;
       candidates.set(JSON.stringify(initial), initial);
     }
   }
-  for (const [text, initial] of [...candidates].slice(0, 3)) {
-    if (!isValidFrom(initial)) continue;
-    return `It would be valid if ${text} was there at first: then say --initial '${text}'.`;
-  }
-  return undefined;
+  const [text] = [...candidates].slice(0, 3).find(([, initial]) => isValidFrom(initial)) ?? [];
+  return text && `The history is valid if the initial value was ${text}: if so, pass --initial '${text}'.`;
 }
 
-/** Of a transaction so many reads are looked at. */
-const mostSteps = 8;
-
-const list = (value: Json): readonly Json[] => (Array.isArray(value) ? (value as readonly Json[]) : []);
-
-/** What an operation saw: a value, or the values of the steps that read. */
+/** The values that an operation read. For a transaction, each is a pair `[key value]`. */
 function valuesRead({ action, completion }: Operation): readonly Json[] {
   if (completion.type !== 'ok') return [];
   const { output } = completion;
@@ -75,7 +71,7 @@ function valuesRead({ action, completion }: Operation): readonly Json[] {
   return list(output).flatMap((step) => {
     const [verb, key = null, value = null] = list(step);
     if (verb !== 'r' || value === null) return [];
-    return Array.isArray(value) ? (value as readonly Json[]).map((one): Json => [key, one]) : [[key, value]];
+    return Array.isArray(value) ? (value as readonly Json[]).map((element): Json => [key, element]) : [[key, value]];
   });
 }
 

@@ -13,7 +13,7 @@ import { oracle } from '../../checkers/elle/src/testing/weak-oracle.ts';
 import { type Draft, fail, historyOf, info, ok } from '../../checkers/lib/history.fixture.ts';
 import { registersOf } from '../../checkers/transactions/transactions.ts';
 import type { Json } from '../../harness/core/model/types.ts';
-import { answer, levelNames } from './levels.ts';
+import { checkModel, levelNames } from './levels.ts';
 
 /** `a wx1 ry2 rz0`: process a wrote 1 to x, read 2 from y and the initial state of z; `ax1 ry[1,2]` of lists; `~`: all the while. */
 function drafts(lines: readonly string[]): Draft[] {
@@ -247,7 +247,7 @@ describe('what a simulated database did', () => {
     const size = { transactions: 12_000, processes: 10, keys: 5, operations: 4, writesPerKey: 32 };
     const transactions = simulateLists({ ...size, seed: 1, isolation: 'snapshot', info: 1 });
     const history = historyOf({ operations: transactions.map(draftOf) });
-    const verdictUnder = (consistency: string) => answer(history, { model: 'list-append', consistency }).verdict;
+    const verdictUnder = (consistency: string) => checkModel(history, { model: 'list-append', consistency }).verdict;
     expect(verdictUnder('snapshot-isolation')).toBe('valid');
     expect(verdictUnder('serializable')).toBe('invalid');
   });

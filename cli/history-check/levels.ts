@@ -1,9 +1,9 @@
 /**
- * Levels of consistency as `check` speaks of them: which there are, which checker decides each, and which is the strongest
- * that a history still has.
+ * The models and consistency levels of `check`: their names, the checker for each, and the strongest level that a history
+ * satisfies.
  *
- * Two families share the flag. Objects (registers, queues, locks) are linearizable or something weaker,
- * transactions are strict-serializable or something weaker; a level of the other family is an honest unknown.
+ * `--consistency` covers two families. Objects (registers, queues, locks) are linearizable or weaker, and transactions are
+ * strict-serializable or weaker. A level of the wrong family gives an unknown verdict.
  */
 
 import { modelNames as elleModels, forbidden, isModel } from 'pitchpole/elle-ts';
@@ -18,157 +18,167 @@ import { type Checker, unknown, type Validity, type Verdict } from '../../harnes
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { noSuch } from '../options/values.ts';
-import { hintAtFailures, hintAtInitial } from './hints.ts';
+import { failedWriteHint, initialValueHint } from './hints.ts';
 
-export interface Answer {
+export interface ModelResult {
   readonly verdict: Validity;
-  /** In one line: what was checked, what came out, and what still holds. */
+  /** One line: what was checked, the outcome, and the levels that still hold. */
   readonly because: string;
-  /** The strongest levels that nothing in the history rules out. */
+  /** The strongest levels that the history does not rule out. */
   readonly holds?: readonly string[];
   readonly verdicts: readonly Verdict[];
 }
 
-export interface Question {
+export interface ModelOptions {
   readonly model: string;
   readonly consistency?: string | undefined;
   readonly initial?: Json | undefined;
   readonly certificate?: boolean | undefined;
 }
 
-const workloads: readonly TransactionWorkload[] = ['list-append', 'rw-register'];
+const transactionWorkloads: readonly TransactionWorkload[] = ['list-append', 'rw-register'];
 
 const objectLevels: readonly string[] = ['linearizable', ...weakerLevels];
 
-/** Everything that `--model` takes. */
-export const modelNames: readonly string[] = [...Object.keys(models), ...workloads, ...Object.keys(jepsenWorkloads)];
+/** The values of `--model`. */
+export const modelNames: readonly string[] = [
+  ...Object.keys(models),
+  ...transactionWorkloads,
+  ...Object.keys(jepsenWorkloads),
+];
 
-/** Elle's lattice also has models that no history of transactions could rule out; to find them kept would say nothing. */
+export function actionsOf(model: string): readonly string[] {
+  const actions = (models[model] ?? jepsenWorkloads[model])?.actions ?? ['txn'];
+  return model === 'queue' ? [...actions, 'drain'] : actions;
+}
+
+/** Elle's lattice includes models that forbid no anomaly of a transaction history. They would always pass. */
 const isTransactionLevel = (name: string): boolean => isModel(name) && forbidden([name]).size > 0;
 
-/** Everything that `--consistency` takes; transactions' levels also by their other names in Elle, such as `PL-3`. */
+/** The values of `--consistency`. Elle's aliases, such as `PL-3`, are accepted too. */
 export const levelNames: readonly string[] = [...objectLevels, ...elleModels.filter(isTransactionLevel)];
 
-/** Throws a HarnessError (`bad-usage`) with what was meant, if it is none. */
-export const knownModel = (name: string): string => known(name, modelNames, 'model');
-export const knownLevel = (name: string): string =>
-  isTransactionLevel(name) ? name : known(name, levelNames, 'level of consistency');
+/** @throws HarnessError (`bad-usage`) with a suggestion, if there is no such model. */
+export function knownModel(name: string): string {
+  if (!modelNames.includes(name)) throw noSuch('model', name, modelNames);
+  return name;
+}
 
-export function answer(history: History, question: Question): Answer {
-  const plain = answerPlainly(history, question);
-  const [verdict] = plain.verdicts;
-  if (plain.verdict !== 'invalid' || verdict === undefined) return plain;
-  const hints = [hintAtFailures(history, verdict)];
-  const { model, initial } = question;
+/** @throws HarnessError (`bad-usage`) with a suggestion, if there is no such level. */
+export function knownLevel(name: string): string {
+  if (!isTransactionLevel(name) && !levelNames.includes(name)) throw noSuch('consistency level', name, levelNames);
+  return name;
+}
+
+/** Checks a history against one model. An invalid result includes hints about likely recording mistakes. */
+export function checkModel(history: History, options: ModelOptions): ModelResult {
+  const result = checkWithoutHints(history, options);
+  const [verdict] = result.verdicts;
+  if (result.verdict !== 'invalid' || verdict === undefined) return result;
+  const hints = [failedWriteHint(history, verdict)];
+  const { model, initial } = options;
   if (initial === undefined && (model === 'rw-register' || models[model]?.startingWith !== undefined)) {
     const isValidFrom = (value: Json): boolean =>
-      answerPlainly(history, { ...question, initial: value }).verdict === 'valid';
-    hints.push(hintAtInitial(history, verdict, isValidFrom));
+      checkWithoutHints(history, { ...options, initial: value }).verdict === 'valid';
+    hints.push(initialValueHint(history, verdict, isValidFrom));
   }
-  return { ...plain, because: [plain.because, ...hints.filter((hint) => hint !== undefined)].join(' ') };
+  return { ...result, because: [result.because, ...hints.filter((hint) => hint !== undefined)].join(' ') };
 }
 
-function answerPlainly(history: History, question: Question): Answer {
-  if (Object.hasOwn(jepsenWorkloads, question.model)) return answerForWorkload(history, question);
-  const workload = workloads.find((name) => name === question.model);
-  return workload === undefined
-    ? answerForObject(history, question)
-    : answerForTransactions(history, workload, question);
+function checkWithoutHints(history: History, options: ModelOptions): ModelResult {
+  if (Object.hasOwn(jepsenWorkloads, options.model)) return checkWorkload(history, options);
+  const workload = transactionWorkloads.find((name) => name === options.model);
+  return workload === undefined ? checkObject(history, options) : checkTransactions(history, workload, options);
 }
 
-function answerForWorkload(history: History, { model, consistency, initial }: Question): Answer {
-  const { checker, initial: meaning } = jepsenWorkloads[model] as WorkloadCheck;
-  if (initial !== undefined && meaning === undefined) throw noInitial(model);
-  const verdict =
-    consistency === undefined
-      ? checker(initial).check(history)
-      : unknown(model, `${model} is one promise, and has no levels such as ${consistency}: leave out --consistency`);
-  return { verdict: verdict.valid, because: verdict.summary, verdicts: [verdict] };
+const resultOf = (verdict: Verdict, holds?: readonly string[]): ModelResult => ({
+  verdict: verdict.valid,
+  because: verdict.summary,
+  ...defined({ holds }),
+  verdicts: [verdict],
+});
+
+const unknownAction = (model: string, action: string): ModelResult =>
+  resultOf(
+    unknown(
+      model,
+      `the model ${model} has no action \`${action}\`: rename it with --map-action ${action}=<${actionsOf(model).join('|')}>`,
+    ),
+  );
+
+function checkWorkload(history: History, { model, consistency, initial }: ModelOptions): ModelResult {
+  const workload = jepsenWorkloads[model] as WorkloadCheck;
+  if (initial !== undefined && workload.initial === undefined) throw noInitial(model);
+  if (consistency !== undefined) {
+    return resultOf(unknown(model, `${model} checks one invariant and has no level ${consistency}: omit --consistency`));
+  }
+  const verdict = workload.checker(initial).check(history);
+  // Like Jepsen, these checkers ignore extra actions. But if their main action is absent, it probably has another name.
+  const extra = history.operations.find(({ action }) => !workload.actions.includes(action));
+  const hasMainAction = history.operations.some(({ action }) => action === workload.actions[0]);
+  if (verdict.valid === 'valid' || extra === undefined || hasMainAction) return resultOf(verdict);
+  return unknownAction(model, extra.action);
 }
 
-function answerForTransactions(
+function checkTransactions(
   history: History,
   workload: TransactionWorkload,
-  { consistency, initial, certificate }: Question,
-): Answer {
+  { consistency, initial, certificate = false }: ModelOptions,
+): ModelResult {
   const isScalar = typeof initial === 'number' || typeof initial === 'string';
   if (initial !== undefined && initial !== null && !(workload === 'rw-register' && isScalar)) throw noInitial(workload);
   if (consistency !== undefined && !isTransactionLevel(consistency)) {
-    const verdict = unknown(workload, `${consistency} is a level of objects, and ${workload} is transactions`);
-    return { verdict: verdict.valid, because: verdict.summary, verdicts: [verdict] };
+    return resultOf(unknown(workload, `${consistency} applies to single objects, but ${workload} has transactions`));
   }
-  const level = consistency === undefined ? {} : { consistency };
   const registers = isScalar ? { initialValue: initial } : {};
-  const verdict = transactional({ workload, ...level, registers, certificate: certificate === true }).check(history);
-  const { valid, summary, details } = verdict;
-  const { strongest } = (details ?? {}) as { readonly strongest?: readonly string[] };
-  return {
-    verdict: valid,
-    because: summary,
-    ...defined({ holds: strongest }),
-    verdicts: [verdict],
-  };
+  const verdict = transactional({ workload, ...defined({ consistency }), registers, certificate }).check(history);
+  const { strongest } = (verdict.details ?? {}) as { readonly strongest?: readonly string[] };
+  return resultOf(verdict, strongest);
 }
 
-/** After a conviction a guess at what else holds is worth this much; a level that was asked for gets the usual budget. */
-const curiosity = 20_000;
+/** The search budget, in configurations, for the weaker levels that are tried after a violation. */
+const weakerLevelBudget = 20_000;
 
-function answerForObject(history: History, { model, consistency, initial, certificate }: Question): Answer {
+function checkObject(history: History, { model, consistency, initial, certificate = false }: ModelOptions): ModelResult {
   const level = consistency ?? 'linearizable';
-  const start = initial === undefined ? {} : { initial };
-  if (initial !== undefined && models[model]?.startingWith === undefined) {
-    throw noInitial(model);
-  }
+  if (initial !== undefined && models[model]?.startingWith === undefined) throw noInitial(model);
   if (!objectLevels.includes(level)) {
-    const verdict = unknown(level, `${level} is a level of transactions, and ${model} is one object: give --model`);
-    return { verdict: verdict.valid, because: verdict.summary, verdicts: [verdict] };
+    return resultOf(unknown(level, `${level} applies to transactions, but ${model} is a single object: pass --model`));
   }
-  const under = (name: string, configurations?: number): Checker => {
-    if (name === 'linearizable')
-      return linearizable({ model, ...start, ...(certificate === true ? { certificate } : {}) });
-    return weaker({
-      model,
-      level: name as WeakerLevel,
-      ...start,
-      ...defined({ configurations }),
-    });
-  };
-  const verdict = under(level).check(history);
-  const { valid, summary } = verdict;
-  if (valid === 'valid') return { verdict: valid, because: summary, holds: [level], verdicts: [verdict] };
-  if (valid === 'unknown' || consistency !== undefined)
-    return { verdict: valid, because: summary, verdicts: [verdict] };
-  const also = weakerLevels.map((name) => under(name, curiosity).check(history));
-  const right = also.filter((one) => one.valid === 'valid').map(({ checker }) => checker);
-  // What is regular is safe.
-  const holds = right.filter((name) => name !== 'safe' || !right.includes('regular'));
-  const still =
-    holds.length === 0
-      ? 'It is nothing weaker either.'
-      : `It is still ${holds.map((name) => inWords[name] ?? name).join(', and ')}.`;
-  const sure = also.some((one) => one.valid === 'unknown') && holds.length === 0 ? '' : ` ${still}`;
-  return {
-    verdict: valid,
-    because: `${summary}${sure}`,
-    holds,
-    verdicts: [verdict, ...also.filter((one) => one.valid === 'valid')],
-  };
+  const extra = history.operations.find(({ action }) => !actionsOf(model).includes(action));
+  if (extra !== undefined && Object.hasOwn(models, model)) return unknownAction(model, extra.action);
+  const start = initial === undefined ? {} : { initial };
+  const checkerFor = (name: string, configurations?: number): Checker =>
+    name === 'linearizable'
+      ? linearizable({ model, ...start, certificate })
+      : weaker({ model, level: name as WeakerLevel, ...start, ...defined({ configurations }) });
+  const verdict = checkerFor(level).check(history);
+  if (verdict.valid === 'valid') return resultOf(verdict, [level]);
+  if (verdict.valid === 'unknown' || consistency !== undefined) return resultOf(verdict);
+  const weakerVerdicts = weakerLevels.map((name) => checkerFor(name, weakerLevelBudget).check(history));
+  const passed = weakerVerdicts.filter(({ valid }) => valid === 'valid');
+  const names = passed.map(({ checker }) => checker);
+  // Regular implies safe.
+  const holds = names.filter((name) => name !== 'safe' || !names.includes('regular'));
+  const isDecided = weakerVerdicts.every(({ valid }) => valid !== 'unknown');
+  const remark =
+    holds.length > 0
+      ? ` It is still ${holds.map((name) => descriptions[name] ?? name).join(', and ')}.`
+      : isDecided
+        ? ' No weaker level holds either.'
+        : '';
+  return { verdict: 'invalid', because: `${verdict.summary}${remark}`, holds, verdicts: [verdict, ...passed] };
 }
 
-const inWords: Readonly<Record<string, string>> = {
+const descriptions: Readonly<Record<string, string>> = {
   sequential: 'sequentially consistent',
   regular: 'a regular register',
   safe: 'a safe register',
 };
 
-function known(name: string, all: readonly string[], what: string): string {
-  if (all.includes(name)) return name;
-  throw noSuch(what, name, all);
-}
-
 const noInitial = (model: string): HarnessError =>
   new HarnessError({
     code: 'bad-usage',
-    message: `The model ${model} has no initial value that could be another.`,
-    hint: 'Leave out --initial.',
+    message: `The model ${model} has no configurable initial value.`,
+    hint: 'Omit --initial.',
   });

@@ -1,13 +1,11 @@
 /**
- * What `JSON.parse` does not tell of a text, found in one pass over it: on which line each element begins, how deep it is,
- * and where whole numbers are that JavaScript would round.
- *
- * The last matters: such a number is put in quotes before it is parsed, for two values of a history that are rounded
- * to one are a wrong verdict.
+ * Scans JSON text for what `JSON.parse` does not report: the line of each element, the nesting depth, and integers that
+ * JavaScript would round. Such integers are quoted before parsing, because two values that round to the same number would
+ * cause a wrong verdict.
  */
 import type { Json } from '../../core/model/types.ts';
 import { ambiguousEscape, followsStrayByte } from './decode.ts';
-import { deepest } from './edn-reader.ts';
+import { maxDepth, maxValues, operationTooLarge } from './edn-reader.ts';
 import { malformed } from './pairing.ts';
 
 export interface Surveyed {
@@ -15,7 +13,10 @@ export interface Surveyed {
   readonly line: number;
 }
 
-/** The elements of a file that is one JSON array; or the values of one that has them one after the other. Throws a HarnessError. */
+/**
+ * Parses a file that is one JSON array, or a sequence of JSON values.
+ * @throws HarnessError (`bad-input`) with the file and line.
+ */
 export function jsonElements(given: string, file: string): Surveyed[] {
   const text = withoutComments(given);
   const { exact, lines, starts, wrapped } = survey(text, file);
@@ -31,24 +32,24 @@ export function jsonElements(given: string, file: string): Surveyed[] {
   });
 }
 
-/** Without comments at the top, which JSON forbids and people write. */
+/** Blanks out `//` comments at the top of the file, which are common although JSON forbids them. */
 function withoutComments(text: string): string {
   const top = /^(?:\s*\/\/[^\n]*\n)+/.exec(text)?.[0];
   return top === undefined ? text : `${top.replace(/[^\n]/g, '')}${text.slice(top.length)}`;
 }
 
-/** Refuses what is nested too deep for whatever walks it later: a HarnessError, where a stack would overflow. */
+/** Throws a HarnessError for JSON that is nested deeply enough to overflow the stack of code that recurses over it. */
 export function refuseDeepJson(text: string, file: string): void {
   survey(text, file);
 }
 
 interface Survey {
-  /** The text, with every number in quotes that would be rounded. */
+  /** The text, with quotes around every number that would be rounded. */
   readonly exact: string;
-  /** The line of each element, and where it starts in `exact`. Of elements that are no object or array: none. */
+  /** The line of each element, and its start in `exact`. Top-level scalars outside an array are not listed. */
   readonly lines: readonly number[];
   readonly starts: readonly number[];
-  /** One array is around all of them. */
+  /** Whether one array encloses all elements. */
   readonly wrapped: boolean;
 }
 
@@ -62,7 +63,8 @@ function survey(text: string, file: string): Survey {
   const level = wrapped ? 1 : 0;
   let depth = 0;
   let line = 1;
-  let fresh = true; // no element since the last comma of the outermost array
+  let expectsElement = true;
+  let values = 0;
   for (let at = 0; at < text.length; at++) {
     const code = text.charCodeAt(at);
     if (code === newline) {
@@ -71,18 +73,22 @@ function survey(text: string, file: string): Survey {
     }
     if (code <= 32) continue;
     if (depth === level && code === comma) {
-      fresh = true;
+      expectsElement = true;
       continue;
     }
+    if (code === comma && ++values > maxValues) throw operationTooLarge(file, line);
     const opens = code === 123 || code === 91;
-    if (depth === level && (opens || (wrapped && code !== 93)) && (fresh || !wrapped)) {
+    if (depth === level && (opens || (wrapped && code !== 93)) && (expectsElement || !wrapped)) {
+      // Without this check, a huge array of numbers would be parsed as millions of operations.
+      if (!opens && lines.length >= maxValues / 10) throw malformed(file, line, 'an array of objects');
       lines.push(line);
       starts.push(at);
-      fresh = false;
+      expectsElement = false;
+      values = 0;
     }
     if (opens) {
       depth++;
-      if (depth > deepest) throw malformed(file, line, `at most ${deepest} brackets inside each other`);
+      if (depth > maxDepth) throw malformed(file, line, `at most ${maxDepth} levels of nesting`);
     } else if (code === 125 || code === 93) depth--;
     else if (code === quote) {
       for (at++; at < text.length && text.charCodeAt(at) !== quote; at++) {
@@ -94,9 +100,9 @@ function survey(text: string, file: string): Survey {
       }
     } else if (code === minus || (code >= 48 && code <= 57)) {
       const from = at;
-      let power = false;
-      for (; isNumeric(text.charCodeAt(at + 1)); at++) power ||= (text.charCodeAt(at + 1) | 32) === 101;
-      if ((power || at - from >= 15) && isRounded(text.slice(from, at + 1))) rounded.push({ from, to: at + 1 });
+      let hasExponent = false;
+      for (; isNumeric(text.charCodeAt(at + 1)); at++) hasExponent ||= (text.charCodeAt(at + 1) | 32) === 101;
+      if ((hasExponent || at - from >= 15) && isRounded(text.slice(from, at + 1))) rounded.push({ from, to: at + 1 });
     }
   }
   if (rounded.length === 0) return { exact: text, lines, starts, wrapped };
@@ -115,23 +121,23 @@ function survey(text: string, file: string): Survey {
   return { exact: parts.join(''), lines, starts: moved, wrapped };
 }
 
-/** Digits, and what else a number of JSON is made of: `+ - . e E`. */
+/** The characters of a JSON number: digits and `+ - . e E`. */
 const isNumeric = (code: number): boolean =>
   (code >= 48 && code <= 57) || code === 43 || code === minus || code === 46 || (code | 32) === 101;
 
-/** A whole number that is not safe, or one beyond all that a number can hold. */
+/** True for an unsafe integer and for a number that overflows to infinity. */
 const isRounded = (word: string): boolean =>
   /^-?\d+$/.test(word) ? !Number.isSafeInteger(Number(word)) : /^-?\d/.test(word) && !Number.isFinite(Number(word));
 
-/** With a space for each comma after the last element of something, which JSON forbids and people leave. */
-const withoutLastCommas = (text: string): string =>
+/** Replaces trailing commas, which are common although JSON forbids them, with spaces. */
+const withoutTrailingCommas = (text: string): string =>
   text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|,(?=\s*[}\]])/g, (found) => (found === ',' ? ' ' : found));
 
 function parse(text: string, file: string, first: number): Json {
   try {
     return JSON.parse(text) as Json;
   } catch (cause) {
-    const other = withoutLastCommas(text);
+    const other = withoutTrailingCommas(text);
     if (other !== text) return parse(other, file, first);
     const message = cause instanceof Error ? cause.message : String(cause);
     const position = /position (\d+)/.exec(message)?.[1];

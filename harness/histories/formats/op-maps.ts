@@ -1,9 +1,9 @@
 /**
- * Jepsen's operation maps, whether they came from EDN, from elle-cli's JSON or from a log: `{:process 0, :type :invoke,
- * :f :read, :value nil}`. They become the calls and returns of a history.
+ * Turns Jepsen's operation maps, `{:process 0, :type :invoke, :f :read, :value nil}`, into the operations of a history. The
+ * maps may come from EDN, from elle-cli's JSON or from a log.
  *
- * A nemesis is passed over (its operations are all `:info`), yet a client whose process is no number is an
- * error, since to leave out its writes could convict an innocent.
+ * Nemesis operations, which are all `:info`, are skipped. A client operation without a numeric process is an error, because
+ * skipping its writes could make a correct history invalid.
  */
 
 import type { Json, Operation } from '../../core/model/types.ts';
@@ -12,18 +12,18 @@ import { HarnessError } from '../../core/util/errors.ts';
 import { withoutDrains } from './drains.ts';
 import { isTuple } from './edn-reader.ts';
 import { hasText, settleNumbers } from './numbers-as-text.ts';
-import { type LogEvent, malformed, type ParsedHistory, pairEvents } from './pairing.ts';
+import { type LogEvent, malformed, type ParsedHistory, pairEvents, unsupportedRecords } from './pairing.ts';
 import { pairWithoutCalls, pairWithoutProcesses } from './partial-logs.ts';
 import { plainAction, plainWord, wholeNumber } from './spelling.ts';
 
 export interface OpMap {
-  /** The line on which it begins, from 1. */
+  /** The line on which the map begins. Starts at 1. */
   readonly line: number;
   readonly value: Json;
 }
 
 export interface Reading {
-  /** Every client's `:value` is `[key value]`, although nothing in the file says so (`jepsen.independent`). */
+  /** Treat every client's `:value` as `[key value]` even if it is not tagged (`jepsen.independent`). */
   readonly independent?: boolean;
 }
 
@@ -31,7 +31,7 @@ type OperationMap = { readonly [key: string]: Json };
 
 const types = ['invoke', 'ok', 'fail', 'info'] as const;
 
-/** Throws a HarnessError that names file, line and what was expected there. */
+/** @throws HarnessError (`bad-input`) with the file, the line and what was expected. */
 export function fromOpMaps(
   given: readonly OpMap[],
   file: string,
@@ -39,8 +39,9 @@ export function fromOpMaps(
 ): ParsedHistory {
   if (given.length === 0) throw malformed(file, 1, 'at least one operation `{:process 0, :type :invoke, :f :read, …}`');
   refuseResults(given, file);
-  const maps = withNumberedClients(given.some(isOddlyNamed) ? given.map(withPlainKeys) : given);
-  // Elle's and elle-cli's examples leave the process out. Where one client has it, all must.
+  const maps = withNumberedClients(given.some(lacksType) ? given.map(withPlainKeys) : given);
+  refuseOtherRecords(given, maps, file);
+  // Elle's and elle-cli's examples omit the process. If one client operation has it, all must.
   const withoutProcesses = maps.every(({ value }) => isMap(value) && typeof processIn(value) !== 'number');
   const first = eventsOf(maps, file, independent, withoutProcesses);
   const { events, isAllTransactions } = first.hasNumberAsText
@@ -50,7 +51,7 @@ export function fromOpMaps(
   return isAllTransactions ? { operations } : withoutDrains(operations.map(asTransaction));
 }
 
-/** What was called and what returned, and in the same pass what decides whether another is needed. */
+/** The events, and two properties of the file that are found in the same pass. */
 interface Events {
   readonly events: readonly LogEvent[];
   readonly hasNumberAsText: boolean;
@@ -84,7 +85,7 @@ function eventsOf(maps: readonly OpMap[], file: string, independent: boolean, wi
       key = nameKey(value[0] as Json);
       value = value[1] as Json;
     }
-    const verb = action ?? (isTransaction(value) ? 'txn' : undefined); // Elle's histories may leave it out
+    const verb = action ?? (isTransaction(value) ? 'txn' : undefined); // Elle's histories may omit :f
     if (typeof verb !== 'string' || verb === '') {
       throw malformed(file, line, 'an :f that names the action, such as :read', JSON.stringify(map));
     }
@@ -98,20 +99,28 @@ function eventsOf(maps: readonly OpMap[], file: string, independent: boolean, wi
     }
     isAllTransactions &&= verb === 'txn';
     hasNumberAsText ||= hasText(value);
-    const lost = type === 'fail' || type === 'info';
-    const why = error ?? (lost && typeof value === 'string' ? value : undefined);
+    const isError = type === 'fail' || type === 'info';
+    const reason = error ?? (isError && typeof value === 'string' ? value : undefined);
     events.push({
       line,
       process,
       type,
       action: plainAction(verb),
-      ...defined({ key, node: typeof map.node === 'string' ? map.node : undefined }),
+      ...defined({ key, node: typeof map.node === 'string' ? map.node : undefined, moved: movedKeys(map) }),
       ...(map['final?'] === true ? { isFinal: true } : {}),
       value: withPlainSteps(value),
-      ...(why === undefined ? {} : { error: typeof why === 'string' ? why : JSON.stringify(why) }),
+      ...(reason === undefined ? {} : { error: typeof reason === 'string' ? reason : JSON.stringify(reason) }),
     });
   }
   return { events, hasNumberAsText, isAllTransactions };
+}
+
+/** The Kafka keys whose consumer position was moved by a seek to the beginning or by a rebalance. */
+function movedKeys(map: OperationMap): readonly Json[] | undefined {
+  const listOf = (value: Json | undefined): readonly Json[] => (Array.isArray(value) ? value : []);
+  if (map['seek-to-beginning?'] === true) return listOf(map.value);
+  if (map['rebalance-log'] === undefined) return undefined;
+  return listOf(map['rebalance-log']).flatMap((entry) => (isMap(entry) ? listOf(entry.keys) : []));
 }
 
 function pair(events: readonly LogEvent[], file: string, withoutProcesses: boolean): Operation[] {
@@ -122,16 +131,16 @@ function pair(events: readonly LogEvent[], file: string, withoutProcesses: boole
 const isMap = (value: Json): value is OperationMap =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-const isOddlyNamed = ({ value }: OpMap): boolean => isMap(value) && value.type === undefined;
+const lacksType = ({ value }: OpMap): boolean => isMap(value) && value.type === undefined;
 
-/** `{"Type": …}` as `{"type": …}`. */
-function withPlainKeys(one: OpMap): OpMap {
-  const { line, value } = one;
-  if (!isMap(value) || !isOddlyNamed(one)) return one;
-  return { line, value: Object.fromEntries(Object.entries(value).map(([name, its]) => [plainWord(name), its])) };
+/** Normalizes field names: `{"Type": …}` becomes `{"type": …}`. */
+function withPlainKeys(map: OpMap): OpMap {
+  const { line, value } = map;
+  if (!isMap(value) || !lacksType(map)) return map;
+  return { line, value: Object.fromEntries(Object.entries(value).map(([name, field]) => [plainWord(name), field])) };
 }
 
-/** Some name their clients, mostly after the node that each talks to. Where any has a number, a name is a mistake. */
+/** Numbers the clients if all of them have names, usually those of their nodes. A mix of names and numbers is an error. */
 function withNumberedClients(maps: readonly OpMap[]): readonly OpMap[] {
   const clients = new Map<string, number>();
   for (const { value } of maps) {
@@ -142,31 +151,40 @@ function withNumberedClients(maps: readonly OpMap[]): readonly OpMap[] {
     if (knownType(value) !== 'info') clients.set(process, clients.size);
   }
   if (clients.size === 0) return maps;
-  return maps.map((one) => {
-    const process = isMap(one.value) ? processIn(one.value) : undefined;
+  return maps.map((map) => {
+    const process = isMap(map.value) ? processIn(map.value) : undefined;
     const number = typeof process === 'string' ? clients.get(process) : undefined;
-    return number === undefined ? one : { ...one, value: { ...(one.value as OperationMap), process: number } };
+    return number === undefined ? map : { ...map, value: { ...(map.value as OperationMap), process: number } };
   });
 }
 
 const knownType = ({ type }: OperationMap): (typeof types)[number] | undefined =>
-  types.find((one) => one === type) ??
-  (typeof type === 'string' ? types.find((one) => one === plainWord(type)) : undefined);
+  types.find((known) => known === type) ??
+  (typeof type === 'string' ? types.find((known) => known === plainWord(type)) : undefined);
 
-/** A client's number, the name of whoever is no client, or nothing. */
+/** Returns a client's number, or the name of another process such as the nemesis. */
 function processIn({ process }: OperationMap): number | string | undefined {
   if (typeof process === 'string') return wholeNumber(process) ?? plainWord(process);
   return process === undefined || process === null ? undefined : typeof process === 'number' ? process : 'unnamed';
 }
 
-/** Jepsen's `results.edn`: what an analysis found, in one map. */
+/** Rejects the records of another tool. Blaming their first line for a missing `:type` would be misleading. */
+function refuseOtherRecords([first]: readonly OpMap[], maps: readonly OpMap[], file: string): void {
+  const isOperation = ({ value }: OpMap): boolean =>
+    isMap(value) && (value.f !== undefined || (knownType(value) !== undefined && value.value !== undefined));
+  if (first === undefined || !isMap(first.value) || maps.some(isOperation)) return;
+  const fields = Object.keys(first.value);
+  if (!fields.every((name) => name === 'process' || name === 'type')) throw unsupportedRecords(file, first.line, fields);
+}
+
+/** Rejects Jepsen's `results.edn`, which is a single map with the analysis. */
 function refuseResults(maps: readonly OpMap[], file: string): void {
   const [only] = maps;
   if (maps.length !== 1 || only === undefined || !isMap(only.value) || only.value['valid?'] === undefined) return;
   throw new HarnessError({
     code: 'bad-input',
-    message: `${file}:${only.line}: this is what an analysis found (\`:valid?\`), without the operations.`,
-    hint: 'Give the `history.edn` that Jepsen wrote beside it, or their folder.',
+    message: `${file}:${only.line}: this is the result of an analysis (\`:valid?\`), not a history.`,
+    hint: 'Pass the `history.edn` in the same folder, or the folder itself.',
   });
 }
 
@@ -180,22 +198,22 @@ const isStep = (step: Json): boolean => Array.isArray(step) && step.length === 3
 const isNearlyStep = (step: Json): boolean =>
   Array.isArray(step) && step.length === 3 && typeof step[0] === 'string' && stepVerbs.has(plainWord(step[0]));
 
-/** `["R", "x", null]` as `["r", "x", null]`. */
+/** Normalizes the verbs of steps: `["R", "x", null]` becomes `["r", "x", null]`. */
 function withPlainSteps(value: Json): Json {
   if (!Array.isArray(value) || value.every(isStep) || !value.every(isNearlyStep)) return value;
   return value.map((step: readonly Json[]) => [plainWord(String(step[0])), ...step.slice(1)]);
 }
 
-/** Some workloads call their transactions `:read` and `:write`, after what is in them. */
+/** Some workloads name a transaction `:read` or `:write` after its steps. */
 function asTransaction(operation: Operation): Operation {
   const { action, input, completion } = operation;
   if (action === 'txn') return operation;
   const steps = input === null && completion.type === 'ok' ? completion.output : input;
-  const isOne = Array.isArray(steps) && steps.length > 0 && steps.every(isStep);
-  return isOne ? { ...operation, action: 'txn' } : operation;
+  const hasSteps = Array.isArray(steps) && steps.length > 0 && steps.every(isStep);
+  return hasSteps ? { ...operation, action: 'txn' } : operation;
 }
 
-/** Keys as text: 1 and "1" are two keys, so the second kind to come is told apart by its quotes. */
+/** Converts keys to text. 1 and "1" are different keys, so the one that appears second gets its type as a suffix. */
 function keyNames(): (key: Json) => string {
   const names = new Map<Json, string>();
   const owners = new Map<string, string>();

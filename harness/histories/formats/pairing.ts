@@ -1,86 +1,118 @@
 /**
- * From the lines of somebody else's log to operations. These logs are trusted for their order and not for their times
- * (some have none, others were written out of order): an operation's times here are the positions of its lines.
+ * Pairs the lines of an imported log into operations. Only the order of the lines is trusted, because some logs have no
+ * timestamps and others have them out of order. The times of an operation are therefore the positions of its lines.
  */
 
-import { type Json, type Operation, unknownNode } from '../../core/model/types.ts';
+import { type Completion, type Json, type Operation, unknownNode } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 
-/** What a reader of a foreign log returns. */
+/** The result of every reader of an imported format. */
 export interface ParsedHistory {
   readonly operations: Operation[];
-  /** Why there is nothing to judge, where no operation is of a client. */
+  /** The reason why the history cannot be checked, for example that it has no client operations. */
   readonly note?: string;
-  /** The format has no times: what one session did is in order, and nothing else is known to have come before anything. */
+  /** The format has no times: only operations of the same session are ordered. */
   readonly timeless?: true;
 }
 
-/** One line of a log: a call, or what came of the last call of the same process. */
+/** One line of a log: an invocation, or the completion of the process's last invocation. */
 export interface LogEvent {
-  /** For error messages, from 1. */
+  /** For error messages. Starts at 1. */
   readonly line: number;
   readonly process: number;
   readonly type: 'invoke' | 'ok' | 'fail' | 'info';
   readonly action: string;
   readonly key?: string;
-  /** The argument of an `invoke`, the output of an `ok`. */
+  /** The argument of an `invoke`, or the output of an `ok`. */
   readonly value: Json;
-  /** Of a `fail` or `info`. */
+  /** The error of a `fail` or `info`. */
   readonly error?: string;
-  /** Who was asked, where the log says so. */
+  /** The node that received the request, if the log records it. */
   readonly node?: string;
-  /** A read of what was there in the end. */
+  /** Whether this is a final read. */
   readonly isFinal?: boolean;
+  /** Kafka keys whose consumer position a rebalance or a seek moved during the operation. */
+  readonly moved?: readonly Json[];
 }
 
-/** What a log says of a call besides its argument. */
-export const placeOf = ({ key, node, isFinal }: LogEvent): Pick<Operation, 'node' | 'key' | 'phase'> => ({
-  node: node ?? unknownNode,
-  ...(key === undefined ? {} : { key }),
-  ...(isFinal === true ? { phase: 'final' } : {}),
-});
+/** What the Kafka checker needs from a completion in addition to its outcome. */
+export interface KafkaEvidence {
+  /** The completed steps. Offsets and polled messages count even if the transaction did not succeed. */
+  readonly output?: Json;
+  readonly moved?: readonly Json[];
+}
 
-/** Pairs calls with returns. Throws a HarnessError (`bad-input`) for a return without a call, and for a call within a call. */
+const isKafkaStep = (step: Json): boolean => Array.isArray(step) && (step[0] === 'send' || step[0] === 'poll');
+
+export const hasKafkaSteps = (value: Json): value is readonly Json[] =>
+  Array.isArray(value) && value.length > 0 && value.every(isKafkaStep);
+
+export function completionOf({ type, value, error = `:${type} in the log`, moved }: LogEvent): Completion & KafkaEvidence {
+  const completion: Completion & KafkaEvidence =
+    type === 'ok'
+      ? { type, output: value }
+      : { type: type === 'fail' ? type : 'info', error, ...(hasKafkaSteps(value) ? { output: value } : {}) };
+  return moved === undefined ? completion : { ...completion, moved };
+}
+
+/** An operation that has been invoked and has not completed. */
+export function openOperation(event: LogEvent, index: number, calledAt: number): Operation {
+  const { process, action, value, key, node = unknownNode, isFinal } = event;
+  return {
+    index,
+    process,
+    action,
+    input: value,
+    calledAt,
+    completion: { type: 'info', error: 'the log ends before it returned' },
+    node,
+    ...(key === undefined ? {} : { key }),
+    ...(isFinal === true ? { phase: 'final' } : {}),
+  };
+}
+
+/** @throws HarnessError (`bad-input`) for a completion without an invocation, or a second invocation by a busy process. */
 export function pairEvents(events: readonly LogEvent[], file: string): ParsedHistory {
   const operations: Operation[] = [];
   const openByProcess = new Map<number, { index: number; line: number }>();
   events.forEach((event, position) => {
-    const { line, process, type, action, value, error } = event;
+    const { line, process, type, action } = event;
     const open = openByProcess.get(process);
     if (type === 'invoke') {
       if (open) {
         throw malformed(file, line, `a return of process ${process}, whose call on line ${open.line} is still open`);
       }
-      const index = operations.length;
-      openByProcess.set(process, { index, line });
-      const completion = { type: 'info', error: 'the log ends before it returned' } as const;
-      operations.push({ index, process, action, input: value, calledAt: position, completion, ...placeOf(event) });
+      openByProcess.set(process, { index: operations.length, line });
+      operations.push(openOperation(event, operations.length, position));
       return;
     }
     if (!open) throw malformed(file, line, `a call of process ${process} before its ${type}`);
     openByProcess.delete(process);
     const operation = operations[open.index] as Operation;
     if (operation.action !== action) {
-      throw malformed(
-        file,
-        line,
-        `the ${type} of ${operation.action}, which process ${process} called on line ${open.line}`,
-      );
+      const expected = `the ${type} of ${operation.action}, which process ${process} called on line ${open.line}`;
+      throw malformed(file, line, expected);
     }
-    const completion =
-      type === 'ok' ? ({ type, output: value } as const) : ({ type, error: error ?? `:${type} in the log` } as const);
-    operations[open.index] = { ...operation, returnedAt: position, completion };
+    operations[open.index] = { ...operation, returnedAt: position, completion: completionOf(event) };
   });
   return { operations };
 }
 
-/** The error for an input file that is not what it should be. */
+/** The error for a syntax or structure error in an input file. */
 export function malformed(file: string, line: number, expected: string, found?: string): HarnessError {
   const shown =
     found === undefined ? '' : `, found ${JSON.stringify(found.length > 80 ? `${found.slice(0, 80)}…` : found)}`;
   return new HarnessError({
     code: 'bad-input',
     message: `${file}:${line}: expected ${expected}${shown}.`,
-    hint: 'Correct the line, or say with --format what the file is.',
+    hint: 'Correct the line, or set the format with --format.',
   });
 }
+
+/** The error for a well-formed file whose records are not Jepsen operations. */
+export const unsupportedRecords = (file: string, line: number, fields: readonly string[]): HarnessError =>
+  new HarnessError({
+    code: 'bad-input',
+    message: `${file}:${line}: records with the fields ${fields.slice(0, 8).join(', ').slice(0, 200)} are not a supported history format.`,
+    hint: 'Convert them to Jepsen operations, in time order: {"process": 0, "type": "invoke", "f": "write", "value": 1} for each call, and the same with the type "ok", "fail" or "info" for its result.',
+  });

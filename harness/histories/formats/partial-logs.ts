@@ -1,14 +1,13 @@
 /**
- * Histories that leave out what pairs a call with its return: the processes, as elle-cli's examples do, or the calls, when
- * somebody kept the `:ok` lines alone.
+ * Pairs operations in logs that omit the processes, as elle-cli's examples do, or that have only completions.
  *
- * Where it cannot be known when an operation was called, the earliest moment is taken. An operation that is
- * given more time than it had can be explained in more ways, so this may hide a fault, but it convicts nobody who is innocent.
+ * If the time of an invocation is unknown, the earliest possible time is used. A longer operation has more valid orders, so
+ * this can hide a violation of linearizability but cannot create one.
  */
 import type { Json, Operation } from '../../core/model/types.ts';
-import { type LogEvent, malformed, placeOf } from './pairing.ts';
+import { completionOf, hasKafkaSteps, type LogEvent, malformed, openOperation } from './pairing.ts';
 
-/** A return belongs to a call of the same action, whose argument it repeats or answers. Nobody shares a process. */
+/** Matches each completion to an open invocation with the same action and argument. Every operation gets its own process. */
 export function pairWithoutProcesses(events: readonly LogEvent[], file: string): Operation[] {
   const operations: Operation[] = [];
   const open: { readonly index: number; readonly call: LogEvent; calledAt: number }[] = [];
@@ -16,53 +15,36 @@ export function pairWithoutProcesses(events: readonly LogEvent[], file: string):
     if (event.type === 'invoke') {
       const index = operations.length;
       open.push({ index, call: event, calledAt: position });
-      operations.push(operationOf(event, index, index, event.value, position));
+      operations.push({ ...openOperation(event, index, position), process: index });
       return;
     }
-    const candidates = open.filter(({ call }) => answers(call, event));
-    const [first, ...others] = candidates;
+    const [first, ...others] = open.filter(({ call }) => completes(call, event));
     if (first === undefined) throw malformed(file, event.line, `a call of ${event.action} before its ${event.type}`);
     open.splice(open.indexOf(first), 1);
     for (const other of others) other.calledAt = first.calledAt;
-    const { index, call, calledAt } = first;
-    operations[index] = {
-      ...operationOf(call, index, index, call.value, calledAt),
-      returnedAt: position,
-      completion: completionOf(event),
-    };
+    const { index, calledAt } = first;
+    const operation = operations[index] as Operation;
+    operations[index] = { ...operation, calledAt, returnedAt: position, completion: completionOf(event) };
   });
-  return inOrder(operations);
+  return inCallOrder(operations);
 }
 
-/** Each operation may have been called at any time after the one before it of the same process. */
+/** Each operation may have been invoked at any time after the previous operation of its process. */
 export function pairWithoutCalls(events: readonly LogEvent[], withoutProcesses: boolean): Operation[] {
-  const free = new Map<number, number>();
-  return inOrder(
+  const idleSince = new Map<number, number>();
+  return inCallOrder(
     events.map((event, index) => {
       const process = withoutProcesses ? index : event.process;
-      const calledAt = free.get(process) ?? 0;
+      const calledAt = idleSince.get(process) ?? 0;
       const returnedAt = 2 * index + 1;
-      free.set(process, returnedAt + 1);
-      return {
-        ...operationOf(event, index, process, argumentOf(event), calledAt),
-        returnedAt,
-        completion: completionOf(event),
-      };
+      idleSince.set(process, returnedAt + 1);
+      const call = { ...event, process, value: argumentOf(event) };
+      return { ...openOperation(call, index, calledAt), returnedAt, completion: completionOf(event) };
     }),
   );
 }
 
-function operationOf(event: LogEvent, index: number, process: number, input: Json, calledAt: number): Operation {
-  const completion = { type: 'info', error: 'the log ends before it returned' } as const;
-  return { index, process, action: event.action, input, calledAt, completion, ...placeOf(event) };
-}
-
-const completionOf = ({ type, value, error }: LogEvent): Operation['completion'] =>
-  type === 'ok'
-    ? { type, output: value }
-    : { type: type === 'fail' ? type : 'info', error: error ?? `:${type} in the log` };
-
-/** Of an answer: what was read is no argument. */
+/** Reconstructs the argument from a completion by removing the values that were read. */
 function argumentOf({ action, type, value }: LogEvent): Json {
   if (type !== 'ok') return value;
   if (Array.isArray(value) && value.every((step: Json) => Array.isArray(step) && step.length === 3)) {
@@ -73,22 +55,28 @@ function argumentOf({ action, type, value }: LogEvent): Json {
   return ['read', 'get', 'dequeue', 'pop', 'peek'].includes(action) ? null : value;
 }
 
-function answers(call: LogEvent, { action, key, type, value }: LogEvent): boolean {
+function completes(call: LogEvent, { action, key, type, value }: LogEvent): boolean {
   if (call.action !== action || call.key !== key) return false;
-  return fits(call.value, value) || (type !== 'ok' && typeof value === 'string');
+  const output = hasKafkaSteps(value) ? value.map(withoutKafkaResult) : value;
+  return matches(call.value, value) || matches(call.value, output) || (type !== 'ok' && typeof value === 'string');
 }
 
-/** Whether an answer repeats the argument, but for what the argument left open. */
-function fits(asked: Json, told: Json): boolean {
-  if (asked === null || told === null || asked === told) return true;
-  if (Array.isArray(asked) && Array.isArray(told)) {
-    return asked.length === told.length && asked.every((part: Json, at) => fits(part, told[at] as Json));
+/** Removes the messages from a poll step and the offset from a send step. */
+function withoutKafkaResult(step: Json): Json {
+  const [verb = null, key = null, sent = null] = step as readonly Json[];
+  return verb === 'poll' ? [verb] : [verb, key, Array.isArray(sent) ? (sent[1] ?? null) : sent];
+}
+
+/** Whether the output repeats the argument. A nil on either side matches anything. */
+function matches(argument: Json, output: Json): boolean {
+  if (argument === null || output === null || argument === output) return true;
+  if (Array.isArray(argument) && Array.isArray(output)) {
+    return argument.length === output.length && argument.every((part: Json, at) => matches(part, output[at] as Json));
   }
-  return typeof asked === 'object' && JSON.stringify(asked) === JSON.stringify(told);
+  return typeof argument === 'object' && JSON.stringify(argument) === JSON.stringify(output);
 }
 
-/** Histories are in the order of the calls. */
-const inOrder = (operations: readonly Operation[]): Operation[] =>
+const inCallOrder = (operations: readonly Operation[]): Operation[] =>
   operations
     .toSorted((a, b) => a.calledAt - b.calledAt || a.index - b.index)
     .map((operation, index) => ({ ...operation, index }));

@@ -1,32 +1,32 @@
 /**
- * A history as Jepsen would have written it: `history.edn`, an operation map a line, the nemesis' among them.
+ * Writes a history as Jepsen's `history.edn`: one operation map per line, including the nemesis.
  *
- * Two things are surprising. Jepsen repeats the argument in the `:ok` of a write, and so does this, whatever our client had
- * answered, since Knossos reads the value from there. And EDN has an order and no ties: where a call and a return of two
- * processes fall on the same nanosecond, and are therefore concurrent, the call is written first.
+ * Like Jepsen, it repeats the argument in the `:ok` of a write, because Knossos reads the value from there. EDN has a total
+ * order, so if a call and a return of two processes have the same time, the call is written first to keep them concurrent.
  */
 
 import { type History, type Json, type Operation, unknownNode } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
+import { hasKafkaSteps, type KafkaEvidence } from './pairing.ts';
 
 const noted = '; pitchpole check --model ';
 
-/** The model in the comment with which a file of ours begins. */
+/** Reads the model from the comment on the first line of a converted file. */
 export const modelNoted = (text: string): string | undefined =>
   text.startsWith(noted) ? /^\S+/.exec(text.slice(noted.length, noted.length + 100))?.[0] : undefined;
 
 /**
- * The lines, without newlines. Throws a HarnessError (`bad-input`) for a history that has no times to be ordered by.
+ * Yields the lines without newlines.
  *
- * @param model is noted in a comment, for a history in which a read of nil or a failed compare-and-set says more than in
- *   Jepsen's.
+ * @param model Written as a comment, because a read of nil or a failed compare-and-set may mean more than it does in Jepsen.
+ * @throws HarnessError (`bad-input`) if the history has no times.
  */
 export function* ednLinesOf(history: History, model?: string): Generator<string> {
   if (history.header.facts?.timeless === true) {
     throw new HarnessError({
       code: 'bad-input',
-      message: 'This history has sessions and no times, and EDN orders everything in time.',
-      hint: 'Write it as jsonl, which says that it has none.',
+      message: 'This history has sessions but no times, and EDN would impose an order on them.',
+      hint: 'Convert it with --to jsonl instead.',
     });
   }
   if (model !== undefined) yield `${noted}${model}`;
@@ -41,7 +41,7 @@ interface Line {
   readonly fields: string;
 }
 
-/** A call or a return, which must be told apart where they fall on one moment. */
+/** The call or the return of an operation. */
 interface Moment {
   readonly time: number;
   readonly operation: Operation;
@@ -79,9 +79,9 @@ function* inOrder(history: History): Generator<Line> {
 }
 
 /**
- * What happened at one moment: calls, then returns, so that all of it is concurrent. A call of a process that has yet to
- * return comes after that return, if nobody else returns here; else it would seem to follow the others' operations, and
- * a process of its own makes it.
+ * Orders simultaneous events: calls first, then returns, so that they are all concurrent. If a process returns and calls again
+ * at this time, its call follows its return, provided that no other process returns too. Otherwise the call would appear to
+ * follow the other operations, so it stays first and gets a fresh process number.
  */
 function* untied(moments: readonly Moment[], processes: Processes): Generator<Moment> {
   const returning = new Set(moments.filter(({ returns }) => returns).map(({ operation }) => operation.process));
@@ -89,19 +89,19 @@ function* untied(moments: readonly Moment[], processes: Processes): Generator<Mo
     !returns && returning.size === 1 && processes.isOpen(operation.process);
   const late = new Set(moments.filter(waits).map(({ operation }) => operation));
   for (const moment of moments) if (!late.has(moment.operation)) yield moment;
-  for (const one of late) yield* moments.filter(({ operation }) => operation === one);
+  for (const delayed of late) yield* moments.filter(({ operation }) => operation === delayed);
 }
 
 interface Processes {
   isOpen(process: number): boolean;
-  /** The number under which it is written. */
+  /** Returns the process number to write. */
   called(operation: Operation): number;
   returned(operation: Operation): number;
 }
 
 function createProcesses(operations: readonly Operation[]): Processes {
-  const writtenAs = new Map<number, number>(); // by index, while open
-  const open = new Map<number, number>(); // how many are open, by process as it was
+  const writtenAs = new Map<number, number>(); // by operation index, while the operation is open
+  const open = new Map<number, number>(); // the number of open operations, by original process
   const busy = new Set<number>();
   let fresh = operations.reduce((most, { process }) => Math.max(most, process), -1) + 1;
   return {
@@ -138,29 +138,34 @@ function faultLines({ faults }: History): Line[] {
 const callFields = (operation: Operation, process: number): string =>
   fields(operation, process, 'invoke', operation.input);
 
-/** What an `:ok` tells is the output of these, and of others if they have one. */
+/** The `:ok` of these actions always has the output. For other actions, a null output is replaced by the argument. */
 const observing: readonly string[] = ['read', 'get', 'dequeue', 'pop', 'peek', 'txn'];
 
 function returnFields(operation: Operation, process: number): string {
   const { action, input, completion } = operation;
+  const { output = null, moved } = completion as KafkaEvidence;
+  const move = action === 'assign' ? ':seek-to-beginning? true' : `:rebalance-log [{:keys ${edn(moved ?? [])}}]`;
+  const suffix = moved === undefined ? '' : `, ${move}`;
   if (completion.type !== 'ok') {
-    return `${fields(operation, process, completion.type, input)}, :error ${string(completion.error)}`;
+    const value = hasKafkaSteps(output) ? output : input;
+    return `${fields(operation, process, completion.type, value)}, :error ${string(completion.error)}${suffix}`;
   }
-  const tells = observing.includes(action) || (completion.output !== null && action !== 'cas');
-  return fields(operation, process, 'ok', tells ? completion.output : input);
+  const hasOutput = observing.includes(action) || (output !== null && action !== 'cas');
+  return `${fields(operation, process, 'ok', hasOutput ? output : input)}${suffix}`;
 }
 
 function fields({ action, key, node, phase }: Operation, process: number, type: string, value: Json): string {
-  const written = action === 'txn' && Array.isArray(value) ? `[${value.map(microOperation).join(' ')}]` : edn(value);
+  const hasSteps = Array.isArray(value) && (action === 'txn' || hasKafkaSteps(value));
+  const written = hasSteps ? `[${value.map(microOperation).join(' ')}]` : edn(value);
   const about = `:type :${type}, :process ${process}, :f ${keyword(action)}`;
-  const of = `${node === unknownNode ? '' : `, :node ${string(node)}`}${phase === 'final' ? ', :final? true' : ''}`;
-  // Untagged, a reader that knows of one object a file would take the pair for its value, and convict.
+  const extra = `${node === unknownNode ? '' : `, :node ${string(node)}`}${phase === 'final' ? ', :final? true' : ''}`;
+  // Without the tag, a tool that expects a single object would read the pair as a value and report a false violation.
   return key === undefined
-    ? `${about}, :value ${written}${of}`
-    : `${about}, :value #jepsen.independent/tuple [${string(key)} ${written}]${of}`;
+    ? `${about}, :value ${written}${extra}`
+    : `${about}, :value #jepsen.independent/tuple [${string(key)} ${written}]${extra}`;
 }
 
-/** Its name is a keyword in Jepsen, `[:append 3 1]`; in Knossos' several registers the register's is one too, `[:read :x nil]`. */
+/** The verb is a keyword, as in `[:append 3 1]`. In Knossos' multi-register model the register is one too: `[:read :x nil]`. */
 function microOperation(step: Json): string {
   const [verb, name, ...rest] = Array.isArray(step) ? (step as readonly Json[]) : [];
   if (typeof verb !== 'string') return edn(step);
@@ -176,15 +181,15 @@ function edn(value: Json): string {
   if (typeof value === 'boolean') return String(value);
   if (Array.isArray(value)) return `[${value.map(edn).join(' ')}]`;
   return `{${Object.entries(value)
-    .map(([name, its]) => `${string(name)} ${edn(its)}`)
+    .map(([name, field]) => `${string(name)} ${edn(field)}`)
     .join(', ')}}`;
 }
 
-/** A whole number that is not exact is written with an exponent, lest digits be invented. */
+/** An unsafe integer is written with an exponent, so that it does not look exact. */
 const number = (value: number): string =>
   Number.isInteger(value) && !Number.isSafeInteger(value) ? value.toExponential() : String(value);
 
-/** `read` is `:read`; what is no keyword is written as a string, which means the same to our reader. */
+/** A name that is not a valid keyword is written as a string, which pitchpole reads the same way. */
 const keyword = (name: string): string => (/^[A-Za-z*!_?<>=][\w*+!?<>=.-]*$/.test(name) ? `:${name}` : string(name));
 
 /** Control characters and halves of surrogate pairs are escaped: neither would survive in UTF-8 text as they are. */

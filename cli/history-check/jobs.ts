@@ -1,0 +1,37 @@
+/** The memory-intensive part of `check` and `convert`. Inputs and results are plain data, so a job can run in a child process. */
+import type { Registry } from '../registry.ts';
+import { type CheckOptions, judge } from './check-history.ts';
+import { type ConvertOptions, convertHistory } from './convert-history.ts';
+
+interface Input {
+  readonly bytes: Uint8Array;
+  readonly file: string;
+  /** The project, which is opened only for pitchpole's own histories. */
+  readonly folder: string;
+  readonly config?: string | undefined;
+}
+
+export interface CheckJob extends Input {
+  readonly kind: 'check';
+  readonly options: CheckOptions;
+}
+
+export interface ConvertJob extends Input {
+  readonly kind: 'convert';
+  readonly options: ConvertOptions;
+}
+
+export type Job = CheckJob | ConvertJob;
+export type ResultOf<J extends Job> = Awaited<ReturnType<J extends CheckJob ? typeof judge : typeof convertHistory>>;
+
+export const openRegistry = async (folder: string, config?: string): Promise<Registry> =>
+  (await (await import('../lookup.ts')).openProject(folder, config)).registry;
+
+export function runJob<J extends Job>(given: J, registry = () => openRegistry(given.folder, given.config)) {
+  const job: Job = given;
+  const result =
+    job.kind === 'check'
+      ? judge(job.bytes, job.file, job.options, registry)
+      : convertHistory(job.bytes, job.file, job.options, registry);
+  return result as Promise<ResultOf<J>>;
+}

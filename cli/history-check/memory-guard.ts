@@ -1,0 +1,99 @@
+/**
+ * Turns running out of memory into an error message.
+ *
+ * When its heap is full, V8 aborts the whole process, and one large allocation does so even from a worker thread. So a job that
+ * might not fit runs in a child process. A job that is small relative to the heap runs in this process and starts no slower.
+ */
+import { fork } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { getHeapStatistics } from 'node:v8';
+import { type ErrorCode, HarnessError } from '../../harness/core/util/errors.ts';
+import type { Context } from '../context.ts';
+import type { Registry } from '../registry.ts';
+import { type Job, type ResultOf, runJob } from './jobs.ts';
+
+export type Reply =
+  | { readonly result: unknown }
+  | { readonly refusal: { readonly code: ErrorCode; readonly message: string; readonly hint: string } }
+  | { readonly error: unknown };
+
+export class OutOfMemoryError extends HarnessError {}
+
+const mebibyte = 2 ** 20;
+/** Even for a small history, the linearizability search may use its whole budget of 1 GB. */
+const searchHeap = 1500 * mebibyte;
+/** Heap bytes per byte of history. Typical files need 10 to 20. */
+const worstExpansion = 500;
+/** The highest compression ratio of deflate. */
+const worstCompression = 1032;
+
+/** @throws OutOfMemoryError */
+export async function runGuarded<J extends Job>(
+  context: Context,
+  job: J,
+  registry?: () => Promise<Registry>,
+): Promise<ResultOf<J>> {
+  const { bytes } = job;
+  const heap = getHeapStatistics().heap_size_limit;
+  const size = bytes[0] === 0x1f && bytes[1] === 0x8b ? bytes.length * worstCompression : bytes.length;
+  try {
+    if (searchHeap + size * worstExpansion < heap) return await runJob(job, registry);
+    return (await runInChild(context, job, heap)) as ResultOf<J>;
+  } catch (error) {
+    if (error instanceof RangeError && sizeLimits.test(error.message)) throw tooLarge(job, error.message);
+    throw error;
+  }
+}
+
+/** Limits of V8 and of the allocator, which a larger heap does not raise. */
+const sizeLimits = /allocation failed|invalid (string|array|table) (length|size)|invalid size|maximum size exceeded/i;
+
+function runInChild({ stderr, signal }: Context, job: Job, heap: number): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    const child = fork(fileURLToPath(new URL('./job-process.js', import.meta.url)), {
+      serialization: 'advanced',
+      stdio: ['ignore', 'inherit', 'pipe', 'ipc'],
+      signal,
+    });
+    const interrupted = new HarnessError({ code: 'interrupted', message: 'Interrupted.', hint: '' });
+    let reply: Reply | undefined;
+    let log = '';
+    child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+      log += text;
+    });
+    child.on('message', (message: Reply) => {
+      reply = message;
+    });
+    child.on('error', (error) => reject(signal.aborted ? interrupted : error));
+    child.on('close', (code, killedBy) => {
+      if (reply !== undefined) {
+        stderr.write(log);
+        if ('result' in reply) resolve(reply.result);
+        else reject('refusal' in reply ? new HarnessError(reply.refusal) : reply.error);
+      } else if (signal.aborted || killedBy === 'SIGINT') reject(interrupted);
+      else if (/heap out of memory|heap limit|javascript OOM/i.test(log)) reject(heapFull(job, heap));
+      else if (killedBy === 'SIGKILL') reject(tooLarge(job, 'the operating system killed the process'));
+      else if (sizeLimits.test(log) || /out of memory|bad_alloc/i.test(log)) reject(tooLarge(job, 'an allocation failed'));
+      else reject(new Error(`the process for ${job.file} exited with ${killedBy ?? code}: ${log.trim()}`));
+    });
+    // Sending fails if the child has already died, which the `close` handler reports.
+    child.send(job, () => {});
+  });
+}
+
+function heapFull({ kind, file }: Job, heap: number): OutOfMemoryError {
+  const limit = Math.round(heap / mebibyte);
+  const larger = Math.max(4096, 2 ** Math.round(Math.log2(2 * limit)));
+  return new OutOfMemoryError({
+    code: 'bad-input',
+    message: `Out of memory: the heap limit of ${limit} MB is too small to ${kind} ${file}.`,
+    hint: `Raise it with NODE_OPTIONS=--max-old-space-size=${larger}, or split the history.`,
+  });
+}
+
+const tooLarge = ({ kind, file }: Job, reason: string): OutOfMemoryError =>
+  new OutOfMemoryError({
+    code: 'bad-input',
+    message: `Out of memory: ${file} is too large to ${kind} (${reason}).`,
+    hint: 'Split the history, or use a machine with more memory.',
+  });
