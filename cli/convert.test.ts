@@ -183,7 +183,7 @@ describe('a history of ours keeps its verdict', () => {
       for (const to of ['edn', 'jsonl']) {
         const { text, said } = await converted(bytes, to);
         expect([to, await judge(bytesOf(text), 'x', {}, all)]).toMatchObject([to, { verdict }]);
-        expect(said).not.toContain('rests on more than operations');
+        expect(said).not.toContain('EDN cannot represent');
       }
     }
   });
@@ -192,7 +192,7 @@ describe('a history of ours keeps its verdict', () => {
     const held = { token: 1, ttlMs: 600, waitedMs: 0 };
     const twice = ['n0', 'n1'].map((node) => `${node} acquire 600 ${JSON.stringify(held)} a`);
     const { said } = await converted(ours('lock', [...twice, 'n1 write 1 null a', 'n1 =read null [] a']), 'edn');
-    expect(said).toContain('is invalid, and what was written is unreadable: the verdict rests on more than operations');
+    expect(said).toContain('is invalid, but the converted history is unreadable');
   });
 });
 

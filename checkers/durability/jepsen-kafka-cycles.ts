@@ -40,7 +40,9 @@ export function checkCycles({ transactions, logs }: Analysis): Anomaly[] {
 /** Adds one node per successful return, chained in time, so that real-time order needs only a linear number of edges. */
 function withRealTime(dependencies: readonly (readonly number[])[], operations: readonly Operation[]): number[][] {
   const returns = operations
-    .flatMap(({ completion, returnedAt: at }, node) => (completion.type === 'ok' && at !== undefined ? [{ at, node }] : []))
+    .flatMap(({ completion, returnedAt: at }, node) =>
+      completion.type === 'ok' && at !== undefined ? [{ at, node }] : [],
+    )
     .sort((a, b) => a.at - b.at);
   const lastOf = (count: number): number[] => (count === 0 ? [] : [operations.length + count - 1]);
   return [

@@ -59,9 +59,12 @@ export const lostWrite = (key: string, sent: Sighting, later: Sighting): Anomaly
 export function checkSender(key: string, id: string, sender: Operation | undefined, poll: Operation): Anomaly[] {
   const subject = { key, ids: [id], operations: [sender, poll] };
   const polled = `operation ${poll.index} polled ${id} from log ${key}`;
-  if (sender === undefined) return [anomaly('phantom-read', `Phantom read: ${polled}, but no client sent it.`, subject)];
+  if (sender === undefined)
+    return [anomaly('phantom-read', `Phantom read: ${polled}, but no client sent it.`, subject)];
   if (sender.completion.type !== 'fail') return [];
-  return [anomaly('aborted-read', `Aborted read: ${polled}, but its send (operation ${sender.index}) failed.`, subject)];
+  return [
+    anomaly('aborted-read', `Aborted read: ${polled}, but its send (operation ${sender.index}) failed.`, subject),
+  ];
 }
 
 /** The offsets strictly between `from` and `to`, out of an ascending list. */

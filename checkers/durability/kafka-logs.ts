@@ -102,7 +102,9 @@ export function readLogs(operations: readonly Operation[], polls: readonly Poll[
       log.polled.add(sighting.id);
       if (log.highest === undefined || compareWhole(offset, log.highest.offset) > 0) log.highest = sighting;
       // Many polls return the same message, so only the first one is recorded.
-      const isRepeat = log.byOffset.get(offset)?.some((seen) => seen.id === sighting.id && seen.operation.action === 'poll');
+      const isRepeat = log.byOffset
+        .get(offset)
+        ?.some((seen) => seen.id === sighting.id && seen.operation.action === 'poll');
       if (isRepeat !== true) record(log, sighting);
     }
   }

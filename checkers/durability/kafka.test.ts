@@ -159,7 +159,7 @@ describe('the way of one client', () => {
   test('may not leave out what exists between two polls', () => {
     const verdict = check(...sent, poll([[0, 10]], 30), poll([[2, 12]], 40), all);
     expect(names(verdict)).toEqual(['poll-skip']);
-    expect(verdict.anomalies[0]?.because).toContain('left out offset 1 (11)');
+    expect(verdict.anomalies[0]).toMatchObject({ keys: ['a'], values: [11] });
   });
 
   test('may do both after an assign, and another client may do as it likes', () => {

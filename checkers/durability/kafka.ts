@@ -80,7 +80,8 @@ function checkLog(key: string, log: Log): Anomaly[] {
   }
   const { highest } = log;
   for (const sent of unseenIn(log)) {
-    if (highest !== undefined && compareWhole(sent.offset, highest.offset) < 0) anomalies.push(lostWrite(key, sent, highest));
+    if (highest !== undefined && compareWhole(sent.offset, highest.offset) < 0)
+      anomalies.push(lostWrite(key, sent, highest));
   }
   return anomalies;
 }

@@ -99,7 +99,8 @@ function checkQueue({ operations }: History): Verdict {
   for (const operation of operations) {
     const { action, input, completion } = operation;
     if (action === 'enqueue') append(enqueues, textOf(input), operation);
-    else if (completion.type === 'ok' && completion.output !== null) append(dequeues, textOf(completion.output), operation);
+    else if (completion.type === 'ok' && completion.output !== null)
+      append(dequeues, textOf(completion.output), operation);
   }
   const anomalies: Anomaly[] = [];
   for (const [element, all] of dequeues) {
@@ -118,5 +119,8 @@ function checkQueue({ operations }: History): Verdict {
   }
   const counts = `${enqueues.size} elements enqueued, ${dequeues.size} dequeued`;
   if (anomalies.length > 0 || missing === 0) return verdictOf('total-queue', counts, anomalies);
-  return unknown('total-queue', `${counts}: ${missing} are missing, but dequeues with an unknown outcome may have taken them`);
+  return unknown(
+    'total-queue',
+    `${counts}: ${missing} are missing, but dequeues with an unknown outcome may have taken them`,
+  );
 }

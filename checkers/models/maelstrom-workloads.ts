@@ -39,7 +39,8 @@ const counterChecker = adapted(counterSums(), (output) => output ?? 0, withFinal
 
 /** Jepsen's operations are lists of steps, and the result of its assign is a list of keys instead of a map of offsets. */
 const isJepsenKafka = (operation: Operation): boolean =>
-  isKafkaTransaction(operation) || (operation.completion.type === 'ok' && Array.isArray(operation.completion.output));
+  isKafkaTransaction(operation) ||
+  (operation.action === 'assign' && operation.completion.type === 'ok' && Array.isArray(operation.completion.output));
 
 const kafkaChecker = (): Checker => ({
   name: 'kafka',

@@ -115,7 +115,7 @@ function told(history: History, result: LevelResult, level: string, timeless: bo
   const anomalies = result.anomalies
     .filter(({ type }) => breaks.has(type))
     .map((anomaly) => anomalyOf(history, anomaly));
-  const left = strongest.length === 0 ? 'nothing weaker either' : `what is left is ${strongest.join(', ')}`;
+  const left = strongest.length === 0 ? 'no weaker level holds' : `not ruled out: ${strongest.join(', ')}`;
   const summary = `${counted}: not ${not.join(' nor ')} (${found}); ${left}. ${anomalies[0]?.because}`;
   return invalid(name, anomalies, summary, details);
 }
@@ -134,10 +134,7 @@ function anomalyOf(
   const at = Math.max(...times);
   return {
     name: type,
-    because:
-      cycle === undefined
-        ? message
-        : `No order explains what ${cycle.length} transactions saw: each must come before the next, in a circle. ${message}`,
+    because: cycle === undefined ? message : `Dependency cycle of ${cycle.length} transactions. ${message}`,
     operations: transactions,
     ...(Number.isFinite(at) ? { at } : {}),
     ...(cycle === undefined

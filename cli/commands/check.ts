@@ -46,7 +46,11 @@ export async function check(context: Context, paths: readonly string[], flags: F
     try {
       file = historyAt(folder, path);
       const bytes = readBytes(folder, file);
-      result = await runGuarded(context, { kind: 'check', bytes, file, folder, config: flags.config, options }, registry);
+      result = await runGuarded(
+        context,
+        { kind: 'check', bytes, file, folder, config: flags.config, options },
+        registry,
+      );
       if (result.torn !== undefined) context.stderr.write(`${file}: ${result.torn}\n`);
     } catch (error) {
       // A bad file affects only its own result. A bad flag ends the command.

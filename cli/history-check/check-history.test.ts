@@ -55,7 +55,7 @@ describe('the model is found from the operations', () => {
     const add = [':process 0 :type :invoke :f :add :value 1', ':process 0 :type :ok :f :add :value 1'];
     expect((await judged(edn(...add, ...read(1, '[1]')))).model).toBe('set');
     expect((await judged(edn(...add, ...read(1, '1')))).model).toBe('counter');
-    await expect(judged(edn(...add))).rejects.toThrow('x: nothing says what add act on.');
+    await expect(judged(edn(...add))).rejects.toThrow('x: cannot infer a model from the actions add.');
   });
 });
 
@@ -132,7 +132,7 @@ describe('the initial value', () => {
     expect(await judged(zero)).toMatchObject({ verdict: 'invalid' });
     expect(await judged(zero, { initial: 0 })).toMatchObject({ verdict: 'valid' });
     const queue = edn(':process 0 :type :invoke :f :enqueue :value 1');
-    await expect(judged(queue, { initial: 0 })).rejects.toThrow('has no initial value');
+    await expect(judged(queue, { initial: 0 })).rejects.toThrow('has no configurable initial value');
   });
 
   it('of several registers is 0', async () => {
@@ -172,16 +172,16 @@ describe('what a conviction may come from is said', () => {
   });
 
   it('another value at first, but only where it helps', async () => {
-    expect((await judged(edn(...read(0, '0'), ...write(0, '1')))).because).toContain("then say --initial '0'.");
+    expect((await judged(edn(...read(0, '0'), ...write(0, '1')))).because).toContain("--initial '0'");
     expect((await judged(edn(...read(0, '0'), ...read(0, '2')))).because).not.toContain('--initial');
     const registers = edn(...txn(0, '[[:r 1 nil]]', '[[:r 1 0]]'), ...txn(0, '[[:w 1 2]]'));
-    expect((await judged(registers)).because).toContain("then say --initial '0'.");
+    expect((await judged(registers)).because).toContain("--initial '0'");
     expect(await judged(registers, { initial: 0 })).toMatchObject({ verdict: 'valid' });
   });
 
   it('reads of nil that were left out', async () => {
     const { because } = await judged(edn(...write(0, '3'), ...read(1, 'nil')));
-    expect(because).toContain('A read of nil was left out, as in Knossos; with --model cas-register it counts.');
+    expect(because).toContain('1 read of nil was ignored');
     expect((await judged(edn(...write(0, '3'), ...read(1, '3')))).because).not.toContain('nil');
   });
 

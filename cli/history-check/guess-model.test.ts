@@ -128,7 +128,9 @@ describe('is told from the values', () => {
   });
 
   it('or not at all, and then the answer is a question', async () => {
-    await expect(judged(['0 | read | nil | {:a :b}'])).rejects.toThrow('x: nothing says what read act on.');
+    await expect(judged(['0 | read | nil | {:a :b}'])).rejects.toThrow(
+      'x: cannot infer a model from the actions read.',
+    );
   });
 });
 
@@ -164,7 +166,7 @@ describe("Jepsen's checks by their names", () => {
     const lost = ['0 | add | 1', '1 | read | nil | [1]', '1 | read | nil | []'];
     expect(await judged(lost, { model })).toMatchObject({ verdict: 'invalid' });
     expect(await judged([...lost, '1 | read | nil | [1]'], { model })).toMatchObject({ verdict: 'valid' });
-    expect(await judged(['0 | ?add | 1', '1 | read | nil | []'], { model })).toMatchObject({ verdict: 'valid' });
+    expect(await judged(['0 | ?add | 1', '1 | read | nil | []'], { model })).toMatchObject({ verdict: 'unknown' });
     expect(await judged(['0 | add | 1', '1 | read | nil | [1 1]'], { model })).toMatchObject({ verdict: 'invalid' });
     expect(await judged(['0 | add | 1'], { model })).toMatchObject({ verdict: 'unknown' });
   });
@@ -181,7 +183,7 @@ describe("Jepsen's checks by their names", () => {
     const lines = ['0 | read | nil | {0 60 1 30}'];
     expect(await judged(lines, { model: 'bank', initial: 100 })).toMatchObject({ verdict: 'invalid' });
     expect(await judged(lines, { model: 'bank', consistency: 'serializable' })).toMatchObject({ verdict: 'unknown' });
-    await expect(judged(lines, { model: 'g2', initial: 1 })).rejects.toThrow('has no initial value');
+    await expect(judged(lines, { model: 'g2', initial: 1 })).rejects.toThrow('has no configurable initial value');
   });
 });
 

@@ -88,7 +88,8 @@ function transactionModels(operations: readonly Operation[]): readonly string[] 
       }
     }
   }
-  const hasOnly = (...names: readonly (Json | undefined)[]): boolean => [...verbs].every((verb) => names.includes(verb));
+  const hasOnly = (...names: readonly (Json | undefined)[]): boolean =>
+    [...verbs].every((verb) => names.includes(verb));
   if (hasOnly('append', 'r')) return [verbs.has('append') || readsLists ? 'list-append' : 'rw-register'];
   if (hasOnly('w', 'r')) return isLongFork(operations) ? ['rw-register', 'long-fork'] : ['rw-register'];
   return hasOnly('read', 'write') ? ['multi-register'] : [];

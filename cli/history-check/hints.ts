@@ -21,7 +21,8 @@ export function failedWriteHint({ operations }: History, { anomalies }: Verdict)
       const writer = failed.get(id);
       if (writer?.completion.type !== 'fail') continue;
       const hasOtherWrite = operations.some(
-        (other) => other.completion.type !== 'fail' && valuesWritten(other).some((written) => idOf(other, written) === id),
+        (other) =>
+          other.completion.type !== 'fail' && valuesWritten(other).some((written) => idOf(other, written) === id),
       );
       if (hasOtherWrite) continue;
       const shown = JSON.stringify(reader?.action === 'txn' ? list(value)[1] : value);

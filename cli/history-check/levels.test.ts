@@ -34,7 +34,7 @@ function drafts(lines: readonly string[]): Draft[] {
 
 const judge = (consistency: string, ...lines: readonly string[]) => {
   const model = lines.some((line) => / a\w\d/.test(line)) ? 'list-append' : 'rw-register';
-  return answer(historyOf({ operations: drafts(lines) }), { model, consistency });
+  return checkModel(historyOf({ operations: drafts(lines) }), { model, consistency });
 };
 
 const observed = ['a rx1 wy1', 'b ry1 wx1'];
@@ -190,7 +190,7 @@ describe('random transactions on registers', () => {
           level in weak
             ? oracle(transactions, weak[level as keyof typeof weak], false)
             : admits(level as never, transactions);
-        const { verdict, because } = answer(history, { model: 'rw-register', consistency: level });
+        const { verdict, because } = checkModel(history, { model: 'rw-register', consistency: level });
         if (isKept) expect([verdict, because]).toEqual(['valid', because]);
         // Bailis does not speak of what a transaction sees of itself.
         else if (!level.endsWith('isolation') && !(level === 'monotonic-atomic-view' && because.includes('internal'))) {
@@ -232,7 +232,7 @@ describe('what a simulated database did', () => {
         if (kept === undefined) return;
         const model = simulate.name === 'simulateLists' ? 'list-append' : 'rw-register';
         const history = historyOf({ operations: transactions.map(draftOf) });
-        const { verdict, because } = answer(history, { model, consistency: level });
+        const { verdict, because } = checkModel(history, { model, consistency: level });
         seen[verdict]++;
         if (verdict !== 'unknown') expect([verdict, because]).toEqual([kept ? 'valid' : 'invalid', because]);
       }),

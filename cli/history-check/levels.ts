@@ -110,7 +110,9 @@ function checkWorkload(history: History, { model, consistency, initial }: ModelO
   const workload = jepsenWorkloads[model] as WorkloadCheck;
   if (initial !== undefined && workload.initial === undefined) throw noInitial(model);
   if (consistency !== undefined) {
-    return resultOf(unknown(model, `${model} checks one invariant and has no level ${consistency}: omit --consistency`));
+    return resultOf(
+      unknown(model, `${model} checks one invariant and has no level ${consistency}: omit --consistency`),
+    );
   }
   const verdict = workload.checker(initial).check(history);
   // Like Jepsen, these checkers ignore extra actions. But if their main action is absent, it probably has another name.
@@ -139,7 +141,10 @@ function checkTransactions(
 /** The search budget, in configurations, for the weaker levels that are tried after a violation. */
 const weakerLevelBudget = 20_000;
 
-function checkObject(history: History, { model, consistency, initial, certificate = false }: ModelOptions): ModelResult {
+function checkObject(
+  history: History,
+  { model, consistency, initial, certificate = false }: ModelOptions,
+): ModelResult {
   const level = consistency ?? 'linearizable';
   if (initial !== undefined && models[model]?.startingWith === undefined) throw noInitial(model);
   if (!objectLevels.includes(level)) {

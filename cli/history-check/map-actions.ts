@@ -62,7 +62,12 @@ export function mapActions(history: History, actionMap: ActionMap, file: string)
         hint: 'Map only actions whose value is a number to `subtract`.',
       });
     }
-    return { ...operation, action: 'add', input, completion: completion.type === 'ok' ? { type: 'ok', output: input } : completion };
+    return {
+      ...operation,
+      action: 'add',
+      input,
+      completion: completion.type === 'ok' ? { type: 'ok', output: input } : completion,
+    };
   });
   return { ...history, operations };
 }

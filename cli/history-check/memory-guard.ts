@@ -73,7 +73,8 @@ function runInChild({ stderr, signal }: Context, job: Job, heap: number): Promis
       } else if (signal.aborted || killedBy === 'SIGINT') reject(interrupted);
       else if (/heap out of memory|heap limit|javascript OOM/i.test(log)) reject(heapFull(job, heap));
       else if (killedBy === 'SIGKILL') reject(tooLarge(job, 'the operating system killed the process'));
-      else if (sizeLimits.test(log) || /out of memory|bad_alloc/i.test(log)) reject(tooLarge(job, 'an allocation failed'));
+      else if (sizeLimits.test(log) || /out of memory|bad_alloc/i.test(log))
+        reject(tooLarge(job, 'an allocation failed'));
       else reject(new Error(`the process for ${job.file} exited with ${killedBy ?? code}: ${log.trim()}`));
     });
     // Sending fails if the child has already died, which the `close` handler reports.

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
-import { maxDepth, type Form, isTuple, readForms } from './edn-reader.ts';
+import { type Form, isTuple, maxDepth, readForms } from './edn-reader.ts';
 
 const runs = Number(process.env.PORCUPINE_RUNS ?? 1);
 
@@ -120,7 +120,7 @@ describe('what cannot be read', () => {
     '100 000 of %j are refused, and overflow no stack',
     (open) => {
       expect(() => readForms(`\n{:value ${open.repeat(100_000)}`, 'x')).toThrow(
-        `x:2: expected at most ${maxDepth} brackets inside each other.`,
+        `x:2: expected at most ${maxDepth} levels of nesting.`,
       );
     },
   );

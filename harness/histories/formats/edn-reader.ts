@@ -156,7 +156,10 @@ class Parser {
     const { stack, top: closed, text, at } = this;
     if (closed === this.root) this.fail('an opening bracket before the closing one', text[at]);
     if (closed.close !== code) {
-      this.fail(`\`${String.fromCharCode(closed.close)}\` for the \`${opener(closed)}\` of line ${closed.line}`, text[at]);
+      this.fail(
+        `\`${String.fromCharCode(closed.close)}\` for the \`${opener(closed)}\` of line ${closed.line}`,
+        text[at],
+      );
     }
     if (closed.discards > 0 || closed.tag !== undefined) this.fail('a value after the tag', text[at]);
     stack.pop();

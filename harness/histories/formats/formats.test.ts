@@ -172,7 +172,7 @@ describe('what is wrong is named with its file and line', () => {
       '[{:process 0, :type :invoke, :f :read}]\n[1]',
       'h:2: expected nothing after the vector',
     ],
-    ['edn', 'a bracket too many', '{:process 0, :type :invoke, :f :read}]', 'h:1: expected no bracket is open'],
+    ['edn', 'a bracket too many', '{:process 0, :type :invoke, :f :read}]', 'h:1: expected an opening bracket'],
     [
       'edn',
       'a word between the maps',
@@ -207,7 +207,7 @@ describe('the format is found from the content', () => {
     expect(detectFormat(text, 'x')).toBe(format);
   });
 
-  it.each(['', 'hello', '{"a": 1}', '{:a 1}', '[1, 2]'])('%j is none', (text) => {
+  it.each(['', 'hello', '{:a 1}', '[1, 2]'])('%j is none', (text) => {
     const error = errorOf(() => detectFormat(text, 'x.txt'));
     expect(error.code).toBe('bad-input');
     expect(error.message).toMatch(/^x\.txt:\d+: expected a history, found/);

@@ -174,7 +174,8 @@ function refuseOtherRecords([first]: readonly OpMap[], maps: readonly OpMap[], f
     isMap(value) && (value.f !== undefined || (knownType(value) !== undefined && value.value !== undefined));
   if (first === undefined || !isMap(first.value) || maps.some(isOperation)) return;
   const fields = Object.keys(first.value);
-  if (!fields.every((name) => name === 'process' || name === 'type')) throw unsupportedRecords(file, first.line, fields);
+  if (!fields.every((name) => name === 'process' || name === 'type'))
+    throw unsupportedRecords(file, first.line, fields);
 }
 
 /** Rejects Jepsen's `results.edn`, which is a single map with the analysis. */

@@ -47,7 +47,12 @@ const isKafkaStep = (step: Json): boolean => Array.isArray(step) && (step[0] ===
 export const hasKafkaSteps = (value: Json): value is readonly Json[] =>
   Array.isArray(value) && value.length > 0 && value.every(isKafkaStep);
 
-export function completionOf({ type, value, error = `:${type} in the log`, moved }: LogEvent): Completion & KafkaEvidence {
+export function completionOf({
+  type,
+  value,
+  error = `:${type} in the log`,
+  moved,
+}: LogEvent): Completion & KafkaEvidence {
   const completion: Completion & KafkaEvidence =
     type === 'ok'
       ? { type, output: value }

@@ -4,7 +4,7 @@
  */
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { readAny } from '../../../cli/history-check/check-history.ts';
+import { readAnyFormat } from '../../../cli/history-check/read-history.ts';
 import type { Operation } from '../../core/model/types.ts';
 import { specimens } from './testing/specimens.ts';
 
@@ -16,7 +16,7 @@ const texts = specimens()
   .filter(({ name }) => name !== 'dbcop-binary' && name !== 'edn.gz')
   .map(({ name, bytes }) => ({ name, text: new TextDecoder().decode(bytes) }));
 
-const read = (bytes: Uint8Array): readonly Operation[] => readAny(bytes, 'x', {}).history.operations;
+const read = (bytes: Uint8Array): readonly Operation[] => readAnyFormat(bytes, 'x', {}).history.operations;
 
 const ways: Readonly<Record<string, (text: string) => Uint8Array>> = {
   'with a byte order mark': (text) => utf8(`\uFEFF${text}`),
@@ -139,7 +139,7 @@ describe('is refused, with what to do', () => {
       'x:8: a second history',
     ],
     ['a file whose first line is cut', utf8(`alue "a"}\n${register('a')}`), 'x:1: expected a history'],
-    ["an analysis' results", utf8('{:valid? false, :type :x}'), 'this is what an analysis found'],
+    ["an analysis' results", utf8('{:valid? false, :type :x}'), 'this is the result of an analysis'],
   ])('%s', (_, bytes, message) => {
     expect(() => read(bytes)).toThrow(message);
   });

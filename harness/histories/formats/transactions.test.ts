@@ -76,7 +76,7 @@ describe("elle-cli's JSON", () => {
     ],
     ['[{"process":0.5,"type":"invoke","f":"read"}]', 'x:1: expected a whole number as :process'],
     ['[{"process":0,"type":"invoke","f":"read"},\n7]', 'x:2: expected a map'],
-    [`[{"process":0,"type":"invoke","f":"read","value":\n${'['.repeat(100_000)}`, 'x:2: expected at most 200 brackets'],
+    [`[{"process":0,"type":"invoke","f":"read","value":\n${'['.repeat(100_000)}`, 'x:2: expected at most 200 levels'],
   ])('%.60j is refused by line', (text, message) => {
     expect(() => read(text)).toThrow(message);
   });
