@@ -9,7 +9,7 @@ import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import type { Context } from '../context.ts';
 import { formatNamed, historyAt, readBytes } from '../files.ts';
 import type { CheckOptions, CheckResult } from '../history-check/check-history.ts';
-import { openRegistry } from '../history-check/jobs.ts';
+
 import { knownLevel, knownModel } from '../history-check/levels.ts';
 import { parseActionMap } from '../history-check/map-actions.ts';
 import { OutOfMemoryError, runGuarded } from '../history-check/memory-guard.ts';
@@ -36,7 +36,7 @@ export async function check(context: Context, paths: readonly string[], flags: F
   const options = optionsOf(flags);
   let opened: Promise<Registry> | undefined;
   const registry = (): Promise<Registry> => {
-    opened ??= openRegistry(folder, flags.config);
+    opened ??= import('../history-check/jobs.ts').then(({ openRegistry }) => openRegistry(folder, flags.config));
     return opened;
   };
   const results: FileResult[] = [];

@@ -10,7 +10,7 @@ import { getHeapStatistics } from 'node:v8';
 import { type ErrorCode, HarnessError } from '../../harness/core/util/errors.ts';
 import type { Context } from '../context.ts';
 import type { Registry } from '../registry.ts';
-import { type Job, type ResultOf, runJob } from './jobs.ts';
+import type { Job, ResultOf } from './jobs.ts';
 
 export type Reply =
   | { readonly result: unknown }
@@ -37,7 +37,8 @@ export async function runGuarded<J extends Job>(
   const heap = getHeapStatistics().heap_size_limit;
   const size = bytes[0] === 0x1f && bytes[1] === 0x8b ? bytes.length * worstCompression : bytes.length;
   try {
-    if (searchHeap + size * worstExpansion < heap) return await runJob(job, registry);
+    // The import is dynamic so that a process with a tiny heap does not load the checkers.
+    if (searchHeap + size * worstExpansion < heap) return await (await import('./jobs.ts')).runJob(job, registry);
     return (await runInChild(context, job, heap)) as ResultOf<J>;
   } catch (error) {
     if (error instanceof RangeError && sizeLimits.test(error.message)) throw tooLarge(job, error.message);

@@ -63,9 +63,10 @@ function fieldsOfFirstRecord(text: string): string[] {
 
 /** Returns undefined if the text does not begin like a history. */
 export function formatOf(text: string): ForeignFormat | 'pitchpole' | undefined {
-  const { first } = firstLine(text);
-  const start = text.slice(0, 20_000);
-  if (/^[[{]/.test(first) && isPitchpoleHeader(first, start)) return 'pitchpole';
+  const { first: line } = firstLine(text);
+  // The whole history may be on one line, and its start is enough to recognize it.
+  const [first, start] = [line.slice(0, 20_000), text.slice(0, 20_000)];
+  if (/^[[{]/.test(first) && isPitchpoleHeader(line, start)) return 'pitchpole';
   if (/^\{:process \d+, :type :\w+, :f :(get|put|append), :key "/.test(first)) return 'kv-log';
   if (/^[rw]\(\d+,\d+,\d+,-?\d+\)$/i.test(first.replace(/\s/g, ''))) return 'plume';
   if (/^[rw]\s+\d+\s+\d+$/i.test(first)) return 'awdit';
