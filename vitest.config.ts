@@ -3,8 +3,8 @@ import { defineConfig } from 'vitest/config';
 
 const source = (path: string): string => fileURLToPath(new URL(`./checkers/${path}/index.ts`, import.meta.url));
 
-// Tests run on the sources: the checkers' packages are aliased to their sources too, so that no build can be stale. Each by its
-// whole name, for a name that is a text would also be taken for the beginning of a longer one.
+// Unit tests run on the sources, including those of the checker packages, so they cannot use a stale build.
+// The aliases are regular expressions because a string alias would also match longer names.
 export default defineConfig({
   resolve: {
     alias: [
@@ -17,7 +17,7 @@ export default defineConfig({
     include: ['{harness,cli,api,workloads,nemeses,checkers,targets,reports,claims,test}/**/*.test.ts'],
     exclude: ['**/dist/**', '**/node_modules/**', '**/*.docker.test.ts', '**/*.e2e.test.ts', '**/*.night.test.ts'],
     testTimeout: 30_000,
-    // By itself Vitest leaves a core idle, and on a machine of two that is half of it.
+    // By default, Vitest leaves one core idle, which is half of a two-core machine.
     maxWorkers: '100%',
   },
 });

@@ -1,7 +1,7 @@
 import { defineConfig } from 'vitest/config';
 import unit from './vitest.config.ts';
 
-// Suites that need a Docker engine. One after the other: they share the machine, and some of them measure it.
+// Tests that need a Docker engine. They run one at a time, because some of them measure timing.
 export default defineConfig({
   resolve: unit.resolve ?? {},
   test: {

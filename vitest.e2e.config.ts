@@ -1,6 +1,6 @@
 import { defineConfig } from 'vitest/config';
 
-// What a person gets: these tests run the built program, and its packages, as processes of their own.
+// End-to-end tests. They run the built CLI and the packed packages in child processes.
 export default defineConfig({
   test: {
     include: ['test/**/*.e2e.test.ts'],

@@ -1,7 +1,7 @@
 import { defineConfig } from 'vitest/config';
 import containers from './vitest.docker.config.ts';
 
-// What the nightly suite runs on containers beyond the suites of every commit.
+// Container tests that are too slow for every commit, and run nightly.
 export default defineConfig({
   ...containers,
   test: { ...containers.test, include: ['{harness,targets,test}/**/*.night.test.ts'], testTimeout: 600_000 },

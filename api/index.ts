@@ -9,8 +9,10 @@ export { composeFile } from '../harness/compose/compose-file.ts';
 export type { KnownFailure } from '../harness/config.ts';
 export type {
   ActiveFault,
+  /** The running nodes, as a nemesis sees them. */
   Cluster,
   DefinedNemesis,
+  /** The first argument of `Nemesis.inject`: the cluster, and functions that record the fault. */
   FaultContext,
   Heal,
   Nemesis,
@@ -22,7 +24,11 @@ export type {
  * faultPlan.every(['2s', '5s'], faultPlan.fault('kill', '1s'));
  */
 export * as faultPlan from '../harness/core/faults/fault-plan.ts';
-export type { Capability, FaultSpec } from '../harness/core/faults/faults.ts';
+export type {
+  Capability,
+  /** A primitive fault, as data for `Cluster.inject`. */
+  FaultSpec,
+} from '../harness/core/faults/faults.ts';
 export {
   defineChecker,
   defineFlaw,
@@ -35,7 +41,14 @@ export {
   promisedClient,
   seconds,
 } from '../harness/core/model/define.ts';
-export type { Finding, FindingStatus, RunResult, SuiteResult } from '../harness/core/model/finding.ts';
+export type {
+  /** The result of one pattern over all of its flaws and seeds. */
+  Finding,
+  /** The outcome of a `Finding`, as it appears in JSON. */
+  FindingStatus,
+  RunResult,
+  SuiteResult,
+} from '../harness/core/model/finding.ts';
 export type {
   ContainerInput,
   FaultPlanInput,
@@ -46,24 +59,33 @@ export type {
   TargetInput,
 } from '../harness/core/model/inputs.ts';
 export type {
+  /** Performs operations against the nodes, one at a time. */
   Client,
+  /** Creates the client of one logical process. */
   ClientFactory,
   Connection,
   Control,
+  /** One kind of failure, with the flaws that cause it and the scenarios that expose it. */
   FailurePattern,
   FaultPlan,
   FaultRule,
   Flaw,
+  /** A command that succeeds once a container is ready. */
   HealthCheck,
   ImageRecipe,
+  /** A host path or a named volume to mount in a container. */
   Mount,
   Scenario,
   Signal,
   Span,
+  /** How to run a real system in containers. */
   System,
+  /** The settings of one container. */
   SystemContainer,
+  /** A system under test: its nodes, clients and patterns. */
   Target,
   Workload,
+  /** The parameters of a run that a workload generates operations for. */
   WorkloadPlan,
 } from '../harness/core/model/target.ts';
 export type {
@@ -86,11 +108,14 @@ export type {
 export {
   type Anomaly,
   abstained,
+  /** Checks a recorded history and returns a verdict. */
   type Checker,
   invalid,
   measured,
   unknown,
+  /** `valid` (pass), `invalid` (fail) or `unknown` (inconclusive). */
   type Validity,
+  /** The result of one checker for one history. */
   type Verdict,
   valid,
   type Watch,
@@ -106,9 +131,18 @@ export {
   type HttpRequests,
   httpClient,
 } from '../harness/http-client.ts';
-export type { ClientProgramOptions } from '../harness/process/client-program.ts';
-export type { RunOptions } from '../harness/run/run.ts';
-export type { Service } from '../harness/service.ts';
+export type {
+  /** Options of `clientProgram`. */
+  ClientProgramOptions,
+} from '../harness/process/client-program.ts';
+export type {
+  /** Options of `runOnce`. */
+  RunOptions,
+} from '../harness/run/run.ts';
+export type {
+  /** The description of a service for `defineService`. */
+  Service,
+} from '../harness/service.ts';
 export { nemeses, workloads } from '../targets/built-ins.ts';
 export { type Config, type ConfigInput, defineConfig } from './config.ts';
 // Deprecated names.

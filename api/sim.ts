@@ -5,22 +5,54 @@
 
 export { onlyAsPlanned } from '../harness/core/model/as-planned.ts';
 export type {
+  /** A node's view of time, which faults can skew. */
   Clock,
   Disk,
+  /** Everything that a node may use: clock, timers, network, disk and randomness. */
   Environment,
   Metrics,
+  /** Sends messages to other nodes. */
   Network,
+  /** The synchronous handlers of one running node. */
   Node,
   NodeFactory,
+  /** A node's named timers. */
   Timers,
 } from '../harness/core/model/node.ts';
-export type { Cause, DiskCall, NodeStep, Rules } from '../harness/core/model/rules.ts';
+export type {
+  /** The event that triggered a `NodeStep`. */
+  Cause,
+  /** A disk operation that a node made during a `NodeStep`. */
+  DiskCall,
+  NodeStep,
+  Rules,
+} from '../harness/core/model/rules.ts';
 export { readSettings } from '../harness/core/model/settings.ts';
-export type { Invariants, Membership, Reply, Violation } from '../harness/core/model/target.ts';
+export type {
+  Invariants,
+  Membership,
+  Reply,
+  /** A broken invariant. */
+  Violation,
+} from '../harness/core/model/target.ts';
 export { loadLibrary } from '../harness/sim/library/library.ts';
-export { type Calls, createCalls } from '../targets/mechanisms/parts/calls.ts';
+export {
+  /** The pending requests of one node to its peers. */
+  type Calls,
+  /** Creates request-response messaging between nodes, with timeouts. */
+  createCalls,
+} from '../targets/mechanisms/parts/calls.ts';
 export { askOnce, followLeader } from '../targets/mechanisms/parts/clients.ts';
 export { field, numberField } from '../targets/mechanisms/parts/fields.ts';
-export { durably, type Journal, openJournal } from '../targets/mechanisms/parts/journal.ts';
+export {
+  durably,
+  /** An append-only file of records. */
+  type Journal,
+  /** Opens a journal and recovers its records. Calls `ready` once they are durable. */
+  openJournal,
+} from '../targets/mechanisms/parts/journal.ts';
 export { often, usual, within } from '../targets/mechanisms/parts/scenario.ts';
-export { createService } from '../targets/mechanisms/parts/service.ts';
+export {
+  /** Simulates a pool of workers with a queue, so that requests take time. */
+  createService,
+} from '../targets/mechanisms/parts/service.ts';

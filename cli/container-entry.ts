@@ -1,4 +1,4 @@
-/** The program that runs in the containers of our own mechanisms, bundled into one file. */
+/** The entry point of the container bundle for the built-in mechanisms. */
 import { targets } from '../targets/index.ts';
 import { startNode } from './start-node.ts';
 

@@ -1,20 +1,20 @@
-/** What every command is given: the outside world as values. */
+/** Everything that a command needs from the process, passed as values so that tests can replace it. */
 import type { Screen } from '../reports/reporter.ts';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
 export interface Context {
   readonly version: string;
-  /** The product. */
+  /** For results. */
   readonly stdout: Screen;
-  /** The chatter. */
+  /** For progress and errors. */
   readonly stderr: Screen;
   readonly variables: Variables;
-  /** The folder in which the person stands; relative paths are relative to it. */
+  /** The working directory. */
   readonly folder: string;
   /** Aborted by the first Ctrl-C. */
   readonly signal: AbortSignal;
 }
 
-/** A command's work: it returns the exit code, or throws a HarnessError. */
-export type Work<A extends readonly unknown[]> = (context: Context, ...given: A) => Promise<number>;
+/** The implementation of a command. It returns the exit code, or throws a HarnessError. */
+export type Work<A extends readonly unknown[]> = (context: Context, ...args: A) => Promise<number>;

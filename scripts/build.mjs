@@ -1,5 +1,5 @@
-// Everything that a clone needs to run: compiled folders, the two programs that run inside containers, the report's app.
-// It begins from nothing each time, so that no file of a folder that has moved can linger in the package.
+// Builds `dist`: the compiled sources, the two container bundles and the report's app.
+// It always starts from scratch, so that moved or deleted files do not end up in the package.
 import { spawnSync } from 'node:child_process';
 import { chmodSync, copyFileSync, existsSync, readdirSync, rmSync } from 'node:fs';
 import { posix, relative, resolve, sep } from 'node:path';
@@ -9,7 +9,7 @@ import { build } from 'esbuild';
 const root = fileURLToPath(new URL('..', import.meta.url));
 process.chdir(root);
 
-// In a clone the first `npx pitchpole` links the package into npm's cache, and so asks for the build that `npm ci` has just made.
+// In a clone, the first `npx pitchpole` links the package into npm's cache and runs `prepare` again. Skip that second build.
 const { npm_command: command, npm_lifecycle_event: event } = process.env;
 if (command === 'exec' && event === 'prepare' && existsSync('dist/claims/claims.tsv')) process.exit(0);
 
@@ -18,7 +18,7 @@ for (const folder of ['dist', 'checkers/porcupine/dist', 'checkers/elle/dist'])
 
 run('node_modules/typescript/bin/tsc', '-b', 'tsconfig.build.json');
 
-// A container holds Node and nothing else, so these two carry all that they import.
+// A container has only Node.js, so these programs are bundled with all of their imports.
 await build({
   entryPoints: { entry: 'cli/container-entry.ts', agent: 'harness/docker/agent.ts' },
   outdir: 'dist/container',
@@ -27,13 +27,13 @@ await build({
   target: 'node20',
   format: 'esm',
   logLevel: 'warning',
-  // Libraries that still ask for modules in the old way need a `require`.
+  // CommonJS libraries need `require`.
   banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" },
 });
 
-// Every command and every worker thread loads the real systems, and as one file they cost a fraction of their many modules.
+// Every worker thread of a suite loads the real systems, and one file loads much faster than their many modules.
 const systems = resolve('dist/targets/systems');
-const leaveOthersOut = ({ path, resolveDir }) => {
+const externalizeOthers = ({ path, resolveDir }) => {
   const from = relative(systems, resolve(resolveDir, path)).replaceAll(sep, posix.sep);
   return from.startsWith('..') ? { path: from, external: true } : undefined;
 };
@@ -45,7 +45,7 @@ await build({
   platform: 'node',
   format: 'esm',
   logLevel: 'warning',
-  plugins: [{ name: 'systems-only', setup: (plugin) => plugin.onResolve({ filter: /^\.\./ }, leaveOthersOut) }],
+  plugins: [{ name: 'systems-only', setup: (plugin) => plugin.onResolve({ filter: /^\.\./ }, externalizeOthers) }],
 });
 
 // The Java sources of the images are read at run time, relative to the bundle.

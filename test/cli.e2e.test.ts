@@ -39,9 +39,9 @@ describe('run', () => {
 
   it('prints no colors to a pipe unless FORCE_COLOR is set', async () => {
     const words = [...quick, '--reporter', 'line'];
-    const colour = '\u001b[';
-    expect((await run(words, folder)).out).not.toContain(colour);
-    expect((await run(words, folder, { FORCE_COLOR: '1' })).out).toContain(colour);
+    const color = '\u001b[';
+    expect((await run(words, folder)).out).not.toContain(color);
+    expect((await run(words, folder, { FORCE_COLOR: '1' })).out).toContain(color);
   });
 
   it('exits with 0 for the fixed variant alone and for the buggy variant alone', async () => {

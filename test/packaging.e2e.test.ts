@@ -1,6 +1,6 @@
 /**
- * The package in an empty folder, with nothing of this repository in reach: installed from its own tarball, and from a git
- * URL. The program runs there, and every exported name can be imported, with its types.
+ * Installs the package into an empty folder, from its tarball and from a git URL. The CLI must run there, and every subpath
+ * must be importable with its types.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -37,7 +37,7 @@ interface Packed {
   readonly files: readonly { readonly path: string }[];
 }
 
-/** Without scripts: `dist` has been built just now, and building it again would take it from under other tests. */
+/** Skips the build script, because rebuilding would delete `dist` while other tests use it. */
 function pack(...words: string[]): Packed {
   const text = execFileSync('npm', ['pack', '--json', '--ignore-scripts', '--pack-destination', folder, ...words], {
     cwd: root,
@@ -47,9 +47,11 @@ function pack(...words: string[]): Packed {
   return (JSON.parse(text) as [Packed])[0];
 }
 
-/** Each name that the package exports, with something to import from it. */
+/** Each subpath of the package, with a function to import from it. */
 const exported = {
   pitchpole: 'defineConfig',
+  'pitchpole/generators': 'stagger',
+  'pitchpole/sim': 'openJournal',
   'pitchpole/test': 'holds',
   'pitchpole/porcupine-ts': 'checkOperations',
   'pitchpole/porcupine-ts/workers': 'checkInWorkers',
@@ -64,7 +66,8 @@ describe('from its own tarball, without any install script', () => {
     install(installed, '--ignore-scripts', `../${packed.filename}`);
   });
 
-  it('holds what runs and no tests, sources or data', () => {
+  it('contains the docs, and no tests, sources or fixtures', () => {
+    expect(packed.files.some(({ path }) => /^docs\/.*\.md$/.test(path))).toBe(true);
     const strays = packed.files.filter(({ path }) =>
       /\.test\.|testing\/|fixture|(?<!\.d)\.ts$|\.tsbuildinfo$/.test(path),
     );
@@ -77,7 +80,7 @@ describe('from its own tarball, without any install script', () => {
     expect(readdirSync(join(installed, '.pitchpole', 'runs', run as string))).toContain('index.html');
   });
 
-  it('every exported name can be imported, and the tests know of each', () => {
+  it('every subpath can be imported', () => {
     const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { exports: object };
     expect(Object.keys(exports).map((path) => path.replace('.', 'pitchpole'))).toEqual(Object.keys(exported));
     const lines = Object.entries(exported).map(
@@ -90,10 +93,11 @@ describe('from its own tarball, without any install script', () => {
   it.each([
     ['node16', 'node16'],
     ['esnext', 'bundler'],
-  ])('with its types, where modules are %s and resolution is %s', (module, resolution) => {
+  ])('has types with module %s and moduleResolution %s', (module, resolution) => {
     const lines = Object.entries(exported).map(
-      // Without types each would be `any`, and the line below no error.
-      ([name, item]) => `import { ${item} } from '${name}';\n// @ts-expect-error a function is no number\n${item} * 2;`,
+      // Without types, the import would be `any` and the multiplication would compile.
+      ([name, item]) =>
+        `import { ${item} } from '${name}';\n// @ts-expect-error a function is not a number\n${item} * 2;`,
     );
     writeFileSync(join(installed, 'types.ts'), lines.join('\n'));
     const compiler = join(root, 'node_modules/typescript/bin/tsc');
@@ -110,28 +114,40 @@ describe('from its own tarball, without any install script', () => {
     expect(inside(installed, 'node', compiler, ...options, 'types.ts')).toBe('');
   });
 
-  it('`pitchpole/porcupine-ts/workers` judges partitions in threads', () => {
+  it('`pitchpole/porcupine-ts/workers` checks partitions in threads', () => {
     writeFileSync(join(installed, 'workers.mjs'), inThreads('pitchpole/porcupine-ts'));
     expect(inside(installed, 'node', 'workers.mjs')).toBe('valid 40\ninvalid [43]\n');
   });
 
-  it('a config file in TypeScript is read there, and imports the package and its checkers by name', () => {
-    writeFileSync(
-      join(installed, 'pitchpole.config.ts'),
-      `import { defineConfig } from 'pitchpole';
-import { checkListAppend } from 'pitchpole/elle-ts';
-export default defineConfig({ seeds: checkListAppend.length + 7 as number });
-`,
-    );
-    expect(inside(installed, 'npx', 'pitchpole', 'run', '--show-config')).toMatch(/^seeds +\d+ +config$/m);
+  it('a TypeScript config file can import every subpath in the CLI, in containers and under mutation', () => {
+    const imports = Object.entries(exported).map(([name, item]) => `import { ${item} } from '${name}';\n`);
+    const count = `[${Object.values(exported)}].filter((item: unknown) => typeof item === 'function').length`;
+    // Outside the project, so that only pitchpole's own resolution can find the package.
+    const file = join(folder, 'subpaths.config.ts');
+    writeFileSync(file, `${imports.join('')}export default defineConfig({ seeds: ${count} });\n`);
+    const shown = inside(installed, 'npx', 'pitchpole', 'run', '--config', file, '--show-config');
+    expect(shown).toMatch(new RegExp(`^seeds +${imports.length} +config$`, 'm'));
+
+    const harness = './node_modules/pitchpole/dist/harness';
+    const entry = { text: `export { default } from ${JSON.stringify(file)};`, folder };
+    const lines = [
+      `import { writeFileSync } from 'node:fs';`,
+      `import { nodeProgram } from '${harness}/docker/bundle.js';`,
+      `import { bundle } from '${harness}/mutate/build.js';`,
+      `writeFileSync('container.mjs', await nodeProgram(${JSON.stringify(file)}));`,
+      `writeFileSync('mutants.mjs', (await bundle({ entry: ${JSON.stringify(entry)} })).code);`,
+      `for (const name of ['container', 'mutants']) console.log((await import(\`./\${name}.mjs\`)).default.seeds);`,
+    ];
+    writeFileSync(join(installed, 'subpaths.mjs'), lines.join('\n'));
+    expect(inside(installed, 'node', 'subpaths.mjs')).toBe(`${imports.length}\n`.repeat(2));
   });
 
-  it('a mechanism of the project runs, and is put together for containers', () => {
+  it("a user's mechanism runs, and is bundled for containers", () => {
     const project = join(installed, 'own');
     mkdirSync(project);
     writeOwnMechanism(project);
     expect(inside(project, 'npx', 'pitchpole', 'run', 'cell', '--seeds', '5')).toMatch(/^1 reproduced/m);
-    // As in a container, but for the settings that it is given there.
+    // Loads the bundle as a container would, but without a container's settings.
     const bundle = join(installed, 'node_modules/pitchpole/dist/harness/docker/bundle.js');
     const lines = [
       `import { writeFileSync } from 'node:fs';`,
@@ -144,11 +160,11 @@ export default defineConfig({ seeds: checkListAppend.length + 7 as number });
   });
 });
 
-it('from a git URL it is built, and runs', () => {
+it('builds and runs when installed from a git URL', () => {
   const repository = join(folder, 'repository');
-  const left = ['node_modules', 'dist', '.git', '.pitchpole'];
-  cpSync(root, repository, { recursive: true, filter: (path) => !left.includes(basename(path)) });
-  // npm installs what a git dependency is developed with. Tools that its build does not use would only cost time here.
+  const excluded = ['node_modules', 'dist', '.git', '.pitchpole'];
+  cpSync(root, repository, { recursive: true, filter: (path) => !excluded.includes(basename(path)) });
+  // npm installs the devDependencies of a git dependency. Remove those that the build does not use, to save time.
   const file = join(repository, 'package.json');
   const manifest = JSON.parse(readFileSync(file, 'utf8')) as { devDependencies: Record<string, string> };
   for (const tool of ['@biomejs/biome', 'axe-core', 'fast-check', 'knip', 'playwright-core', 'tsx', 'vitest']) {
@@ -165,10 +181,10 @@ it('from a git URL it is built, and runs', () => {
   install(cloned, `git+${pathToFileURL(repository)}`);
   expect(inside(cloned, 'npx', 'pitchpole', 'run', 'consensus/quorum-loss', '--seeds', '2')).toContain('1 reproduced');
   inside(cloned, 'node', '--eval', `Promise.all(${JSON.stringify(Object.keys(exported))}.map((name) => import(name)))`);
-  // Half a minute, where the machine has nothing else to do.
+  // About 30 s on an idle machine.
 }, 900_000);
 
-it('the checkers are packages of their own too, which need nothing else', () => {
+it('porcupine-ts and elle-ts can be installed without pitchpole', () => {
   const packages = [pack('--workspace', 'porcupine-ts'), pack('--workspace', 'elle-ts')];
   const alone = join(folder, 'checkers');
   install(alone, ...packages.map(({ filename }) => `../${filename}`));

@@ -1,41 +1,38 @@
-/**
- * How errors reach a person: one sentence with the value, then the remedy. The stack is for whoever asks for it with
- * PITCHPOLE_DEBUG.
- */
+/** Prints an error as one line: what is wrong, then what to do. PITCHPOLE_DEBUG adds the stack trace. */
 import { CommanderError } from 'commander';
 import { exitCodes, HarnessError, isDiskFull, wordsOf } from '../../harness/core/util/errors.ts';
 import type { Context } from '../context.ts';
 
-/** Tells the error and returns the exit code. */
+/** Prints the error and returns the exit code. */
 export function complain(error: unknown, { stderr, variables }: Pick<Context, 'stderr' | 'variables'>): number {
-  // Help and version are asked for, not errors; commander has printed them.
+  // Commander also throws after printing the help or the version.
   if (error instanceof CommanderError && error.exitCode === 0) return 0;
-  const told = inWords(error);
-  if (told.message !== '') stderr.write(`pitchpole: ${told.message} ${told.hint}\n`);
+  const { code, message, hint } = describe(error);
+  if (message !== '') stderr.write(`pitchpole: ${message} ${hint}\n`);
   if (variables.PITCHPOLE_DEBUG) stderr.write(`${stackOf(error)}\n`);
-  return exitCodes[told.code];
+  return exitCodes[code];
 }
 
-function inWords(error: unknown): Pick<HarnessError, 'code' | 'message' | 'hint'> {
+function describe(error: unknown): Pick<HarnessError, 'code' | 'message' | 'hint'> {
   if (error instanceof HarnessError) return error;
-  if (error instanceof CommanderError) return commanderInWords(error);
+  if (error instanceof CommanderError) return describeUsageError(error);
   if (isDiskFull(error)) {
     return {
       code: 'missing',
       message: `There is no space left on the disk: ${wordsOf(error)}.`,
-      hint: 'Free some, or have results written elsewhere with --out.',
+      hint: 'Free some space, or write the results elsewhere with --out.',
     };
   }
   return {
     code: 'broken',
-    message: `Something in pitchpole itself broke: ${wordsOf(error)}.`,
-    hint: 'Run it again with PITCHPOLE_DEBUG=1 to see where, and please report that.',
+    message: `Internal error: ${wordsOf(error)}.`,
+    hint: 'Run the command again with PITCHPOLE_DEBUG=1, and please report the stack trace.',
   };
 }
 
-/** `error: unknown option '--sede'\n(Did you mean --seed?)` is cut into the sentence and the remedy. */
-function commanderInWords({ code, message }: CommanderError): Pick<HarnessError, 'code' | 'message' | 'hint'> {
-  // Without a command: the help has been printed and says it all.
+/** Splits `error: unknown option '--sede'\n(Did you mean --seed?)` into a message and a hint. */
+function describeUsageError({ code, message }: CommanderError): Pick<HarnessError, 'code' | 'message' | 'hint'> {
+  // No command was given, and commander has printed the help.
   if (code === 'commander.help') return { code: 'bad-usage', message: '', hint: '' };
   const [what = '', suggestion] = message.replace(/^error: /, '').split('\n');
   const sentence = `${what.charAt(0).toUpperCase()}${what.slice(1).replaceAll("'", '`').replace(/\.$/, '')}.`;

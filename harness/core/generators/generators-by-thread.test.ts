@@ -5,7 +5,7 @@ import * as g from './generators.ts';
 import * as apart from './generators-by-thread.ts';
 
 describe('threads, keys and nodes', () => {
-  test('reserved threads do nothing else, and the others nothing of theirs', () => {
+  test('reserve gives each generator only its own threads', () => {
     const generator = apart.reserve(
       [[2, g.repeat(() => op('read'))]],
       g.repeat(() => op('write')),
@@ -15,7 +15,7 @@ describe('threads, keys and nodes', () => {
     expect(new Set(operations.map(({ thread }) => thread))).toEqual(new Set([0, 1, 2, 3, 4]));
   });
 
-  test('each thread has a generator of its own', () => {
+  test('eachThread runs one generator per thread', () => {
     const generator = apart.eachThread((thread) => g.fromList([op(`a${thread}`), op(`b${thread}`)]));
     const { operations, doneAt } = drive(generator, { latency: () => second });
     expect(operations.length).toBe(6);
@@ -23,7 +23,7 @@ describe('threads, keys and nodes', () => {
     expect(operations.every(({ thread, invocation }) => invocation.action.endsWith(String(thread)))).toBe(true);
   });
 
-  test('every node is asked, and asked again until it answers', () => {
+  test('eachNode with untilOk retries at every node until it succeeds', () => {
     const generator = apart.eachNode(() => apart.untilOk(op('read'), { attempts: 3, pause: second }));
     const seen = new Map<string, number>();
     const { operations, doneAt } = drive(generator, {
@@ -40,7 +40,7 @@ describe('threads, keys and nodes', () => {
     expect(doneAt).toBeGreaterThan(2 * second);
   });
 
-  test('independent keys are worked on in groups of threads, each key once', () => {
+  test('independent gives each key to one group of threads', () => {
     const keys = ['a', 'b', 'c', 'd', 'e'];
     const generator = apart.independent({ keys, threadsPerKey: 2 }, () =>
       g.limit(
@@ -67,12 +67,12 @@ describe('threads, keys and nodes', () => {
     expect(actions(generator).length).toBe(10);
   });
 
-  test('a generator hears of its own operations, whatever was done to them on the way', () => {
-    const heard: (string | undefined)[] = [];
+  test('update receives the original operation, even through transforms', () => {
+    const updates: (string | undefined)[] = [];
     const listener: Generator = {
       next: () => ({ kind: 'invoke', invocation: op('mine'), next: listener }),
       update: ({ invocation }) => {
-        heard.push(`${invocation.action} ${invocation.key}`);
+        updates.push(`${invocation.action} ${invocation.key}`);
         return listener;
       },
     };
@@ -87,6 +87,6 @@ describe('threads, keys and nodes', () => {
       ),
       { latency: () => 1 },
     );
-    expect(heard.every((what) => what === 'mine undefined')).toBe(true);
+    expect(updates.every((what) => what === 'mine undefined')).toBe(true);
   });
 });

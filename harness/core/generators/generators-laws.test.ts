@@ -1,4 +1,4 @@
-/** What holds of every generator that can be put together of these, however deep. */
+/** Property tests for arbitrarily nested combinators. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Invocation } from '../model/types.ts';
@@ -44,7 +44,7 @@ const latencies = {
   most: 300,
 };
 
-test('purity: driving a generator leaves it as it was, and the same draws give the same operations', () => {
+test('purity: driving a generator does not change it, and the same draws give the same operations', () => {
   fc.assert(
     fc.property(trees, fc.integer(), (tree, seed) => {
       const context = () => ({ now: 0, random: createRandom(seed), free: [0, 1, 2], threads: 3, nodes: ['n1', 'n2'] });

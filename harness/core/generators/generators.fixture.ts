@@ -1,6 +1,5 @@
 /**
- * The smallest interpreter there can be, for tests of generators: virtual time, threads that are busy for as long as the
- * test says, completions that the test chooses.
+ * A minimal interpreter for generator tests. It uses virtual time, and the test chooses each latency and completion.
  */
 
 import type { Completion, Invocation, Nanos } from '../model/types.ts';
@@ -28,12 +27,12 @@ interface DriveOptions {
   /** How long an operation takes. */
   readonly latency?: (invocation: Invocation, thread: number) => Nanos;
   readonly completion?: (invocation: Invocation, thread: number) => Completion;
-  /** Stops after so many operations or when this time is reached. */
+  /** Stops after this number of operations, or at this time. */
   readonly most?: number;
   readonly end?: Nanos;
 }
 
-/** All operations that the generator asked for, and when it said that there are no more. */
+/** Returns all generated operations, and the time at which the generator ended. */
 export function drive(generator: Generator, options: DriveOptions = {}): { operations: Driven[]; doneAt?: Nanos } {
   const { threads = 3, nodes = ['n1', 'n2', 'n3'], seed = 1, most = 10_000, end = Number.MAX_SAFE_INTEGER } = options;
   const random = createRandom(seed);

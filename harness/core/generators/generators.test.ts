@@ -6,13 +6,13 @@ import * as g from './generators.ts';
 import * as apart from './generators-by-thread.ts';
 
 describe('operations and order', () => {
-  test('a list is given in its order, and then there is no more', () => {
+  test('fromList generates its operations in order, then ends', () => {
     const { operations, doneAt } = drive(g.fromList([op('a'), op('b'), op('c')]));
     expect(operations.map(({ invocation }) => invocation.action)).toEqual(['a', 'b', 'c']);
     expect(doneAt).toBe(0);
   });
 
-  test('a limit counts operations, not questions', () => {
+  test('limit counts operations, not calls of next', () => {
     expect(
       actions(
         g.limit(
@@ -26,7 +26,7 @@ describe('operations and order', () => {
     ).toEqual(['a', 'a', 'a']);
   });
 
-  test('concat goes on while the last operations of the former are under way', () => {
+  test('concat continues while earlier operations are in flight', () => {
     const { operations } = drive(g.concat(g.once(op('a')), g.once(op('b'))), { latency: () => second });
     expect(operations.map(({ at }) => at)).toEqual([0, 0]);
   });
@@ -44,7 +44,7 @@ describe('operations and order', () => {
     ]);
   });
 
-  test('a time limit ends the load, and a pause between phases lasts as long as it says', () => {
+  test('a time limit ends the load, and a pause between phases has the given length', () => {
     const load = g.timeLimit(
       second,
       g.stagger(
@@ -107,7 +107,7 @@ describe('rates', () => {
     expect(times(slow)).toEqual(times({ threads: 400 }));
   });
 
-  test('stagger does not make up for time in which every thread was busy, an open loop does', () => {
+  test('an open loop catches up after all threads were busy, and stagger does not', () => {
     const stuck = { latency: (_: Invocation, thread: number) => (thread === 0 ? second : 1), threads: 1, most: 200 };
     const rate = (generator: Generator) => {
       const { operations } = drive(generator, {
@@ -132,14 +132,14 @@ describe('rates', () => {
 });
 
 describe('choice', () => {
-  test('a mix holds its weights within three points in 10 000 draws', () => {
+  test('mix matches its weights to within 3% in 10,000 draws', () => {
     const { operations } = drive(g.mix([3, g.repeat(() => op('a'))], [1, g.repeat(() => op('b'))]));
     const share = operations.filter(({ invocation }) => invocation.action === 'a').length / operations.length;
     expect(share).toBeGreaterThan(0.72);
     expect(share).toBeLessThan(0.78);
   });
 
-  test('a part of a mix that is done drops out', () => {
+  test('mix drops a generator that is done', () => {
     const given = actions(
       g.mix(
         [1, g.once(op('a'))],
@@ -155,7 +155,7 @@ describe('choice', () => {
     expect(given.toSorted()).toEqual(['a', 'b', 'b', 'b']);
   });
 
-  test('any takes whichever can go first', () => {
+  test('any takes the generator that is ready first', () => {
     const late = g.concat(g.sleep(second), g.once(op('late')));
     const { operations } = drive(
       apart.any(

@@ -13,7 +13,7 @@ function ranks(skew: Skew | undefined, count: number, draws = 20_000): number[] 
 }
 
 describe('skewed draws', () => {
-  it('are the same draws as ever where nothing is skewed: old seeds keep their histories', () => {
+  it('equal random.int without skew, so that seeds keep their histories', () => {
     const [one, other] = [createRandom(4), createRandom(4)];
     for (let draw = 0; draw < 100; draw++) {
       expect(drawRank(draw % 2 === 0 ? undefined : { kind: 'uniform' }, 7, one)).toBe(other.int(0, 6));
@@ -36,7 +36,7 @@ describe('skewed draws', () => {
     for (const share of shares.slice(1)) expect(Math.abs(share - 0.05)).toBeLessThan(0.01);
   });
 
-  it('have one answer where there is one key', () => {
+  it('always return 0 for a single key', () => {
     for (const skew of [undefined, { kind: 'hot', share: 0.5 }, { kind: 'zipf', exponent: 1 }] as const) {
       expect(drawRank(skew, 1, createRandom(1))).toBe(0);
     }

@@ -1,4 +1,4 @@
-/** The fields that are there: for an object whose optional fields must be absent where they are not known. */
+/** Drops the fields that are undefined, for types whose optional fields must be absent instead. */
 export function defined<T extends object>(fields: T): Defined<T> {
   const kept: Partial<T> = {};
   for (const name in fields) if (fields[name] !== undefined) kept[name] = fields[name];

@@ -1,19 +1,19 @@
 /**
- * The one error of the harness. Bugs throw `assert` errors, the world answers with completions; this is for all that a
- * user can heal: it says what happened, with the value, and then what to do.
+ * Errors that a user can fix, and their exit codes. Bugs in pitchpole use `assert`, and failed operations are completions.
  */
 
-/** What went wrong, by who can heal it; each has one exit code. */
+/** The kind of a `HarnessError`. It determines the exit code. */
 export type ErrorCode =
-  /** A flag, a config file or an input file is wrong. */
+  /** A flag or the config file is invalid. */
   | 'bad-usage'
+  /** An input file is invalid. */
   | 'bad-input'
   /** Nothing matched the filter. */
   | 'no-match'
-  /** Docker, an image, a privilege, a tool is missing. */
+  /** Docker, an image, a privilege or a tool is missing. */
   | 'missing'
   | 'interrupted'
-  /** The harness itself broke. */
+  /** An internal error. */
   | 'broken';
 
 export const exitCodes: Readonly<Record<ErrorCode, number>> = {
@@ -25,12 +25,13 @@ export const exitCodes: Readonly<Record<ErrorCode, number>> = {
   broken: 70,
 };
 
-/** Of a command that judged nothing: no guarantee was broken, and none was tested. */
+/** The exit code for an inconclusive result. */
 export const exitCodeOfUnknown = 2;
 
+/** An error that the user can fix. The CLI prints its message and hint without a stack trace, and exits according to `code`. */
 export class HarnessError extends Error {
   readonly code: ErrorCode;
-  /** What to do next, as a sentence, with the command where there is one. */
+  /** A sentence that says what to do next. */
   readonly hint: string;
 
   constructor({ code, message, hint, cause }: { code: ErrorCode; message: string; hint: string; cause?: unknown }) {
@@ -41,21 +42,21 @@ export class HarnessError extends Error {
   }
 }
 
-/** There is no space left on the disk, or none that this user may have. */
+/** True if the disk is full or the user's quota is exhausted. */
 export const isDiskFull = (error: unknown): boolean =>
   error instanceof Error && 'code' in error && (error.code === 'ENOSPC' || error.code === 'EDQUOT');
 
-/** What is said by whatever was thrown. */
+/** The message of any thrown value. */
 export const wordsOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** The same, with the remedy where there is one. */
+/** The message of any thrown value, followed by its hint if it has one. */
 export const messageOf = (error: unknown): string =>
   error instanceof HarnessError ? `${error.message} ${error.hint}` : wordsOf(error);
 
 /**
- * A condition that only a bug of ours can break.
+ * Checks a condition that only a bug in pitchpole can violate.
  *
- * @param message a function where it is put together from parts: that costs more than the condition, at every operation
+ * @param message on a hot path, pass a function, so that the message is built only on failure
  */
 export function assert(condition: unknown, message: string | (() => string)): asserts condition {
   if (!condition) throw new Error(`assertion failed: ${typeof message === 'string' ? message : message()}`);

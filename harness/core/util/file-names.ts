@@ -1,16 +1,16 @@
-/** What a mechanism's files are called on a real disk. Any name is allowed, a path out of the folder is not. */
+/** Encodes a node's file names for a real disk, so that any name is valid and none can escape the data folder. */
 
-/** Names of ours and of the file system begin otherwise. */
+/** Separates a node's files from those of the harness and the file system. */
 const prefix = 'f-';
 
 export const storedName = (file: string): string => `${prefix}${encodeURIComponent(file)}`;
 
-/** As the node calls it; undefined where it is no file of a mechanism's. */
+/** The inverse of `storedName`. Returns undefined for any other file. */
 export function nodesName(stored: string): string | undefined {
   try {
     return stored.startsWith(prefix) ? decodeURIComponent(stored.slice(prefix.length)) : undefined;
   } catch {
-    // A real system may have a file that only begins alike.
+    // A real system may have a file with the same prefix.
     return undefined;
   }
 }

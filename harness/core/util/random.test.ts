@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { createForkingRandom, createRandom } from './random.ts';
 
 describe('seeded randomness', () => {
-  it('gives the same draws for the same seed, and others for its neighbour', () => {
+  it('gives the same draws for the same seed, and different draws for the next seed', () => {
     const draws = (seed: number): number[] => Array.from({ length: 50 }, createRandom(seed).unit);
     expect(draws(7)).toEqual(draws(7));
     expect(draws(7)).not.toEqual(draws(8));
@@ -17,7 +17,7 @@ describe('seeded randomness', () => {
     expect(parent.split('disk').int(0, 1_000_000)).not.toBe(early);
   });
 
-  it('keeps integers within their bounds, both included', () => {
+  it('keeps integers within their bounds, inclusive', () => {
     fc.assert(
       fc.property(fc.integer(), fc.integer({ min: -1000, max: 1000 }), fc.nat(50), (seed, min, width) => {
         const random = createRandom(seed);
@@ -27,16 +27,16 @@ describe('seeded randomness', () => {
     );
     const dice = new Set(Array.from({ length: 200 }, () => createRandom(1).split('dice').int(1, 6)));
     expect(dice.size).toBe(1);
-    const one = createRandom(1);
-    expect([...new Set(Array.from({ length: 200 }, () => one.int(1, 6)))].sort()).toEqual([1, 2, 3, 4, 5, 6]);
+    const random = createRandom(1);
+    expect([...new Set(Array.from({ length: 200 }, () => random.int(1, 6)))].sort()).toEqual([1, 2, 3, 4, 5, 6]);
   });
 
-  it('draws exponential gaps with the mean it was asked for', () => {
+  it('draws exponential gaps with the given mean', () => {
     const random = createRandom(3);
     const count = 20_000;
     let sum = 0;
     for (let i = 0; i < count; i++) sum += random.exponential(10);
-    // Standard error of the mean is 10 / sqrt(20 000) = 0.07; five of them.
+    // Five standard errors of the mean: 5 * 10 / sqrt(20,000).
     expect(Math.abs(sum / count - 10)).toBeLessThan(0.36);
   });
 
@@ -51,11 +51,11 @@ describe('seeded randomness', () => {
     );
   });
 
-  it('refuses to pick from nothing', () => {
+  it('refuses to pick from an empty list', () => {
     expect(() => createRandom(1).pick([])).toThrow('empty');
   });
 
-  it('forks: the same until then, another future for each salt, and the same one for the same salt', () => {
+  it('keeps the draws before a fork, and makes later draws depend on the salt', () => {
     const future = (salt: number | undefined) => {
       const { random, fork } = createForkingRandom(5);
       const early = random.split('early');

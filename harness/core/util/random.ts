@@ -1,48 +1,49 @@
 /**
- * Seeded randomness that splits: each component draws from a stream of its own, named by a label, so that one draw more
- * in the network does not shift what the nemesis draws. The generator is pure-rand's xoroshiro128+.
+ * Splittable seeded randomness. Each component draws from its own labeled stream, so an extra draw in the network does not
+ * change what a nemesis draws. The generator is pure-rand's xoroshiro128+.
  */
 import { uniformInt } from 'pure-rand/distribution/uniformInt';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 
+/** A stream of random values that is determined by the run's seed. Use it instead of `Math.random`. */
 export interface Random {
-  /** Integer in [min, max], both included. */
+  /** An integer from `min` to `max`, inclusive. */
   int(min: number, max: number): number;
-  /** Real in [0, 1). */
+  /** A number in [0, 1). */
   unit(): number;
   /** True with the given probability. */
   chance(probability: number): boolean;
-  /** Exponentially distributed with the given mean: the gaps of an open-loop (Poisson) arrival. */
+  /** Exponentially distributed with the given mean, like the gaps between Poisson arrivals. */
   exponential(mean: number): number;
-  /** One of a non-empty list. */
+  /** A random item of a non-empty list. */
   pick<T>(items: readonly T[]): T;
   /** A shuffled copy. */
   shuffle<T>(items: readonly T[]): T[];
-  /** An independent stream; the same label gives the same stream, whatever was drawn before. */
+  /** An independent stream. The same label gives the same stream, regardless of earlier draws. */
   split(label: string): Random;
 }
 
-/** A seed as it is printed, and as the command line takes it. */
+/** Formats a seed in hexadecimal, as `--seed` accepts it. */
 export const seedText = (seed: number): string => `0x${(seed >>> 0).toString(16).padStart(8, '0')}`;
 
-/** @param seed any integer; its low 32 bits count. */
+/** @param seed any integer. Only its low 32 bits are used. */
 export const createRandom = (seed: number): Random => createStream(seed, undefined);
 
 /**
- * The same draws as `createRandom`, until `fork`: from then on this stream and all that were split from it draw others, as
- * the salt decides. So one run has many futures from a given moment on.
+ * Like `createRandom`, until `fork` reseeds this stream and all streams split from it with a salt. That lets one run continue
+ * in many different ways from the same moment.
  */
 export function createForkingRandom(seed: number): { readonly random: Random; fork(salt: number): void } {
   const forks: Forks = [];
   return {
     random: createStream(seed, forks),
     fork(salt) {
-      for (const lead of forks) lead(salt);
+      for (const reseed of forks) reseed(salt);
     },
   };
 }
 
-/** What leads each stream elsewhere. */
+/** One reseeding function per stream. */
 type Forks = ((salt: number) => void)[];
 
 function createStream(seed: number, forks: Forks | undefined): Random {
@@ -78,7 +79,7 @@ function createStream(seed: number, forks: Forks | undefined): Random {
   };
 }
 
-/** FNV-1a over the label, begun from the seed: a stream depends on nothing but these two. */
+/** FNV-1a over the label, starting from the seed, so that a stream depends only on these two. */
 export function hashLabel(seed: number, label: string): number {
   let hash = mix(seed ^ 0x811c9dc5);
   for (let i = 0; i < label.length; i++) hash = Math.imul(hash ^ label.charCodeAt(i), 0x01000193);

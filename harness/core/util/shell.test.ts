@@ -14,12 +14,12 @@ const texts = [
   '{"a":[1,2]}',
 ];
 
-it('a shell reads each word as it was, and plain ones stay without quotes', () => {
+it('quoted words survive a shell, and plain words are not quoted', () => {
   const printed = execFileSync('sh', ['-c', `printf '%s\\n' ${texts.map(shellWord).join(' ')}`], { encoding: 'utf8' });
   expect(printed.split('\n').slice(0, -1)).toEqual(texts);
   expect(shellWord('consensus/split-brain')).toBe('consensus/split-brain');
 });
 
-it('a config file is named only where there is one', () => {
+it('--config is printed only if there is a config file', () => {
   expect([configFlags(undefined), configFlags('/a b/c.ts')]).toEqual([[], ['--config', "'/a b/c.ts'"]]);
 });

@@ -1,18 +1,18 @@
-/** Words of a command as a person pastes them into a shell. */
+/** Quoting and splitting of shell words. */
 import { HarnessError } from './errors.ts';
 
-/** As it is where a POSIX shell leaves it alone, else in quotes. */
+/** Quotes a word for a POSIX shell, if necessary. */
 export const shellWord = (text: string): string =>
   /^[\w@%+:,./-][\w@%+=:,./-]*$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 
-/** For a command that must know the same targets, workloads and faults: none where there was no config file. */
+/** The `--config` flag for a printed command, or nothing if there is no config file. */
 export const configFlags = (file: string | undefined): readonly string[] =>
   file === undefined ? [] : ['--config', shellWord(file)];
 
 /**
- * Words between blanks; single or double quotation marks keep blanks, a backslash keeps the next character.
+ * Splits text at whitespace. Single or double quotes group words, and a backslash escapes the next character.
  *
- * @throws HarnessError `bad-usage`, naming `what` it is, for a quotation mark without its partner
+ * @throws HarnessError if a quote is not closed. `what` names the text in the message.
  */
 export function splitWords(text: string, what: string): string[] {
   const words: string[] = [];
@@ -37,8 +37,8 @@ export function splitWords(text: string, what: string): string[] {
   if (quote !== undefined) {
     throw new HarnessError({
       code: 'bad-usage',
-      message: `${what} \`${text}\` has a ${quote} without its partner.`,
-      hint: 'Close the quotation, or put a backslash before the mark.',
+      message: `${what} \`${text}\` has an unclosed ${quote}.`,
+      hint: 'Close the quote, or escape it with a backslash.',
     });
   }
   return word === undefined ? words : [...words, word];

@@ -1,0 +1,177 @@
+/**
+ * Everything that earlier releases offered must keep working. Each `<commit>.json` was recorded from a build of that commit,
+ * and each `<commit>-run.json.gz` holds the files of a run that it stored. Never edit them. `types-*.ts` cover the types.
+ */
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { Command, Option } from 'commander';
+import * as elle from 'pitchpole/elle-ts';
+import * as porcupine from 'pitchpole/porcupine-ts';
+import * as workers from 'pitchpole/porcupine-ts/workers';
+import { afterAll, describe, expect, it, vi } from 'vitest';
+import * as root from '../../api/index.ts';
+import * as inTest from '../../api/test.ts';
+import { loadConfig } from '../../cli/options/config.ts';
+import { settle, variableOf } from '../../cli/options/options.ts';
+import { typeIn } from '../../cli/testing/type.ts';
+import { targets } from '../../targets/catalogue.ts';
+
+vi.setConfig({ testTimeout: 120_000 });
+
+type Lists = Readonly<Record<string, readonly string[]>>;
+
+interface Release {
+  /** Exported values, by module. */
+  readonly values: Lists;
+  /** The keys of `checkers`, `nemeses` and similar exports. */
+  readonly members: Lists;
+  /** By command. */
+  readonly flags: Lists;
+  readonly settings: readonly string[];
+  /** Flaws, by pattern. */
+  readonly patterns: Lists;
+}
+
+const modules: Readonly<Record<string, object>> = {
+  pitchpole: root,
+  'pitchpole/test': inTest,
+  'pitchpole/porcupine-ts': porcupine,
+  'pitchpole/porcupine-ts/workers': workers,
+  'pitchpole/elle-ts': elle,
+};
+
+/** A valid value for each setting. The compiler checks that `Config` accepts all of them. */
+const samples: Readonly<Record<string, unknown>> = {
+  world: 'docker',
+  grep: 'lock',
+  seed: '0x5eed',
+  seeds: 2,
+  duration: '3s',
+  rate: 10,
+  concurrency: 2,
+  nodes: 3,
+  workload: 'register',
+  nemesis: 'kill',
+  faultPlan: 'hurricane',
+  weather: 'calm',
+  guided: true,
+  breed: true,
+  stopEarly: true,
+  bin: './node',
+  consistency: 'serializable',
+  availability: 'total',
+  expect: 'median<400ms',
+  latency: 100,
+  latencyDist: 'uniform',
+  topology: 'line',
+  nemesisInterval: 5,
+  keyCount: 4,
+  maxTxnLength: 4,
+  maxWritesPerKey: 16,
+  logStderr: true,
+  shard: '1/2',
+  lastFailed: true,
+  repeat: 2,
+  image: 'store:2',
+  against: 'store:1',
+  sabotage: true,
+  results: 'report',
+  variant: 'fixed',
+  workers: 1,
+  bail: true,
+  reporter: 'junit',
+  out: 'runs',
+  json: true,
+  failOn: 'unknown',
+  keepCluster: true,
+} satisfies root.Config;
+
+const folder = mkdtempSync(join(tmpdir(), 'pitchpole-releases-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const readFixture = (name: string): Buffer => readFileSync(new URL(name, import.meta.url));
+
+/** Returns the entries of `expected` that `actual` lacks, as `group: name`. */
+const missing = (expected: Lists, actual: (group: string) => readonly string[] | undefined): string[] =>
+  Object.entries(expected).flatMap(([group, names]) => {
+    const present = actual(group);
+    if (present === undefined) return [group];
+    return names.filter((name) => !present.includes(name)).map((name) => `${group}: ${name}`);
+  });
+
+describe.each(['34a9c90', 'e7ee2eb'])('release %s', (commit) => {
+  const release = JSON.parse(readFixture(`${commit}.json`).toString()) as Release;
+
+  it('every value is still exported', () => {
+    expect(missing(release.values, (name) => Object.keys(modules[name] ?? {}))).toEqual([]);
+  });
+
+  it('every checker, nemesis, workload and fault plan builder keeps its name', () => {
+    expect(missing(release.members, (name) => Object.keys(Reflect.get(root, name)))).toEqual([]);
+  });
+
+  it('every pattern and flaw keeps its name', () => {
+    const patterns = Object.values(targets).flatMap((target): readonly root.FailurePattern[] => target.patterns);
+    const flawsOf = (id: string) => patterns.find((pattern) => pattern.id === id)?.flaws.map(({ name }) => name);
+    expect(missing(release.patterns, flawsOf)).toEqual([]);
+  });
+
+  it('every command accepts its flags, with or without a value as before', async () => {
+    const parse = vi.spyOn(Command.prototype, 'parseAsync');
+    await typeIn(folder, ['--version']);
+    const program = parse.mock.contexts[0] as Command;
+    parse.mockRestore();
+    const spellings = ({ short, long, required, optional, variadic }: Option): string[] =>
+      [short, long].filter(Boolean).map((flag) => `${flag} ${JSON.stringify({ required, optional, variadic })}`);
+    const expected = Object.entries(release.flags).map(([name, all]) => [
+      name,
+      all.flatMap((flags) => spellings(new Option(flags))),
+    ]);
+    const flagsOf = (name: string) =>
+      program.commands.find((command) => command.name() === name)?.options.flatMap(spellings);
+    expect(missing(Object.fromEntries(expected), flagsOf)).toEqual([]);
+  });
+
+  it('every setting is read from the config file and from the environment', async () => {
+    const file = join(folder, `${commit}.config.mjs`);
+    const entries = release.settings.map((key) => [key, samples[key]]);
+    const definitions = { targets: [], workloads: [], nemeses: [], builtIn: true, knownFailures: [] };
+    writeFileSync(file, `export default ${JSON.stringify({ ...definitions, ...Object.fromEntries(entries) })};`);
+    const config: Readonly<Record<string, unknown>> = { ...(await loadConfig(file)) };
+    for (const key of release.settings) {
+      const fromConfig = settle({}, {}, { [key]: config[key] });
+      const fromEnvironment = settle({}, { [variableOf(key)]: String(samples[key]) }, {});
+      expect(Object.values(fromConfig.origins), key).toContain('config');
+      expect(fromEnvironment.settings, key).toEqual(fromConfig.settings);
+    }
+  });
+
+  describe('a stored run', () => {
+    const run = join(folder, 'runs', commit);
+    mkdirSync(run, { recursive: true });
+    const files = JSON.parse(gunzipSync(readFixture(`${commit}-run.json.gz`)).toString()) as Record<string, string>;
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(run, name), text);
+    const history = (variant: string): string => join(run, `lock-double-grant.no-fencing.${variant}.jsonl`);
+
+    it('can be reported', async () => {
+      expect(await typeIn(folder, ['report', run])).toMatchObject({ code: 0, err: '' });
+      expect(readFileSync(join(run, 'lock-double-grant.html'), 'utf8')).toContain('no-fencing');
+      expect(existsSync(join(run, 'index.html'))).toBe(true);
+    });
+
+    it.each([
+      ['flawed', 1],
+      ['shrunk', 1],
+      ['fixed', 0],
+    ])('keeps the verdict of its %s history', async (variant, code) => {
+      expect(await typeIn(folder, ['check', history(variant)])).toMatchObject({ code });
+    });
+
+    it('can be replayed', async () => {
+      const { out } = await typeIn(folder, ['replay', history('fixed'), '--json']);
+      expect(JSON.parse(out)).toMatchObject({ valid: 'valid' });
+    });
+  });
+});

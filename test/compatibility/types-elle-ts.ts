@@ -1,0 +1,23 @@
+/** Every type that earlier releases exported from `pitchpole/elle-ts`. The type check fails if one is missing. */
+export type {
+  Anomaly,
+  AppendOp,
+  BankOp,
+  BankOptions,
+  CheckOptions,
+  Decision,
+  DecisionOptions,
+  DerivedResult,
+  EdgeType,
+  InsertOp,
+  Key,
+  Predicate,
+  PredicateOp,
+  RegisterOp,
+  RegisterOptions,
+  Result,
+  Step,
+  Transaction,
+  Value,
+  WeakLevel,
+} from 'pitchpole/elle-ts';
