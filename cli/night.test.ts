@@ -124,7 +124,7 @@ test('on GitHub Actions, failures are annotated and listed in the job summary', 
   const replay = 'npx pitchpole replay mine/bad --config pitchpole.config.ts ';
   expect(err).toMatch(/^::error title=mine\/bad FAIL \(not reproduced\)::/m);
   expect(err).toContain(`%0A${replay}`);
-  expect(readFileSync(summary, 'utf8')).toMatch(/### ○ mine\/bad[\s\S]*```sh\nnpx/);
+  expect(readFileSync(summary, 'utf8')).toMatch(/### ✕ mine\/bad[\s\S]*```sh\nnpx/);
   expect(readFileSync(summary, 'utf8')).toContain(replay);
 });
 
