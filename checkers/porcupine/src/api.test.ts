@@ -1,4 +1,4 @@
-// What the documentation promises besides the verdict: ties, budgets, errors, evidence that does not hold, events, keys.
+// The documented behavior beyond verdicts: ties, budgets, errors, verification, events and keys.
 import { describe, expect, it } from 'vitest';
 import {
   canonicalKey,
@@ -37,11 +37,11 @@ describe('time', () => {
     expect(checkOperations(model, [write(1, 0, 5), read(0, 5.5, 6)]).verdict).toBe('invalid');
   });
 
-  it('two operations that took no time, at the same time, are concurrent', () => {
+  it('two instantaneous operations at the same time are concurrent', () => {
     expect(checkOperations(model, [write(1, 5, 5), read(0, 5, 5)]).verdict).toBe('valid');
   });
 
-  it('events have an order even where times would not', () => {
+  it('events are ordered by position', () => {
     const operations = operationsFromEvents<RegisterInput<number>, number>([
       { type: 'call', process: 'a', input: { action: 'write', value: 1 } },
       { type: 'return', process: 'a' },
@@ -57,20 +57,20 @@ describe('time', () => {
     );
   });
 
-  it('times that are not finite, or run backwards, are errors and not verdicts', () => {
+  it('throws for times that are not finite or run backwards', () => {
     expect(() => checkOperations(model, [write(1, Number.NaN, 2)])).toThrow(/operation 0: its call is NaN/);
     expect(() => checkOperations(model, [write(1, 0, 1), write(1, 3, 2)])).toThrow(/operation 1: its return is 2/);
     expect(() => checkOperations(model, [write(1, 0, Number.POSITIVE_INFINITY)])).toThrow(/its return is Infinity/);
   });
 
-  it('nothing at all is valid', () => {
+  it('an empty history is valid', () => {
     expect(checkOperations(model, [])).toEqual({ verdict: 'valid', linearizations: [], configurations: 0 });
     expect(checkOperations(model, [write(1, 0), read(7, 0)]).verdict).toBe('valid');
   });
 });
 
 describe('budgets', () => {
-  // Twelve concurrent enqueues in an unknown order, then a dequeue of something else: many orders, none of them good.
+  // Twelve concurrent enqueues, then a dequeue of a different value: there are many orders, and none is legal.
   const hard = [
     ...Array.from({ length: 12 }, (_, i) => ({
       process: i,
@@ -83,26 +83,26 @@ describe('budgets', () => {
 
   const { decide: _, ...searched } = queue<number>();
 
-  it('an exhausted budget is unknown, and says so, the same way each time', () => {
+  it('an exhausted budget gives a deterministic unknown with a reason', () => {
     const once = checkOperations(searched, hard, { budget: { configurations: 5000 } });
     expect(once).toMatchObject({ verdict: 'unknown', reason: 'no verdict within the budget of 5000 configurations' });
     expect(once.configurations).toBeLessThan(5100);
     expect(checkOperations(searched, hard, { budget: { configurations: 5000 } })).toEqual(once);
   });
 
-  it('a limit of memory is kept', () => {
+  it('enforces the memory limit', () => {
     const result = checkOperations(searched, hard, { budget: { megabytes: 4 } });
     expect(result).toMatchObject({ verdict: 'unknown', reason: 'no verdict within 4 MB' });
   });
 
-  it('a time limit is kept', () => {
+  it('enforces the time limit', () => {
     const start = Date.now();
     const result = checkOperations(searched, hard, { budget: { milliseconds: 50 } });
     expect(result).toMatchObject({ verdict: 'unknown', reason: 'no verdict within 50 ms' });
     expect(Date.now() - start).toBeLessThan(1500);
   });
 
-  it('a cheap partition is convicted although a dear one comes first', () => {
+  it('finds a violation in a cheap partition that follows an expensive one', () => {
     const appends = (key: string, count: number) =>
       Array.from({ length: count }, (_, i) => ({
         process: `${key}${i}`,
@@ -129,7 +129,7 @@ describe('budgets', () => {
 });
 
 describe('counterexamples', () => {
-  it('names the read, what the state was, and what else was under way', () => {
+  it('names the read, the possible states and the blocked operations', () => {
     const operations = [write(1, 0, 1), write(2, 2, 20), read(1, 3, 4), read(2, 5, 6), read(1, 7, 8), write(3, 7, 30)];
     const result = checkOperations(model, operations);
     if (result.verdict !== 'invalid') throw new Error(result.verdict);
@@ -139,7 +139,7 @@ describe('counterexamples', () => {
     expect(linearization.map(({ operation }) => operation)).toEqual([0, 2, 1, 3, 5]);
     expect(linearization.map(({ state: after }) => after)).toEqual([1, 1, 2, 2, 3]);
     expect(state).toBe(3);
-    expect(blocked).toEqual([{ operation: 4, because: 'read() → 1 is not possible in the state 3' }]);
+    expect(blocked).toEqual([{ operation: 4, because: 'read() → 1 is not legal in state 3' }]);
     const many = Array.from({ length: 9 }, (_, place) => write(place + 10, 7, 30));
     const among = checkOperations(model, [...operations.slice(0, 4), read(1, 7, 8), ...many]);
     expect(among.verdict === 'invalid' && among.counterexample.message).toMatch(
@@ -170,7 +170,7 @@ describe('counterexamples', () => {
 });
 
 describe('a model that contradicts itself', () => {
-  it('is found out when a read-only operation changes the state', () => {
+  it('throws if a read-only operation changes the state', () => {
     const wrong = defineModel<number, 'tick', undefined>({
       name: 'clock',
       init: 0,
@@ -187,16 +187,16 @@ describe('verifyLinearization', () => {
   const operations = [write(1, 0, 1), read(1, 2, 3), write(2, 2)];
   const verify = (...order: number[]) => verifyLinearization(model, operations, [{ partition: undefined, order }]);
 
-  it('accepts an order that holds, with and without the lost write', () => {
+  it('accepts a valid linearization, with and without the lost write', () => {
     expect(verify(0, 1)).toBeUndefined();
     expect(verify(0, 1, 2)).toBeUndefined();
   });
 
-  it('says what is wrong with others', () => {
-    expect(verify(0)).toBe('operation 1 returned but is in no order');
-    expect(verify(1, 0)).toBe('operation 1 is not possible where it is placed');
-    expect(verify(2, 0, 1)).toBe('operation 0 returned before an operation was called that is placed before it');
-    expect(verify(0, 0, 1)).toBe('operation 0 is in an order twice');
+  it('describes the problem with an invalid linearization', () => {
+    expect(verify(0)).toBe('operation 1 returned but is not in any linearization');
+    expect(verify(1, 0)).toBe('operation 1 is not legal at its position');
+    expect(verify(2, 0, 1)).toBe('operation 0 is placed after an operation that was called after it returned');
+    expect(verify(0, 0, 1)).toBe('operation 0 is linearized twice');
     expect(verify(0, 1, 5)).toBe('there is no operation 5');
     expect(verifyLinearization(model, operations, [{ partition: 'k', order: [0, 1] }])).toContain('does not belong');
   });
@@ -206,27 +206,27 @@ describe('the failed compare-and-set', () => {
   const operations = [
     { process: 0, input: { action: 'cas' as const, from: 0, to: 1 }, output: false, call: 0, return: 1 },
   ];
-  it('says nothing, unless it is to be an observation', () => {
+  it('is ignored unless failedCas is observation', () => {
     expect(checkOperations(casRegister({ initial: 0 }), operations).verdict).toBe('valid');
     expect(checkOperations(casRegister({ initial: 0, failedCas: 'observation' }), operations).verdict).toBe('invalid');
   });
 });
 
-describe('keys and words', () => {
-  it('equal JSON has equal keys, other JSON has others', () => {
+describe('keys and formatting', () => {
+  it('keys are equal exactly for equal JSON', () => {
     expect(canonicalKey({ b: [1, null], a: 'x', c: undefined })).toBe(canonicalKey({ a: 'x', b: [1, null] }));
     const values = [1, '1', true, 'true', null, 'null', undefined, [], [[]], {}, [1, 2], ['1,2'], { a: 1 }, [null], 1n];
     expect(new Set(values.map(canonicalKey)).size).toBe(values.length);
     expect(canonicalKey(-0)).toBe(canonicalKey(0));
   });
 
-  it('what cannot be compared by value is an error', () => {
+  it('throws for values that cannot be compared as JSON', () => {
     for (const value of [new Map(), new Date(), () => 1, Symbol('s'), [new Set()]]) {
       expect(() => canonicalKey(value)).toThrow(/cannot compare a/);
     }
   });
 
-  it('operations in words', () => {
+  it('formats operations', () => {
     expect(describeOperation({ action: 'cas', from: 1, to: 2 }, false)).toBe('cas(1, 2) → false');
     expect(describeOperation({ action: 'write', value: { a: [1n] } }, undefined)).toBe('write({"a":["1n"]})');
     expect(describeOperation('tick', 3)).toBe('"tick" → 3');

@@ -1,10 +1,10 @@
-// The checker against an oracle that tries everything, over every model. A wrong verdict is the worst bug there is.
+// Compares the checker with brute force on every model.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkOperations } from './check.ts';
 import { queue } from './models/queue.ts';
 import { isLinearizable } from './testing/brute-force.ts';
-import { expectTrue } from './testing/counterexample.ts';
+import { expectValidCounterexample } from './testing/counterexample.ts';
 import { histories, type Kind } from './testing/histories.ts';
 import { kinds } from './testing/kinds.ts';
 import { verifyLinearization } from './verify.ts';
@@ -26,17 +26,17 @@ function check<S, I, O>(kind: Kind<S, I, O>): void {
         if (result.verdict === 'valid') {
           expect(verifyLinearization(kind.model, operations, result.linearizations)).toBeUndefined();
         } else if (result.verdict === 'invalid') {
-          expectTrue(kind.model, operations, result.counterexample);
+          expectValidCounterexample(kind.model, operations, result.counterexample);
         }
       }),
       { numRuns: runs },
     );
-    // Else the test tests nothing.
+    // Guards against a vacuous test.
     expect(Math.min(verdicts.valid, verdicts.invalid)).toBeGreaterThan(runs / 50);
   });
 }
 
-it('finds the order of a queue that an unlimited supply of lost enqueues once led astray', () => {
+it('linearizes a queue history in which unlimited lost enqueues would mislead the search', () => {
   const enqueue = (process: number, value: number, call: number, end?: number) => ({
     process,
     input: { action: 'enqueue', value } as const,

@@ -1,57 +1,64 @@
-// The entry point: splits the history by partition, asks the model to decide by itself, lets every partition that it does not
-// decide be searched for a while in turn, and stops at the first that has no order. Budgets count
-// configurations and bytes, not time, so the same history always gets the same answer, on a slow machine too.
+// The entry point. Splits the history into partitions, tries the fast paths on each, searches the remaining ones in
+// round-robin order, and stops at the first that is not linearizable. Budgets count configurations and bytes rather
+// than time, so a history gets the same verdict on every machine.
 
-import { explain, explainDecision } from './explain.ts';
-import { freedomOf } from './freedom.ts';
-import { type Meter, makeMeter } from './meter.ts';
+import { explain, explainDecision } from './explain/explain.ts';
 import { linearizationOf, type Partition, partitioned } from './partition.ts';
-import { type PoseOptions, type Problem, pose } from './problem.ts';
-import { calledBy, relaxedSearch } from './relaxed.ts';
-import { retrace } from './retrace.ts';
-import { breadthFirst, depthFirst, type Search } from './search.ts';
-import { furthest } from './space.ts';
-import { sweep } from './sweep.ts';
+import { type Meter, makeMeter } from './search/meter.ts';
+import { buildProblem, type Problem, type ProblemOptions } from './search/problem.ts';
+import { reconstructOrder } from './search/reconstruct.ts';
+import { calledBy, relaxedSearch } from './search/relaxed.ts';
+import { findSaturation } from './search/saturation.ts';
+import { breadthFirst, depthFirst, type Search } from './search/search.ts';
+import { furthest } from './search/space.ts';
+import { sweep } from './search/sweep.ts';
 import type { CheckOptions, Counterexample, Linearization, Model, Operation, Result } from './types.ts';
 
 const FIRST_TURN = 4096;
-/** With many lost operations, so many configurations for each operation are worth a try. */
-const MOST_PATIENT = 12;
-/** To take things unnoticed costs more at first than it saves. */
-const AT_FIRST: PoseOptions = { pruned: true, unnoticed: false };
-/** So that something is left of the budget to be careful with. */
-const MOST_RELAXED = 1_000_000;
+/** With many lost operations, depth-first search may use this many configurations per operation. */
+const MAX_DEPTH_FIRST_PER_OP = 12;
+/** Tracking hidden writes costs more than it saves on easy histories. */
+const FIRST_ATTEMPT: ProblemOptions = { pruned: true, hiddenWrites: false };
+/** Caps the relaxed search, so that part of the budget remains for the exact one. */
+const MAX_RELAXED = 1_000_000;
 
 /**
- * Decides whether the operations are linearizable: whether each can be given one moment between its call and its
- * return (for a lost one: any time after its call, or never) such that `model` allows what they returned.
+ * Checks whether a history is linearizable with respect to `model` (Herlihy and Wing 1990): whether each operation can
+ * be assigned a point between its call and its return so that the model allows every output. An operation without a
+ * `return` may take effect at any time after its call, or never.
  *
- * Throws a TypeError for an operation whose times are not finite or run backwards, and an Error for a model that
- * contradicts itself.
+ * @throws TypeError if a time is not finite or an operation returns before its call.
+ * @throws Error if the model's `step` contradicts its `readOnly` or `overwrites`.
+ * @example
+ * const result = checkOperations(register({ initial: 0 }), [
+ *   { process: 0, input: { action: 'write', value: 1 }, call: 0, return: 10 },
+ *   { process: 1, input: { action: 'read' }, output: 1, call: 4, return: 6 },
+ * ]);
+ * result.verdict; // 'valid'
  */
 export function checkOperations<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
   options: CheckOptions = {},
 ): Result<S> {
-  expectTimed(operations);
+  assertValidTimes(operations);
   const meter = makeMeter(options);
   const linearizations: Linearization[] = [];
   let open: Open<S, I, O>[] = partitioned(model, operations).map((part) => ({ part, turns: undefined }));
-  // They take turns, so that a partition that is easily convicted does not wait for a hard one.
+  // Round-robin, so that an easy violation in one partition does not wait for a hard search in another.
   do {
-    const still: Open<S, I, O>[] = [];
-    for (const one of open) {
-      let outcome = one.turns === undefined ? atOnce(one.part, meter, options) : undefined;
+    const remaining: Open<S, I, O>[] = [];
+    for (const entry of open) {
+      let outcome = entry.turns === undefined ? tryFastPaths(entry.part, meter, options) : undefined;
       if (outcome === undefined) {
-        one.turns ??= inTurns(one.part, meter, options);
-        outcome = one.turns.next().value;
+        entry.turns ??= searchInTurns(entry.part, meter, options);
+        outcome = entry.turns.next().value;
       }
       if (typeof outcome === 'function') return invalid(outcome, meter.used());
-      if (outcome === undefined) still.push(one);
-      else linearizations.push(linearizationOf(one.part, outcome));
+      if (outcome === undefined) remaining.push(entry);
+      else linearizations.push(linearizationOf(entry.part, outcome));
     }
-    open = still;
+    open = remaining;
   } while (open.length > 0 && meter.left() > 0);
   const configurations = meter.used();
   if (open.length === 0) return { verdict: 'valid', linearizations, configurations };
@@ -59,7 +66,9 @@ export function checkOperations<S, I, O>(
   return { verdict: 'unknown', reason: `${meter.reason()}${where}`, configurations };
 }
 
-/** An order, or how to tell why there is none: to explain may take longer than to convict, so it waits until somebody asks. */
+/**
+ * A linearization, or a function that builds the counterexample. Explaining can cost more than checking, so it is lazy.
+ */
 type Outcome<S> = readonly number[] | (() => Counterexample<S>);
 type Turns<S> = Generator<undefined, Outcome<S>>;
 
@@ -68,13 +77,16 @@ interface Open<S, I, O> {
   turns: Turns<S> | undefined;
 }
 
-/** Few operations are swept sooner than it is found out whether the model can decide. */
-function atOnce<S, I, O>(part: Partition<S, I, O>, meter: Meter, options: CheckOptions): Outcome<S> | undefined {
+/** The sweep goes first: on a small partition it finishes sooner than `model.decide` can test its precondition. */
+function tryFastPaths<S, I, O>(part: Partition<S, I, O>, meter: Meter, options: CheckOptions): Outcome<S> | undefined {
   const { model, operations } = part;
-  const swept = sweep(model, operations, Math.min(mostDeep(operations.length), meter.left()));
+  const swept = sweep(model, operations, Math.min(depthFirstLimit(operations.length), meter.left()));
   if (swept !== undefined) {
     meter.spend(swept.configurations);
-    return swept.order ?? (() => explain(part, exhausted(pose(model, operations, AT_FIRST)), options.explain));
+    return (
+      swept.order ??
+      (() => explain(part, exhaustiveSearch(buildProblem(model, operations, FIRST_ATTEMPT)), options.explain))
+    );
   }
   const decision = model.decide?.(operations);
   return decision?.verdict === 'invalid'
@@ -82,49 +94,55 @@ function atOnce<S, I, O>(part: Partition<S, I, O>, meter: Meter, options: CheckO
     : decision?.order;
 }
 
-/** Depth first at once; then, in turns that double, the relaxed search, depth first again where much is lost, and breadth first. */
-function* inTurns<S, I, O>(part: Partition<S, I, O>, meter: Meter, options: CheckOptions): Turns<S> {
+/**
+ * Starts depth-first. Then, in turns of doubling length, runs the relaxed search, depth-first search again if
+ * operations were lost, and finally breadth-first search.
+ */
+function* searchInTurns<S, I, O>(part: Partition<S, I, O>, meter: Meter, options: CheckOptions): Turns<S> {
   const { model, operations } = part;
-  let problem = pose(model, operations, AT_FIRST);
+  let problem = buildProblem(model, operations, FIRST_ATTEMPT);
   let search = depthFirst(problem);
-  const ended = (): Outcome<S> => (search.found >= 0 ? retrace(search) : () => explain(part, search, options.explain));
+  const outcomeOfSearch = (): Outcome<S> =>
+    search.found >= 0 ? reconstructOrder(search) : () => explain(part, search, options.explain);
   const stuckAt = (level: number) => () => explainDecision(part, calledBy(problem, level), options.explain);
-  const goOnWith = (another: Search<S, I, O>): void => {
+  const switchTo = (replacement: Search<S, I, O>): void => {
     meter.release(search);
-    search = another;
+    search = replacement;
   };
-  const freedom = freedomOf(problem);
-  if (freedom !== undefined && freedom.stuck >= 0) return stuckAt(freedom.stuck);
-  let isDeep = problem.lost.length > 0;
-  if ((isDeep ? dive(search, meter) : meter.run(search, mostDeep(operations.length))) !== undefined) return ended();
+  const saturation = findSaturation(problem);
+  if (saturation !== undefined && saturation.stuck >= 0) return stuckAt(saturation.stuck);
+  let isDepthFirst = problem.lost.length > 0;
+  if ((isDepthFirst ? dive(search, meter) : meter.run(search, depthFirstLimit(operations.length))) !== undefined)
+    return outcomeOfSearch();
 
-  problem = pose(model, operations, { pruned: true });
-  // States have other numbers in this problem.
-  const toCome = freedom !== undefined && furthest(search.space) < freedom.level ? freedomOf(problem) : undefined;
-  let relaxed = toCome && relaxedSearch(problem, toCome);
-  if (!isDeep) goOnWith(breadthFirst(problem));
-  // To take things unnoticed costs more for each operation, and leads to fewer dead ends.
-  else if (problem.timeline.overwriters !== undefined) goOnWith(depthFirst(problem));
+  problem = buildProblem(model, operations, { pruned: true });
+  // The new problem numbers its states differently, so the saturation is computed again.
+  const laterSaturation =
+    saturation !== undefined && furthest(search.space) < saturation.level ? findSaturation(problem) : undefined;
+  let relaxed = laterSaturation && relaxedSearch(problem, laterSaturation);
+  if (!isDepthFirst) switchTo(breadthFirst(problem));
+  // Tracking hidden writes costs more per operation but leads to fewer dead ends.
+  else if (problem.timeline.overwriters !== undefined) switchTo(depthFirst(problem));
   for (let turn = FIRST_TURN; ; turn *= 2) {
     yield;
-    // The relaxed one can only convict, and so has its turns beside the one that finds an order quickly where there is one.
+    // The relaxed search can only refute, so it alternates with depth-first search, which finds linearizations quickly.
     if (relaxed !== undefined) {
       const outcome = meter.run(relaxed, turn);
       if (outcome === false) return stuckAt(furthest(relaxed.space));
-      if (outcome === true || relaxed.space.size > MOST_RELAXED) {
+      if (outcome === true || relaxed.space.size > MAX_RELAXED) {
         meter.release(relaxed);
         relaxed = undefined;
-      } else if (!isDeep) continue;
+      } else if (!isDepthFirst) continue;
     }
-    if (meter.run(search, turn) !== undefined) return ended();
-    if (isDeep && search.space.size > MOST_PATIENT * operations.length) {
-      isDeep = false;
-      goOnWith(breadthFirst(problem));
+    if (meter.run(search, turn) !== undefined) return outcomeOfSearch();
+    if (isDepthFirst && search.space.size > MAX_DEPTH_FIRST_PER_OP * operations.length) {
+      isDepthFirst = false;
+      switchTo(breadthFirst(problem));
     }
   }
 }
 
-/** Goes on depth first as long as each slice of configurations comes further in time than those before. */
+/** Continues depth-first as long as each slice of configurations reaches a later level than the previous one. */
 function dive<S, I, O>(search: Search<S, I, O>, meter: Meter): boolean | undefined {
   const { space } = search;
   const slice = search.problem.operations.length;
@@ -133,43 +151,44 @@ function dive<S, I, O>(search: Search<S, I, O>, meter: Meter): boolean | undefin
     const outcome = meter.run(search, slice);
     if (outcome !== undefined || space.size === from) return outcome;
     const reached = furthest(space, from);
-    if (reached <= before || space.size > mostDeep(slice)) return undefined;
+    if (reached <= before || space.size > depthFirstLimit(slice)) return undefined;
     before = reached;
   }
 }
 
-function invalid<S>(tell: () => Counterexample<S>, configurations: number): Result<S> {
-  let told: Counterexample<S> | undefined;
+function invalid<S>(build: () => Counterexample<S>, configurations: number): Result<S> {
+  let counterexample: Counterexample<S> | undefined;
   return {
     verdict: 'invalid',
     get counterexample() {
-      told ??= tell();
-      return told;
+      counterexample ??= build();
+      return counterexample;
     },
     configurations,
   };
 }
 
-/** The search that finds nothing, for it tells why. */
-function exhausted<S, I, O>(problem: Problem<S, I, O>): Search<S, I, O> {
+/** Runs a search to its end, because the explanation needs the configurations that it visits. */
+function exhaustiveSearch<S, I, O>(problem: Problem<S, I, O>): Search<S, I, O> {
   const search = depthFirst(problem);
   search.run(Number.POSITIVE_INFINITY);
   return search;
 }
 
-/** Depth first, an order is found within a few configurations for each operation, or not at all. */
-function mostDeep(operations: number): number {
+/** Depth-first search usually succeeds within a few configurations per operation, or not at all. */
+function depthFirstLimit(operations: number): number {
   return 8 * operations + 64;
 }
 
-/** Throws a TypeError for an operation whose times are not finite or run backwards. */
-export function expectTimed(operations: readonly Operation[]): void {
+/** Throws a TypeError if a time is not finite or an operation returns before its call. */
+export function assertValidTimes(operations: readonly Operation[]): void {
   for (let index = 0; index < operations.length; index++) {
     const { call, return: returned } = operations[index] as Operation;
-    if (!Number.isFinite(call)) throw new TypeError(`operation ${index}: its call is ${call}, not a finite number`);
+    if (!Number.isFinite(call))
+      throw new TypeError(`operation ${index}: its call is ${call}, but must be a finite number`);
     if (returned !== undefined && !(returned >= call && returned < Number.POSITIVE_INFINITY)) {
       throw new TypeError(
-        `operation ${index}: its return is ${returned}, not a finite number from its call (${call}) on`,
+        `operation ${index}: its return is ${returned}, but must be a finite number no earlier than its call (${call})`,
       );
     }
   }

@@ -1,15 +1,17 @@
-// Logs often have an order and no times. Here the position of an event is its time: no two are equal, so nothing is taken
-// as concurrent that the log has in order.
+// Converts a log that has an order but no timestamps. An event's position becomes its time, so no two events are
+// simultaneous.
 import type { Operation } from './types.ts';
 
-/** A process does one thing at a time, so a return belongs to the last call of its process. */
+/** A call or a return. A process runs one operation at a time, so a return belongs to the last call of its process. */
 export type Event<I, O> =
   | { readonly type: 'call'; readonly process: number | string; readonly input: I }
   | { readonly type: 'return'; readonly process: number | string; readonly output?: O | undefined };
 
 /**
- * The operations of a list of events, in the order of their calls. A call without a return, or followed by another call
- * of the same process, never returned. Throws a TypeError for a return without a call.
+ * Pairs calls with returns, and lists the operations in call order. A call is lost (it gets no `return`) if it never
+ * returns or if its process calls again first.
+ *
+ * @throws TypeError if a return has no call.
  */
 export function operationsFromEvents<I, O>(events: readonly Event<I, O>[]): Operation<I, O>[] {
   const operations: Operation<I, O>[] = [];

@@ -1,7 +1,6 @@
-// porcupine-ts: is there one order of these operations that explains what they returned?
+// porcupine-ts: a linearizability checker for histories of concurrent operations.
 export { checkOperations } from './check.ts';
 export { type Event, operationsFromEvents } from './events.ts';
-export { canonicalKey } from './key.ts';
 export { defineModel, describeOperation, type NondeterministicModel, nondeterministic } from './model.ts';
 export { type AppendListInput, appendList } from './models/append-list.ts';
 export { type CasRegisterInput, type CasRegisterOptions, casRegister } from './models/cas-register.ts';
@@ -37,6 +36,7 @@ export type {
   Unknown,
   Valid,
 } from './types.ts';
+export { canonicalKey } from './util/key.ts';
 export { verifyLinearization } from './verify.ts';
 export { verifyCore } from './verify-core.ts';
 export {
@@ -49,7 +49,7 @@ export {
   type WatchUnknown,
   type WatchValid,
   watch,
-} from './watch.ts';
+} from './watch/watch.ts';
 export { checkDeltaAtomic, type DeltaAtomicOptions, smallestDelta } from './weaker/delta-atomic.ts';
 export { checkKAtomic, type KAtomicOptions, kAtomicRegister, type Smallest, smallestK } from './weaker/k-atomic.ts';
 export { checkRegular, checkSafe, type RegisterViolation, type RegularResult } from './weaker/regular.ts';

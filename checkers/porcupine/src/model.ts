@@ -1,18 +1,30 @@
-// How a model is written down, and two ways to say things about one. A model is a plain object; `defineModel` only lets
-// TypeScript find its three types.
-import { canonicalKey } from './key.ts';
-import type { Model, Operation } from './types.ts';
+// Helpers for defining models and for formatting their operations and states.
 
-/** Returns the model as it is; for the inference of its types. */
+import type { Model, Operation } from './types.ts';
+import { canonicalKey } from './util/key.ts';
+
+/**
+ * Returns `model` unchanged. Use it to let TypeScript infer the state, input and output types.
+ *
+ * @example
+ * const ticket = defineModel<number, 'take', number>({
+ *   name: 'ticket',
+ *   init: 0,
+ *   step: (next, _, output) => (output === undefined || output === next ? next + 1 : undefined),
+ * });
+ */
 export function defineModel<S, I, O>(model: Model<S, I, O>): Model<S, I, O> {
   return model;
 }
 
-/** A model of which one step may end in several states. See `nondeterministic`. */
+/**
+ * A model whose step may have several results. Pass it to `nondeterministic`. The optional members are as in `Model`.
+ */
 export interface NondeterministicModel<S, I, O> {
   readonly name: string;
+  /** The possible initial states. */
   readonly init: readonly S[];
-  /** Every state that may follow; none when `input` could not have returned `output`. */
+  /** Returns every possible next state, or none if `input` cannot return `output` in `state`. */
   step(state: S, input: I, output: O | undefined): readonly S[];
   key?(state: S): string | number;
   partition?(input: I): string;
@@ -20,8 +32,8 @@ export interface NondeterministicModel<S, I, O> {
 }
 
 /**
- * A deterministic model whose state is the set of states in which the other may be (the power-set construction).
- * Nothing in it is read-only: what a read returns narrows the set.
+ * Converts a nondeterministic model into a deterministic one whose state is the set of possible states (the power-set
+ * construction). No operation of the result is read-only, because a read narrows the set.
  */
 export function nondeterministic<S, I, O>(model: NondeterministicModel<S, I, O>): Model<readonly S[], I, O> {
   const key = (state: S): string => canonicalKey(model.key ? model.key(state) : state);
@@ -45,7 +57,7 @@ export function nondeterministic<S, I, O>(model: NondeterministicModel<S, I, O>)
   };
 }
 
-/** What the operation returned; of a lost one, what to suppose. */
+/** The operation's output, or the assumed output if it was lost. */
 export function outputOf<S, I, O>(model: Model<S, I, O>, operation: Operation<I, O>): O | undefined {
   return operation.return === undefined ? model.supposeLost?.(operation.input) : operation.output;
 }
@@ -58,11 +70,17 @@ export function stateText<S, I, O>(model: Model<S, I, O>, state: S): string {
   return model.describeState?.(state) ?? describeValue(state);
 }
 
-export function operationText<S, I, O>(model: Model<S, I, O>, its: Pick<Operation<I, O>, 'input' | 'output'>): string {
-  return model.describe?.(its.input, its.output) ?? describeOperation(its.input, its.output);
+export function operationText<S, I, O>(
+  model: Model<S, I, O>,
+  operation: Pick<Operation<I, O>, 'input' | 'output'>,
+): string {
+  return model.describe?.(operation.input, operation.output) ?? describeOperation(operation.input, operation.output);
 }
 
-/** `cas(1, 2) → false` for `{ action: 'cas', from: 1, to: 2 }` and `false`; JSON for inputs of another shape. */
+/**
+ * Formats an operation. The input `{ action: 'cas', from: 1, to: 2 }` with the output `false` gives `cas(1, 2) →
+ * false`. Inputs without an `action` are shown as JSON.
+ */
 export function describeOperation(input: unknown, output: unknown): string {
   let text: string;
   if (typeof input === 'object' && input !== null && 'action' in input && typeof input.action === 'string') {
@@ -74,13 +92,14 @@ export function describeOperation(input: unknown, output: unknown): string {
   return output === undefined ? text : `${text} → ${describeValue(output)}`;
 }
 
-/** JSON where there is any, cut to a length that a person reads. */
+/** Formats a value as JSON if possible, and abbreviates it if it is long. */
 export function describeValue(value: unknown): string {
-  const text = JSON.stringify(value, (_, its: unknown) => (typeof its === 'bigint' ? `${its}n` : its)) ?? String(value);
+  const text =
+    JSON.stringify(value, (_, item: unknown) => (typeof item === 'bigint' ? `${item}n` : item)) ?? String(value);
   return text.length > 200 ? `${text.slice(0, 120)}…${text.slice(-60)}` : text;
 }
 
-/** `1 or 2 or 3`; of many only the first few, since nobody reads forty. */
+/** Formats alternatives as `1 or 2 or 3`, and abbreviates a long list. */
 export function describeAny(values: readonly string[]): string {
   return values.length > 6 ? `${values.slice(0, 4).join(' or ')}, among others` : values.join(' or ');
 }

@@ -1,16 +1,17 @@
-// Operations that never touch each other are checked apart (linearizability is local: Herlihy and Wing 1990).
-import { groupBy } from './lists.ts';
+// Splits a history into independent partitions. This is sound because linearizability is local (Herlihy and Wing 1990).
+
 import type { Linearization, Model, Operation } from './types.ts';
+import { groupBy } from './util/lists.ts';
 
 export interface Partition<S, I, O> {
   readonly model: Model<S, I, O>;
   readonly partition?: string | undefined;
   readonly operations: readonly Operation<I, O>[];
-  /** By operation: its index among the checked ones. Absent where that is its own. */
+  /** By operation: its index in the whole history. Absent if the partition is the whole history. */
   readonly indices?: readonly number[] | undefined;
 }
 
-/** The smallest first: it is likely the cheapest. */
+/** Returns the partitions from smallest to largest, because the smallest is likely the cheapest to check. */
 export function partitioned<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
@@ -23,7 +24,7 @@ export function partitioned<S, I, O>(
     .sort((a, b) => a.indices.length - b.indices.length);
 }
 
-/** An order of the partition's operations, by their indices among the checked ones. */
+/** Translates an order of the partition's operations to indices into the whole history. */
 export function linearizationOf<S, I, O>(
   { partition, indices }: Partition<S, I, O>,
   order: readonly number[],

@@ -1,189 +1,214 @@
-// The words of the checker: what happened (operations), what should have happened (a model), and what is answered.
-// An operation without a `return` is not an error. It is an operation whose outcome nobody knows, and
-// it may take effect at any time after its call, or never.
+// The public types: histories, models, options and results.
 
 /**
- * One call of a client and what came of it.
+ * One operation of a client, from its call to its return.
  *
- * `call` and `return` are finite numbers on one clock, in any unit. A return and a call at the same number are taken as
- * concurrent: nothing says which was first, and to assume an order could convict an innocent history. If you know the
- * order of events and not their times, number the events (see `operationsFromEvents`): then no two are equal.
+ * An operation without a `return` is *lost*: its outcome is unknown, and it may take effect at any time after its call,
+ * or never. Omit operations that definitely failed.
+ *
+ * `call` and `return` are finite numbers on one clock, in any unit. A call and a return at the same time are treated as
+ * concurrent, because assuming an order could report a false violation. If you know the order of events but not their
+ * times, use `operationsFromEvents`.
  */
 export interface Operation<I = unknown, O = unknown> {
-  /** Who called. Only for reports: order within a process follows from the times. */
+  /** The client that made the call. The linearizability check uses it only in messages. */
   readonly process: number | string;
+  /** The request, as passed to the model's `step`. */
   readonly input: I;
-  /** What the client was told. `undefined`: it was told nothing, or nothing that matters (a write's acknowledgement). */
+  /** The response. `undefined` if it was not observed or carries no information, like a write's acknowledgement. */
   readonly output?: O | undefined;
+  /** The time of the invocation. */
   readonly call: number;
-  /** `undefined`: it never returned, its outcome is unknown ("info" in Jepsen's words), and `output` is ignored. */
+  /**
+   * The time of the response. `undefined` if the outcome is unknown (`info` in Jepsen), in which case `output` is
+   * ignored.
+   */
   readonly return?: number | undefined;
 }
 
 /**
- * The sequential object that the history is compared with: a state, and what each operation does to it.
+ * The sequential specification of an object, with state `S`, input `I` and output `O`. Only `name`, `init` and `step`
+ * are required.
  *
- * `step` must be a pure function of its arguments: the checker calls it once for each (state, input, output) and
- * remembers. States, inputs and outputs are compared by value, so they must be JSON-like unless `key` says otherwise.
+ * `step` must be pure, because the checker memoizes it. States, inputs and outputs are compared by value and must be
+ * JSON-like. For other states, provide `key`.
  */
 export interface Model<S, I, O> {
+  /** Identifies the model in error messages. */
   readonly name: string;
   /** The state before the first operation. */
   readonly init: S;
   /**
-   * The state after `input`, or `undefined` where `input` could not have returned `output` in `state`.
-   * An `output` of `undefined` is one that nobody saw: give the next state that the object itself would choose.
-   * Must not change `state`.
+   * Returns the state after `input`, or `undefined` if `input` cannot return `output` in `state`. If `output` is
+   * `undefined`, it was not observed: return the state that the object would move to. Must not mutate `state`.
    */
   step(state: S, input: I, output: O | undefined): S | undefined;
   /**
-   * True when the operation leaves every state as it is (a read, a compare-and-set that failed). Such operations are
-   * taken as soon as they are possible, which is most of the speed. The checker throws if a declared one changes a state.
+   * Whether the operation leaves every state unchanged, like a read or a failed compare-and-set. Such operations are
+   * linearized as soon as they are legal, which is the most effective optimization. The checker throws if one changes
+   * the state.
    */
   readOnly?(input: I, output: O | undefined): boolean;
-  /** A value that is equal for equal states, and only for them. Default: `canonicalKey`. */
+  /** Returns a key that is equal exactly for equal states. Default: `canonicalKey`. */
   key?(state: S): string | number;
   /**
-   * True when the operation is possible in every state and leaves the same one behind whatever it was (a write). If another
-   * such operation was under way when it took effect, that one may have taken effect just before, and nobody could tell: the
-   * search uses this. The checker throws if a declared one depends on the state.
+   * Whether the operation is legal in every state and always results in the same state, like a write. The search uses
+   * the fact that such an operation can hide a concurrent one. The checker throws if the result depends on the state.
    */
   overwrites?(input: I, output: O | undefined): boolean;
   /**
-   * A value that, among read-only operations and among the others, is equal only for those that `step` and the other functions
-   * cannot tell apart; `undefined` where there is no cheap one. Only speed depends on it: without it, inputs and outputs are compared as JSON.
+   * An optimization: a cheap key for the operation, or `undefined` to compare its input and output as JSON. Two
+   * read-only operations, or two other operations, may share a key only if the model treats them identically.
    */
   classKey?(input: I, output: O | undefined): string | number | undefined;
-  /** Operations with different partitions never touch each other, and are checked apart. Default: all in one. */
+  /**
+   * Returns the operation's partition. Partitions must be independent, and are checked separately. Default: one
+   * partition.
+   */
   partition?(input: I): string;
   /**
-   * The output to suppose for an operation that never returned, if it took effect. A lost compare-and-set, for one,
-   * either swapped or might as well not have been: suppose that it swapped. Default: `undefined`, unseen.
+   * The output to assume for a lost operation if it took effect. For example, a lost compare-and-set either swapped or
+   * had no effect, so assume `true`. Default: `undefined` (not observed).
    */
   supposeLost?(input: I): O | undefined;
   /**
-   * Looks at all operations of one partition once, and returns a test that says `false` for a (state, operation) which
-   * no legal order of exactly these operations can contain. Only speed may depend on it, never the verdict.
+   * An optimization. Receives all operations of a partition, and returns a predicate that may reject a step only if no
+   * linearization of these operations contains it. Rejecting any other step causes wrong verdicts.
    */
   restrict?(
     operations: readonly Operation<I, O>[],
   ): ((state: S, input: I, output: O | undefined) => boolean) | undefined;
   /**
-   * Looks at all operations of one partition once, and returns a function that names (by `key`) the state which an
-   * operation needs, if the object can be in that state during one stretch only: a register whose value was written once.
-   * The checker then does not leave the state while such an operation is still to be called. Only speed may depend on it.
+   * An optimization. Receives all operations of a partition, and returns a function that gives the `key` of the state
+   * that an operation needs, if that state can occur during only one interval (such as a register value that is written
+   * once). The search does not leave that state before the operation is called.
    */
   pin?(operations: readonly Operation<I, O>[]): (input: I, output: O | undefined) => string | number | undefined;
   /**
-   * Decides all operations of one partition by itself, in polynomial time, where they are of a kind that it can decide (for
-   * most objects: no two equal values). `undefined`: they are not, and the search decides. It must be exact.
+   * A specialized polynomial-time checker for one partition. It must be exact. Return `undefined` to fall back to the
+   * search if its precondition (usually that values are unique) does not hold.
    */
   decide?(operations: readonly Operation<I, O>[]): Decision | undefined;
-  /** For objects that only grow: lets the checker drop a state that has outgrown a read which is still to come. */
+  /** An optimization for growing objects: lets the search drop states that cannot lead to a later read. */
   readonly growth?: Growth<S, I, O>;
-  /** One operation in words, e.g. `read() → 3`. Default: `describeOperation`. */
+  /** Formats an operation for messages, such as `read() → 3`. Default: `describeOperation`. */
   describe?(input: I, output: O | undefined): string;
-  /** A state in words. Default: its JSON. */
+  /** Formats a state for messages. Default: JSON. */
   describeState?(state: S): string;
 }
 
-/** What `Model.decide` answers. All numbers are indices into the operations that it was given. */
+/** The result of `Model.decide`. Numbers are indices into the operations that it received. */
 export type Decision =
-  /** `order` explains them: every operation that returned is in it, and it keeps to calls and returns. */
+  /** `order` is a linearization: it contains every completed operation and respects real-time order. */
   | { readonly verdict: 'valid'; readonly order: readonly number[] }
-  /** `core`: a few operations that have no order by themselves, nor with any of the others around them. */
+  /** `core` is a small set of operations that is not linearizable, whatever the other operations did. */
   | { readonly verdict: 'invalid'; readonly core: readonly number[] };
 
-/** See `Model.growth`. Like `restrict`, it must never be wrong, and may always be cautious. */
+/** Describes a growing object; see `Model.growth`. For both functions, `true` is always a safe answer. */
 export interface Growth<S, I, O> {
-  /** True unless the read-only operation is out of reach of `state` through operations that do not shrink. */
+  /** Whether the read-only operation may become legal from `state` through operations that do not shrink. */
   leadsTo(state: S, input: I, output: O | undefined): boolean;
-  /** True when the operation may make `leadsTo` true again (an overwrite, a removal, a negative increment). */
+  /** Whether the operation may make `leadsTo` true again, like an overwrite, a removal or a negative increment. */
   shrinks(input: I): boolean;
   /**
-   * A state that may stand for every state which leads to none of the reads, where it cannot matter which of them it is:
-   * each allows the same operations, and what makes it useful again overwrites it as a whole.
+   * A representative for all states that lead to none of the reads. Provide it only if these states are equivalent:
+   * they allow the same operations, and only a complete overwrite leads out of them.
    */
   readonly outgrown?: S;
 }
 
+/** Options for `checkOperations` and the related checks. */
 export interface CheckOptions {
+  /** Resource limits. If one is reached, the verdict is `unknown`. */
   readonly budget?: Budget | undefined;
   /**
-   * How much of a counterexample to work out. `core` (default): all of it. `brief`: its `core` is what the verdict came with,
-   * up to the whole partition, for to make it minimal may take longer than the verdict; and where many states are possible
-   * before the operation that is stuck, one of them is told.
+   * How much work to spend on the counterexample. `'core'` minimizes its core. `'brief'` skips the minimization, which
+   * can take longer than the check: the core may be the whole partition, and `states` may list only one of many states.
+   * Default: `'core'`.
    */
   readonly explain?: 'core' | 'brief' | undefined;
 }
 
+/** Resource limits for one check. If one is reached, the verdict is `unknown`. */
 export interface Budget {
-  /** How many configurations to look at, over all partitions, before the answer is `unknown`. Default 4 million. */
+  /**
+   * The maximum number of search configurations, over all partitions. Default: 4,000,000 (1,000,000 for
+   * `checkSequential`, `smallestK` and `smallestDelta`).
+   */
   readonly configurations?: number | undefined;
   /**
-   * How many megabytes (10^6 bytes) configurations, their tables and the states may take, as far as the checker can count
-   * them, before the answer is `unknown`. The operations themselves and `Model.decide` are not counted. Default 1000.
+   * The maximum estimated memory for configurations, tables and states, in megabytes (10^6 bytes). The operations and
+   * `Model.decide` are not counted. Default: 1,000.
    */
   readonly megabytes?: number | undefined;
-  /** Wall-clock limit. Off by default: with it, the same history may get `unknown` once and a verdict the next time. */
+  /** A wall-clock limit, which makes the verdict depend on the speed of the machine. Default: none. */
   readonly milliseconds?: number | undefined;
 }
 
+/** The result of a check. Its `configurations` is the number of search configurations visited. */
 export type Result<S> = Valid | Invalid<S> | Unknown;
 
+/** The history is linearizable. */
 export interface Valid {
   readonly verdict: 'valid';
-  /** The evidence: one legal order for each partition. `verifyLinearization` checks it without the checker's help. */
+  /** One linearization per partition. `verifyLinearization` checks them independently. */
   readonly linearizations: readonly Linearization[];
   readonly configurations: number;
 }
 
+/** The history is not linearizable. */
 export interface Invalid<S> {
   readonly verdict: 'invalid';
-  /** Worked out when it is first read, which may take longer than the verdict. */
+  /** Computed on first access, which may take longer than the check itself. */
   readonly counterexample: Counterexample<S>;
   readonly configurations: number;
 }
 
+/** The check reached a limit before it found a verdict. */
 export interface Unknown {
   readonly verdict: 'unknown';
+  /** Describes the limit that was reached. */
   readonly reason: string;
   readonly configurations: number;
 }
 
+/** A legal sequential order of one partition's operations. */
 export interface Linearization {
-  /** The partition's key, `undefined` when the model has no partitions. */
+  /** The partition's key, or `undefined` if the model has no partitions. */
   readonly partition: string | undefined;
-  /** Indices into the checked operations, in an order that explains them. Lost operations that had no effect are absent. */
+  /** Indices into the history, in linearization order. Lost operations that had no effect are omitted. */
   readonly order: readonly number[];
 }
 
 /**
- * Why no order explains one partition. All numbers are indices into the checked operations.
+ * Explains why a partition is not linearizable. Operations are given as indices into the history.
  *
- * Every operation that returned before `stuck` did can be put in order, in one or several ways; `linearization` is one
- * of the longest. In none of them can `stuck` take effect between its call and its return.
+ * The operations that returned before `stuck` can be linearized, but `stuck` cannot take effect between its call and
+ * its return in any of those linearizations.
  */
 export interface Counterexample<S> {
+  /** The partition's key, or `undefined` if the model has no partitions. */
   readonly partition: string | undefined;
+  /** One of the longest partial linearizations, with the state after each operation. */
   readonly linearization: readonly { readonly operation: number; readonly state: S }[];
   /** The state after `linearization`. */
   readonly state: S;
-  /** The operation that cannot follow. */
+  /** The first operation to return that cannot be linearized. */
   readonly stuck: number;
-  /** `stuck`, then every other operation that was under way when `stuck` returned and is not in `linearization`. */
+  /** `stuck`, followed by the other operations that were in flight when it returned and are not in `linearization`. */
   readonly blocked: readonly { readonly operation: number; readonly because: string }[];
-  /** The states (at most 32) in which the object may have been before `stuck` had to take effect. None of them allows it. */
+  /** Up to 32 states that the object could have been in before `stuck` returned. None of them allows `stuck`. */
   readonly states: readonly S[];
-  /** All of this in one sentence. */
+  /** A one-sentence summary. */
   readonly message: string;
   /**
-   * The smallest run that is still wrong: these operations have no order, whatever the others did and whenever, and to
-   * forget any one of them would leave an order. To *forget* an operation is to know only that it was asked for: it may have
-   * taken effect at any time, before its call too, or never. (To leave out a write altogether would convict the innocent: a
-   * read of its value would then have no cause.) Sorted by call. `verifyCore` checks it without the checker's help.
+   * The operations that cause the violation, sorted by call. They are not linearizable even if all other operations are
+   * forgotten, and forgetting any one of them as well removes the violation. `verifyCore` checks this independently.
+   *
+   * To *forget* an operation is to keep only its input: it may take effect at any time, even before its call, or never.
+   * Deleting it instead would create false violations, such as a read of a value that was never written.
    */
   readonly core: readonly number[];
-  /** False where `core` is wrong by itself, but it was not found out whether all of it is needed. */
+  /** False if `core` is a violation but was not proven minimal. */
   readonly minimal: boolean;
 }

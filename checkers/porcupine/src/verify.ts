@@ -1,12 +1,11 @@
-// The other half of a `valid` verdict: a replay that trusts nothing of the search. It knows the model and the
-// definition of linearizability, shares no code with the checker, and takes time in proportion to the history.
+// Verifies a `valid` verdict by replaying it against the model in linear time. It shares no code with the search.
 import type { Linearization, Model, Operation } from './types.ts';
 
 /**
- * Checks that the orders explain the operations: each operation that returned is in exactly one, in its own partition;
- * each step is possible; and none is placed after one that was called only after it returned.
+ * Verifies `Valid.linearizations`: every completed operation appears exactly once, in its own partition; every step is
+ * legal; and real-time order is respected.
  *
- * @returns `undefined` if all is well, else what is wrong, in words.
+ * @returns `undefined` if the linearizations are correct, otherwise a description of the problem.
  */
 export function verifyLinearization<S, I, O>(
   model: Model<S, I, O>,
@@ -16,13 +15,13 @@ export function verifyLinearization<S, I, O>(
   const placed = new Uint8Array(operations.length);
   const partitions = new Set<string | undefined>();
   for (const { partition, order } of linearizations) {
-    if (partitions.has(partition)) return `partition ${partition} has two orders`;
+    if (partitions.has(partition)) return `partition ${partition} has two linearizations`;
     partitions.add(partition);
-    const wrong = replay(model, operations, partition, order, placed);
-    if (wrong !== undefined) return wrong;
+    const problem = replay(model, operations, partition, order, placed);
+    if (problem !== undefined) return problem;
   }
   const missing = operations.findIndex((operation, index) => operation.return !== undefined && !placed[index]);
-  return missing < 0 ? undefined : `operation ${missing} returned but is in no order`;
+  return missing < 0 ? undefined : `operation ${missing} returned but is not in any linearization`;
 }
 
 function replay<S, I, O>(
@@ -37,17 +36,17 @@ function replay<S, I, O>(
   for (const index of order) {
     const operation = operations[index];
     if (operation === undefined) return `there is no operation ${index}`;
-    if (placed[index]) return `operation ${index} is in an order twice`;
+    if (placed[index]) return `operation ${index} is linearized twice`;
     placed[index] = 1;
     const { input, call, return: returned } = operation;
     if (model.partition?.(input) !== partition) return `operation ${index} does not belong to partition ${partition}`;
     if (returned !== undefined && returned < latestCall) {
-      return `operation ${index} returned before an operation was called that is placed before it`;
+      return `operation ${index} is placed after an operation that was called after it returned`;
     }
     latestCall = Math.max(latestCall, call);
     const output = returned === undefined ? model.supposeLost?.(input) : operation.output;
     const after = model.step(state, input, output);
-    if (after === undefined) return `operation ${index} is not possible where it is placed`;
+    if (after === undefined) return `operation ${index} is not legal at its position`;
     state = after;
   }
   return undefined;

@@ -1,10 +1,10 @@
-// The fast paths of the queue, the stack and the priority queue against brute force where that is possible, and against the
-// search where it is not. What they answer is checked too: every order by the replayer, every core by brute force.
+// Compares the fast paths of the queue, the stack and the priority queue with brute force, or with the search on long
+// histories. Linearizations are replayed, and cores are checked by brute force.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkOperations, type Operation, verifyLinearization } from '../index.ts';
 import { isLinearizable } from '../testing/brute-force.ts';
-import { type Collection, collections, honest, mutated, scattered } from '../testing/stays.ts';
+import { type Collection, collections, linearizableHistories, mutated, scattered } from '../testing/collections.ts';
 import type { Decision } from '../types.ts';
 
 const scale = Number(process.env.PORCUPINE_RUNS ?? 800) / 800;
@@ -16,7 +16,7 @@ describe.each(Object.entries(collections))('%s', (_, collection) => {
   const { model } = collection;
   const decide = (history: History) => model.decide?.(history);
 
-  it('decides small histories of distinct values as brute force does', () => {
+  it('agrees with brute force on small histories of unique values', () => {
     const verdicts = { valid: 0, invalid: 0 };
     const property = fc.property(scattered(collection, true), (history) => {
       const decision = decide(history) as Decision;
@@ -28,7 +28,7 @@ describe.each(Object.entries(collections))('%s', (_, collection) => {
     expect(Math.min(verdicts.valid, verdicts.invalid)).toBeGreaterThan(0.2 * numRuns(300));
   });
 
-  it('decides most of those in which removals are lost or unseen, and those it does as brute force does', () => {
+  it('decides most histories with lost or unobserved removals, and agrees with brute force', () => {
     const verdicts = { valid: 0, invalid: 0, undecided: 0 };
     const property = fc.property(scattered(collection, false), (history) => {
       const decision = decide(history);
@@ -42,14 +42,14 @@ describe.each(Object.entries(collections))('%s', (_, collection) => {
     expect(verdicts.undecided).toBeLessThan(0.1 * numRuns(300));
   });
 
-  it('leaves equal values, and what is not equal to itself, to the search', () => {
-    const one = { process: 0, input: collection.insert(1), call: 0, return: 1 };
-    expect(decide([one, { ...one, process: 1 }])).toBeUndefined();
-    expect(decide([{ ...one, input: collection.insert(Number.NaN) }])).toBeUndefined();
+  it('leaves duplicate values and NaN to the search', () => {
+    const operation = { process: 0, input: collection.insert(1), call: 0, return: 1 };
+    expect(decide([operation, { ...operation, process: 1 }])).toBeUndefined();
+    expect(decide([{ ...operation, input: collection.insert(Number.NaN) }])).toBeUndefined();
   });
 
-  it('finds an order for what a real object did', () => {
-    const property = fc.property(honest(collection, 10, 200), (history) => {
+  it('linearizes the histories of a correct object', () => {
+    const property = fc.property(linearizableHistories(collection, 10, 200), (history) => {
       const decision = decide(history) as Decision;
       expect(decision.verdict).toBe('valid');
       expectEvidence(collection, history, decision);
@@ -57,11 +57,11 @@ describe.each(Object.entries(collections))('%s', (_, collection) => {
     fc.assert(property, { numRuns: numRuns(25) });
   });
 
-  it('finds one, nearly always, where every tenth operation was lost', () => {
+  it('nearly always finds a linearization if every tenth operation is lost', () => {
     let undecided = 0;
-    const property = fc.property(honest(collection, 10, 200), fc.nat(9), (history, first) => {
-      const lossy = history.map((one, op) =>
-        op % 10 === first ? { ...one, return: undefined, output: undefined } : one,
+    const property = fc.property(linearizableHistories(collection, 10, 200), fc.nat(9), (history, first) => {
+      const lossy = history.map((operation, op) =>
+        op % 10 === first ? { ...operation, return: undefined, output: undefined } : operation,
       );
       const decision = decide(lossy);
       if (decision === undefined) undecided++;
@@ -72,10 +72,10 @@ describe.each(Object.entries(collections))('%s', (_, collection) => {
     expect(undecided).toBeLessThan(0.2 * numRuns(25));
   });
 
-  it('agrees with the search about what a real object nearly did', () => {
+  it('agrees with the search on mutated histories', () => {
     const { decide: _, ...searched } = model;
     const verdicts = { valid: 0, invalid: 0, unknown: 0 };
-    const property = fc.property(mutated(honest(collection, 10, 60)), (history) => {
+    const property = fc.property(mutated(linearizableHistories(collection, 10, 60)), (history) => {
       const { verdict } = checkOperations(searched, history, { budget: { configurations: 20_000 } });
       verdicts[verdict]++;
       const decision = decide(history) as Decision;
@@ -97,7 +97,7 @@ function expectEvidence({ model }: Collection<unknown>, history: History, decisi
   }
   const core = new Set(decision.core);
   expect(core.size).toBe(decision.core.length);
-  // Of the others nothing is known but what was asked: when, whether, and what came of it is open.
+  // The other operations are forgotten: only their inputs are kept.
   const forgetting = history.map((operation, op) =>
     core.has(op) ? operation : { process: 0, input: operation.input, call: Number.NEGATIVE_INFINITY },
   );

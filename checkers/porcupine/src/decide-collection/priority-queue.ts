@@ -1,13 +1,14 @@
-// Smallest first. A value is in the way only of larger ones and of removals that find nothing, so the smallest is placed
-// first, and each is removed as early as those before it allow. Nothing else need be tried, since a value that
-// leaves earlier is in the way for less long. (Lee and Mathur 2025 are the first with O(n log n); this way is our own.)
-import { sortBy } from '../sort.ts';
+// The priority queue. A value blocks only the removal of larger values and removals that find nothing. So values are
+// placed from smallest to largest, each removed as early as the smaller ones allow. This greedy choice is optimal,
+// because an earlier removal blocks less. (Lee and Mathur 2025 gave the first O(n log n) algorithm; this is a different
+// one.)
+import { sortBy } from '../util/sort.ts';
 import type { Discipline } from './collection.ts';
-import type { Stay } from './stays.ts';
+import type { Lifetime } from './lifetimes.ts';
 import { type CollectionOperation, isEmpty } from './value-index.ts';
 import { removeEarly } from './waiting.ts';
 
-/** Numbers by size, strings by their code units, and numbers before strings. The model goes by it too. */
+/** Orders numbers by value, strings by code units, and numbers before strings. The model uses the same order. */
 export function isSmaller(a: number | string, b: number | string): boolean {
   return typeof a === typeof b ? a < b : typeof a === 'number';
 }
@@ -18,16 +19,17 @@ export function smallestFirst(operations: readonly CollectionOperation[]): Disci
   inserts.sort((a, b) => (isSmaller(values[a] as number | string, values[b] as number | string) ? -1 : 1));
   const ranks = new Int32Array(operations.length);
   for (const [i, op] of inserts.entries()) ranks[op] = i;
-  const rank = (stay: Stay): number => (isEmpty(stay) ? ranks.length : (ranks[stay.insertion] as number));
+  const rank = (lifetime: Lifetime): number =>
+    isEmpty(lifetime) ? ranks.length : (ranks[lifetime.insertion] as number);
   return {
     insertion: 'insert',
     waiting: rank,
     awaited: rank,
-    place(stays, end, put) {
-      const bySize = sortBy(stays, rank);
+    place(lifetimes, end, put) {
+      const bySize = sortBy(lifetimes, rank);
       const conflict = removeEarly(bySize, end, () => true);
       if (conflict) return conflict;
-      // Every insertion as late as can be.
+      // Insert every value as late as possible.
       for (const { insertion, removal, insertTo, leaves } of bySize) {
         put(insertion, Math.min(insertTo, leaves));
         put(removal, leaves);

@@ -1,10 +1,9 @@
-// First in, first out: of two values, the one that surely came first or surely left first must come and leave first.
-// Any circle of such musts contains two values that contradict each other directly, so that it is enough to take
-// away, again and again, a value that need not come after any other (Henzinger, Sezgin and Vafeiadis 2013; the removal of
-// one value after the other is from Lee and Mathur 2025).
-import { sortBy } from '../sort.ts';
+// The FIFO queue. If one value was certainly enqueued or dequeued before another, it must be both enqueued and dequeued
+// first. Every cycle of these constraints contains two values that conflict directly (Henzinger, Sezgin and Vafeiadis
+// 2013). It is therefore enough to repeatedly take a value that has no predecessor (Lee and Mathur 2025).
+import { sortBy } from '../util/sort.ts';
 import type { Discipline } from './collection.ts';
-import type { Stay } from './stays.ts';
+import type { Lifetime } from './lifetimes.ts';
 import { isEmpty } from './value-index.ts';
 import { findEmptyMoments } from './waiting.ts';
 
@@ -12,30 +11,36 @@ export const firstInFirstOut: Discipline = {
   insertion: 'enqueue',
   waiting: ({ insertFrom }) => insertFrom,
   awaited: ({ insertTo }) => insertTo,
-  place: (stays, end, put) => findEmptyMoments(stays, end) ?? lineUp(stays.map(pinned), end, put),
+  place: (lifetimes, end, put) => findEmptyMoments(lifetimes, end) ?? linearize(lifetimes.map(pinned), end, put),
 };
 
-/** A dequeue that found nothing is a value that comes and leaves at its one moment: whatever was inside would be out of order with it. */
-function pinned(stay: Stay): Stay {
-  const at = stay.leaves;
-  return isEmpty(stay) ? { ...stay, insertFrom: at, insertTo: at, removeFrom: at, removeTo: at } : stay;
+/**
+ * Models an empty dequeue as a value that enters and leaves at one instant, so it conflicts with any value in the
+ * queue.
+ */
+function pinned(lifetime: Lifetime): Lifetime {
+  const at = lifetime.leaves;
+  return isEmpty(lifetime) ? { ...lifetime, insertFrom: at, insertTo: at, removeFrom: at, removeTo: at } : lifetime;
 }
 
-/** Next is the value that must leave soonest, after those that surely came before it. If one of these cannot leave by then, the two conflict. */
-const lineUp: Discipline['place'] = (stays, _, put) => {
-  const byArrival = sortBy(stays, ({ insertTo }) => insertTo);
-  let [next, came, left] = [0, 0, 0];
-  for (const due of sortBy(stays, ({ removeTo }) => removeTo)) {
+/**
+ * Places the value with the earliest dequeue deadline, after those that were certainly enqueued before it. If one of
+ * those cannot be dequeued by that deadline, the two conflict.
+ */
+const linearize: Discipline['place'] = (lifetimes, _, put) => {
+  const byArrival = sortBy(lifetimes, ({ insertTo }) => insertTo);
+  let [next, enqueuedAt, dequeuedAt] = [0, 0, 0];
+  for (const due of sortBy(lifetimes, ({ removeTo }) => removeTo)) {
     while (!due.isPlaced) {
-      const stay = (byArrival[next] as Stay).insertTo < due.insertFrom ? (byArrival[next++] as Stay) : due;
-      if (stay.isPlaced) continue;
-      if (stay.removeFrom > due.removeTo) return [stay, due];
-      stay.isPlaced = true;
-      // As early as those before it in line allow.
-      came = Math.max(came, stay.insertFrom);
-      left = Math.max(left, stay.removeFrom);
-      put(stay.insertion, came);
-      put(stay.removal, left);
+      const lifetime = (byArrival[next] as Lifetime).insertTo < due.insertFrom ? (byArrival[next++] as Lifetime) : due;
+      if (lifetime.isPlaced) continue;
+      if (lifetime.removeFrom > due.removeTo) return [lifetime, due];
+      lifetime.isPlaced = true;
+      // As early as the values ahead of it allow.
+      enqueuedAt = Math.max(enqueuedAt, lifetime.insertFrom);
+      dequeuedAt = Math.max(dequeuedAt, lifetime.removeFrom);
+      put(lifetime.insertion, enqueuedAt);
+      put(lifetime.removal, dequeuedAt);
     }
   }
   return undefined;

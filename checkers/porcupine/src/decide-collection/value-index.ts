@@ -1,14 +1,14 @@
-// Who inserted and who removed which value, where values are distinct. Two wrongs are seen here already,
-// without a look at the time: a value that nobody inserted, and one that two removed.
+// Pairs the insertion and the removal of each unique value. This detects two violations without looking at times:
+// removing a value that was never inserted, and removing a value twice.
 import { byValue, isOrdinary } from '../decide/by-value.ts';
 import type { Decision, Operation } from '../types.ts';
 
 export type CollectionOperation = Operation<{ readonly action: string; readonly value?: unknown }>;
 
-/** A value by its two operations. A removal that found nothing is one too, without an insertion. */
+/** The two operations of a value. A removal that found nothing is an item without an insertion. */
 export interface Item {
   readonly insertion: number;
-  /** NONE if nobody was seen to remove it. */
+  /** NONE if no removal of the value was observed. */
   readonly removal: number;
 }
 
@@ -19,13 +19,13 @@ export const isEmpty = ({ insertion }: Item): boolean => insertion === NONE;
 interface ValueIndex {
   readonly items: readonly Item[];
   readonly removals: readonly number[];
-  /** Removals of which nobody knows what they found. */
-  readonly unseen: readonly number[];
-  /** No removal can have found anything but what was seen, for there was no more. */
+  /** Removals whose output is unknown. */
+  readonly unobserved: readonly number[];
+  /** Whether every inserted value has an observed removal. */
   readonly isAllRemoved: boolean;
 }
 
-/** `undefined` where values are not distinct. */
+/** Returns `undefined` if the values are not unique. */
 export function readValues(
   operations: readonly CollectionOperation[],
   action: string,
@@ -38,10 +38,10 @@ export function readValues(
     else values.of(input.value).insertion = op;
   }
   const empties: Item[] = [];
-  const unseen: number[] = [];
+  const unobserved: number[] = [];
   for (const op of removals) {
     const { output, return: returned } = operations[op] as Operation;
-    if (returned === undefined || output === undefined) unseen.push(op);
+    if (returned === undefined || output === undefined) unobserved.push(op);
     else if (output === null) empties.push(foundNothing(op));
     else {
       const item = values.of(output);
@@ -50,8 +50,8 @@ export function readValues(
       item.removal = op;
     }
   }
-  // Whatever a lost insertion put in, and nobody removed, would only have been in the way: it might as well not have been.
+  // Omit lost insertions whose value has no observed removal: they could only block other operations.
   const kept = values.all.filter((item) => item.removal !== NONE || operations[item.insertion]?.return !== undefined);
   const isAllRemoved = values.all.every(({ removal }) => removal !== NONE);
-  return { items: kept.concat(empties), removals, unseen, isAllRemoved };
+  return { items: kept.concat(empties), removals, unobserved, isAllRemoved };
 }

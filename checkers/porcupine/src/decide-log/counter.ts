@@ -1,17 +1,18 @@
-// The counter's decision: where all additions are of one amount, the k-th of them brings the counter to k times it, so that a
-// read tells how many there were before its return, and that there were no more before its call. Additions
-// of different amounts are another problem altogether, one of which sums are possible, and are left to the search.
+// The counter. If all additions have the same amount, a read shows how many took effect: at least that many before its
+// return, and at most that many before its call. Different amounts make this a subset-sum problem, which is left to the
+// search.
 
 import type { CounterInput } from '../models/counter.ts';
 import type { Decision, Operation } from '../types.ts';
 import { decideEntries } from './entries.ts';
 
 /**
- * Decides in O(n log n) where all additions (but those of 0, which are reads) are of one amount, and all sums are safe integers.
+ * Decides in O(n log n) if all non-zero additions have the same amount and all sums are safe integers. Additions of 0
+ * are treated as reads.
  *
- * Additions of one amount are slots to be filled (see `fillSlots`): a read of k amounts was called before slot k (counted from
- * 0) was filled and returned after slot k - 1 was. With moments for the slots within these bounds there is one for each read: at
- * its call, or when slot k - 1 is filled if that is later.
+ * Each addition fills a slot (see `fillSlots`). A read of k additions was called before slot k (zero-based) was filled,
+ * and returned after slot k - 1 was. If the slots meet these bounds, the read takes effect at its call or when slot k -
+ * 1 is filled, whichever is later.
  */
 export function decideCounter(initial: number, operations: readonly Operation<CounterInput>[]): Decision | undefined {
   const amountOf = (input: CounterInput): number => (input.action === 'add' ? input.by : 0);

@@ -1,4 +1,4 @@
-// Histories of what grows, by hand, each beside a near-variant that is acquitted.
+// Handwritten invalid histories of growing objects, each with a similar valid one.
 import { describe, expect, it } from 'vitest';
 import { appendList, counter, log, set } from '../index.ts';
 import { decide } from '../testing/decisions.ts';
@@ -7,7 +7,7 @@ const read = { action: 'read' } as const;
 const add = { action: 'add', by: 1 } as const;
 
 describe('counter', () => {
-  it('has no more than what was begun, and no less than what was done', () => {
+  it('is between the completed additions and the called additions', () => {
     const adds = [
       [add, 0, 1],
       [add, 0, 5],
@@ -19,7 +19,7 @@ describe('counter', () => {
     expect(decide(counter(), [...adds, [read, 2, 3, 4]])).toEqual([3]);
   });
 
-  it('never falls', () => {
+  it('never decreases', () => {
     const lost = [
       [add, 0],
       [add, 0],
@@ -28,7 +28,7 @@ describe('counter', () => {
     expect(decide(counter(), [...lost, [read, 2, 4, 1], [read, 4, 5, 0]])).toBe('valid');
   });
 
-  it('of different amounts is left to the search', () => {
+  it('with different amounts is left to the search', () => {
     expect(
       decide(counter(), [
         [add, 0, 1],
@@ -42,7 +42,7 @@ describe('counter', () => {
 describe('set', () => {
   const on = (action: 'add' | 'remove' | 'contains', value = 1) => ({ action, value }) as const;
 
-  it('an element is there from its addition to its removal', () => {
+  it('an element is present from its addition to its removal', () => {
     const added = [
       [on('add'), 0, 1],
       [on('contains'), 2, 3, false],
@@ -53,7 +53,7 @@ describe('set', () => {
     expect(decide(set<number>(), [...added, [on('remove'), 2], [on('contains'), 5, 6, true]])).toEqual([0, 1, 3]);
   });
 
-  it('reads of the whole contain each other', () => {
+  it('whole-set reads form a chain', () => {
     const adds = [
       [on('add', 1), 0, 9],
       [on('add', 2), 0, 9],
@@ -69,7 +69,7 @@ describe('log and list', () => {
   const append = (value: string) => ({ action: 'append', value }) as const;
   const at = (offset: number) => ({ action: 'read', at: offset }) as const;
 
-  it('offsets are the order, and calls and returns must agree with it', () => {
+  it('offsets define the order and must agree with real time', () => {
     expect(
       decide(log<string>(), [
         [append('a'), 0, 1, 1],
@@ -90,7 +90,7 @@ describe('log and list', () => {
     ).toEqual([0, 1]);
   });
 
-  it('a read beyond the end says that the log was no longer', () => {
+  it('a read beyond the end bounds the length of the log', () => {
     expect(
       decide(log<string>(), [
         [append('a'), 0, 1],
@@ -112,7 +112,7 @@ describe('log and list', () => {
     ).toEqual([1, 2]);
   });
 
-  it('a list is read as a beginning of what it becomes', () => {
+  it('each read of a list is a prefix of later reads', () => {
     const model = appendList<string>();
     const appends = [
       [append('a'), 0, 9],

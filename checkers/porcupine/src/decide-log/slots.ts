@@ -1,14 +1,15 @@
-// Additions to something that only grows: a counter, a log, a list. The k-th addition that takes effect fills *slot* k, and
-// what was read bounds when it did. Those whose slot is not known are then jobs with a release (their call) and a deadline
-// (their return), to be given one slot each. Slots are in time order themselves, so that to give each slot
-// to the open job with the earliest deadline is not a heuristic but exact (Glover 1967, convex bipartite matching).
-import { firstToReturn, isLost, lastCalled, type Span, UNBOUNDED } from '../decide/span.ts';
-import { makeVacancies } from '../decide/vacancies.ts';
-import { countWhile } from '../lists.ts';
+// Schedules the additions to a growing object: a counter, a log or a list. The k-th addition to take effect fills
+// *slot* k, and reads bound when that happens. Additions with an unknown slot are jobs with a release time (the call)
+// and a deadline (the return). Slots are ordered in time, so earliest-deadline-first is exact (convex bipartite
+// matching, Glover 1967).
 
-/** There are as many as additions. */
+import { makeFreeList } from '../decide/free-list.ts';
+import { firstToReturn, isLost, lastCalled, type Span, UNBOUNDED } from '../decide/span.ts';
+import { countWhile } from '../util/lists.ts';
+
+/** There is one slot per addition. */
 export interface Slot {
-  /** The slot was filled after the call of this operation, and before the return of that one. */
+  /** The slot was filled after the call of `earliest` and before the return of `latest`. */
   earliest: Span;
   latest: Span;
   /** The addition that is known to have filled it. */
@@ -16,14 +17,15 @@ export interface Slot {
 }
 
 /**
- * Gives each slot that was filled an addition, and each of the `open` ones that returned a slot, in O(n log n). Or returns
- * operations that cannot all be, even if the others took effect at any time or never.
+ * Assigns an addition to each filled slot and a slot to each completed addition in `open`, in O(n log n). On failure,
+ * returns a core.
  *
- * Why it is exact: the earliest moments E(k) of the slots (the latest call in `earliest` up to k) and the latest ones L(k) (the
- * earliest return in `latest` from k on) do not decrease. So the slots that an addition can fill, those with L(k) ≥ its call and
- * E(k) ≤ its return, are consecutive, and the earliest deadline first finds a way to fill them if there is one. The
- * slots then take effect at the latest E or call so far: no later than L, since neither decreases, and no later than the return
- * of the slot's own addition a, since had one that was called after a's return been put earlier, a was open then too, and due sooner.
+ * Proof of exactness: let E(k) be the latest `earliest` call up to slot k, and L(k) the earliest `latest` return from
+ * slot k on. Both are non-decreasing, so the slots that an addition can fill (L(k) ≥ its call, E(k) ≤ its return) are
+ * consecutive, and earliest-deadline-first finds a matching if one exists. Each slot then takes effect at the latest E
+ * or call so far. That is no later than L, by monotonicity. It is also no later than the return of the slot's addition
+ * a: if an earlier slot held an addition called after a returned, a would have been available for it with an earlier
+ * deadline.
  */
 export function fillSlots(slots: readonly Slot[], open: readonly Span[]): { order: Span[] } | { core: Span[] } {
   tighten(slots);
@@ -31,11 +33,11 @@ export function fillSlots(slots: readonly Slot[], open: readonly Span[]): { orde
   if (crossed) return { core: [crossed.earliest, crossed.latest] };
 
   const filled = slots.map(({ known }) => known);
-  const free = makeVacancies(slots.length);
+  const free = makeFreeList(slots.length);
   for (let at = 0; at < slots.length; at++) if (filled[at]) free.take(at);
   for (const addition of open.toSorted((a, b) => a.return - b.return || a.call - b.call)) {
     const at = free.firstFrom(countWhile(slots, ({ latest }) => latest.return < addition.call));
-    if (at === slots.length) continue; // then an earlier slot stays empty
+    if (at === slots.length) continue; // an earlier slot stays empty, which is detected below
     filled[at] = addition;
     free.take(at);
   }
@@ -43,14 +45,14 @@ export function fillSlots(slots: readonly Slot[], open: readonly Span[]): { orde
   const order: Span[] = [];
   for (const { earliest, latest } of slots) {
     const addition = filled[order.length];
-    // Too few had been called. Those that had are in the slots before this one.
+    // Too few additions were called in time. Those that were are in the earlier slots.
     if (addition === undefined) {
       const elsewhere = slots.slice(order.length).flatMap(({ known }) => known ?? []);
       return { core: [latest, ...open.filter(({ call }) => call > latest.return), ...elsewhere] };
     }
-    if (isLost(addition) && latest === UNBOUNDED) break; // nobody needs it, nor any after it
-    // Too many had returned. The slots before this one, back to one whose addition is due later, were filled by additions that
-    // are due as soon; none of them had been called when that one was filled at the latest.
+    if (isLost(addition) && latest === UNBOUNDED) break; // this addition and all later ones are optional
+    // Too many additions had returned. The slots back to the last one with a later deadline hold additions that are due
+    // at least as soon, and all of those were called after that slot had to be filled.
     if (addition.return < earliest.call) {
       const back = order.findLastIndex((other, at) => !slots[at]?.known && other.return > addition.return);
       return { core: [earliest, addition, ...order.slice(back + 1).reverse(), slots[back]?.latest ?? UNBOUNDED] };
@@ -60,7 +62,7 @@ export function fillSlots(slots: readonly Slot[], open: readonly Span[]): { orde
   return { order };
 }
 
-/** A slot is filled while its addition is under way, after those before it, and before those after it. */
+/** Propagates bounds: a slot is filled while its addition is in flight, after earlier slots and before later ones. */
 function tighten(slots: readonly Slot[]): void {
   let [earliest, latest] = [UNBOUNDED, UNBOUNDED];
   for (const slot of slots) {

@@ -1,36 +1,36 @@
-// The decision of a register with or without compare-and-set. Lost ones need not be guessed: where values are made
-// once, a lost compare-and-set took effect if its value was needed, and may be left out if it was not.
+// The register, with or without compare-and-set. With unique values, lost operations need no search: one took effect if
+// its value was observed, and can be omitted otherwise.
 
 import { byValue } from '../decide/by-value.ts';
 import { makeSchedule } from '../decide/schedule.ts';
 import { NEVER } from '../decide/span.ts';
-import { ints } from '../ints.ts';
 import type { CasRegisterInput } from '../models/cas-register.ts';
 import type { Decision, Operation } from '../types.ts';
-import { arrange, lineUp } from './cells.ts';
+import { ints } from '../util/ints.ts';
+import { arrange, linearize } from './cells.ts';
 import { placeRefused, type Refusal } from './refused.ts';
 
 /**
- * Decides in O(n log n) where no value that was read or that a compare-and-set found was made by two operations: writes,
- * compare-and-sets that swapped or were lost, and the start, which made the initial value. (Where only reads found it,
- * operations that were called after the last of them returned do not count. A compare-and-set of a value to itself is a read.)
+ * Decides in O(n log n) if every value that a read or a compare-and-set observed has a single producer. The producers
+ * are writes, successful or lost compare-and-sets, and the initial write. If only reads observed a value, producers
+ * called after the last such read returned do not count. A compare-and-set from a value to itself counts as a read.
  *
- * Undefined as well for a compare-and-set that returned and did not say whether it swapped, for NaN, which is unequal to itself, and
- * where failed ones are observations that no place was found for, unless its value was there for certain all the time.
+ * Also returns `undefined` for a completed compare-and-set without an output, for NaN, and if a failed compare-and-set
+ * counts as an observation and can be neither placed nor refuted.
  */
 export function decideCasRegister(
   { initial, failedCas }: { readonly initial: unknown; readonly failedCas: 'observation' | 'nothing' },
   operations: readonly Operation<CasRegisterInput<unknown>, unknown>[],
 ): Decision | undefined {
   const count = operations.length;
-  const call = operations.map((one) => one.call).concat(-NEVER);
-  const returns = operations.map((one) => one.return ?? NEVER).concat(-NEVER);
+  const call = operations.map((operation) => operation.call).concat(-NEVER);
+  const returns = operations.map((operation) => operation.return ?? NEVER).concat(-NEVER);
   const none = (): Int32Array => ints(count + 1, -1);
   const cells = { call, returns, finds: none(), makes: none(), mightMake: none(), values: 0 };
   const numbers = byValue(count, () => cells.values++);
   const refused: Refusal[] = [];
-  /** They returned and say nothing, so they can take effect at their calls. */
-  const silent: number[] = [];
+  /** Completed operations that are legal in every state. They take effect at their calls. */
+  const unconstrained: number[] = [];
   cells.makes[count] = numbers.of(initial);
   for (let op = 0; op < count; op++) {
     const { input, output, return: returned } = operations[op] as Operation<CasRegisterInput<unknown>, unknown>;
@@ -40,7 +40,7 @@ export function decideCasRegister(
     } else if (input.action === 'read') {
       if (returned === undefined) continue;
       if (Number.isNaN(output)) return undefined;
-      if (output === undefined) silent.push(op);
+      if (output === undefined) unconstrained.push(op);
       else cells.finds[op] = numbers.of(output);
     } else {
       if (Number.isNaN(input.from) || Number.isNaN(input.to)) return undefined;
@@ -53,17 +53,17 @@ export function decideCasRegister(
       }
       if (from !== to && output === undefined) return undefined;
       if (from !== to) cells.mightMake[op] = to;
-      if (output === undefined || failedCas !== 'observation') silent.push(op);
+      if (output === undefined || failedCas !== 'observation') unconstrained.push(op);
       else refused.push({ op, call: call[op] as number, return: returned, value: from, gap: 0 });
     }
   }
   const arranged = arrange(cells);
   if (arranged === undefined || 'core' in arranged) return arranged;
-  const order = refused.length === 0 ? lineUp(arranged, arranged.blocks) : placeRefused(arranged, refused);
+  const order = refused.length === 0 ? linearize(arranged, arranged.blocks) : placeRefused(arranged, refused);
   if (!Array.isArray(order)) return order;
-  if (silent.length === 0) return { verdict: 'valid', order };
+  if (unconstrained.length === 0) return { verdict: 'valid', order };
   const schedule = makeSchedule();
-  for (const op of silent) schedule.put(op, call[op] as number);
+  for (const op of unconstrained) schedule.put(op, call[op] as number);
   schedule.putInOrder(order, call);
   return { verdict: 'valid', order: schedule.order() };
 }

@@ -1,4 +1,4 @@
-// Histories by hand, each beside a near-variant that is acquitted, so that it is seen which operation convicts.
+// Handwritten invalid histories, each with a similar valid one that shows which operation causes the violation.
 import { describe, expect, it } from 'vitest';
 import { casRegister, register } from '../index.ts';
 import { decide } from '../testing/decisions.ts';
@@ -10,7 +10,7 @@ const cas = (from: number, to: number) => ({ action: 'cas', from, to }) as const
 describe('register', () => {
   const model = register<number>({ initial: 0 });
 
-  it('a value that is read again after another was surely written', () => {
+  it('a value is read again after it was certainly overwritten', () => {
     const before = [
       [write(1), 0, 1],
       [read, 2, 3, 1],
@@ -20,7 +20,7 @@ describe('register', () => {
     expect(decide(model, [...before, [read, 5, 7, 1]])).toBe('valid');
   });
 
-  it('two values that each have to be there while the other is', () => {
+  it('two values must be held during overlapping intervals', () => {
     const writes = [
       [write(1), 0, 9],
       [write(2), 0, 9],
@@ -31,7 +31,7 @@ describe('register', () => {
     expect(decide(model, [...writes, [read, 5, 6, 2]])).toBe('valid');
   });
 
-  it('the initial value is as if it had been written at the start', () => {
+  it('the initial value acts as a write at the start', () => {
     expect(
       decide(model, [
         [write(1), 0, 1],
@@ -47,7 +47,7 @@ describe('register', () => {
     expect(decide(model, [[read, 2, 3, 7]])).toEqual([0]);
   });
 
-  it('a lost write is there if it was read, from its call on, and needs no return', () => {
+  it('a lost write that was read takes effect at any time after its call', () => {
     expect(
       decide(model, [
         [write(1), 2],
@@ -63,7 +63,7 @@ describe('register', () => {
     ).toEqual([0, 1]);
   });
 
-  it('values are compared as JSON, and NaN, which is unequal to itself, is left to the search', () => {
+  it('values are compared as JSON, and NaN is left to the search', () => {
     const json = register<unknown>({ initial: null });
     const put = (value: unknown) => ({ action: 'write', value }) as const;
     const writes = [
@@ -88,7 +88,7 @@ describe('register', () => {
     ).toBe('undecided');
   });
 
-  it('two writes of a value that was read are left to the search, unless one came too late to be it', () => {
+  it('two writes of a value that was read are left to the search, unless one is too late to be its source', () => {
     expect(
       decide(model, [
         [write(1), 0, 1],
@@ -140,7 +140,7 @@ describe('cas-register', () => {
     expect(decide(model, [...swap, [write(3), 3, 6]])).toBe('valid');
   });
 
-  it('values that come from each other never come', () => {
+  it('a cycle of swaps never produces its values', () => {
     expect(
       decide(model, [
         [cas(1, 2), 0, 9, true],
@@ -149,7 +149,7 @@ describe('cas-register', () => {
     ).toHaveLength(1);
   });
 
-  it('a lost swap took effect if its value was read, even by way of another lost one', () => {
+  it('a lost swap took effect if its value was read, even through another lost swap', () => {
     const lost = [
       [cas(0, 1), 0],
       [cas(1, 2), 0],
@@ -164,7 +164,7 @@ describe('cas-register', () => {
     ).toBe('valid');
   });
 
-  it('a failed one says nothing, or that another value was there', () => {
+  it('a failed swap is ignored, or shows that the value was different', () => {
     const observed = casRegister<number>({ initial: 0, failedCas: 'observation' });
     const lines = [
       [write(1), 0, 1],

@@ -1,52 +1,56 @@
-// Compare-and-sets that failed, where that is an observation: the value was another one at that moment. This may
-// leave the question open. Each can go before or after the stretch of its value, and stretches could often be
-// in another order than in the three that are tried here.
+// Places failed compare-and-sets that count as observations: at some point the register did not hold the expected
+// value. This is incomplete. Each can go before or after the interval of that value, and only three orders of the
+// blocks are tried.
 import { NEVER, type Span } from '../decide/span.ts';
-import { groupBy } from '../lists.ts';
-import { sortBy } from '../sort.ts';
-import { type Arrangement, type Block, type Cells, lineUp, precedes } from './cells.ts';
+import { groupBy } from '../util/lists.ts';
+import { sortBy } from '../util/sort.ts';
+import { type Arrangement, type Block, type Cells, linearize, precedes } from './cells.ts';
 import { postpone } from './postpone.ts';
 
 export interface Refusal extends Span {
-  /** What it did not find. */
+  /** The value that it expected and did not find. */
   readonly value: number;
-  /** Where it was put: after so many operations of the order that is being tried. */
+  /** Its position: the number of operations before it in the order being tried. */
   gap: number;
 }
 
-/** An order of all in which no refused operation meets its value, or a conviction. `undefined`: neither was found. */
+/**
+ * Returns a linearization that includes the failed compare-and-sets, a refutation, or `undefined` if it finds neither.
+ */
 export function placeRefused(cells: Arrangement, refused: readonly Refusal[]) {
   for (const { op, value } of refused) {
     const cluster = cells.sources.maker[value] as number;
     const first = cells.first[cluster] ?? -1;
     if (first < 0 || !precedes(cells, first, op)) continue;
-    const last = [cells.next[cluster], cells.last[cluster]].find((one = -1) => one >= 0 && precedes(cells, op, one));
-    // The value was there, for certain, from before the call until after the return.
-    if (last !== undefined) return cells.sources.convict([first, last, op], [value]);
+    const last = [cells.next[cluster], cells.last[cluster]].find(
+      (candidate = -1) => candidate >= 0 && precedes(cells, op, candidate),
+    );
+    // The register certainly held the expected value from before the call until after the return.
+    if (last !== undefined) return cells.sources.refute([first, last, op], [value]);
   }
-  const within = (blocks: readonly Block[]) => placeInOrder(cells, lineUp(cells, blocks), refused);
+  const within = (blocks: readonly Block[]) => placeInOrder(cells, linearize(cells, blocks), refused);
   return within(cells.blocks) ?? within(postpone(cells, refused, false)) ?? within(postpone(cells, refused, true));
 }
 
 /**
- * Each goes to the first place it can go to, which leaves most places to those that were called after its return. Where all the
- * places that it can go to have its value, a lost operation that nobody needed may yet have put another one between two blocks.
+ * Puts each failed compare-and-set in the earliest possible gap, which leaves the most room for later ones. If all its
+ * gaps hold the expected value, an otherwise unneeded lost operation may supply a different value between two blocks.
  */
 function placeInOrder(cells: Arrangement, order: readonly number[], refused: readonly Refusal[]) {
   const { call, finds, makes } = cells;
   const { lastCall, firstReturn, held, change } = describeGaps(cells, order);
   const unneeded = [...call.keys()].filter((op) => makes[op] !== -1 && cells.first[op] === -1);
-  /** By the value that they have to find, -1 for writes, the first to be called last. */
+  /** Grouped by the value that they expect (-1 for writes), in reverse call order. */
   const spares = groupBy(sortBy(unneeded, (op) => call[op] as number).reverse(), (op) => finds[op]);
-  const underWay = sortBy(refused, (one) => one.return).reverse();
+  const inFlight = sortBy(refused, (entry) => entry.return).reverse();
   const placed: Pick<Refusal, 'op' | 'gap'>[] = [];
-  let earliest = 0; // the first gap after which nothing returned before the call, nor was a refused one put that did
-  for (const refusal of sortBy(refused, (one) => one.call)) {
+  let earliest = 0; // the first gap that follows every operation that returned before this call
+  for (const refusal of sortBy(refused, (entry) => entry.call)) {
     const { value } = refusal;
     const isTooLate = (gap: number): boolean => (lastCall[gap] ?? NEVER) > refusal.return;
     while ((firstReturn[earliest] as number) < refusal.call) earliest++;
-    while ((underWay.at(-1) as Refusal).return < refusal.call) {
-      earliest = Math.max(earliest, (underWay.pop() as Refusal).gap);
+    while ((inFlight.at(-1) as Refusal).return < refusal.call) {
+      earliest = Math.max(earliest, (inFlight.pop() as Refusal).gap);
     }
     let gap = held[earliest] === value ? (change[earliest] as number) : earliest;
     if (gap > earliest && isTooLate(gap) && held[--gap] === value) {
@@ -56,7 +60,7 @@ function placeInOrder(cells: Arrangement, order: readonly number[], refused: rea
       placed.push({ op: spare, gap });
       held[gap] = makes[spare] as number;
     }
-    // `change` knows nothing of the spares that were put in, so the value may be there again.
+    // `change` does not account for inserted spares, so the expected value may be back.
     if (isTooLate(gap) || held[gap] === value) return undefined;
     refusal.gap = gap;
     placed.push(refusal);
@@ -65,7 +69,10 @@ function placeInOrder(cells: Arrangement, order: readonly number[], refused: rea
   return sortBy(all, ({ gap }) => gap).map(({ op }) => op);
 }
 
-/** By gap: the last call before it, the first return after it, the value that the cell holds, and the next gap where it holds another. */
+/**
+ * By gap: the last call before it, the first return after it, the register's value, and the next gap with a different
+ * value.
+ */
 function describeGaps({ call, returns, makes }: Cells, order: readonly number[]) {
   const [lastCall, held] = [[-NEVER], [0]];
   order.forEach((op, gap) => {

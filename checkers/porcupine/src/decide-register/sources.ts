@@ -1,29 +1,30 @@
-// Which operation made each value of a cell, and what a conviction that argues with it must bring along. The last
-// part matters: "only this one could have made the value" is an argument about others, so where there were others, they
-// are evidence too.
-import type { Conviction } from '../decide/span.ts';
-import { ints } from '../ints.ts';
+// Finds the producer of each register value, and builds cores. A refutation that relies on "only this operation can
+// have produced the value" must include the other candidates, because it depends on ruling them out.
+import type { Refutation } from '../decide/span.ts';
+import { ints } from '../util/ints.ts';
 import type { Cells } from './cells.ts';
 
 const NONE = -1;
 const SEVERAL = -2;
 
 export interface Sources {
-  /** By value: the operation that made it; negative if nobody needs to know. */
+  /** By value: its producer. Negative if there is no unique one, in which case the value is not needed. */
   readonly maker: Int32Array;
-  /** Whether it took effect for certain: it returned, or its value was needed. */
+  /** Whether the operation certainly took effect: it completed, or its value was needed. */
   happened(op: number): boolean;
-  /** A core: `ops`, what shows that the lost ones among them happened, and the rivals of the makers of `values`. */
-  convict(ops: readonly number[], values: readonly number[]): Conviction;
+  /**
+   * Builds a core from `ops`, the witnesses of the lost ones among them, and the other candidate producers of `values`.
+   */
+  refute(ops: readonly number[], values: readonly number[]): Refutation;
 }
 
-/** `undefined`: a value that was needed may come from several operations. */
-export function findSources(cells: Cells): Sources | Conviction | undefined {
+/** Returns `undefined` if a needed value has several possible producers. */
+export function findSources(cells: Cells): Sources | Refutation | undefined {
   const { call, returns, finds, makes, values } = cells;
   const count = call.length;
-  /** By value: an operation that returned and that would not have without the value. */
+  /** By value: a completed operation that depends on it. */
   const witness = ints(values, -1);
-  /** By value: when the last that could have found it returned. */
+  /** By value: the latest return of an operation that may have observed it. */
   const latest = new Array<number>(values).fill(Number.NEGATIVE_INFINITY);
   for (let op = 0; op < count; op++) {
     const value = finds[op] as number;
@@ -39,61 +40,62 @@ export function findSources(cells: Cells): Sources | Conviction | undefined {
     maker[value] = maker[value] === NONE ? op : SEVERAL;
   }
 
-  const convict = (ops: readonly number[], about: readonly number[]): Conviction =>
-    gather(cells, maker, witness, ops, about);
+  const refute = (ops: readonly number[], about: readonly number[]): Refutation =>
+    buildCore(cells, maker, witness, ops, about);
   const mayBeAbsent = (op: number): boolean =>
     (returns[op] as number) === Number.POSITIVE_INFINITY && (finds[op] as number) >= 0;
   for (let value = 0; value < values; value++) {
     const needed = witness[value] as number;
     if (needed < 0) continue;
-    // A lost compare-and-set whose value was needed has itself found a value, and so on.
+    // If a lost compare-and-set produced a needed value, the value that it expected is needed too.
     for (let at = value; ; ) {
       const source = maker[at] as number;
       if (source === SEVERAL) return undefined;
-      if (source === NONE) return convict([needed], path(cells, maker, finds[needed] as number));
+      if (source === NONE) return refute([needed], path(cells, maker, finds[needed] as number));
       if (!mayBeAbsent(source)) break;
       at = finds[source] as number;
-      if ((witness[at] as number) >= 0) break; // it has a turn of its own, or had
+      if ((witness[at] as number) >= 0) break; // the outer loop handles this value
       witness[at] = needed;
     }
   }
   const happened = (op: number): boolean =>
     (returns[op] as number) < Number.POSITIVE_INFINITY ||
     (maker[makes[op] as number] === op && (witness[makes[op] as number] as number) >= 0);
-  return { maker, happened, convict };
+  return { maker, happened, refute };
 }
 
-/** The value, the one that its maker found, and so on to one that nobody made. */
+/** Follows a value back through the values that its producers expected, until one has no producer. */
 function path({ finds }: Cells, maker: Int32Array, value: number): number[] {
   const values = [value];
   for (let at = value; (maker[at] as number) >= 0; values.push(at)) at = finds[maker[at] as number] as number;
   return values;
 }
 
-function gather(
+function buildCore(
   { call, returns, finds, makes, mightMake, values }: Cells,
   maker: Int32Array,
   witness: Int32Array,
   ops: readonly number[],
   about: readonly number[],
-): Conviction {
+): Refutation {
   const initialWrite = call.length - 1;
   const core = new Set<number>();
-  const argued = new Uint8Array(values);
-  for (const value of about) argued[value] = 1;
+  const relied = new Uint8Array(values);
+  for (const value of about) relied[value] = 1;
   for (const op of ops) {
     core.add(op);
     if ((returns[op] as number) < Number.POSITIVE_INFINITY) continue;
-    // It happened because the witness needed its value, by way of lost compare-and-sets in between.
+    // The lost operation took effect because the witness depends on its value, possibly through other lost
+    // compare-and-sets.
     const value = makes[op] as number;
-    const because = witness[value] as number;
-    core.add(because);
-    let at = finds[because] as number;
-    for (argued[at] = 1; at !== value; argued[at] = 1) at = finds[maker[at] as number] as number;
+    const observer = witness[value] as number;
+    core.add(observer);
+    let at = finds[observer] as number;
+    for (relied[at] = 1; at !== value; relied[at] = 1) at = finds[maker[at] as number] as number;
   }
   for (let op = 0; op < initialWrite; op++) {
     const value = (makes[op] as number) >= 0 ? (makes[op] as number) : (mightMake[op] as number);
-    if (value >= 0 && argued[value] && (witness[value] as number) >= 0 && maker[value] !== op) core.add(op);
+    if (value >= 0 && relied[value] && (witness[value] as number) >= 0 && maker[value] !== op) core.add(op);
   }
   core.delete(initialWrite);
   return { verdict: 'invalid', core: [...core].sort((a, b) => (call[a] as number) - (call[b] as number)) };

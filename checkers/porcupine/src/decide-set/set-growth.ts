@@ -1,10 +1,10 @@
-// A set that only grows, with reads of the whole. The larger read comes later and contains the smaller one, so that reads and
-// additions follow each other in blocks: what is new in a read was added after all reads before it. `contains`
-// never has to be placed; what it saw is as if the addition itself had been called or had returned then.
+// A grow-only set with whole-set reads. A larger read comes later and contains every smaller one, so reads alternate
+// with blocks of additions: the new elements of a read were added after all smaller reads. A `contains` only tightens
+// the bounds of its element's addition.
 import type { byValue } from '../decide/by-value.ts';
 import type { Schedule } from '../decide/schedule.ts';
 import { firstToReturn, isLost, lastCalled, type Span, UNBOUNDED } from '../decide/span.ts';
-import { sortBy } from '../sort.ts';
+import { sortBy } from '../util/sort.ts';
 import type { Element } from './set-elements.ts';
 
 export interface Read {
@@ -13,15 +13,18 @@ export interface Read {
 }
 
 /**
- * Gives the operations their moments, or returns those that contradict each other. Each takes effect at its own start, or at the
- * latest of the blocks before. That is a legal order if no end is before that moment; and if one is, it contradicts the blocks.
- * Sizes are enough to sort the reads, since of two sets of which one contains the other that one is larger, or they are equal.
+ * Schedules the operations, or returns a core. Each operation takes effect at its own start or at the latest start in
+ * the earlier blocks, whichever is later. If that is after its end, it conflicts with the block order. Sorting reads by
+ * size is enough, because they must form a chain under inclusion.
  */
 export function placeGrowth(reads: readonly Read[], elements: ReturnType<typeof byValue<Element>>, { put }: Schedule) {
-  /** Whose call is the latest start so far, and the latest up to the last block of additions. */
+  /** The operations with the latest start: so far, and up to the last block of additions. */
   let [late, added] = [UNBOUNDED, UNBOUNDED];
-  /** If `late` is about an addition: a read that has its element, and so tells that it came before those that it has not. */
-  let teller: Span | undefined;
+  /**
+   * If `late` belongs to an addition: a read that contains its element, and so orders it before the elements that the
+   * read lacks.
+   */
+  let witness: Span | undefined;
   let smaller: Read | undefined;
   for (const read of sortBy(reads, ({ values }) => values.length)) {
     const { span, values } = read;
@@ -38,22 +41,22 @@ export function placeGrowth(reads: readonly Read[], elements: ReturnType<typeof 
     if (core) return core;
     if (span.return < added.call) return [added, span];
     put(span.op, Math.max(span.call, added.call));
-    if (span.call >= late.call) [late, teller] = [span, undefined];
+    if (span.call >= late.call) [late, witness] = [span, undefined];
   }
   return placeAdditions(elements.all.filter(({ add, lastRead }) => add && !lastRead));
 
   function placeAdditions(block: readonly Element[], read?: Span): (Span | undefined)[] | undefined {
-    const [before, toldBy] = [late, teller];
+    const [before, beforeWitness] = [late, witness];
     for (const { add = UNBOUNDED, uses } of block) {
       const start = uses.filter(({ found }) => !found).reduce<Span>(lastCalled, add);
       const end = uses.filter(({ found }) => found).reduce<Span>(firstToReturn, add);
       if (end.return < start.call) return [start, end];
-      if (end.return < before.call) return [before, end, toldBy];
+      if (end.return < before.call) return [before, end, beforeWitness];
       const moment = Math.max(start.call, before.call);
       for (const { op, call, found } of uses) if (!found) put(op, call);
-      if (read || !isLost(end)) put(add.op, moment); // a lost addition that nobody saw is left out
+      if (read || !isLost(end)) put(add.op, moment); // omit a lost addition that was never observed
       for (const { op, call, found } of uses) if (found) put(op, Math.max(call, moment));
-      if (start.call > late.call) [late, teller] = [start, read];
+      if (start.call > late.call) [late, witness] = [start, read];
       added = late;
     }
     return undefined;

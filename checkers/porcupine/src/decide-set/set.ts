@@ -1,22 +1,22 @@
-// The set's decision. There are two: without reads of the whole set each element is an object by itself, and with them none is,
-// but then, if nothing is ever removed, the reads must grow, and so tell the order.
+// The set. Without whole-set reads, each element is an independent object. With them, and without removals, the reads
+// form a chain that gives the order.
 import { byValue } from '../decide/by-value.ts';
 import { makeSchedule } from '../decide/schedule.ts';
-import { convict, isLost, type Span, spanOf } from '../decide/span.ts';
+import { isLost, refute, type Span, spanOf } from '../decide/span.ts';
 import type { SetInput } from '../models/set.ts';
 import type { Decision, Operation } from '../types.ts';
 import { type Element, placeElement } from './set-elements.ts';
 import { placeGrowth, type Read } from './set-growth.ts';
 
 /**
- * Decides where no element is added by two operations (lost ones counted), in O(n log n + the size of all reads): if
- * no read of the whole set was seen, or nothing is removed. `undefined` otherwise.
+ * Decides in O(n log n + the total size of the reads) if no element is added twice (counting lost additions), and
+ * either no whole-set read was observed or nothing is removed. Returns `undefined` otherwise.
  */
 export function decideSet(operations: readonly Operation<SetInput<unknown>>[]): Decision | undefined {
   const elements = byValue(operations.length, (): Element => ({ add: undefined, uses: [], lastRead: undefined }));
   const reads: Read[] = [];
   const schedule = makeSchedule();
-  let impossible: Span | undefined; // no set with unique additions gives its output
+  let impossible: Span | undefined; // an operation whose output is impossible if additions are unique
   for (const [op, operation] of operations.entries()) {
     const { input, call } = operation;
     const span = spanOf(operation, op);
@@ -36,13 +36,13 @@ export function decideSet(operations: readonly Operation<SetInput<unknown>>[]): 
       elements.of(input.value).uses.push({ op, call, return: span.return, removes, found: output });
     } else impossible = span;
   }
-  if (impossible) return convict([impossible]);
+  if (impossible) return refute([impossible]);
   if (reads.length > 0 && operations.some(({ input }) => input.action === 'remove')) return undefined;
   for (const element of elements.all) {
-    // Reads of the whole say nothing more of an element that nobody added than that they must not have it.
+    // For an element that was never added, `placeGrowth` only checks that no read contains it.
     const core = reads.length > 0 && element.add ? undefined : placeElement(element, schedule);
-    if (core) return convict(core);
+    if (core) return refute(core);
   }
   const core = reads.length > 0 ? placeGrowth(reads, elements, schedule) : undefined;
-  return core ? convict(core) : { verdict: 'valid', order: schedule.order() };
+  return core ? refute(core) : { verdict: 'valid', order: schedule.order() };
 }

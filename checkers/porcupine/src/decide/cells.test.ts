@@ -1,16 +1,16 @@
-// Every decision that rests on clusters, slots or elements, against brute force and against the search, order and core
-// included. Histories in which values repeat are among them: there it may also say that it cannot tell.
+// Compares the decisions for registers, counters, logs and sets with brute force and with the search, including their
+// linearizations and cores. If values repeat, a decision may be `undefined`.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkOperations } from '../check.ts';
-import { faultOf, faultOfOrder } from '../testing/decisions.ts';
+import { checkDecision, checkOrder } from '../testing/decisions.ts';
 import { histories, type Kind } from '../testing/histories.ts';
 import { decidableKinds } from '../testing/kinds-cells.ts';
 import { mutated } from '../testing/mutations.ts';
 import type { Model, Operation } from '../types.ts';
 
 const runs = Number(process.env.PORCUPINE_RUNS ?? 300);
-/** Most operations of the long histories; 300 and 5000 runs take ten minutes. */
+/** The maximum length of the long histories. With 300 operations and 5,000 runs, the test takes ten minutes. */
 const length = Number(process.env.PORCUPINE_LENGTH ?? 30);
 
 type AnyKind = Kind<unknown, { readonly action: string }, unknown>;
@@ -18,13 +18,13 @@ type AnyKind = Kind<unknown, { readonly action: string }, unknown>;
 describe.each(Object.entries(decidableKinds(40)))('%s', (_, kind) => {
   const { model } = kind as AnyKind;
 
-  it('is decided as brute force does, with an order or a core that holds', () => {
+  it('agrees with brute force, with a valid linearization or core', () => {
     const verdicts = { valid: 0, invalid: 0, open: 0 };
     fc.assert(
       fc.property(mutated(histories(kind as AnyKind, 7)), (operations) => {
         const decision = model.decide?.(operations);
         verdicts[decision?.verdict ?? 'open']++;
-        if (decision) expect(faultOf(model, operations, decision)).toBeUndefined();
+        if (decision) expect(checkDecision(model, operations, decision)).toBeUndefined();
       }),
       { numRuns: runs },
     );
@@ -37,21 +37,24 @@ describe.each(Object.entries(decidableKinds(1_000_000)))('long: %s', (_, kind) =
   const { model } = kind as AnyKind;
   const { decide: _decide, ...searched } = model;
 
-  it('is decided as by the search', () => {
+  it('agrees with the search', () => {
     let decided = 0;
     const numRuns = Math.ceil(runs / 25);
-    const honest = { ...(kind as AnyKind), lie: fc.constant(undefined) };
+    const linearizableHistories = { ...(kind as AnyKind), wrongOutput: fc.constant(undefined) };
     fc.assert(
-      fc.property(mutated(histories(honest, length, length >> 2)).map(withoutUnseenSwaps), (operations) => {
-        const decision = model.decide?.(operations);
-        if (decision === undefined) return;
-        const found = search(searched, operations);
-        if (found === 'unknown') return;
-        decided++;
-        expect(decision.verdict).toBe(found);
-        if (decision.verdict === 'valid') expect(faultOfOrder(model, operations, decision.order)).toBeUndefined();
-        else expectCore(searched, operations, decision.core);
-      }),
+      fc.property(
+        mutated(histories(linearizableHistories, length, length >> 2)).map(withoutUnseenSwaps),
+        (operations) => {
+          const decision = model.decide?.(operations);
+          if (decision === undefined) return;
+          const found = search(searched, operations);
+          if (found === 'unknown') return;
+          decided++;
+          expect(decision.verdict).toBe(found);
+          if (decision.verdict === 'valid') expect(checkOrder(model, operations, decision.order)).toBeUndefined();
+          else expectCore(searched, operations, decision.core);
+        },
+      ),
       { numRuns },
     );
     expect(decided).toBeGreaterThan(numRuns / 3);
@@ -60,7 +63,7 @@ describe.each(Object.entries(decidableKinds(1_000_000)))('long: %s', (_, kind) =
 
 type AnyOperation = Operation<{ readonly action: string }, unknown>;
 
-/** A compare-and-set that returned and did not say whether it swapped is for the search alone. Here it is lost instead. */
+/** Only the search handles a completed compare-and-set without an output, so such operations are marked as lost. */
 function withoutUnseenSwaps(operations: readonly AnyOperation[]): AnyOperation[] {
   return operations.map(({ process, input, output, call, return: returned }) =>
     input.action === 'cas' && output === undefined
@@ -76,7 +79,7 @@ function search(
   return checkOperations(model, operations, { budget: { configurations: 2_000 } }).verdict;
 }
 
-/** By itself, and with the others forgotten. */
+/** Checks the core both alone and with the other operations forgotten. */
 function expectCore(
   model: Model<unknown, { readonly action: string }, unknown>,
   operations: readonly AnyOperation[],

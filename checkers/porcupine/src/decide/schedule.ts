@@ -1,20 +1,20 @@
-// How the deciders make an order: each operation is given a moment between its call and its return, and they are sorted by it.
-// Such an order keeps to calls and returns whatever the moments are.
-import { sortedIndices } from '../sort.ts';
+// Builds a linearization by giving each operation a point between its call and its return, and sorting by it. Any such
+// order respects real time.
+import { sortedIndices } from '../util/sort.ts';
 
 export type Schedule = ReturnType<typeof makeSchedule>;
 
 export function makeSchedule() {
   const ops: number[] = [];
   const moments: number[] = [];
-  /** Operations of the same moment stay in the order in which they were put. */
+  /** Operations at the same point keep their insertion order. */
   const put = (op: number, moment: number): void => {
     ops.push(op);
     moments.push(moment);
   };
   return {
     put,
-    /** An order that keeps to calls and returns: the moment of each is the latest call so far. */
+    /** Adds an order that respects real time, placing each operation at the latest call so far. */
     putInOrder(order: readonly number[], calls: readonly number[]): void {
       let moment = Number.NEGATIVE_INFINITY;
       for (const op of order) {

@@ -1,13 +1,13 @@
-// A log: append to its end, read all of it. Like key-value's strings, but the elements of a read are already apart.
 import { decideAppendList } from '../decide-log/log.ts';
-import { canonicalKey, sameJson } from '../key.ts';
 import { defineModel } from '../model.ts';
+import { canonicalKey, sameJson } from '../util/key.ts';
 
+/** An operation of `appendList`. */
 export type AppendListInput<V> = { readonly action: 'append'; readonly value: V } | { readonly action: 'read' };
 
 /**
- * Outputs: a read's is the whole list; an append's may be the index that its value got (an offset), `undefined` if there
- * is none to be seen.
+ * A list that is appended to and read as a whole. A read returns the list. An append may return the index of its value.
+ * `initial` is the initial list (default: empty).
  */
 export function appendList<V>(options: { readonly initial?: readonly V[] | undefined } = {}) {
   const initial = options.initial ?? [];
@@ -28,22 +28,23 @@ export function appendList<V>(options: { readonly initial?: readonly V[] | undef
       shrinks: () => false,
     },
     restrict(operations) {
-      const times = new Map<string, number>();
-      const count = (value: V): void => void times.set(canonicalKey(value), (times.get(canonicalKey(value)) ?? 0) + 1);
+      const counts = new Map<string, number>();
+      const count = (value: V): void =>
+        void counts.set(canonicalKey(value), (counts.get(canonicalKey(value)) ?? 0) + 1);
       for (const value of initial) count(value);
       for (const { input } of operations) if (input.action === 'append') count(input.value);
-      // By unique element: its index in a read, which is the length of the list when it was appended.
-      const places = new Map<string, number>();
+      // By unique element: its index in a read, which equals the length of the list when it was appended.
+      const positions = new Map<string, number>();
       for (const { input, output, return: returned } of operations) {
         if (input.action !== 'read' || returned === undefined || !Array.isArray(output)) continue;
         output.forEach((value: V, index) => {
           const key = canonicalKey(value);
-          if (times.get(key) === 1 && !places.has(key)) places.set(key, index);
+          if (counts.get(key) === 1 && !positions.has(key)) positions.set(key, index);
         });
       }
       return (state, input) => {
-        const place = input.action === 'append' ? places.get(canonicalKey(input.value)) : undefined;
-        return place === undefined || place === state.length;
+        const position = input.action === 'append' ? positions.get(canonicalKey(input.value)) : undefined;
+        return position === undefined || position === state.length;
       };
     },
   });

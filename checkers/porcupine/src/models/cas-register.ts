@@ -1,25 +1,31 @@
-// A register with compare-and-set. Opinions differ on the failed one: Porcupine's etcd model holds that the value was then
-// not `from`, Jepsen and Knossos that the operation did not happen, which says nothing. Histories exist whose verdict
-// depends on it, so it is a choice, and the second, which claims less, is the default.
+// A failed compare-and-set has two common interpretations. In Porcupine's etcd model it shows that the value was not
+// `from`. In Jepsen and Knossos it did not happen. The verdict can depend on the choice, so it is an option, and the
+// default is the weaker claim.
 
 import { decideCasRegister } from '../decide-register/cas-register.ts';
-import { canonicalKey, sameJson } from '../key.ts';
-import { groupBy } from '../lists.ts';
 import { defineModel } from '../model.ts';
+import { canonicalKey, sameJson } from '../util/key.ts';
+import { groupBy } from '../util/lists.ts';
 import { casKey, readKey, writeKey } from './class-keys.ts';
 
+/** An operation of `casRegister`. */
 export type CasRegisterInput<V> =
   | { readonly action: 'read' }
   | { readonly action: 'write'; readonly value: V }
   | { readonly action: 'cas'; readonly from: V; readonly to: V };
 
+/** Options for `casRegister`. */
 export interface CasRegisterOptions<V> {
+  /** The value before the first write. */
   readonly initial: V;
-  /** `observation`: a cas that returned false saw another value than `from`. `nothing` (default): it says nothing. */
+  /**
+   * What a compare-and-set that returned `false` means. `'observation'`: the value was not `from`. `'nothing'`: it did
+   * not happen. Default: `'nothing'`.
+   */
   readonly failedCas?: 'observation' | 'nothing' | undefined;
 }
 
-/** Outputs: a read's is the value; a cas's is whether it swapped; `undefined` means not seen. */
+/** A register with compare-and-set. A read returns the value, and a `cas` returns whether it swapped. */
 export function casRegister<V>({ initial, failedCas = 'nothing' }: CasRegisterOptions<V>) {
   return defineModel<V, CasRegisterInput<V>, V | boolean>({
     name: 'cas-register',
@@ -36,13 +42,14 @@ export function casRegister<V>({ initial, failedCas = 'nothing' }: CasRegisterOp
     decide: (operations) => decideCasRegister({ initial, failedCas }, operations),
     overwrites: (input) => input.action === 'write',
     pin(operations) {
-      // A value is there during one stretch only if it is made once. Lost operations count, since each may have taken effect.
-      const made = [initial];
+      // A value is held during a single interval only if it is produced once. Lost operations count, because they may
+      // have taken effect.
+      const produced = [initial];
       for (const { input, output, return: returned } of operations) {
-        if (input.action === 'write') made.push(input.value);
-        if (input.action === 'cas' && (returned === undefined || output !== false)) made.push(input.to);
+        if (input.action === 'write') produced.push(input.value);
+        if (input.action === 'cas' && (returned === undefined || output !== false)) produced.push(input.to);
       }
-      const byKey = groupBy(made, canonicalKey);
+      const byKey = groupBy(produced, canonicalKey);
       return (input, output) => {
         const needsState = input.action === 'read' ? output !== undefined : input.action === 'cas' && output === true;
         if (!needsState) return undefined;

@@ -1,5 +1,4 @@
-// Cheap names for the operations of registers, for `Model.classKey`: packed into one number where all values are small
-// integers, as they nearly always are.
+// Cheap `Model.classKey` values for register operations. An operation on small integers is packed into one number.
 
 const LIMIT = 1 << 13;
 

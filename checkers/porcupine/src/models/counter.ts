@@ -1,10 +1,11 @@
-// A number that is added to. All additions of one amount are alike to the checker, so even hundreds of lost ones are cheap.
+// Additions of the same amount form one class, so even hundreds of lost additions are cheap to check.
 import { decideCounter } from '../decide-log/counter.ts';
 import { defineModel } from '../model.ts';
 
+/** An operation of `counter`. */
 export type CounterInput = { readonly action: 'add'; readonly by: number } | { readonly action: 'read' };
 
-/** Outputs: a read's is the number; an addition's may be the number after it. `undefined`: not seen. */
+/** A counter. A read returns its value, and an `add` may return the new value. `initial` defaults to 0. */
 export function counter(options: { readonly initial?: number | undefined } = {}) {
   const initial = options.initial ?? 0;
   return defineModel<number, CounterInput, number>({

@@ -1,4 +1,4 @@
-// What the model foresees of appended strings, where it once foresaw too much.
+// Regression tests for lookahead that pruned too much.
 import { expect, test } from 'vitest';
 import { checkOperations } from '../check.ts';
 import { verifyCore } from '../verify-core.ts';
@@ -7,7 +7,7 @@ import { type KeyValueInput, keyValue } from './key-value.ts';
 const get = { action: 'get', key: 'k' } as const;
 const append = (value: string): KeyValueInput => ({ action: 'append', key: 'k', value });
 
-test('a read is not cut beyond its end', () => {
+test('a read is not split beyond its end', () => {
   const history = [
     { process: 0, input: get, output: 'b', call: 0, return: 7 },
     { process: 1, input: append('ab'), call: 3, return: 7 },
@@ -17,7 +17,7 @@ test('a read is not cut beyond its end', () => {
   expect(checkOperations(keyValue(), history).verdict).toBe('valid');
 });
 
-test('an append that nobody read is not held against a state that no read comes from', () => {
+test('an unread append is allowed in a state that leads to no read', () => {
   const history = [
     { process: 0, input: append('x5'), call: 2, return: 5 },
     { process: 1, input: append('x2'), call: 6 },

@@ -1,15 +1,18 @@
-// Strings under keys, with append: the object of Porcupine's kv histories. Each key is a partition. Appends of unique
-// strings make as many states as there are orders, so this model looks ahead: what a later read shows of them tells
-// where each one went.
+// The model of Porcupine's kv histories. Appends of unique strings produce a different state for each order, so the
+// model looks ahead: later reads show where each append went.
 import { defineModel } from '../model.ts';
-import { isBeginning, placesOfUnique } from './places.ts';
+import { isPrefixOf, placesOfUnique } from './places.ts';
 
+/** An operation of `keyValue`. */
 export type KeyValueInput =
   | { readonly action: 'get'; readonly key: string }
   | { readonly action: 'put'; readonly key: string; readonly value: string }
   | { readonly action: 'append'; readonly key: string; readonly value: string };
 
-/** Outputs: a get's is the string (`''` where nothing was put), `undefined` if it was not seen; the others have none. */
+/**
+ * A map from keys to strings, with one partition per key. A `get` returns the string (initially `''`). `put` and
+ * `append` have no output.
+ */
 export function keyValue() {
   return defineModel<string, KeyValueInput, string>({
     name: 'key-value',
@@ -26,12 +29,12 @@ export function keyValue() {
       if (input.action === 'get') return output ?? 0;
       if (output !== undefined) return undefined;
       if (input.action === 'put') return `!${input.value}`;
-      // Nearly all are strings of their own, and a sign before each would cost more than all else here.
+      // Escape only when necessary: values are nearly all distinct, and prefixing each would dominate the cost.
       return input.value[0] === '!' || input.value[0] === '+' ? `+${input.value}` : input.value;
     },
     partition: (input) => input.key,
     growth: {
-      leadsTo: (state, _, output) => output === undefined || isBeginning(state, output),
+      leadsTo: (state, _, output) => output === undefined || isPrefixOf(state, output),
       shrinks: (input) => input.action === 'put',
       outgrown: '\u0000',
     },
@@ -44,18 +47,19 @@ export function keyValue() {
         if (input.action !== 'get') written.push(input.value);
         else if (returned !== undefined && output !== undefined) seen.push(output);
       }
-      const places = placesOfUnique(written, seen);
-      if (places === undefined) return undefined;
+      const positions = placesOfUnique(written, seen);
+      if (positions === undefined) return undefined;
       return (state, input) => {
         if (input.action === 'get') return true;
-        const its = places.written.get(input.value);
-        if (its === undefined || its.times > 1) return true;
-        const { before } = its;
+        const write = positions.written.get(input.value);
+        if (write === undefined || write.times > 1) return true;
+        const { before } = write;
         if (before === undefined) {
-          // It is in nothing that is read. Without a put it would stay, and the longest read could never be made of this state.
-          return hasPut || state.length >= places.longest.length || !isBeginning(state, places.longest);
+          // No read contains this value. Without a put it would remain in the state and make the longest read
+          // impossible.
+          return hasPut || state.length >= positions.longest.length || !isPrefixOf(state, positions.longest);
         }
-        // A put makes its value the first, whatever was there; an append leaves before it what was there.
+        // After a put, nothing precedes the value. After an append, the previous state does.
         return before === (input.action === 'put' ? '' : state);
       };
     },

@@ -1,16 +1,18 @@
-// An ordered log, as of Kafka's partitions or etcd's revisions: an append is told its offset, and any offset can be read.
-// A read beyond the end returns null, which is an observation, that the log was no longer than that.
 import { decideLog } from '../decide-log/log.ts';
-import { canonicalKey, sameJson } from '../key.ts';
 import { defineModel } from '../model.ts';
+import { canonicalKey, sameJson } from '../util/key.ts';
 
+/** An operation of `log`. */
 export type LogInput<V> =
   | { readonly action: 'append'; readonly value: V }
   | { readonly action: 'read'; readonly at: number };
 
 /**
- * Offsets count from 0 and have no gaps; `initial` has the first ones. Outputs: an append's is the offset of its value, a
- * read's is the value at the offset, null if the log had not got so far. `undefined`: not seen. So no value should be null.
+ * An ordered log, like a Kafka partition. Offsets start at 0 and have no gaps. `initial` lists the first entries
+ * (default: none).
+ *
+ * An append returns its offset. A read returns the value at offset `at`, or null if the log is not that long, so values
+ * must not be null.
  */
 export function log<V>(options: { readonly initial?: readonly V[] | undefined } = {}) {
   const initial = options.initial ?? [];
@@ -34,7 +36,7 @@ export function log<V>(options: { readonly initial?: readonly V[] | undefined } 
       shrinks: () => false,
     },
     restrict(operations) {
-      // What the reads say, by offset; an append to an offset whose value is known must be of this value.
+      // By offset: the value that was read there. An append at that offset must have this value.
       const known = new Map<number, string>();
       for (const { input, output, return: returned } of operations) {
         if (input.action !== 'read' || returned === undefined || output === undefined || output === null) continue;

@@ -1,9 +1,7 @@
-// Several registers that transactions read and write at once (Knossos' multi-register). Within one transaction a read
-// sees the writes before it. A transaction that failed did not happen and is to be left out, reads and all,
-// while of one that was lost only the writes count, and those may come later.
-import { sameJson } from '../key.ts';
 import { defineModel } from '../model.ts';
+import { sameJson } from '../util/key.ts';
 
+/** An operation of `multiRegister`: a transaction of reads and writes. */
 export interface MultiRegisterInput<V> {
   readonly action: 'transaction';
   readonly steps: readonly (
@@ -12,15 +10,24 @@ export interface MultiRegisterInput<V> {
   )[];
 }
 
+/** Options for `multiRegister`. */
 export interface MultiRegisterOptions<V> {
+  /** The initial values, by key. */
   readonly initial: Readonly<Record<string, V>>;
-  /** What a register that is not in `initial` holds at first. Default: nothing, so that no read of it can have returned a value. */
+  /**
+   * The initial value of keys that are not in `initial`. Default: none, so a read of such a key cannot return a value
+   * before a write.
+   */
   readonly otherwise?: V | undefined;
 }
 
 /**
- * Outputs: for each step the value that it read; `undefined` where none was seen, and for writes. (In Knossos' histories a read
- * of nil is one that was not seen; where `null` is a value like others, it is a value here too.)
+ * Registers that are read and written in atomic transactions, like Knossos' multi-register. A read sees the earlier
+ * writes of its own transaction. Omit failed transactions from the history. Of a lost transaction, only the writes
+ * count.
+ *
+ * The output has one element per step: the value read, or `undefined` for writes and unobserved reads. Unlike nil in
+ * Knossos, `null` is an ordinary value.
  */
 export function multiRegister<V>({ initial, otherwise }: MultiRegisterOptions<V>) {
   return defineModel<Readonly<Record<string, V>>, MultiRegisterInput<V>, readonly (V | undefined)[]>({

@@ -1,19 +1,20 @@
-// A lock. With owners, only the holder may release it; without, anybody may, which is what Knossos' mutex checks.
-// An acquire that failed did not happen: leave it out of the history, unless the lock itself refused it (`false`).
 import { defineModel } from '../model.ts';
-import { afterRefusable, isRefused, supposeGranted } from './refusal.ts';
+import { afterRefusable, assumeGranted, isRefused } from './refusal.ts';
 
+/** An operation of `mutex`. */
 export interface MutexInput {
-  /** `acquire` waits until the lock is free, `try-acquire` does not. */
+  /** `acquire` blocks until the lock is free. `try-acquire` does not block. */
   readonly action: 'acquire' | 'try-acquire' | 'release';
   readonly owner?: string | number | undefined;
 }
 
 /**
- * The state is who holds the lock: an owner, `''` for one without a name, or null.
+ * A lock. With owners, only the holder may release it. Without owners any client may, as in Knossos' mutex. The state
+ * is the holder: its `owner`, `''` if it has none, or null if the lock is free.
  *
- * Outputs: `false` for an operation that was refused (a `try-acquire` of a held lock, a release by a stranger). `true` and
- * `undefined` mean granted; only a `try-acquire` with `undefined` may have been either.
+ * The output `false` means refused: a `try-acquire` of a held lock, or a release by a non-holder. `true` and
+ * `undefined` mean granted, except that `undefined` from a `try-acquire` may mean either. Omit operations that failed
+ * for any other reason.
  */
 export function mutex() {
   return defineModel<string | number | null, MutexInput, boolean>({
@@ -25,7 +26,7 @@ export function mutex() {
       return afterRefusable(holder, after, output, action === 'try-acquire');
     },
     readOnly: isRefused,
-    supposeLost: supposeGranted,
+    supposeLost: assumeGranted,
     describeState: (holder) => (holder === null ? 'free' : holder === '' ? 'held' : `held by ${holder}`),
   });
 }

@@ -1,27 +1,27 @@
-// Where strings that were written once must have been appended, judged by what was read. It answers only when a read can
-// be cut into written strings in one way. A first version took every value for unique and convicted an innocent history:
-// real clients do write the same string twice.
+// Infers from the reads where each uniquely written string was appended. This works only if every read splits into
+// written strings in exactly one way. Real clients do write the same string twice, so uniqueness is checked, not
+// assumed.
 
 export interface Written {
   times: number;
-  /** Of what was written exactly once and is part of something seen: all that stood before it. */
+  /** If the string was written once and appears in a read: the text that precedes it. */
   before: string | undefined;
 }
 
 export interface Places {
   readonly written: ReadonlyMap<string, Written>;
-  /** Of what was seen. */
+  /** The longest read. */
   readonly longest: string;
 }
 
-/** @returns `undefined` when the written strings cannot be told apart inside what was seen. */
+/** Returns `undefined` if the reads cannot be split unambiguously into the written strings. */
 export function placesOfUnique(written: readonly string[], seen: readonly string[]): Places | undefined {
   const places = new Map<string, Written>();
   const lengths: number[] = [];
   for (const value of written) {
-    const its = places.get(value);
-    if (its !== undefined) {
-      its.times++;
+    const write = places.get(value);
+    if (write !== undefined) {
+      write.times++;
       continue;
     }
     places.set(value, { times: 1, before: undefined });
@@ -29,35 +29,35 @@ export function placesOfUnique(written: readonly string[], seen: readonly string
   }
   if (!isPrefixCode(places, lengths)) return undefined;
 
-  let known = ''; // what was cut last: what begins with it need not be cut again
-  let knownCut = 0;
+  let known = ''; // the last text that was split; a text with this prefix resumes after it
+  let knownEnd = 0;
   const texts = [...seen].sort((a, b) => a.length - b.length);
   for (const text of texts) {
     if (text === known) continue;
-    let at = isBeginning(known, text) ? knownCut : 0;
-    cutting: while (at < text.length) {
+    let at = isPrefixOf(known, text) ? knownEnd : 0;
+    splitting: while (at < text.length) {
       for (const length of lengths) {
-        const its = at + length > text.length ? undefined : places.get(text.slice(at, at + length));
-        if (its === undefined) continue;
-        // Of two places that contradict each other the first is kept: then the second read has no order, as it should.
-        if (its.times === 1) its.before ??= text.slice(0, at);
+        const write = at + length > text.length ? undefined : places.get(text.slice(at, at + length));
+        if (write === undefined) continue;
+        // If two reads disagree on the position, keep the first. The second is then correctly not linearizable.
+        if (write.times === 1) write.before ??= text.slice(0, at);
         at += length;
-        continue cutting;
+        continue splitting;
       }
-      break; // nobody wrote this; the search will find that out by itself
+      break; // this text was never written, which the search will detect
     }
     known = text.slice(0, at);
-    knownCut = at;
+    knownEnd = at;
   }
   return { written: places, longest: texts.at(-1) ?? '' };
 }
 
-/** As `whole.startsWith(part)`, which takes V8 several times as long. */
-export function isBeginning(part: string, whole: string): boolean {
+/** Equivalent to `whole.startsWith(part)`, but several times faster in V8. */
+export function isPrefixOf(part: string, whole: string): boolean {
   return whole.slice(0, part.length) === part;
 }
 
-/** No string is the beginning of another: then a text can be cut into them in at most one way. */
+/** Whether no string is a prefix of another. If so, a text can be split into them in at most one way. */
 function isPrefixCode(values: ReadonlyMap<string, unknown>, lengths: readonly number[]): boolean {
   if (values.has('')) return false;
   if (lengths.length < 2) return true;

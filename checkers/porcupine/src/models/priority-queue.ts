@@ -1,16 +1,16 @@
-// The smallest value leaves first, whoever came first. The state is sorted, so that equal contents are equal JSON: unlike in
-// a queue, the order of concurrent insertions is soon forgotten.
+// The state is sorted, so equal contents have equal keys regardless of the order of insertion.
 import { decideCollection } from '../decide-collection/collection.ts';
 import { isSmaller, smallestFirst } from '../decide-collection/priority-queue.ts';
 import { defineModel } from '../model.ts';
 
+/** An operation of `priorityQueue`. */
 export type PriorityQueueInput<V extends number | string> =
   | { readonly action: 'insert'; readonly value: V }
   | { readonly action: 'extract' };
 
 /**
- * Numbers are ordered by size, strings by code units; a number is smaller than a string. Outputs: an extract's is the
- * smallest value, null if there was none, `undefined` if it was not seen.
+ * A min-priority queue. An `extract` returns the smallest value, or null if the queue is empty. Numbers are ordered by
+ * value, strings by code units, and numbers before strings.
  */
 export function priorityQueue<V extends number | string>() {
   return defineModel<readonly V[], PriorityQueueInput<V>, V | null>({

@@ -1,16 +1,16 @@
-// First in, first out, so the order in which values left tells much about the order in which they came, and this model
-// looks ahead at it: else every order of concurrent enqueues would have to be tried. A lost dequeue may have taken the
-// head, whatever it was: nobody saw it.
+// The dequeue order constrains the enqueue order, so the model looks ahead at it instead of trying every order of
+// concurrent enqueues. A lost dequeue may have removed whichever value was at the head.
 import { decideCollection } from '../decide-collection/collection.ts';
 import { firstInFirstOut } from '../decide-collection/queue.ts';
-import { canonicalKey, sameJson } from '../key.ts';
-import { groupBy } from '../lists.ts';
 import { defineModel } from '../model.ts';
 import type { Operation } from '../types.ts';
+import { canonicalKey, sameJson } from '../util/key.ts';
+import { groupBy } from '../util/lists.ts';
 
+/** An operation of `queue`. */
 export type QueueInput<V> = { readonly action: 'enqueue'; readonly value: V } | { readonly action: 'dequeue' };
 
-/** Outputs: a dequeue's is the value, null if the queue was empty, `undefined` if it was not seen. So null is no value. */
+/** A FIFO queue. A `dequeue` returns the oldest value, or null if the queue is empty, so values must not be null. */
 export function queue<V>() {
   return defineModel<readonly V[], QueueInput<V>, V | null>({
     name: 'queue',
@@ -25,7 +25,7 @@ export function queue<V>() {
       const exits = exitsOf(operations);
       return (state, input) => {
         const own = input.action === 'enqueue' ? exits.get(canonicalKey(input.value))?.return : undefined;
-        // Whatever is ahead must leave before: not so if it never left, or only after this had left.
+        // Every value ahead must be dequeued first. That fails if it is never dequeued, or only after this one.
         return own === undefined || state.every((value) => own >= (exits.get(canonicalKey(value))?.call ?? own));
       };
     },
@@ -34,17 +34,17 @@ export function queue<V>() {
   });
 }
 
-/** For values that were enqueued once: the one dequeue that returned it; one that is never called, if certainly none did. */
+/** For each value that is enqueued once: its only dequeue, or one at infinity if it was certainly never dequeued. */
 function exitsOf<V>(operations: readonly Operation<QueueInput<V>, V | null>[]) {
   const values = operations.flatMap(({ input }) => (input.action === 'enqueue' ? [input.value] : []));
   const dequeues = operations.filter(({ input }) => input.action === 'dequeue');
-  const seen = dequeues.filter((one) => one.return !== undefined && one.output !== undefined);
+  const seen = dequeues.filter((operation) => operation.return !== undefined && operation.output !== undefined);
   const byOutput = groupBy(seen, ({ output }) => output !== null && canonicalKey(output));
   const never = seen.length === dequeues.length ? { call: Number.POSITIVE_INFINITY } : undefined;
   const exits = new Map<string, Pick<Operation, 'call' | 'return'> | undefined>();
   for (const [key, same] of groupBy(values, canonicalKey)) {
-    const [exit = never, another] = byOutput.get(key) ?? [];
-    if (same.length === 1 && another === undefined) exits.set(key, exit);
+    const [exit = never, duplicate] = byOutput.get(key) ?? [];
+    if (same.length === 1 && duplicate === undefined) exits.set(key, exit);
   }
   return exits;
 }

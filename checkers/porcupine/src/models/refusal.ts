@@ -1,22 +1,23 @@
-// What locks have in common: an operation may be refused. A refusal is an observation, not a failure. It says
-// that the operation was not possible at that moment, so whoever was refused a free lock has convicted it.
+// Shared by the lock models. A refusal is an observation that the operation was not possible at that moment, so
+// refusing a free lock is a violation.
 
 /**
- * The state after an operation that leads from `state` to `after`, or is not possible there (`after` undefined).
+ * Returns the state after an operation that can be refused.
  *
- * @param output `false`: it was refused. Anything else: it was granted, or, `undefined` and it only `tries`, one or the other.
+ * @param after The state if it is granted, or `undefined` if it cannot be granted.
+ * @param output `false` means refused, and anything else granted. If `tries` is set, `undefined` may mean either.
  */
 export function afterRefusable<S>(state: S, after: S | undefined, output: unknown, tries: boolean): S | undefined {
   if (output === false) return after === undefined ? state : undefined;
   return after === undefined && tries && output === undefined ? state : after;
 }
 
-/** A refused operation changes nothing, wherever it is possible. */
+/** A refused operation is read-only. */
 export function isRefused(_: unknown, output: unknown): boolean {
   return output === false;
 }
 
-/** If an operation whose outcome is unknown took effect, it was granted: refused, it might as well not have been. */
-export function supposeGranted(): true {
+/** A lost operation is assumed to be granted, because a refused one has no effect. */
+export function assumeGranted(): true {
   return true;
 }

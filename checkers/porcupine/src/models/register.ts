@@ -1,13 +1,13 @@
-// One cell, read and written as a whole. A write of the value that is there already is still a write: taken early, it
-// might be missing later, so it is not read-only.
+// Writing the current value again is not read-only: if that write were linearized early, it could be missing later.
 import type { Model } from '../types.ts';
 import { casRegister } from './cas-register.ts';
 
+/** An operation of `register`. */
 export type RegisterInput<V> = { readonly action: 'read' } | { readonly action: 'write'; readonly value: V };
 
-/** Outputs: a read's is the value, `undefined` if it was not seen; a write has none. Values are JSON, compared by value. */
+/** A read/write register. A read returns the value, and a write has no output. Values are compared as JSON. */
 export function register<V>(options: { readonly initial: V }): Model<V, RegisterInput<V>, V> {
-  // One that is never asked to compare and set, and so has nothing to suppose.
+  // Without compare-and-set, lost operations have no output to assume.
   const { supposeLost: _, ...model } = casRegister(options);
   return { ...model, name: 'register' };
 }

@@ -1,32 +1,33 @@
-// A number of permits to be taken and given back. With owners, each gives back only what it holds, as in Jepsen's semaphore
-// model of Hazelcast; without, anybody who gives back what somebody holds is right.
-import { canonicalKey } from '../key.ts';
 import { defineModel } from '../model.ts';
-import { afterRefusable, isRefused, supposeGranted } from './refusal.ts';
+import { canonicalKey } from '../util/key.ts';
+import { afterRefusable, assumeGranted, isRefused } from './refusal.ts';
 
+/** An operation of `semaphore`. */
 export interface SemaphoreInput {
-  /** `acquire` waits until all its permits are free, `try-acquire` does not. */
+  /** `acquire` blocks until all requested permits are free. `try-acquire` does not block. */
   readonly action: 'acquire' | 'try-acquire' | 'release';
-  /** How many at once. Default 1. */
+  /** The number of permits to acquire or release. Default: 1. */
   readonly permits?: number | undefined;
   readonly owner?: string | number | undefined;
 }
 
+/** Options for `semaphore`. */
 export interface SemaphoreOptions {
-  /** How many there are. */
+  /** The total number of permits. */
   readonly permits: number;
   /**
-   * What may be released. `held` (default): what the owner holds. `any`: as in `java.util.concurrent.Semaphore`, anything at
-   * any time, which then makes permits that were not there before; owners are not looked at.
+   * `'held'`: an owner may release only the permits that it holds. `'any'`: as in `java.util.concurrent.Semaphore`,
+   * owners are ignored and any release succeeds, even if it creates new permits. Default: `'held'`.
    */
   readonly release?: 'held' | 'any' | undefined;
 }
 
 /**
- * The state is how many permits each owner holds (`''`: those without a name), by the JSON of its name.
+ * A counting semaphore. The state maps each owner's JSON to its number of permits. Operations without an `owner` share
+ * the owner `''`.
  *
- * Outputs: `false` for an operation that was refused (a `try-acquire` of more than was free, a release of more than was held).
- * `true` and `undefined` mean granted; only a `try-acquire` with `undefined` may have been either.
+ * The output `false` means refused: a `try-acquire` of more permits than are free, or a release of more than are held.
+ * `true` and `undefined` mean granted, except that `undefined` from a `try-acquire` may mean either.
  */
 export function semaphore({ permits: total, release = 'held' }: SemaphoreOptions) {
   return defineModel<Readonly<Record<string, number>>, SemaphoreInput, boolean>({
@@ -34,14 +35,16 @@ export function semaphore({ permits: total, release = 'held' }: SemaphoreOptions
     init: {},
     step(held, { action, permits = 1, owner = '' }, output) {
       const name = canonicalKey(release === 'any' ? '' : owner);
-      const its = held[name] ?? 0;
+      const owned = held[name] ?? 0;
       const free = total - sum(held);
-      const possible = action === 'release' ? release === 'any' || permits <= its : permits <= free;
-      const after = possible ? withHeld(held, name, action === 'release' ? its - permits : its + permits) : undefined;
+      const possible = action === 'release' ? release === 'any' || permits <= owned : permits <= free;
+      const after = possible
+        ? withHeld(held, name, action === 'release' ? owned - permits : owned + permits)
+        : undefined;
       return afterRefusable(held, after, output, action === 'try-acquire');
     },
     readOnly: isRefused,
-    supposeLost: supposeGranted,
+    supposeLost: assumeGranted,
     describeState: (held) => `${total - sum(held)} of ${total} free`,
   });
 }
@@ -52,7 +55,7 @@ function sum(held: Readonly<Record<string, number>>): number {
   return total;
 }
 
-/** Nobody is listed with nothing: equal states must be equal JSON. */
+/** Omits owners without permits, so that equal states have equal keys. */
 function withHeld(held: Readonly<Record<string, number>>, name: string, permits: number) {
   const { [name]: _, ...others } = held;
   return permits === 0 ? others : { ...others, [name]: permits };

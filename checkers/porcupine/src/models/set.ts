@@ -1,15 +1,16 @@
-// A set of values. The state is a list without duplicates, sorted by key, so that equal sets are equal JSON.
+// The state is a list sorted by canonical key, so that equal sets have equal keys.
 import { decideSet } from '../decide-set/set.ts';
-import { canonicalKey } from '../key.ts';
 import { defineModel } from '../model.ts';
+import { canonicalKey } from '../util/key.ts';
 
+/** An operation of `set`. */
 export type SetInput<V> =
   | { readonly action: 'add' | 'remove' | 'contains'; readonly value: V }
   | { readonly action: 'read' };
 
 /**
- * Outputs: a read's is all elements, in any order; those of `add` and `remove` may be whether the set changed; that of
- * `contains` is a boolean. `undefined`: not seen.
+ * A set. A `read` returns all elements in any order, and `contains` returns a boolean. `add` and `remove` may return
+ * whether the set changed.
  */
 export function set<V>() {
   return defineModel<readonly V[], SetInput<V>, readonly V[] | boolean>({

@@ -1,13 +1,14 @@
-// Last in, first out. The state's last value is the top. Where pushed values repeat the search has to try every order of
-// concurrent pushes; only what was popped in between tells them apart.
+// The top of the stack is the last element of the state. If values repeat, the search has to try every order of
+// concurrent pushes.
 import { decideCollection } from '../decide-collection/collection.ts';
 import { lastInFirstOut } from '../decide-collection/stack.ts';
-import { sameJson } from '../key.ts';
 import { defineModel } from '../model.ts';
+import { sameJson } from '../util/key.ts';
 
+/** An operation of `stack`. */
 export type StackInput<V> = { readonly action: 'push'; readonly value: V } | { readonly action: 'pop' };
 
-/** Outputs: a pop's is the value, null if the stack was empty, `undefined` if it was not seen. So null is no value. */
+/** A LIFO stack. A `pop` returns the top value, or null if the stack is empty, so values must not be null. */
 export function stack<V>() {
   return defineModel<readonly V[], StackInput<V>, V | null>({
     name: 'stack',

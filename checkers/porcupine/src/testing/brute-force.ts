@@ -1,11 +1,10 @@
-// The oracle of the tests: tries every order, remembers only (operations done, state), and knows none of the rules that
-// make the checker fast. For at most a dozen operations.
-import { canonicalKey } from '../key.ts';
-import type { Model, Operation } from '../types.ts';
+// The test oracle. It tries every order, memoizes only (remaining operations, state), and uses none of the checker's
+// optimizations. Feasible for about a dozen operations.
 
-/**
- * @param isOptional operations that may, but need not, take effect; those without a return always are.
- */
+import type { Model, Operation } from '../types.ts';
+import { canonicalKey } from '../util/key.ts';
+
+/** @param isOptional Selects completed operations that need not take effect. Lost operations are always optional. */
 export function isLinearizable<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
@@ -26,22 +25,22 @@ function hasOrder<S, I, O>(
   isOptional: (index: number) => boolean,
 ): boolean {
   const seen = new Set<string>();
-  return go(new Set(indices), model.init);
+  return visit(new Set(indices), model.init);
 
-  function go(left: ReadonlySet<number>, state: S): boolean {
-    const due = [...left].filter((index) => operations[index]?.return !== undefined && !isOptional(index));
+  function visit(remaining: ReadonlySet<number>, state: S): boolean {
+    const due = [...remaining].filter((index) => operations[index]?.return !== undefined && !isOptional(index));
     if (due.length === 0) return true;
-    const key = `${[...left].join()}|${canonicalKey(state)}`;
+    const key = `${[...remaining].join()}|${canonicalKey(state)}`;
     if (seen.has(key)) return false;
     seen.add(key);
     const firstReturn = Math.min(...due.map((index) => operations[index]?.return as number));
-    for (const index of left) {
+    for (const index of remaining) {
       const operation = operations[index] as Operation<I, O>;
       if (operation.call > firstReturn) continue;
-      // A lost operation is tried with no output, not with the one that the model supposes: that is under test as well.
+      // Lost operations get no output here, because the model's `supposeLost` is also under test.
       const output = operation.return === undefined ? undefined : operation.output;
       const after = model.step(state, operation.input, output);
-      if (after !== undefined && go(new Set([...left].filter((other) => other !== index)), after)) return true;
+      if (after !== undefined && visit(new Set([...remaining].filter((other) => other !== index)), after)) return true;
     }
     return false;
   }

@@ -1,10 +1,10 @@
-// What a counterexample says, taken at its word and compared with brute force. For short histories.
+// Checks the claims of a counterexample by brute force. For short histories only.
 import { expect } from 'vitest';
 import type { Counterexample, Model, Operation } from '../types.ts';
 import { isLinearizable } from './brute-force.ts';
 
-/** Each statement of a counterexample, by the definition. */
-export function expectTrue<S, I, O>(
+/** Asserts each field of a counterexample against its definition. */
+export function expectValidCounterexample<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
   { partition, linearization, state, stuck, blocked, states, message }: Counterexample<S>,
@@ -13,16 +13,16 @@ export function expectTrue<S, I, O>(
     .map((operation, index) => ({ operation, index }))
     .filter(({ operation }) => model.partition?.(operation.input) === partition);
   const stuckReturn = operations[stuck]?.return as number;
-  // With equal returns the order of input decides which was first.
+  // Ties between returns are broken by index.
   const isEarlier = (index: number): boolean => {
     const returned = operations[index]?.return ?? Number.POSITIVE_INFINITY;
     return returned < stuckReturn || (returned === stuckReturn && index < stuck);
   };
   const known = own.filter(({ operation }) => operation.call <= stuckReturn);
   const history = known.map(({ operation }) => operation);
-  const optional = (with_: boolean) => (i: number) => {
+  const optional = (includeStuck: boolean) => (i: number) => {
     const index = known[i]?.index as number;
-    return !(isEarlier(index) || (with_ && index === stuck));
+    return !(isEarlier(index) || (includeStuck && index === stuck));
   };
   expect(isLinearizable(model, history, optional(false))).toBe(true);
   expect(isLinearizable(model, history, optional(true))).toBe(false);
@@ -50,7 +50,7 @@ export function expectTrue<S, I, O>(
     expect(because.length).toBeGreaterThan(0);
   }
   const { input, output } = operations[stuck] as Operation<I, O>;
-  for (const one of states) expect(model.step(one, input, output)).toBeUndefined();
+  for (const possible of states) expect(model.step(possible, input, output)).toBeUndefined();
   expect(states.length).toBeGreaterThan(0);
   expect(message).toContain('cannot be explained');
 }

@@ -1,4 +1,4 @@
-// A sample of what `npm run bench:differential` does a million times.
+// A sample of the million histories that `npm run bench:differential` checks.
 import { describe, expect, it } from 'vitest';
 import { judgeLarge, judgeSmall, largeSubjects, smallSubjects } from './differential.ts';
 import { judgeShortcuts, lostHeavy } from './lost-heavy.ts';
@@ -31,7 +31,7 @@ describe('larger histories, the fast path against the search', () => {
   });
 });
 
-it('registers of which much is lost, every shortcut of the search against brute force', () => {
+it('registers with many lost operations, every search shortcut against brute force', () => {
   const seen = { valid: 0, invalid: 0, shortcuts: 0 };
   for (let seed = 0; seed < 10 * runs; seed++) {
     const history = lostHeavy(seed);

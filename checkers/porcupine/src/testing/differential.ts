@@ -1,5 +1,5 @@
-// One random history, judged by all that can judge it, each by its own means. What disagrees is a bug in one of them. The
-// tests take a sample of these, `bench/differential.ts` a million.
+// Differential testing: checks one random history with every independent method. Any disagreement is a bug. The tests
+// run a sample, and `bench/differential.ts` runs a million.
 
 import fc from 'fast-check';
 import { checkOperations } from '../check.ts';
@@ -7,11 +7,11 @@ import type { Operation } from '../types.ts';
 import { verifyLinearization } from '../verify.ts';
 import { findLinearOrder } from '../weaker/linear-order.ts';
 import { isLinearizable } from './brute-force.ts';
+import { collections } from './collections.ts';
 import type { Kind } from './histories.ts';
 import { kinds } from './kinds.ts';
 import { decidableKinds } from './kinds-cells.ts';
 import { makeSource, type Source } from './random-histories.ts';
-import { collections } from './stays.ts';
 
 export type AnyKind = Kind<unknown, unknown, unknown>;
 
@@ -23,11 +23,11 @@ export interface Subject {
 
 export interface Outcome {
   readonly verdict: 'valid' | 'invalid';
-  /** Whether the model decided by itself. */
+  /** Whether `model.decide` gave a verdict. */
   readonly isDecided: boolean;
-  /** Whether all whom it was to be compared with came to a verdict. */
+  /** Whether every reference method gave a verdict. */
   readonly isCompared: boolean;
-  /** What disagrees, in words. */
+  /** A description of the disagreement, if any. */
   readonly fault: string | undefined;
 }
 
@@ -37,7 +37,7 @@ const subject = ([name, kind]: [string, unknown]): Subject => ({
   source: makeSource(kind as AnyKind),
 });
 
-/** Every model, with values that repeat and with values that hardly do. */
+/** Every model, with both repeated and mostly unique values. */
 export function smallSubjects(): readonly Subject[] {
   const few = [...Object.entries(decidableKinds(8)), ...Object.entries(collectionKinds(8))];
   return [
@@ -46,13 +46,13 @@ export function smallSubjects(): readonly Subject[] {
   ].map(subject);
 }
 
-/** The models that can decide by themselves, with values that hardly ever repeat. */
+/** The models that have a `decide`, with almost always unique values. */
 export function largeSubjects(): readonly Subject[] {
-  const most = 10_000_000;
-  return [...Object.entries(decidableKinds(most)), ...Object.entries(collectionKinds(most))].map(subject);
+  const limit = 10_000_000;
+  return [...Object.entries(decidableKinds(limit)), ...Object.entries(collectionKinds(limit))].map(subject);
 }
 
-/** Brute force against the search, against the model's own decision, and all their evidence. */
+/** Compares the search and `model.decide` with brute force, and verifies their evidence. */
 export function judgeSmall({ kind: { model } }: Subject, operations: readonly Operation[]): Outcome {
   const verdict = isLinearizable(model, operations) ? 'valid' : 'invalid';
   const decision = model.partition ? undefined : model.decide?.(operations);
@@ -80,7 +80,7 @@ export function judgeSmall({ kind: { model } }: Subject, operations: readonly Op
   return end();
 }
 
-/** The model's own decision against the search. */
+/** Compares `model.decide` with the search. */
 export function judgeLarge(
   { kind: { model } }: Subject,
   operations: readonly Operation[],
@@ -103,32 +103,32 @@ export function judgeLarge(
   return end();
 }
 
-/** The model without its own decision. */
+/** The model without its `decide`. */
 function searchOnly({ decide: _, ...model }: AnyKind['model']): AnyKind['model'] {
   return model;
 }
 
-/** Whether the core has an order if of all others of its partition no more is known than that they were asked for. */
+/** Whether the core is linearizable when the rest of its partition is forgotten. */
 function hasOrderOf(model: AnyKind['model'], operations: readonly Operation[], core: readonly number[]): boolean {
   const partition = model.partition?.(operations[core[0] as number]?.input);
-  const known = operations.flatMap((one, op) => {
-    if (core.includes(op)) return [one];
-    const { process, input } = one;
+  const known = operations.flatMap((operation, op) => {
+    if (core.includes(op)) return [operation];
+    const { process, input } = operation;
     return model.partition?.(input) === partition ? [{ process, input, call: Number.NEGATIVE_INFINITY }] : [];
   });
   return isLinearizable(model, known);
 }
 
-/** The queue, the stack and the priority queue, each value put in about once. */
-function collectionKinds(most: number): Record<string, unknown> {
+/** The queue, the stack and the priority queue, with mostly unique values. */
+function collectionKinds(limit: number): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(collections).map(([name, { model, insert, remove, next }]) => [
       name,
       {
         model,
-        input: fc.oneof(fc.constant(remove), fc.noBias(fc.integer({ min: 1, max: most })).map(insert)),
+        input: fc.oneof(fc.constant(remove), fc.noBias(fc.integer({ min: 1, max: limit })).map(insert)),
         answer: (state: readonly number[], input: unknown) => (input === remove ? next(state) : undefined),
-        lie: fc.constantFrom(1, 2, 3, null, undefined),
+        wrongOutput: fc.constantFrom(1, 2, 3, null, undefined),
       },
     ]),
   );

@@ -1,4 +1,4 @@
-// Kinds whose values hardly ever repeat, so that the models mostly decide by themselves, and the log, which is new with them.
+// Generators with mostly unique values, which exercise `Model.decide`, and the generators for the log.
 import fc from 'fast-check';
 import { decideAppendList } from '../decide-log/log.ts';
 import {
@@ -17,17 +17,17 @@ import {
 } from '../index.ts';
 import type { Kind } from './histories.ts';
 
-type Words = fc.Arbitrary<number>;
+type Values = fc.Arbitrary<number>;
 
 const small = fc.integer({ min: 0, max: 5 });
-const told = fc.boolean();
+const observed = fc.boolean();
 const read = fc.record({ action: fc.constant('read' as const) });
 
 export const logKinds = { log: logKind(small), 'log, mostly unique': logKind(oneOf(30)) };
 
-/** @param most how many values there are; to be decided, a history should have far fewer operations */
-export function decidableKinds(most: number) {
-  const value = oneOf(most);
+/** @param limit The number of distinct values. For `decide` to apply, it should far exceed the number of operations. */
+export function decidableKinds(limit: number) {
+  const value = oneOf(limit);
   return {
     register: registerKind(value),
     'cas-register, failure ignored': casKind(value, 'nothing'),
@@ -43,21 +43,21 @@ export function decidableKinds(most: number) {
   };
 }
 
-function oneOf(most: number): Words {
-  return fc.noBias(fc.integer({ min: 1, max: most }));
+function oneOf(limit: number): Values {
+  return fc.noBias(fc.integer({ min: 1, max: limit }));
 }
 
-function registerKind(value: Words): Kind<number, RegisterInput<number>, number> {
+function registerKind(value: Values): Kind<number, RegisterInput<number>, number> {
   return {
     model: register<number>({ initial: 0 }),
     input: fc.oneof(read, fc.record({ action: fc.constant('write' as const), value })),
     answer: (state, input) => (input.action === 'read' ? state : undefined),
-    lie: fc.option(small, { nil: undefined }),
+    wrongOutput: fc.option(small, { nil: undefined }),
   };
 }
 
 function casKind(
-  value: Words,
+  value: Values,
   failedCas: 'nothing' | 'observation',
 ): Kind<number, CasRegisterInput<number>, number | boolean> {
   const cas = fc.record({ action: fc.constant('cas' as const), from: fc.integer({ min: -3, max: 2 }), to: value });
@@ -67,19 +67,23 @@ function casKind(
     choose: (state, input) => (input.action === 'cas' && input.from < 0 ? { ...input, from: state } : input),
     answer: (state, input) =>
       input.action === 'read' ? state : input.action === 'cas' ? state === input.from : undefined,
-    lie: fc.oneof(fc.option(small, { nil: undefined }), fc.boolean()),
+    wrongOutput: fc.oneof(fc.option(small, { nil: undefined }), fc.boolean()),
   };
 }
 
-function counterKind(by: number, initial = 0): Kind<number, CounterInput & { told?: boolean }, number> {
+function counterKind(by: number, initial = 0): Kind<number, CounterInput & { hasOutput?: boolean }, number> {
   return {
     model: counter({ initial }),
     input: fc.oneof(
       read,
-      fc.record({ action: fc.constant('add' as const), by: fc.constantFrom(by, by, by, by, by, 0), told }),
+      fc.record({
+        action: fc.constant('add' as const),
+        by: fc.constantFrom(by, by, by, by, by, 0),
+        hasOutput: observed,
+      }),
     ),
-    answer: (state, input) => (input.action === 'read' ? state : input.told ? state + input.by : undefined),
-    lie: fc.option(
+    answer: (state, input) => (input.action === 'read' ? state : input.hasOutput ? state + input.by : undefined),
+    wrongOutput: fc.option(
       small.map((times) => initial + times * by),
       { nil: undefined },
     ),
@@ -87,12 +91,14 @@ function counterKind(by: number, initial = 0): Kind<number, CounterInput & { tol
 }
 
 function setKind(
-  value: Words,
+  value: Values,
   actions: readonly SetInput<number>['action'][],
-): Kind<readonly number[], SetInput<number> & { told?: boolean }, readonly number[] | boolean> {
+): Kind<readonly number[], SetInput<number> & { hasOutput?: boolean }, readonly number[] | boolean> {
   return {
     model: set<number>(),
-    input: fc.record({ action: fc.constantFrom(...actions), value, told }) as fc.Arbitrary<SetInput<number>>,
+    input: fc.record({ action: fc.constantFrom(...actions), value, hasOutput: observed }) as fc.Arbitrary<
+      SetInput<number>
+    >,
     choose(state, input) {
       if (input.action === 'read' || input.action === 'add' || state.length === 0) return input;
       return { ...input, value: state[input.value % state.length] as number };
@@ -100,37 +106,37 @@ function setKind(
     answer(state, input) {
       if (input.action === 'read') return state;
       const has = state.includes(input.value);
-      return input.action === 'contains' ? has : input.told ? has === (input.action === 'remove') : undefined;
+      return input.action === 'contains' ? has : input.hasOutput ? has === (input.action === 'remove') : undefined;
     },
-    lie: fc.oneof(fc.option(fc.boolean(), { nil: undefined }), fc.uniqueArray(small, { maxLength: 2 })),
+    wrongOutput: fc.oneof(fc.option(fc.boolean(), { nil: undefined }), fc.uniqueArray(small, { maxLength: 2 })),
   };
 }
 
 function logKind(
-  value: Words,
+  value: Values,
   initial: readonly number[] = [],
-): Kind<readonly number[], LogInput<number> & { told?: boolean }, number | null> {
+): Kind<readonly number[], LogInput<number> & { hasOutput?: boolean }, number | null> {
   return {
     model: log<number>({ initial }),
     input: fc.oneof(
       fc.record({ action: fc.constant('read' as const), at: small }),
-      fc.record({ action: fc.constant('append' as const), value, told }),
+      fc.record({ action: fc.constant('append' as const), value, hasOutput: observed }),
     ),
     answer: (state, input) =>
-      input.action === 'read' ? (state[input.at] ?? null) : input.told ? state.length : undefined,
-    lie: fc.option(small, { nil: null }),
+      input.action === 'read' ? (state[input.at] ?? null) : input.hasOutput ? state.length : undefined,
+    wrongOutput: fc.option(small, { nil: null }),
   };
 }
 
 function listKind(
-  value: Words,
+  value: Values,
   initial: readonly number[] = [],
-): Kind<readonly number[], AppendListInput<number> & { told?: boolean }, readonly number[] | number> {
+): Kind<readonly number[], AppendListInput<number> & { hasOutput?: boolean }, readonly number[] | number> {
   return {
     model: { ...appendList<number>({ initial }), decide: (operations) => decideAppendList(initial, operations) },
-    input: fc.oneof(read, fc.record({ action: fc.constant('append' as const), value, told })),
-    answer: (state, input) => (input.action === 'read' ? state : input.told ? state.length : undefined),
-    lie: fc.oneof(
+    input: fc.oneof(read, fc.record({ action: fc.constant('append' as const), value, hasOutput: observed })),
+    answer: (state, input) => (input.action === 'read' ? state : input.hasOutput ? state.length : undefined),
+    wrongOutput: fc.oneof(
       fc.option(small, { nil: undefined }),
       fc.array(value, { maxLength: 2 }).map((more) => [...initial, ...more]),
     ),

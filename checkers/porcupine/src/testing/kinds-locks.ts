@@ -1,5 +1,4 @@
-// Locks and semaphores with the inputs, right answers and lies to try them with. Two owners and small numbers, so that a lock
-// is often found held and a token often repeats.
+// Generators for locks and semaphores. Two owners and small numbers make contention and repeated tokens common.
 import fc from 'fast-check';
 import { type FencedLockInput, type FencedLockState, fencedLock } from '../models/fenced-lock.ts';
 import { type MutexInput, mutex } from '../models/mutex.ts';
@@ -16,7 +15,7 @@ const mutexKind: Kind<string | number | null, MutexInput, boolean> = {
   model: mutex(),
   input: fc.record({ action: evenAction, owner: fc.constantFrom(undefined, undefined, 'a', 'b') }),
   answer: (holder, { action }) => (action === 'try-acquire' ? holder === null : undefined),
-  lie: outcome,
+  wrongOutput: outcome,
 };
 
 const reentrantKind = (mostHolds?: number): Kind<ReentrantLockState, ReentrantLockInput, boolean> => {
@@ -26,7 +25,7 @@ const reentrantKind = (mostHolds?: number): Kind<ReentrantLockState, ReentrantLo
     input: fc.record({ action: evenAction, owner }),
     answer: (state, input) =>
       input.action === 'try-acquire' ? model.step(state, input, true) !== undefined : undefined,
-    lie: outcome,
+    wrongOutput: outcome,
   };
 };
 
@@ -39,7 +38,7 @@ const semaphoreKind = (
     model,
     input: fc.record({ action: evenAction, permits: fc.constantFrom(undefined, undefined, 1, 2), owner: owners }),
     answer: (held, input) => (input.action === 'try-acquire' ? model.step(held, input, true) !== undefined : undefined),
-    lie: outcome,
+    wrongOutput: outcome,
   };
 };
 
@@ -51,13 +50,13 @@ const fencedKind = (reentrant: boolean | number): Kind<FencedLockState, FencedLo
     answer(state, input) {
       if (input.action === 'release') return undefined;
       const possible = model.step(state, input, undefined);
-      // Of a tried acquisition `undefined` may be a refusal, so the state says which it was.
+      // A `try-acquire` with an undefined output may have been refused, so compare the states.
       const granted = possible !== undefined && possible.holder !== state.holder;
       if (!granted) return input.action === 'try-acquire' ? false : undefined;
       const next = Math.max(0, state.highest) + 1;
       return state.holder === null ? next : state.holder.seen ? state.highest : next;
     },
-    lie: fc.constantFrom<(number | boolean | undefined)[]>(1, 2, 3, 4, false, true, undefined),
+    wrongOutput: fc.constantFrom<(number | boolean | undefined)[]>(1, 2, 3, 4, false, true, undefined),
   };
 };
 

@@ -1,21 +1,21 @@
-// The queue, the stack and the priority queue, each with values that often repeat and so are left to the search, and with
-// values that hardly do, so that some histories are decided by the fast path.
+// Generators for the queue, the stack and the priority queue: with few values to exercise the search, and with more to
+// exercise the fast path.
 import fc from 'fast-check';
 import { type PriorityQueueInput, priorityQueue, type QueueInput, queue, type StackInput, stack } from '../index.ts';
 import type { Kind } from './histories.ts';
 
 interface Values {
   readonly value: fc.Arbitrary<number>;
-  readonly lie: fc.Arbitrary<number | null | undefined>;
+  readonly wrongOutput: fc.Arbitrary<number | null | undefined>;
 }
 
 const few: Values = {
   value: fc.integer({ min: 0, max: 2 }),
-  lie: fc.constantFrom(0, 1, 2, null, undefined),
+  wrongOutput: fc.constantFrom(0, 1, 2, null, undefined),
 };
 const many: Values = {
   value: fc.integer({ min: 0, max: 5 }),
-  lie: fc.constantFrom(0, 1, 2, 3, 4, 5, null, undefined),
+  wrongOutput: fc.constantFrom(0, 1, 2, 3, 4, 5, null, undefined),
 };
 
 export const queueKinds = {
@@ -27,7 +27,7 @@ export const queueKinds = {
   'priority-queue, mostly unique': priorityQueueKind(many),
 };
 
-function queueKind({ value, lie }: Values): Kind<readonly number[], QueueInput<number>, number | null> {
+function queueKind({ value, wrongOutput }: Values): Kind<readonly number[], QueueInput<number>, number | null> {
   return {
     model: queue<number>(),
     input: fc.oneof(
@@ -35,11 +35,11 @@ function queueKind({ value, lie }: Values): Kind<readonly number[], QueueInput<n
       fc.record({ action: fc.constant('enqueue' as const), value }),
     ),
     answer: (state, input) => (input.action === 'dequeue' ? (state[0] ?? null) : undefined),
-    lie,
+    wrongOutput,
   };
 }
 
-function stackKind({ value, lie }: Values): Kind<readonly number[], StackInput<number>, number | null> {
+function stackKind({ value, wrongOutput }: Values): Kind<readonly number[], StackInput<number>, number | null> {
   return {
     model: stack<number>(),
     input: fc.oneof(
@@ -47,11 +47,14 @@ function stackKind({ value, lie }: Values): Kind<readonly number[], StackInput<n
       fc.record({ action: fc.constant('push' as const), value }),
     ),
     answer: (state, input) => (input.action === 'pop' ? (state.at(-1) ?? null) : undefined),
-    lie,
+    wrongOutput,
   };
 }
 
-function priorityQueueKind({ value, lie }: Values): Kind<readonly number[], PriorityQueueInput<number>, number | null> {
+function priorityQueueKind({
+  value,
+  wrongOutput,
+}: Values): Kind<readonly number[], PriorityQueueInput<number>, number | null> {
   return {
     model: priorityQueue<number>(),
     input: fc.oneof(
@@ -59,6 +62,6 @@ function priorityQueueKind({ value, lie }: Values): Kind<readonly number[], Prio
       fc.record({ action: fc.constant('insert' as const), value }),
     ),
     answer: (state, input) => (input.action === 'extract' ? (state[0] ?? null) : undefined),
-    lie,
+    wrongOutput,
   };
 }

@@ -1,4 +1,4 @@
-// Every model of the package with the inputs, right answers and lies to try it with. Few values, so that duplicates are common.
+// Generators of inputs, correct outputs and wrong outputs for every model. Few distinct values make duplicates common.
 import fc from 'fast-check';
 import {
   appendList,
@@ -16,31 +16,31 @@ import { logKinds } from './kinds-cells.ts';
 import { lockKinds } from './kinds-locks.ts';
 import { queueKinds } from './kinds-queues.ts';
 
-function kind<S, I, O>(its: Kind<S, I, O>): Kind<S, I, O> {
-  return its;
+function kind<S, I, O>(definition: Kind<S, I, O>): Kind<S, I, O> {
+  return definition;
 }
 
 const value = fc.integer({ min: 0, max: 2 });
 const many = fc.integer({ min: 0, max: 5 });
-const casInput = (words: fc.Arbitrary<number>): fc.Arbitrary<CasRegisterInput<number | null>> =>
+const casInput = (values: fc.Arbitrary<number>): fc.Arbitrary<CasRegisterInput<number | null>> =>
   fc.oneof(
     fc.record({ action: fc.constant('read' as const) }),
-    fc.record({ action: fc.constant('write' as const), value: words }),
-    fc.record({ action: fc.constant('cas' as const), from: words, to: words }),
+    fc.record({ action: fc.constant('write' as const), value: values }),
+    fc.record({ action: fc.constant('cas' as const), from: values, to: values }),
   );
-const casKind = (failedCas: 'observation' | 'nothing', words: fc.Arbitrary<number>) =>
+const casKind = (failedCas: 'observation' | 'nothing', values: fc.Arbitrary<number>) =>
   kind({
     model: casRegister<number | null>({ initial: null, failedCas }),
-    input: casInput(words),
+    input: casInput(values),
     answer: (state, input) =>
       input.action === 'read' ? state : input.action === 'cas' ? state === input.from : undefined,
-    lie: fc.constantFrom<(number | boolean | null | undefined)[]>(0, 1, 2, null, true, false, undefined),
+    wrongOutput: fc.constantFrom<(number | boolean | null | undefined)[]>(0, 1, 2, null, true, false, undefined),
   });
 
-// 'ab' can be cut in two ways; 'x', 'y' and 'z' often are unique.
+// 'ab' can be split in two ways. The values of `uniqueText` are unambiguous and often unique.
 const text = fc.constantFrom('a', 'b', 'ab');
 const uniqueText = fc.constantFrom('x1', 'x2', 'x3', 'x4', 'x5');
-const keyValueKind = (words: fc.Arbitrary<string>, puts: number) =>
+const keyValueKind = (values: fc.Arbitrary<string>, puts: number) =>
   kind({
     model: keyValue(),
     input: fc.oneof(
@@ -53,18 +53,18 @@ const keyValueKind = (words: fc.Arbitrary<string>, puts: number) =>
         arbitrary: fc.record({
           action: fc.constant('append' as const),
           key: fc.constantFrom('k', 'k', 'k', 'l'),
-          value: words,
+          value: values,
         }),
       },
       {
         weight: puts,
-        arbitrary: fc.record({ action: fc.constant('put' as const), key: fc.constant('k'), value: words }),
+        arbitrary: fc.record({ action: fc.constant('put' as const), key: fc.constant('k'), value: values }),
       },
     ),
     answer: (state, input) => (input.action === 'get' ? state : undefined),
-    lie: fc.oneof(
+    wrongOutput: fc.oneof(
       fc.constant(undefined),
-      fc.array(words, { maxLength: 3 }).map((parts) => parts.join('')),
+      fc.array(values, { maxLength: 3 }).map((parts) => parts.join('')),
     ),
   });
 
@@ -78,7 +78,7 @@ export const kinds = {
       fc.record({ action: fc.constant('write' as const), value }),
     ),
     answer: (state, input) => (input.action === 'read' ? state : undefined),
-    lie: fc.constantFrom<(number | null | undefined)[]>(0, 1, 2, null, undefined),
+    wrongOutput: fc.constantFrom<(number | null | undefined)[]>(0, 1, 2, null, undefined),
   }),
   'register, mostly unique': kind({
     model: register<number | null>({ initial: null }),
@@ -87,7 +87,7 @@ export const kinds = {
       fc.record({ action: fc.constant('write' as const), value: many }),
     ),
     answer: (state, input) => (input.action === 'read' ? state : undefined),
-    lie: fc.constantFrom<(number | null | undefined)[]>(0, 1, 2, 3, 4, 5, null, undefined),
+    wrongOutput: fc.constantFrom<(number | null | undefined)[]>(0, 1, 2, 3, 4, 5, null, undefined),
   }),
   'cas-register, failure observed': casKind('observation', value),
   'cas-register, failure ignored': casKind('nothing', value),
@@ -102,7 +102,7 @@ export const kinds = {
       fc.record({ action: fc.constant('append' as const), value: fc.integer({ min: 0, max: 5 }) }),
     ),
     answer: (state, input) => (input.action === 'read' ? state : input.value % 2 === 0 ? state.length : undefined),
-    lie: fc.oneof(
+    wrongOutput: fc.oneof(
       fc.constant(undefined),
       fc.integer({ min: 0, max: 2 }),
       fc.array(fc.integer({ min: 0, max: 5 }), { maxLength: 3 }),
@@ -115,7 +115,7 @@ export const kinds = {
       fc.record({ action: fc.constant('add' as const), by: fc.constantFrom(1, 1, 2, -1) }),
     ),
     answer: (state, input) => (input.action === 'read' ? state : input.by === 2 ? state + 2 : undefined),
-    lie: fc.oneof(fc.constant(undefined), fc.integer({ min: -1, max: 4 })),
+    wrongOutput: fc.oneof(fc.constant(undefined), fc.integer({ min: -1, max: 4 })),
   }),
   set: kind({
     model: set<number>(),
@@ -128,7 +128,7 @@ export const kinds = {
     ),
     answer: (state, input) =>
       input.action === 'read' ? state : input.action === 'contains' ? state.includes(input.value) : undefined,
-    lie: fc.oneof(fc.constant(undefined), fc.boolean(), fc.uniqueArray(value)),
+    wrongOutput: fc.oneof(fc.constant(undefined), fc.boolean(), fc.uniqueArray(value)),
   }),
   ...queueKinds,
   'multi-register': kind({
@@ -151,9 +151,9 @@ export const kinds = {
         return undefined;
       });
     },
-    lie: fc.array(fc.option(value, { nil: undefined }), { minLength: 2, maxLength: 2 }),
+    wrongOutput: fc.array(fc.option(value, { nil: undefined }), { minLength: 2, maxLength: 2 }),
   }),
-  // A cell that may or may not keep what is written to it.
+  // A register that may drop any write.
   nondeterministic: kind({
     model: nondeterministic<number, { action: 'read' } | { action: 'write'; value: number }, number>({
       name: 'forgetful',
@@ -166,6 +166,6 @@ export const kinds = {
       fc.record({ action: fc.constant('write' as const), value }),
     ),
     answer: (states, input) => (input.action === 'read' ? states[0] : undefined),
-    lie: fc.constantFrom<(number | undefined)[]>(0, 1, 2, undefined),
+    wrongOutput: fc.constantFrom<(number | undefined)[]>(0, 1, 2, undefined),
   }),
 };

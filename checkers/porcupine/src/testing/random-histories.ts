@@ -1,14 +1,14 @@
-// The same random histories as `histories`, a hundred times faster, for runs of a million: inputs and lies are drawn once, and a
-// number is all it takes to find one history again. Long histories draw without putting back, since values that
-// repeat would leave all of them to the search, and fast paths are what they are made for.
+// Generates histories like `histories`, but a hundred times faster: inputs and wrong outputs are sampled once, and a
+// seed identifies each history. Long histories sample without replacement, because repeated values would bypass the
+// fast paths that they are meant to test.
 import fc from 'fast-check';
 import type { Operation } from '../types.ts';
 import { build, type Kind, type Plan } from './histories.ts';
 
 export interface Source<I, O> {
-  /** Up to eight operations, much of it lost, unseen, wrong or moved. */
+  /** Up to eight operations, many of them lost, unobserved, wrong or shifted. */
   small(seed: number): Operation<I, O>[];
-  /** From 10 to about 400 operations, most of them right, values hardly ever repeated. */
+  /** From 10 to about 400 operations, mostly correct and with mostly unique values. */
   large(seed: number): Operation<I, O>[];
 }
 
@@ -18,7 +18,7 @@ const DRAWN = 2048;
 
 export function makeSource<S, I, O>(kind: Kind<S, I, O>): Source<I, O> {
   const inputs = fc.sample(kind.input, { numRuns: DRAWN, seed: 1 });
-  const lies = fc.sample(kind.lie, { numRuns: DRAWN, seed: 2 });
+  const wrongOutputs = fc.sample(kind.wrongOutput, { numRuns: DRAWN, seed: 2 });
 
   return {
     small(seed) {
@@ -33,9 +33,9 @@ export function makeSource<S, I, O>(kind: Kind<S, I, O>): Source<I, O> {
       const random = seeded(seed);
       const size = 10 + random(random(2) === 0 ? 40 : 400);
       const first = random(DRAWN);
-      const isCalm = random(2) === 0;
+      const isMostlyCorrect = random(2) === 0;
       const fate = (): string => {
-        const roll = random(isCalm ? 60 * size : 60);
+        const roll = random(isMostlyCorrect ? 60 * size : 60);
         return roll === 0 ? 'lost' : roll === 1 ? 'lost without effect' : roll === 2 ? 'unseen' : 'right';
       };
       const history = build(
@@ -49,25 +49,37 @@ export function makeSource<S, I, O>(kind: Kind<S, I, O>): Source<I, O> {
 
   function plan(random: Random, input: I, fate: string): Plan<I, O> {
     const [process, wait, before, after] = [random(4), random(4), random(5), random(5)];
-    return { input, process, wait, before, after, fate, lie: fate === 'lie' ? lies[random(DRAWN)] : undefined };
+    return {
+      input,
+      process,
+      wait,
+      before,
+      after,
+      fate,
+      wrongOutput: fate === 'lie' ? wrongOutputs[random(DRAWN)] : undefined,
+    };
   }
 }
 
-/** Something goes wrong, as it does with real clients: mostly with times, since a value out of nowhere is too easily found. */
+/** Applies one mutation, usually to the times, because an invented value is too easy to detect. */
 function change<I, O>(history: Operation<I, O>[], random: Random): void {
   const [i, k] = [random(history.length), random(history.length)];
-  const [one, other] = [history[i] as Operation<I, O>, history[k] as Operation<I, O>];
+  const [operation, other] = [history[i] as Operation<I, O>, history[k] as Operation<I, O>];
   const by = random(13) - 6;
   const what = random(8);
   if (what < 2)
-    history[i] = { ...one, call: one.call + by, ...(one.return === undefined ? {} : { return: one.return + by }) };
-  else if (what === 2 && one.return !== undefined) history[i] = { ...one, return: one.call };
-  else if (what === 3 && one.return !== undefined) history[i] = { ...one, call: one.return };
+    history[i] = {
+      ...operation,
+      call: operation.call + by,
+      ...(operation.return === undefined ? {} : { return: operation.return + by }),
+    };
+  else if (what === 2 && operation.return !== undefined) history[i] = { ...operation, return: operation.call };
+  else if (what === 3 && operation.return !== undefined) history[i] = { ...operation, call: operation.return };
   else if (what === 4) history.splice(i, 1);
-  else if (what === 5) history.push({ ...one, process: 9 });
-  else if (one.return !== undefined && other.return !== undefined && actionOf(one) === actionOf(other)) {
-    history[i] = { ...one, output: other.output };
-    history[k] = { ...other, output: one.output };
+  else if (what === 5) history.push({ ...operation, process: 9 });
+  else if (operation.return !== undefined && other.return !== undefined && actionOf(operation) === actionOf(other)) {
+    history[i] = { ...operation, output: other.output };
+    history[k] = { ...other, output: operation.output };
   }
 }
 
@@ -79,7 +91,7 @@ function many<T>(count: number, make: () => T): T[] {
   return Array.from({ length: count }, make);
 }
 
-/** Mulberry32: small, fast, and good enough to throw dice. */
+/** The Mulberry32 random number generator. */
 export function seeded(seed: number): Random {
   let state = Math.imul(seed + 1, 0x9e3779b1);
   return (below) => {

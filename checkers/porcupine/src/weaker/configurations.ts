@@ -1,25 +1,27 @@
-// A set of small integer tuples, all of one length, each with a number in the order in which it came, side by side in one typed
-// array. The last words of a tuple are costs. One that equals another in all but these, and costs no less in any,
-// can do nothing that the other cannot, and is not kept. (What is compared is the tuple, never only its hash.)
-import { grown } from '../ints.ts';
+// A set of fixed-length integer tuples in one typed array, numbered in insertion order. The last words of a tuple are
+// costs, and the others are its name. A tuple is not added if one with the same name has no higher cost. Tuples are
+// always compared in full, never by hash alone.
+import { grown } from '../util/ints.ts';
 
 export interface Configurations {
-  /** `words[id * stride]` and the following are the tuple of `id`. The array is another one after it has grown. */
+  /** Tuple `id` starts at `words[id * stride]`. The array is replaced when it grows. */
   words: Int32Array<ArrayBuffer>;
   readonly stride: number;
   size: number;
-  /** The number of the tuple in the set; -1 if it is not better than one that was there. */
+  /** Returns the id of the new tuple, or -1 if an existing tuple subsumes it. */
   add(tuple: Int32Array): number;
 }
 
-/** So many tuples of one name are compared by their costs. Beyond, only equal ones are recognized. */
-const MOST_COMPARED = 32;
+/**
+ * The maximum number of tuples with the same name whose costs are compared. Beyond it, only duplicates are detected.
+ */
+const MAX_COMPARED = 32;
 
-/** @param costs how many of the `stride` words of a tuple, at its end, are costs. */
+/** @param costs The number of trailing words of each tuple that are costs. */
 export function makeConfigurations(stride: number, costs: number): Configurations {
   const named = stride - costs;
   const set: Configurations = { words: new Int32Array(32 * stride), stride, size: 0, add };
-  // By the hash of a whole tuple and of its name, the latest that has it; by tuple, the one before it that had.
+  // Two hash tables, by whole tuple and by name. The maps hold the newest tuple, and the arrays link to older ones.
   const [byWhole, byName] = [new Map<number, number>(), new Map<number, number>()];
   const sameWhole: number[] = [];
   const sameName: number[] = [];
@@ -40,7 +42,7 @@ export function makeConfigurations(stride: number, costs: number): Configuration
   }
 
   function isCovered(tuple: Int32Array, latest: number, earlier: readonly number[]): boolean {
-    for (let id = latest, compared = 0; id >= 0 && compared < MOST_COMPARED; id = earlier[id] as number, compared++) {
+    for (let id = latest, compared = 0; id >= 0 && compared < MAX_COMPARED; id = earlier[id] as number, compared++) {
       let i = 0;
       while (i < named && set.words[id * stride + i] === tuple[i]) i++;
       while (i >= named && i < stride && (set.words[id * stride + i] as number) <= (tuple[i] as number)) i++;
@@ -50,7 +52,7 @@ export function makeConfigurations(stride: number, costs: number): Configuration
   }
 }
 
-/** Of 23 bits, since a Map holds no more than 2^24 keys. */
+/** Returns 23 bits, because a Map holds at most 2^24 keys. */
 function hashOf(tuple: Int32Array, length: number): number {
   let hash = 0;
   for (let i = 0; i < length; i++) hash = Math.imul(hash ^ (hash >>> 15) ^ (tuple[i] as number), 0x9e3779b1);

@@ -1,22 +1,29 @@
-// Bounded staleness, counted in writes: a read may return one of the last k values. It is linearizability of
-// another object, one that remembers k values, so the same search decides it; only the cost grows with k.
+// Staleness bounded in writes: a read may return any of the last k values. This is linearizability of an object that
+// remembers k values, so the same search applies, at a cost that grows with k.
 import { checkOperations } from '../check.ts';
-import { canonicalKey, sameJson } from '../key.ts';
 import { defineModel } from '../model.ts';
 import type { RegisterInput } from '../models/register.ts';
 import { register } from '../models/register.ts';
 import type { CheckOptions, Operation, Result } from '../types.ts';
+import { canonicalKey, sameJson } from '../util/key.ts';
 import { findLinearOrder } from './linear-order.ts';
 
+/** Options for `checkKAtomic`. */
 export interface KAtomicOptions<V> extends CheckOptions {
+  /** The value before the first write. */
   readonly initial: V;
-  /** From 1, which is linearizability. */
+  /** The number of recent values that a read may return. 1 is linearizability. */
   readonly k: number;
 }
 
-/** A register that a read finds in any of its last k values, the initial one counted as written before all. The latest is last. */
+/**
+ * A register whose reads may return any of the last `k` values, counting `initial` as the first write. The state lists
+ * them from oldest to newest.
+ *
+ * @throws RangeError if `k` is not a positive integer.
+ */
 export function kAtomicRegister<V>({ initial, k }: { readonly initial: V; readonly k: number }) {
-  if (!(Number.isInteger(k) && k >= 1)) throw new RangeError(`k is ${k}, and should be an integer from 1`);
+  if (!(Number.isInteger(k) && k >= 1)) throw new RangeError(`k is ${k}, but must be an integer of at least 1`);
   return defineModel<readonly V[], RegisterInput<V>, V>({
     name: `${k}-atomic register`,
     init: [initial],
@@ -29,9 +36,11 @@ export function kAtomicRegister<V>({ initial, k }: { readonly initial: V; readon
 }
 
 /**
- * Decides whether the operations are k-atomic (Aiyer, Alvisi and Bazzi 2005, "On the availability of non-strict quorum
- * systems"; Golab, Li and Shah 2011): whether there is an order which agrees with real time and in which each read returns one
- * of the last k values written before it.
+ * Checks whether a register history is k-atomic (Aiyer, Alvisi and Bazzi 2005, "On the availability of non-strict
+ * quorum systems"; Golab, Li and Shah 2011): whether some order that respects real time has every read return one of
+ * the last `k` values written.
+ *
+ * @throws RangeError if `k` is not a positive integer.
  */
 export function checkKAtomic<V>(
   operations: readonly Operation<RegisterInput<V>, V>[],
@@ -41,45 +50,48 @@ export function checkKAtomic<V>(
   return checkOperations(kAtomicRegister({ initial, k }), operations, options);
 }
 
-/** `least` and `most` are equal where the budget did. Infinite: a read returned what nobody had asked to write. */
+/**
+ * Bounds on the result of `smallestK` or `smallestDelta`. They are equal if the budget sufficed. Both are infinite if a
+ * read returned a value that had not been written.
+ */
 export interface Smallest {
-  /** With less the history is wrong. */
+  /** The lower bound: the history fails with any smaller value. */
   readonly least: number;
-  /** With this it is right. */
+  /** The upper bound: the history passes with this value. */
   readonly most: number;
   readonly configurations: number;
 }
 
 const DEFAULT_CONFIGURATIONS = 1_000_000;
 
-/** The smallest k for which the operations are k-atomic. */
+/** Finds the smallest k for which a register history is k-atomic. */
 export function smallestK<V>(
   operations: readonly Operation<RegisterInput<V>, V>[],
   { initial, budget = {} }: CheckOptions & { readonly initial: V },
 ): Smallest {
-  let left = budget.configurations ?? DEFAULT_CONFIGURATIONS;
-  const all = left;
+  let remaining = budget.configurations ?? DEFAULT_CONFIGURATIONS;
+  const total = remaining;
   let most = staleness(operations, initial);
   let least = 1;
   if (most === Number.POSITIVE_INFINITY) return { least: most, most, configurations: 0 };
-  // Small values are by far the cheapest, and the likeliest: double, then halve.
+  // Small values are both the cheapest and the most likely, so double first and then bisect.
   for (let k = 1; least < most; k = Math.min(2 * k, (least + most) >> 1)) {
     k = Math.max(k, least);
     const model = k === 1 ? undefined : kAtomicRegister({ initial, k });
     const { order, configurations } = model
-      ? findLinearOrder(model, operations, left)
-      : findLinearOrder(register<V>({ initial }), operations, left);
-    left -= configurations;
-    if (order === undefined || left <= 0) break;
+      ? findLinearOrder(model, operations, remaining)
+      : findLinearOrder(register<V>({ initial }), operations, remaining);
+    remaining -= configurations;
+    if (order === undefined || remaining <= 0) break;
     if (order) most = k;
     else least = k + 1;
   }
-  return { least, most, configurations: all - left };
+  return { least, most, configurations: total - remaining };
 }
 
 /**
- * How stale reads are in one order that always agrees with real time: each write at its call, each read at its return. So there
- * is a smallest k unless some read returned what nobody had asked to write.
+ * An upper bound on k: the staleness if each write takes effect at its call and each read at its return. It is finite
+ * unless a read returned a value that had not been written.
  */
 function staleness<V>(operations: readonly Operation<RegisterInput<V>, V>[], initial: V): number {
   const points = operations.flatMap(({ input, output, call, return: returned }) => {

@@ -1,27 +1,27 @@
-// One linearization of a whole history, or word that there is none, without evidence for the latter: the weaker conditions ask
-// this often, and only for the answer.
+// Finds one linearization of a whole history, without building a counterexample. The checks of weaker models call this
+// repeatedly and need only the verdict.
 
 import { makeSchedule } from '../decide/schedule.ts';
 import { linearizationOf, partitioned } from '../partition.ts';
-import { pose } from '../problem.ts';
-import { findOrder } from '../search.ts';
+import { buildProblem } from '../search/problem.ts';
+import { findOrder } from '../search/search.ts';
 import type { Model, Operation } from '../types.ts';
 
 export interface LinearOrder {
-  /** `false`: there is none. `undefined`: it was not found out. */
+  /** `false` if no linearization exists, and `undefined` if the budget ran out. */
   readonly order: readonly number[] | false | undefined;
   readonly configurations: number;
 }
 
 /**
- * Over all partitions, merged into one order.
+ * Merges the linearizations of all partitions into one order.
  *
- * @param most configurations to look at in all. Depth-first alone is tried where this is 0.
+ * @param limit The total number of configurations. With 0, only a brief depth-first search is tried.
  */
 export function findLinearOrder<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
-  most: number,
+  limit: number,
 ): LinearOrder {
   const calls = operations.map(({ call }) => call);
   const schedule = makeSchedule();
@@ -31,7 +31,7 @@ export function findLinearOrder<S, I, O>(
     const decision = model.decide?.(part.operations);
     const found = decision
       ? { order: decision.verdict === 'valid' && decision.order, configurations: 0 }
-      : findOrder(pose(model, part.operations, { pruned: true }), most - configurations);
+      : findOrder(buildProblem(model, part.operations, { pruned: true }), limit - configurations);
     configurations += found.configurations;
     if (found.order === false) return { order: false, configurations };
     if (found.order === undefined) isOpen = true;

@@ -1,20 +1,20 @@
-// What each process did, in its own order, and nothing of what real time says about two of them. A process may
-// have several operations under way at once, and a lost one may take effect at any later time; neither precedes the other
-// operations that it overlaps, so a process is not always a chain.
-import { countWhile, groupBy, idOf } from '../lists.ts';
-import { byReturn } from '../timeline.ts';
+// Program order: real-time order restricted to each process. It is not always a chain, because a process may have
+// overlapping operations, and a lost operation precedes nothing.
+
+import { byReturn } from '../search/timeline.ts';
 import type { Operation } from '../types.ts';
+import { countWhile, groupBy, idOf } from '../util/lists.ts';
 
 export interface ProgramOrder {
-  /** By process: its operations that returned, by the time of their return. */
+  /** By process: its completed operations, sorted by return. */
   readonly due: readonly Int32Array[];
   /** By process: whether each of its operations had returned before the next was called. */
   readonly isChain: readonly boolean[];
-  /** By process and place in `due`: the least that any operation from there on `needs`. */
+  /** By process and position in `due`: the minimum of `needs` from that position on. */
   readonly leastNeeds: readonly Int32Array[];
   /** By operation. */
   readonly processOf: Int32Array;
-  /** By operation: so many of `due` of its process returned before it was called, and must come before it. */
+  /** By operation: the number of operations in `due` of its process that returned before its call. */
   readonly needs: Int32Array;
 }
 

@@ -1,5 +1,5 @@
-// Regular, safe, k-atomic and delta-atomic registers: each against its definition, tried by brute force, each with a history that
-// convicts and a near variant, and all in their order of strength.
+// Regular, safe, k-atomic and delta-atomic registers. Each is compared with its definition by brute force and tested on
+// an invalid history and a valid variant. Their relative strength is tested too.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { RegisterInput } from '../models/register.ts';
@@ -33,7 +33,7 @@ const lost = (value: number, call: number): Cell => ({ process: 'w', input: { ac
 describe('a regular register', () => {
   const verdict = (...operations: Cell[]) => checkRegular(operations, { initial }).verdict;
 
-  it('returns the last value or one that is being written, even the new and then the old', () => {
+  it('returns the last value or a concurrent one, and allows a new-old inversion', () => {
     const both = [write(1, 0), write(2, 2, 9), read(2, 3), read(1, 5)];
     expect(verdict(...both)).toBe('valid');
     expect(isLinearizable(register<number | null>({ initial }), both)).toBe(false);
@@ -48,29 +48,29 @@ describe('a regular register', () => {
     expect(verdict(write(1, 0, 5), write(2, 6, 7), read(1, 8))).toBe('invalid');
   });
 
-  it('may find a lost write at any time, and a value again if it was written again', () => {
+  it('may return a lost write at any time, and a value that was written again', () => {
     expect(verdict(lost(1, 0), write(2, 2), read(1, 9), read(2, 11), read(1, 13))).toBe('valid');
     expect(verdict(read(1, -2), lost(1, 0))).toBe('invalid');
     expect(verdict(write(1, 0), write(2, 2), write(1, 4), read(1, 6))).toBe('valid');
     expect(verdict(write(1, 0), write(1, 2), write(2, 4), read(1, 6))).toBe('invalid');
   });
 
-  it('says which write is in the way', () => {
+  it('names the overwriting write', () => {
     const { violations } = checkRegular([write(1, 0), write(2, 2), read(1, 4), read(7, 6)], { initial });
     expect(violations.map(({ read: op, overwrittenBy }) => [op, overwrittenBy])).toEqual([
       [2, 1],
       [3, undefined],
     ]);
     expect(violations[0]?.message).toBe(
-      'read() → 1 by process r cannot be explained: before it was called, write(2) by process w had replaced the value',
+      'read() → 1 by process r cannot be explained: stale read, because write(2) by process w had overwritten the value before the read was called',
     );
-    expect(violations[1]?.message).toMatch(/nobody had asked to write this/);
+    expect(violations[1]?.message).toMatch(/no write of this value was called/);
   });
 });
 
 describe('a safe register', () => {
   const verdict = (...operations: Cell[]) => checkSafe(operations, { initial }).verdict;
-  it('returns anything while a write is under way, and the last value otherwise', () => {
+  it('returns anything during a write, and the last value otherwise', () => {
     expect(verdict(write(1, 0), write(2, 2, 9), read(7, 5))).toBe('valid');
     expect(verdict(write(1, 0), write(2, 2, 4), read(7, 5))).toBe('invalid');
     expect(verdict(write(1, 0), write(2, 2, 4), read(1, 5))).toBe('invalid');
@@ -89,7 +89,7 @@ describe('a k-atomic register', () => {
     expect(() => checkKAtomic([], { initial, k: 0 })).toThrow(RangeError);
   });
 
-  it('has a smallest k, unless a read is of nothing that was written', () => {
+  it('has a smallest k, unless a value read was never written', () => {
     expect(smallestK(stale, { initial })).toMatchObject({ least: 3, most: 3 });
     expect(smallestK([...stale, read(3, 8)], { initial })).toMatchObject({ least: 3, most: 3 });
     expect(smallestK([...stale, read(9, 8)], { initial })).toMatchObject({ least: Number.POSITIVE_INFINITY });
@@ -100,20 +100,20 @@ describe('a k-atomic register', () => {
 
 describe('a delta-atomic register', () => {
   const stale = [write(1, 0), write(2, 10, 20), read(1, 25)];
-  it('returns what was right up to delta earlier', () => {
+  it('returns a value that was current up to delta earlier', () => {
     expect(checkDeltaAtomic(stale, { initial, delta: 4 }).verdict).toBe('invalid');
     expect(checkDeltaAtomic(stale, { initial, delta: 5 }).verdict).toBe('valid');
     expect(() => checkDeltaAtomic([], { initial, delta: -1 })).toThrow(RangeError);
   });
 
-  it('has a smallest delta, unless a read is of what was written later or never', () => {
+  it('has a smallest delta, unless a value read was written later or never', () => {
     expect(smallestDelta(stale, { initial })).toMatchObject({ least: 5, most: 5 });
     expect(smallestDelta([...stale, read(1, 30.5)], { initial })).toMatchObject({ least: 10.5, most: 10.5 });
     expect(smallestDelta([read(1, 0), write(1, 5)], { initial })).toMatchObject({ least: Number.POSITIVE_INFINITY });
     expect(smallestDelta([write(1, 5), read(1, 7)], { initial })).toMatchObject({ least: 0, most: 0 });
   });
 
-  it('is not shaken by rounding', () => {
+  it('is not affected by rounding', () => {
     const thirds = [write(1, 0), write(2, 1.1, 1.3), read(1, 100 / 3)];
     const { least } = smallestDelta(thirds, { initial });
     expect(least).toBe(100 / 3 - 1.3);
@@ -126,7 +126,7 @@ describe.each(['register', 'register, mostly unique'] as const)('%s', (name) => 
   const linearizable = register<number | null>({ initial });
   const isAtomic = (operations: readonly Cell[]) => isLinearizable(linearizable, operations);
 
-  it('the definitions and their order of strength', () => {
+  it('matches the definitions and their relative strength', () => {
     const seen = { atomic: 0, regular: 0, safe: 0, none: 0 };
     fc.assert(
       fc.property(histories(kind, 8), (operations) => {
@@ -141,11 +141,11 @@ describe.each(['register', 'register, mostly unique'] as const)('%s', (name) => 
       }),
       { numRuns: runs },
     );
-    // What is regular and not atomic is rare among these, and has its histories above.
+    // Histories that are regular but not atomic are rare here. The examples above cover them.
     expect(Math.min(seen.atomic, seen.safe, seen.none)).toBeGreaterThan(0);
   });
 
-  it('k from 1 on, and the smallest', () => {
+  it('matches the definition for each k, and finds the smallest', () => {
     fc.assert(
       fc.property(histories(kind, 7), (operations) => {
         const right = [1, 2, 3, 4, 5, 6, 7, 8].map((k) => isKAtomic(operations, k));
@@ -154,29 +154,35 @@ describe.each(['register', 'register, mostly unique'] as const)('%s', (name) => 
         expect(right.slice(first < 0 ? 8 : first)).not.toContain(false);
         const k = first < 0 ? Number.POSITIVE_INFINITY : first + 1;
         expect(smallestK(operations, { initial })).toMatchObject({ least: k, most: k });
-        for (const some of [1, 2, 3]) {
-          expect(checkKAtomic(operations, { initial, k: some }).verdict).toBe(right[some - 1] ? 'valid' : 'invalid');
+        for (const subset of [1, 2, 3]) {
+          expect(checkKAtomic(operations, { initial, k: subset }).verdict).toBe(
+            right[subset - 1] ? 'valid' : 'invalid',
+          );
         }
       }),
       { numRuns: runs / 2 },
     );
   });
 
-  it('delta from 0 on, and the smallest', () => {
-    const most = 40; // the longest history of this generator is shorter
+  it('matches the definition for each delta, and finds the smallest', () => {
+    const limit = 40; // the longest history of this generator is shorter
     fc.assert(
       fc.property(histories(kind, 6), (operations) => {
-        const right = Array.from({ length: most + 1 }, (_, delta) =>
-          isAtomic(operations.map((one) => (one.input.action === 'read' ? { ...one, call: one.call - delta } : one))),
+        const right = Array.from({ length: limit + 1 }, (_, delta) =>
+          isAtomic(
+            operations.map((operation) =>
+              operation.input.action === 'read' ? { ...operation, call: operation.call - delta } : operation,
+            ),
+          ),
         );
         expect(right[0]).toBe(isAtomic(operations));
         const first = right.indexOf(true);
         const delta = first < 0 ? Number.POSITIVE_INFINITY : first;
-        expect(right.slice(first < 0 ? most + 1 : first)).not.toContain(false);
+        expect(right.slice(first < 0 ? limit + 1 : first)).not.toContain(false);
         expect(smallestDelta(operations, { initial })).toMatchObject({ least: delta, most: delta });
-        for (const some of [0, 1, 3]) {
-          expect(checkDeltaAtomic(operations, { initial, delta: some }).verdict).toBe(
-            right[some] ? 'valid' : 'invalid',
+        for (const subset of [0, 1, 3]) {
+          expect(checkDeltaAtomic(operations, { initial, delta: subset }).verdict).toBe(
+            right[subset] ? 'valid' : 'invalid',
           );
         }
       }),
@@ -185,22 +191,28 @@ describe.each(['register', 'register, mostly unique'] as const)('%s', (name) => 
   });
 });
 
-/** Any order of all writes and this read, and of the lost writes those that one likes: is it the last before the read? */
+/**
+ * By definition: is there an order of this read, all completed writes and any lost writes in which it returns the last
+ * write?
+ */
 function isReadRegular(operations: readonly Cell[], read: number): boolean {
   const { input, output, return: returned } = operations[read] as Cell;
   if (input.action !== 'read' || returned === undefined || output === undefined) return true;
-  const writes = operations.filter((one) => one.input.action === 'write');
+  const writes = operations.filter((operation) => operation.input.action === 'write');
   return isLinearizable(register<number | null>({ initial }), [operations[read] as Cell, ...writes]);
 }
 
 function isUnderWrite(operations: readonly Cell[], read: number): boolean {
   const { call, return: returned } = operations[read] as Cell;
   return operations.some(
-    (one) => one.input.action === 'write' && one.call <= (returned ?? call) && (one.return ?? returned ?? call) >= call,
+    (operation) =>
+      operation.input.action === 'write' &&
+      operation.call <= (returned ?? call) &&
+      (operation.return ?? returned ?? call) >= call,
   );
 }
 
-/** By the definition: every order that agrees with real time, every read among the last k values. */
+/** By definition: is there an order that respects real time in which every read returns one of the last k values? */
 function isKAtomic(operations: readonly Cell[], k: number): boolean {
   const seen = new Set<string>();
   return go(new Set(operations.keys()), [initial]);

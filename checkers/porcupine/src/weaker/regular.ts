@@ -1,38 +1,41 @@
-// Regular and safe registers, with any number of writers. Each read is judged by itself. Two reads may see two
-// writes in opposite orders and both be right, which is why this takes n log n where linearizability needs a search.
+// Regular and safe registers with any number of writers. Each read is checked independently, so two reads may observe
+// two writes in opposite orders. That is why these checks take O(n log n), while linearizability needs a search.
 
 import { isLost, NEVER, type Span, spanOf } from '../decide/span.ts';
-import { canonicalKey } from '../key.ts';
-import { countWhile, groupBy } from '../lists.ts';
 import { describeOperation } from '../model.ts';
 import type { RegisterInput } from '../models/register.ts';
-import { sortBy } from '../sort.ts';
 import type { Operation } from '../types.ts';
+import { canonicalKey } from '../util/key.ts';
+import { countWhile, groupBy } from '../util/lists.ts';
+import { sortBy } from '../util/sort.ts';
 
+/** The result of `checkRegular` or `checkSafe`. */
 export interface RegularResult {
   readonly verdict: 'valid' | 'invalid';
-  /** Every read that cannot be explained, by its return. */
+  /** Every illegal read, sorted by return. */
   readonly violations: readonly RegisterViolation[];
 }
 
-/** All numbers are indices into the checked operations. */
+/** An illegal read. Numbers are indices into the history. */
 export interface RegisterViolation {
   readonly read: number;
-  /** The write that proves it: it came wholly after every write of the value and wholly before the read. Absent: nobody wrote the value in time. */
+  /**
+   * A write that came entirely after every write of the value and entirely before the read. Absent if the value was not
+   * written in time.
+   */
   readonly overwrittenBy?: number;
   readonly message: string;
 }
 
 /**
- * Decides whether the history is that of a *regular* register (Lamport 1986, "On interprocess communication"), for many
- * writers in the weakest of the forms of Shao, Welch, Pierce and Lee ("Multiwriter consistency conditions for shared memory
- * registers", SIAM J. Comput. 2011; first Shao, Pierce and Welch, DISC 2003), there *weak*: for each read by itself there is an
- * order of that read and all writes which agrees with real time, in which the read returns the value of the last write before
- * it, or the initial value if there is none.
+ * Checks a history against a *regular* register (Lamport 1986, "On interprocess communication"). For multiple writers
+ * it uses the *weak* condition of Shao, Welch, Pierce and Lee ("Multiwriter consistency conditions for shared memory
+ * registers", SIAM J. Comput. 2011): for each read, some order of that read and all writes respects real time and has
+ * the read return the latest write, or the initial value.
  *
- * That is: the read returns the value of a write that was called before the read returned, such that no other write came
- * between the two (called after the one returned, returned before the read was called). A lost write never has to come before
- * anything; reads that were lost or not seen say nothing. Values are JSON, compared by value, and may repeat.
+ * Equivalently, a read returns the value of a write that was called before the read returned, with no other write
+ * entirely between the two. A lost write precedes nothing. Lost and unobserved reads are ignored. Values are compared
+ * as JSON and may repeat.
  */
 export function checkRegular<V>(
   operations: readonly Operation<RegisterInput<V>, V>[],
@@ -42,8 +45,8 @@ export function checkRegular<V>(
 }
 
 /**
- * The same for a *safe* register (Lamport 1986), which may return anything while a write is under way: only a read that no
- * write overlaps must be explained as by `checkRegular`. A lost write is under way for ever, so after it nothing is convicted.
+ * Checks a history against a *safe* register (Lamport 1986). A read that overlaps a write may return anything, and
+ * other reads are checked as in `checkRegular`. A lost write overlaps every later read.
  */
 export function checkSafe<V>(
   operations: readonly Operation<RegisterInput<V>, V>[],
@@ -68,23 +71,26 @@ function check<V>(operations: readonly Operation<RegisterInput<V>, V>[], initial
     if (isLost(read) || (isSafe && (anyReturn(isInTime)?.return ?? -NEVER) >= read.call)) continue;
     const { output, process, input } = at(read);
     const key = canonicalKey(output);
-    // When the last write of the value returned; that of the initial one did before all time.
+    // When the last write of this value returned. The initial value counts as written at minus infinity.
     const written = lastReturn.get(key)?.(isInTime)?.return ?? (key === canonicalKey(initial) ? -NEVER : undefined);
     const before = lastCall((write) => write.return < read.call);
-    const because = (why: string) =>
-      `${describeOperation(input, output)} by process ${process} cannot be explained: ${why}`;
+    const describe = (reason: string) =>
+      `${describeOperation(input, output)} by process ${process} cannot be explained: ${reason}`;
     if (written === undefined) {
-      violations.push({ read: read.op, message: because('nobody had asked to write this before it returned') });
+      violations.push({
+        read: read.op,
+        message: describe('no write of this value was called before the read returned'),
+      });
     } else if (before && written < before.call) {
       const other = `${describeOperation(at(before).input, undefined)} by process ${at(before).process}`;
-      const message = because(`before it was called, ${other} had replaced the value`);
+      const message = describe(`stale read, because ${other} had overwritten the value before the read was called`);
       violations.push({ read: read.op, overwrittenBy: before.op, message });
     }
   }
   return { verdict: violations.length === 0 ? 'valid' : 'invalid', violations };
 }
 
-/** Answers: of the writes whose `by` is early enough, which has the latest `of`? */
+/** Builds a query: among the writes whose `by` time is early enough, which has the latest `of` time? */
 function latest(writes: readonly Span[], by: 'call' | 'return', of: 'call' | 'return') {
   const sorted = sortBy(writes, (write) => write[by]);
   const greatest: Span[] = [];

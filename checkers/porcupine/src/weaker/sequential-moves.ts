@@ -1,76 +1,77 @@
-// What can come next in the search for a sequentially consistent order, and what it changes. A configuration is the words of
-// one tuple: how far each process has come, bits for operations taken out of turn, the partitions' states, uses of lost ones.
-import { hasBit, setBit } from '../ints.ts';
+// The moves of the search for a sequentially consistent order. A configuration is one tuple: the progress of each
+// process, bits for operations taken out of return order, the state of each partition, and the counts of lost
+// operations used.
+import { hasBit, setBit } from '../util/ints.ts';
 import type { SequentialProblem } from './sequential-search.ts';
 
 type Problem = SequentialProblem<unknown>;
 
-/** Operations of `process` that returned, were not taken, and whose predecessors were. */
-export function openOf(problem: Problem, now: Int32Array, process: number): number[] {
+/** The completed operations of `process` that are not yet taken, but whose predecessors are. */
+export function openOf(problem: Problem, current: Int32Array, process: number): number[] {
   const { program } = problem;
   const due = program.due[process] as Int32Array;
-  const reached = now[process] as number;
+  const reached = current[process] as number;
   if (reached >= due.length) return [];
   if (program.isChain[process]) return [due[reached] as number];
   const leastNeeds = program.leastNeeds[process] as Int32Array;
   const open: number[] = [];
   for (let place = reached; place < due.length && (leastNeeds[place] as number) <= reached; place++) {
     const op = due[place] as number;
-    if ((program.needs[op] as number) <= reached && !wasTaken(problem, now, op)) open.push(op);
+    if ((program.needs[op] as number) <= reached && !wasTaken(problem, current, op)) open.push(op);
   }
   return open;
 }
 
-/** Operations, and the complements of classes of lost ones, that are possible and not read-only. */
-export function movesOf(problem: Problem, now: Int32Array): number[] {
+/** The legal moves that are not read-only: operations, and complements (~) of classes of lost operations. */
+export function movesOf(problem: Problem, current: Int32Array): number[] {
   const { program, lost, lostAt, steps } = problem;
   const moves: number[] = [];
   for (let process = 0; process < program.due.length; process++) {
-    for (const op of openOf(problem, now, process)) {
-      if (!steps.isReadOnly(op) && isDue(problem, now, op) && after(problem, now, op) >= 0) moves.push(op);
+    for (const op of openOf(problem, current, process)) {
+      if (!steps.isReadOnly(op) && isDue(problem, current, op) && after(problem, current, op) >= 0) moves.push(op);
     }
   }
-  lost.forEach((ops, alike) => {
-    const used = now[lostAt + alike] as number;
+  lost.forEach((ops, lostClass) => {
+    const used = current[lostAt + lostClass] as number;
     if (used >= ops.length) return;
     const op = ops[0] as number;
-    const next = after(problem, now, op);
-    // One that changes nothing might as well not have been.
-    if (next < 0 || next === now[stateAt(problem, op)]) return;
+    const next = after(problem, current, op);
+    // A lost no-op can be omitted.
+    if (next < 0 || next === current[stateAt(problem, op)]) return;
     let open = 0;
-    for (const one of ops) if (isOpenLost(problem, now, one)) open++;
-    if (used < open) moves.push(~alike);
+    for (const lostOp of ops) if (isOpenLost(problem, current, lostOp)) open++;
+    if (used < open) moves.push(~lostClass);
   });
   return moves;
 }
 
-export function take(problem: Problem, now: Int32Array, move: number): void {
+export function take(problem: Problem, current: Int32Array, move: number): void {
   const op = move >= 0 ? move : (problem.lost[~move]?.[0] as number);
-  now[stateAt(problem, op)] = after(problem, now, op);
+  current[stateAt(problem, op)] = after(problem, current, op);
   if (move < 0) {
     const at = problem.lostAt + ~move;
-    now[at] = (now[at] as number) + 1;
+    current[at] = (current[at] as number) + 1;
     return;
   }
   const { program, bitOf, bitsAt } = problem;
   const bit = bitOf[op] as number;
-  if (bit >= 0) setBit(now, bitsAt, bit);
+  if (bit >= 0) setBit(current, bitsAt, bit);
   const process = program.processOf[op] as number;
   const due = program.due[process] as Int32Array;
-  let reached = now[process] as number;
-  while (reached < due.length && (due[reached] === op || wasTaken(problem, now, due[reached] as number))) reached++;
-  now[process] = reached;
+  let reached = current[process] as number;
+  while (reached < due.length && (due[reached] === op || wasTaken(problem, current, due[reached] as number))) reached++;
+  current[process] = reached;
 }
 
-/** Takes every read-only operation that is possible: that can never be a mistake. */
-export function absorb(problem: Problem, now: Int32Array, onTake?: (op: number) => void): void {
+/** Takes every legal read-only operation, which never rules out an order. */
+export function absorb(problem: Problem, current: Int32Array, onTake?: (op: number) => void): void {
   const { program, steps } = problem;
   for (let isMoving = true; isMoving; ) {
     isMoving = false;
     for (let process = 0; process < program.due.length; process++) {
-      for (const op of openOf(problem, now, process)) {
-        if (!steps.isReadOnly(op) || !isDue(problem, now, op) || after(problem, now, op) < 0) continue;
-        take(problem, now, op);
+      for (const op of openOf(problem, current, process)) {
+        if (!steps.isReadOnly(op) || !isDue(problem, current, op) || after(problem, current, op) < 0) continue;
+        take(problem, current, op);
         onTake?.(op);
         isMoving = true;
       }
@@ -78,54 +79,59 @@ export function absorb(problem: Problem, now: Int32Array, onTake?: (op: number) 
   }
 }
 
-/** How many of the operations that returned were taken. */
-export function countTaken(problem: Problem, now: Int32Array): number {
+/** The number of completed operations that were taken. */
+export function countTaken(problem: Problem, current: Int32Array): number {
   const { program } = problem;
   let taken = 0;
   program.due.forEach((due, process) => {
-    const reached = now[process] as number;
+    const reached = current[process] as number;
     taken += reached;
     if (program.isChain[process]) return;
     for (let place = reached + 1; place < due.length; place++) {
-      if (wasTaken(problem, now, due[place] as number)) taken++;
+      if (wasTaken(problem, current, due[place] as number)) taken++;
     }
   });
   return taken;
 }
 
-/** All operations on the way along `moves`, those that were absorbed too. */
-export function retraced(problem: Problem, moves: readonly number[]): number[] {
-  const now = new Int32Array(problem.stride);
+/** Replays `moves` and returns the full order, including the read-only operations. */
+export function replayMoves(problem: Problem, moves: readonly number[]): number[] {
+  const current = new Int32Array(problem.stride);
   const order: number[] = [];
   const used = new Set<number>();
-  absorb(problem, now, (op) => order.push(op));
+  absorb(problem, current, (op) => order.push(op));
   for (const move of moves) {
-    // Any lost operation of the class whose turn has come: there is one left, for those never become fewer.
-    const op = move >= 0 ? move : problem.lost[~move]?.find((one) => !used.has(one) && isOpenLost(problem, now, one));
+    // Any unused, enabled operation of the class will do. One exists, because enabled operations stay enabled.
+    const op =
+      move >= 0
+        ? move
+        : problem.lost[~move]?.find((lostOp) => !used.has(lostOp) && isOpenLost(problem, current, lostOp));
     used.add(op as number);
     order.push(op as number);
-    take(problem, now, move);
-    absorb(problem, now, (absorbed) => order.push(absorbed));
+    take(problem, current, move);
+    absorb(problem, current, (absorbed) => order.push(absorbed));
   }
   return order;
 }
 
-function wasTaken({ bitOf, bitsAt }: Problem, now: Int32Array, op: number): boolean {
+function wasTaken({ bitOf, bitsAt }: Problem, current: Int32Array, op: number): boolean {
   const bit = bitOf[op] as number;
-  return bit >= 0 && hasBit(now, bitsAt, bit);
+  return bit >= 0 && hasBit(current, bitsAt, bit);
 }
 
-function isOpenLost(problem: Problem, now: Int32Array, op: number): boolean {
+function isOpenLost(problem: Problem, current: Int32Array, op: number): boolean {
   const { program } = problem;
-  return isDue(problem, now, op) && (program.needs[op] as number) <= (now[program.processOf[op] as number] as number);
+  return (
+    isDue(problem, current, op) && (program.needs[op] as number) <= (current[program.processOf[op] as number] as number)
+  );
 }
 
-/** Whether all that must come before it has come. */
-function isDue({ before }: Problem, now: Int32Array, op: number): boolean {
-  const its = before?.[op];
-  if (its === undefined) return true;
-  for (let process = 0; process < its.length; process++)
-    if ((its[process] as number) > (now[process] as number)) return false;
+/** Whether all forced predecessors of the operation were taken. */
+function isDue({ before }: Problem, current: Int32Array, op: number): boolean {
+  const required = before?.[op];
+  if (required === undefined) return true;
+  for (let process = 0; process < required.length; process++)
+    if ((required[process] as number) > (current[process] as number)) return false;
   return true;
 }
 
@@ -133,6 +139,6 @@ function stateAt({ steps, statesAt }: Problem, op: number): number {
   return statesAt + (steps.partitionOf[op] as number);
 }
 
-function after(problem: Problem, now: Int32Array, op: number): number {
-  return problem.steps.next(now[stateAt(problem, op)] as number, op);
+function after(problem: Problem, current: Int32Array, op: number): number {
+  return problem.steps.next(current[stateAt(problem, op)] as number, op);
 }

@@ -1,56 +1,55 @@
-// The search behind `checkSequential`: depth first over how far each process has come, which lost operations took effect, and
-// the state of every partition. There is no time here, so nothing is ever too late; a dead end is only found
-// when no process can go on. What real time would have done first is tried first, for most histories nearly kept to it.
+// The depth-first search behind `checkSequential`. There are no deadlines, so a dead end shows only when no process can
+// continue. Moves are tried in real-time order, because most histories are nearly linearizable.
 
-import { canonicalKey } from '../key.ts';
-import { groupBy } from '../lists.ts';
 import type { Model, Operation } from '../types.ts';
+import { canonicalKey } from '../util/key.ts';
+import { groupBy } from '../util/lists.ts';
 import { type Configurations, makeConfigurations } from './configurations.ts';
 import { findForced } from './forced.ts';
+import { findIntervals } from './intervals.ts';
 import { type ProgramOrder, programOrder } from './program-order.ts';
-import { absorb, countTaken, movesOf, openOf, retraced, take } from './sequential-moves.ts';
+import { absorb, countTaken, movesOf, openOf, replayMoves, take } from './sequential-moves.ts';
 import { makeSteps, type Steps } from './steps.ts';
-import { findStretches } from './stretches.ts';
 
 export interface SequentialProblem<S> {
-  /** By operation: infinite where it was lost. */
+  /** By operation: the time of its return, or infinity if it was lost. */
   readonly returns: Float64Array;
   readonly program: ProgramOrder;
   readonly steps: Steps<S>;
-  /** By operation: the bit that says that it was taken out of turn; -1 where that cannot be. */
+  /** By operation: the bit that marks it as taken out of return order, or -1 if that cannot happen. */
   readonly bitOf: Int32Array;
-  /** By operation and process: so many of the process must come before it, whatever the order; see `findForced`. */
+  /** By operation and process: the number of that process's operations that must precede it. See `findForced`. */
   readonly before: readonly Int32Array[] | undefined;
-  /** Operations that have no order already by what each must come before. */
+  /** Operations whose forced order is already contradictory. */
   readonly circle: readonly number[] | undefined;
-  /** Lost operations that do the same. Those whose turn has come are alike, so a number says which took effect. */
+  /** The classes of lost operations. Enabled operations of one class are interchangeable, so a counter is enough. */
   readonly lost: readonly (readonly number[])[];
-  /** Where in a configuration the parts begin: how far each process is, bits, states, uses of lost ones. */
+  /** Offsets of the parts of a configuration, which starts with the progress of each process. */
   readonly bitsAt: number;
   readonly statesAt: number;
   readonly lostAt: number;
   readonly stride: number;
 }
 
-export interface Ended<S> {
-  /** `undefined`: the budget did not do. */
+export interface SearchResult<S> {
+  /** `undefined` if the budget ran out. */
   readonly found: boolean | undefined;
-  /** The order that was found, or one of the longest. */
+  /** The order that was found, or one of the longest partial orders. */
   readonly order: readonly number[];
-  /** After `order`: the operations that returned and whose turn it is. */
+  /** The completed operations that are next in program order after `order`. */
   readonly heads: readonly number[];
   readonly stateOf: (partition: string | undefined) => S;
   readonly configurations: number;
 }
 
-/** A configuration takes some words for each process and partition; beyond this many the answer is `unknown`. */
-const MOST_WORDS = 1 << 27;
+/** The memory limit, in words of all configurations. Beyond it the verdict is `unknown`. */
+const MAX_WORDS = 1 << 27;
 
-const EFFORT = 1000;
-/** Operations times processes: beyond, what is forced is not worked out. */
-const MOST_CLOCKS = 2_000_000;
+const EXPLANATION_BUDGET = 1000;
+/** Forced orderings are computed only if operations times processes is at most this. */
+const MAX_CLOCKS = 2_000_000;
 
-export function poseSequential<S, I, O>(
+export function buildSequentialProblem<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
 ): SequentialProblem<S> {
@@ -65,12 +64,12 @@ export function poseSequential<S, I, O>(
   }
   const optional = [...operations.keys()].filter((op) => operations[op]?.return === undefined && !steps.isReadOnly(op));
   const byClass = groupBy(optional, (op) => canonicalKey(operations[op]?.input));
-  const stretches =
-    program.isChain.every(Boolean) && operations.length * program.due.length <= MOST_CLOCKS
-      ? findStretches(operations, steps)
+  const intervals =
+    program.isChain.every(Boolean) && operations.length * program.due.length <= MAX_CLOCKS
+      ? findIntervals(operations, steps)
       : undefined;
-  const forced = stretches && !stretches.impossible ? findForced(program, stretches.all) : undefined;
-  const circle = stretches?.impossible ?? forced?.circle;
+  const forced = intervals && !intervals.impossible ? findForced(program, intervals.all) : undefined;
+  const circle = intervals?.impossible ?? forced?.circle;
   const before = forced?.circle ? undefined : forced?.before;
   const returns = Float64Array.from(operations, (operation) => operation.return ?? Number.POSITIVE_INFINITY);
   const lost = [...byClass.values()];
@@ -81,46 +80,49 @@ export function poseSequential<S, I, O>(
   return { returns, before, circle, program, steps, bitOf, lost, bitsAt, statesAt, lostAt, stride };
 }
 
-export function searchSequential<S>(problem: SequentialProblem<S>, most: number): Ended<S> {
+export function searchSequential<S>(problem: SequentialProblem<S>, budget: number): SearchResult<S> {
   const { returns, program, stride } = problem;
   const set = makeConfigurations(stride, problem.lost.length);
-  const now = new Int32Array(stride);
+  const current = new Int32Array(stride);
   const all = program.due.reduce((total, ops) => total + ops.length, 0);
-  // By configuration: where it comes from, and through which operation (lost: the complement of its class).
+  // By configuration: its parent, and the move from there.
   const parents: number[] = [];
   const by: number[] = [];
-  const stack: number[] = []; // moves not yet made: a configuration and what it does next
+  const stack: number[] = []; // pairs of a configuration and an untried move
   let best = 0;
   let bestTaken = -1;
   let found = -1;
-  // What has no order is searched a little all the same, for an order to tell of.
-  const limit = Math.min(problem.circle ? Math.min(most, EFFORT) : most, Math.floor(MOST_WORDS / stride));
+  // If a cycle already refutes the history, search briefly anyway, to have a partial order for the counterexample.
+  const limit = Math.min(
+    problem.circle ? Math.min(budget, EXPLANATION_BUDGET) : budget,
+    Math.floor(MAX_WORDS / stride),
+  );
 
   enter(-1, -1);
   while (found < 0 && stack.length > 0 && set.size < limit) {
     const move = stack.pop() as number;
     const from = stack.pop() as number;
-    load(set, from, now);
-    take(problem, now, move);
+    load(set, from, current);
+    take(problem, current, move);
     enter(from, move);
   }
   const id = found < 0 ? best : found;
-  load(set, id, now);
+  load(set, id, current);
   return {
     found: found >= 0 ? true : stack.length > 0 && !problem.circle ? undefined : false,
-    order: retraced(problem, path(parents, by, id)),
-    heads: program.due.flatMap((_, process) => openOf(problem, now, process)),
-    stateOf: (partition) => problem.steps.stateOf(partition, now, problem.statesAt),
+    order: replayMoves(problem, path(parents, by, id)),
+    heads: program.due.flatMap((_, process) => openOf(problem, current, process)),
+    stateOf: (partition) => problem.steps.stateOf(partition, current, problem.statesAt),
     configurations: set.size,
   };
 
   function enter(parent: number, move: number): void {
-    absorb(problem, now);
-    const id = set.add(now);
+    absorb(problem, current);
+    const id = set.add(current);
     if (id < 0) return;
     parents.push(parent);
     by.push(move);
-    const taken = countTaken(problem, now);
+    const taken = countTaken(problem, current);
     if (taken > bestTaken) {
       best = id;
       bestTaken = taken;
@@ -129,8 +131,8 @@ export function searchSequential<S>(problem: SequentialProblem<S>, most: number)
       found = id;
       return;
     }
-    // Last in, first out: what returned first is tried first, lost operations last.
-    for (const next of movesOf(problem, now).sort((a, b) => urgency(a) - urgency(b) || b - a)) stack.push(id, next);
+    // The stack reverses this order: the earliest return is tried first, and lost operations last.
+    for (const next of movesOf(problem, current).sort((a, b) => urgency(a) - urgency(b) || b - a)) stack.push(id, next);
   }
 
   function urgency(move: number): number {
@@ -138,8 +140,8 @@ export function searchSequential<S>(problem: SequentialProblem<S>, most: number)
   }
 }
 
-function load({ words, stride }: Configurations, id: number, now: Int32Array): void {
-  now.set(words.subarray(id * stride, (id + 1) * stride));
+function load({ words, stride }: Configurations, id: number, current: Int32Array): void {
+  current.set(words.subarray(id * stride, (id + 1) * stride));
 }
 
 function path(parents: readonly number[], by: readonly number[], id: number): number[] {

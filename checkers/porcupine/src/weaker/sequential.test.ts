@@ -1,8 +1,7 @@
-// Sequential consistency against its definition, tried by brute force, and against linearizability, which is stronger.
+// Compares sequential consistency with its definition by brute force, and with linearizability, which is stronger.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkOperations } from '../check.ts';
-import { canonicalKey } from '../key.ts';
 import { type KeyValueInput, keyValue } from '../models/key-value.ts';
 import { multiRegister } from '../models/multi-register.ts';
 import { queue } from '../models/queue.ts';
@@ -11,9 +10,10 @@ import { histories, type Kind } from '../testing/histories.ts';
 import { kinds } from '../testing/kinds.ts';
 import { decidableKinds } from '../testing/kinds-cells.ts';
 import type { Model, Operation } from '../types.ts';
+import { canonicalKey } from '../util/key.ts';
 import { findLinearOrder } from './linear-order.ts';
 import { checkSequential, verifySequential } from './sequential.ts';
-import { poseSequential } from './sequential-search.ts';
+import { buildSequentialProblem } from './sequential-search.ts';
 
 const runs = Number(process.env.PORCUPINE_RUNS ?? 200);
 const model = register<number>({ initial: 0 });
@@ -33,7 +33,7 @@ const read = (process: string, output: number, call: number): Cell => ({
 });
 
 describe('sequential consistency', () => {
-  it('lets a process read what another has overwritten, but not forget what it saw', () => {
+  it('allows a stale read, but not a read that goes back in time', () => {
     const stale = [write('a', 1, 0), write('a', 2, 2), read('b', 1, 4)];
     expect(checkOperations(model, stale).verdict).toBe('invalid');
     expect(checkSequential(model, stale).verdict).toBe('valid');
@@ -42,7 +42,7 @@ describe('sequential consistency', () => {
     expect(checkSequential(model, [write('a', 1, 0), read('a', 0, 2)]).verdict).toBe('invalid');
   });
 
-  it('is not compositional: two registers that are each right may be wrong together', () => {
+  it('is not compositional: two valid registers can be invalid together', () => {
     const did = (process: string, input: KeyValueInput, call: number, output?: string) => ({
       process,
       input,
@@ -57,8 +57,8 @@ describe('sequential consistency', () => {
       did('b', { action: 'get', key: 'x' }, 6, ''),
     ];
     for (const key of ['x', 'y']) {
-      const its = both.filter(({ input }) => input.key === key);
-      expect(checkSequential(keyValue(), its).verdict).toBe('valid');
+      const entry = both.filter(({ input }) => input.key === key);
+      expect(checkSequential(keyValue(), entry).verdict).toBe('valid');
     }
     const result = checkSequential(keyValue(), both);
     expect(result.verdict).toBe('invalid');
@@ -67,21 +67,23 @@ describe('sequential consistency', () => {
       expect(result.counterexample.message).toMatch(/each of these must come before the next/);
       expect(result.counterexample.circle?.length).toBeGreaterThan(1);
     }
-    const seen = both.map((one) => (one.input.action === 'get' && one.process === 'a' ? { ...one, output: '1' } : one));
+    const seen = both.map((operation) =>
+      operation.input.action === 'get' && operation.process === 'a' ? { ...operation, output: '1' } : operation,
+    );
     expect(checkSequential(keyValue(), seen).verdict).toBe('valid');
   });
 
-  it('a lost write may be read at any time after what its process did before it, and never before', () => {
+  it('a lost write may be read at any time after the earlier operations of its process, but not before', () => {
     const lost = [write('a', 1, 0), { ...write('a', 2, 2), return: undefined }];
     expect(checkSequential(model, [...lost, read('b', 2, -2), read('b', 1, 9)]).verdict).toBe('invalid');
     expect(checkSequential(model, [...lost, read('b', 1, -2), read('b', 2, 9)]).verdict).toBe('valid');
-    // Twice lost, once read and then overwritten: nobody can read it again.
+    // Once read and then overwritten, the value cannot be read again.
     expect(checkSequential(model, [...lost, read('b', 2, 3), write('b', 3, 5), read('b', 2, 7)]).verdict).toBe(
       'invalid',
     );
   });
 
-  it('operations of one process that overlap have no order', () => {
+  it('overlapping operations of one process are unordered', () => {
     const two = [write('a', 1, 0, 10), write('a', 2, 1, 5)];
     expect(checkSequential(model, [...two, read('a', 1, 11)]).verdict).toBe('valid');
     expect(checkSequential(model, [...two, read('a', 2, 11)]).verdict).toBe('valid');
@@ -89,7 +91,7 @@ describe('sequential consistency', () => {
     expect(checkSequential(model, [write('a', 1, 0, 10), write('a', 2, 11), read('a', 1, 13)]).verdict).toBe('invalid');
   });
 
-  it('a transaction that leads to one state or another is not held to have led to both', () => {
+  it('a transaction with two possible results is not assumed to produce both', () => {
     const set = (...pairs: (readonly [key: string, value: number])[]) => ({
       action: 'transaction' as const,
       steps: pairs.map(([key, value]) => ({ action: 'write' as const, key, value })),
@@ -102,7 +104,7 @@ describe('sequential consistency', () => {
       { process: 0, input: { action: 'transaction' as const, steps }, output: [1, 1], call: 1, return: 1 },
     ];
     const two = multiRegister<number>({ initial: { x: 0, y: 0 } });
-    expect(poseSequential(two, operations).circle).toBeUndefined();
+    expect(buildSequentialProblem(two, operations).circle).toBeUndefined();
     expect(checkSequential(two, operations).verdict).toBe('valid');
   });
 
@@ -119,11 +121,11 @@ describe('sequential consistency', () => {
     });
   });
 
-  it('evidence that does not hold is refused', () => {
+  it('verifySequential rejects an invalid order', () => {
     const operations = [write('a', 1, 0), write('a', 2, 2), read('b', 1, 4)];
     expect(verifySequential(model, operations, [0, 2, 1])).toBeUndefined();
-    expect(verifySequential(model, operations, [1, 0, 2])).toMatch(/placed before it/);
-    expect(verifySequential(model, operations, [0, 1, 2])).toMatch(/not possible/);
+    expect(verifySequential(model, operations, [1, 0, 2])).toMatch(/placed after a later operation/);
+    expect(verifySequential(model, operations, [0, 1, 2])).toMatch(/not legal/);
     expect(verifySequential(model, operations, [0, 1])).toMatch(/operation 2 returned but/);
     expect(verifySequential(model, operations, [0, 0, 2, 1])).toMatch(/twice/);
     expect(verifySequential(model, operations, [7])).toMatch(/no operation 7/);
@@ -146,14 +148,16 @@ function agree<S, I, O>(kind: Kind<S, I, O>): void {
         seen[result.verdict]++;
         const expected = isSequential(kind.model, operations);
         expect(result.verdict).toBe(expected ? 'valid' : 'invalid');
-        // The search would hide a circle that is none, were it to find an order.
-        if (expected) expect(poseSequential(kind.model, operations).circle).toBeUndefined();
+        // The search could mask a false cycle by finding an order anyway.
+        if (expected) expect(buildSequentialProblem(kind.model, operations).circle).toBeUndefined();
         if (result.verdict === 'valid') {
           expect(verifySequential(kind.model, operations, result.order)).toBeUndefined();
         } else if (result.verdict === 'invalid') {
           expect(findLinearOrder(kind.model, operations, 100_000).order).toBe(false);
           const { order, blocked } = result.counterexample;
-          const known = operations.map((one, i) => (order.includes(i) ? one : { ...one, return: undefined }));
+          const known = operations.map((operation, i) =>
+            order.includes(i) ? operation : { ...operation, return: undefined },
+          );
           expect(verifySequential(kind.model, known, order)).toBeUndefined();
           expect(blocked.length).toBeGreaterThan(0);
         }
@@ -165,8 +169,8 @@ function agree<S, I, O>(kind: Kind<S, I, O>): void {
   });
 }
 
-/** By the definition: every order of the partial order, nothing remembered but what was done and the states. */
-function isSequential<S, I, O>(its: Model<S, I, O>, operations: readonly Operation<I, O>[]): boolean {
+/** By definition: tries every linear extension of program order, memoizing only the operations taken and the states. */
+function isSequential<S, I, O>(entry: Model<S, I, O>, operations: readonly Operation<I, O>[]): boolean {
   const seen = new Set<string>();
   const precedes = (a: number, b: number): boolean =>
     operations[a]?.process === operations[b]?.process &&
@@ -181,9 +185,9 @@ function isSequential<S, I, O>(its: Model<S, I, O>, operations: readonly Operati
     return [...left].some((op) => {
       if ([...left].some((other) => precedes(other, op))) return false;
       const { input, output, return: returned } = operations[op] as Operation<I, O>;
-      const partition = its.partition?.(input);
-      const state = states.has(partition) ? (states.get(partition) as S) : its.init;
-      const after = its.step(state, input, returned === undefined ? undefined : output);
+      const partition = entry.partition?.(input);
+      const state = states.has(partition) ? (states.get(partition) as S) : entry.init;
+      const after = entry.step(state, input, returned === undefined ? undefined : output);
       if (after === undefined) return false;
       return go(new Set([...left].filter((other) => other !== op)), new Map([...states, [partition, after]]));
     });

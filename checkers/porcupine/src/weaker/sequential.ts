@@ -1,15 +1,16 @@
-// Sequential consistency: one order that explains all, in which each process finds its own operations in its own order. What
-// real time says about two processes is nothing. It is not compositional. Two objects that are each sequentially
-// consistent may not be so together, so the whole history is searched at once, whatever partitions the model has.
+// Sequential consistency: one legal order that respects each process's program order, but not real time across
+// processes. Unlike linearizability it is not compositional, so the whole history is searched at once, even if the
+// model has partitions.
 import { operationText, stateText } from '../model.ts';
 import type { CheckOptions, Model, Operation, Unknown } from '../types.ts';
 import { findLinearOrder } from './linear-order.ts';
-import { type Ended, poseSequential, searchSequential } from './sequential-search.ts';
+import { buildSequentialProblem, type SearchResult, searchSequential } from './sequential-search.ts';
 
+/** The result of `checkSequential`. */
 export type SequentialResult<S> =
   | {
       readonly verdict: 'valid';
-      /** Indices into the operations: the one order. `verifySequential` checks it without the checker's help. */
+      /** The order, as indices into the history. `verifySequential` checks it independently. */
       readonly order: readonly number[];
       readonly configurations: number;
     }
@@ -20,32 +21,35 @@ export type SequentialResult<S> =
     }
   | Unknown;
 
-/** All numbers are indices into the checked operations. */
+/** Explains why a history is not sequentially consistent. Numbers are indices into the history. */
 export interface SequentialCounterexample<S> {
-  /** One of the longest orders that keep every process's own. */
+  /** One of the longest legal prefixes that respect program order. */
   readonly order: readonly number[];
-  /** After `order`: the state of each partition that an operation which could come next belongs to. */
+  /** The state after `order` of each partition that has a blocked operation. */
   readonly states: readonly { readonly partition: string | undefined; readonly state: S }[];
-  /** The next operation of each process, none of which is possible. */
+  /** The next operation of each process, none of which can follow `order`. */
   readonly blocked: readonly { readonly operation: number; readonly because: string }[];
-  /** Where that alone is the reason: each of these must come before the next, and the last before the first; or the one is impossible. */
+  /**
+   * If present, a cycle: each operation must precede the next, and the last the first. A single operation is one that
+   * is legal in no reachable state.
+   */
   readonly circle?: readonly number[];
-  /** All of this in one sentence. */
+  /** A one-sentence summary. */
   readonly message: string;
 }
 
 const DEFAULT_CONFIGURATIONS = 1_000_000;
-const MOST_TOLD = 12;
+const MAX_LISTED = 12;
 
 /**
- * Decides whether the operations are sequentially consistent (Lamport 1979, "How to make a multiprocessor computer that
- * correctly executes multiprocess programs"): whether there is one order of all that returned, and of some that were lost, that
- * `model` allows, and in which of two operations of one process the one that returned before the other was called comes first.
+ * Checks whether a history is sequentially consistent (Lamport 1979, "How to make a multiprocessor computer that
+ * correctly executes multiprocess programs"): whether `model` allows some order of all completed and any lost
+ * operations that respects program order. A lost operation follows the earlier operations of its process and precedes
+ * nothing.
  *
- * A lost operation comes after what its process did before it; nothing comes after it for certain. Whatever is linearizable is
- * sequentially consistent, and that is tried first. To decide it is NP-complete (Gibbons and Korach 1997): for objects that
- * are overwritten as a whole, by values that hardly repeat, what follows from the values read convicts nearly all that is wrong;
- * otherwise the answer is `unknown` where the budget of configurations does not do. `milliseconds` is not looked at.
+ * The problem is NP-complete (Gibbons and Korach 1997). Linearizability implies it and is tried first. For registers
+ * with mostly unique values, nearly all violations are found in polynomial time. Otherwise the verdict is `unknown` if
+ * `budget.configurations` runs out. The other limits of the budget are ignored.
  */
 export function checkSequential<S, I, O>(
   model: Model<S, I, O>,
@@ -54,20 +58,24 @@ export function checkSequential<S, I, O>(
 ): SequentialResult<S> {
   const linear = findLinearOrder(model, operations, 0);
   if (linear.order) return { verdict: 'valid', order: linear.order, configurations: linear.configurations };
-  const problem = poseSequential(model, operations);
-  const most = budget.configurations ?? DEFAULT_CONFIGURATIONS;
-  const ended = searchSequential(problem, Math.max(0, most - linear.configurations));
-  const configurations = linear.configurations + ended.configurations;
-  if (ended.found) return { verdict: 'valid', order: ended.order, configurations };
-  if (ended.found === false)
-    return { verdict: 'invalid', counterexample: told(model, operations, ended, problem.circle), configurations };
-  return { verdict: 'unknown', reason: `no verdict within the budget of ${most} configurations`, configurations };
+  const problem = buildSequentialProblem(model, operations);
+  const limit = budget.configurations ?? DEFAULT_CONFIGURATIONS;
+  const search = searchSequential(problem, Math.max(0, limit - linear.configurations));
+  const configurations = linear.configurations + search.configurations;
+  if (search.found) return { verdict: 'valid', order: search.order, configurations };
+  if (search.found === false)
+    return {
+      verdict: 'invalid',
+      counterexample: buildCounterexample(model, operations, search, problem.circle),
+      configurations,
+    };
+  return { verdict: 'unknown', reason: `no verdict within the budget of ${limit} configurations`, configurations };
 }
 
 /**
- * Replays an order against the definition of sequential consistency, in linear time.
+ * Verifies an order from `checkSequential` by replaying it against the model in linear time.
  *
- * @returns `undefined` if all is well, else what is wrong, in words.
+ * @returns `undefined` if the order is correct, otherwise a description of the problem.
  */
 export function verifySequential<S, I, O>(
   model: Model<S, I, O>,
@@ -85,54 +93,54 @@ export function verifySequential<S, I, O>(
     const { process, input, call, return: returned } = operation;
     const latestCall = latestCalls.get(process) ?? Number.NEGATIVE_INFINITY;
     if (returned !== undefined && returned < latestCall) {
-      return `operation ${index} returned before its process called an operation that is placed before it`;
+      return `operation ${index} is placed after a later operation of the same process`;
     }
     latestCalls.set(process, Math.max(latestCall, call));
     const partition = model.partition?.(input);
     const state = states.has(partition) ? (states.get(partition) as S) : model.init;
     const after = model.step(state, input, returned === undefined ? model.supposeLost?.(input) : operation.output);
-    if (after === undefined) return `operation ${index} is not possible where it is placed`;
+    if (after === undefined) return `operation ${index} is not legal at its position`;
     states.set(partition, after);
   }
   const missing = operations.findIndex((operation, index) => operation.return !== undefined && !placed[index]);
   return missing < 0 ? undefined : `operation ${missing} returned but is not in the order`;
 }
 
-function told<S, I, O>(
+function buildCounterexample<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
-  { order, heads, stateOf }: Ended<S>,
+  { order, heads, stateOf }: SearchResult<S>,
   circle: readonly number[] | undefined,
 ): SequentialCounterexample<S> {
-  const inWords = (state: S): string => stateText(model, state);
+  const format = (state: S): string => stateText(model, state);
   const name = (op: number): string => operationText(model, operations[op] as Operation<I, O>);
-  const whose = (op: number): string => `${name(op)} by process ${operations[op]?.process}`;
+  const withProcess = (op: number): string => `${name(op)} by process ${operations[op]?.process}`;
   const partitionOf = (op: number): string | undefined => model.partition?.((operations[op] as Operation<I, O>).input);
   const partitions = [...new Set(heads.map(partitionOf))];
   const states = partitions.map((partition) => ({ partition, state: stateOf(partition) }));
-  const because = (op: number): string => {
+  const reasonFor = (op: number): string => {
     const state = stateOf(partitionOf(op));
     const { input, output } = operations[op] as Operation<I, O>;
     return model.step(state, input, output) === undefined
-      ? `${name(op)} is not possible in the state ${inWords(state)}`
-      : `${name(op)} would come before others that have to come first`;
+      ? `${name(op)} is not legal in state ${format(state)}`
+      : `${name(op)} must wait for operations that have to precede it`;
   };
-  const evidence = { order, states, blocked: heads.map((op) => ({ operation: op, because: because(op) })) };
+  const evidence = { order, states, blocked: heads.map((op) => ({ operation: op, because: reasonFor(op) })) };
   if (circle !== undefined) {
     const [only] = circle;
     const message =
       circle.length === 1
-        ? `${whose(only as number)} cannot be explained: no order whatever leads to a state in which it is possible`
-        : `no order keeps each process's own: each of these must come before the next, and the last before the first: ${circle.slice(0, MOST_TOLD).map(whose).join(', ')}${circle.length > MOST_TOLD ? ', …' : ''}`;
+        ? `${withProcess(only as number)} cannot be explained: it is not legal in any reachable state`
+        : `ordering cycle: each of these must come before the next, and the last before the first: ${circle.slice(0, MAX_LISTED).map(withProcess).join(', ')}${circle.length > MAX_LISTED ? ', …' : ''}`;
     return { ...evidence, circle, message };
   }
   const where = states.map(({ partition, state }) =>
-    partition === undefined ? inWords(state) : `${inWords(state)} at ${JSON.stringify(partition)}`,
+    partition === undefined ? format(state) : `${format(state)} at ${JSON.stringify(partition)}`,
   );
   const due = operations.filter((operation) => operation.return !== undefined).length;
   const placed = order.filter((op) => operations[op]?.return !== undefined).length;
   return {
     ...evidence,
-    message: `no order that keeps each process's own explains all: one of the longest has ${placed} of the ${due} operations that returned, after which the state is ${where.join(', ')}, and next must come ${heads.map(whose).join(' or ')}`,
+    message: `no legal order respects program order: the longest covers ${placed} of ${due} completed operations and ends in state ${where.join(', ')}, which ${heads.map(withProcess).join(' or ')} cannot follow`,
   };
 }

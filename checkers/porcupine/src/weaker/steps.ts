@@ -1,18 +1,20 @@
-// The transitions of a whole history by operation, for searches that have no timeline: states are the same over all partitions.
-import { idOf } from '../lists.ts';
-import { classify, makeTransitions, next } from '../transitions.ts';
+// The transition table of a whole history, indexed by operation, for searches without a timeline. All partitions share
+// the state ids.
+
+import { classify, makeTransitions, next } from '../search/transitions.ts';
 import type { Model, Operation } from '../types.ts';
+import { idOf } from '../util/lists.ts';
 
 export interface Steps<S> {
   readonly partitions: number;
-  /** By operation. */
+  /** By operation: the id of its partition. */
   readonly partitionOf: Int32Array;
-  /** By operation: a number for its input and output. */
+  /** By operation: the id of its class. */
   readonly classOf: readonly number[];
   isReadOnly(op: number): boolean;
-  /** The state after `op`, -1 where it is not possible. State 0 is the first. */
+  /** The state after `op`, or -1 if `op` is not legal. State 0 is the initial state. */
   next(state: number, op: number): number;
-  /** The state of a partition, where `words` holds one for each from `at` on. */
+  /** The state of a partition, given that `words` holds one state per partition from `at` on. */
   stateOf(partition: string | undefined, words: Int32Array, at: number): S;
 }
 

@@ -1,4 +1,5 @@
-// porcupine-ts/workers: the checker over several workers. An entry point of its own, so that the main one begins none and knows of none.
+// porcupine-ts/workers: parallel checking. It is a separate entry point, so that the main one has no dependency on
+// workers.
 export { checkInWorkers, type WorkerOptions } from './check.ts';
 export type { Answer, ModelReference, Task } from './protocol.ts';
 export { threadHandle, type WorkerHandle, webHandle } from './spawn.ts';

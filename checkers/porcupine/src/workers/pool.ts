@@ -1,5 +1,5 @@
-// The workers of one check. They are begun when there is something for them to do, get partitions in order and in parcels, and
-// are ended with the check. Once a partition is known to have no order, only those in line before it still matter.
+// The worker pool of one check. Workers start on demand, receive partitions in ordered batches, and stop when the check
+// ends. Once a partition is invalid, only earlier partitions still matter.
 import type { Result } from '../types.ts';
 import type { Answer, Limits, Task } from './protocol.ts';
 import type { WorkerHandle } from './spawn.ts';
@@ -7,46 +7,46 @@ import type { WorkerHandle } from './spawn.ts';
 type Job = Task['jobs'][number];
 
 interface Pool {
-  /** The results of the jobs in their order, up to the first invalid one. */
+  /** Returns the results in job order, up to the first invalid one. */
   round(jobs: readonly Job[]): Promise<readonly Result<unknown>[]>;
   end(): void;
 }
 
-/** Parcels for each worker: more balance better, fewer cost less. */
-const PARCELS = 8;
+/** More batches balance the load better. Fewer have less overhead. */
+const BATCHES_PER_WORKER = 8;
 
 export function makePool(spawn: () => WorkerHandle, size: number, model: Task['model'], limits: Limits): Pool {
-  const workers: Member[] = [];
+  const workers: PoolWorker[] = [];
   return {
     end: () => workers.forEach(({ handle }) => void handle.end()),
     async round(jobs) {
-      const parcels = parcelled(jobs, size * PARCELS);
+      const batches = toBatches(jobs, size * BATCHES_PER_WORKER);
       const answers: (readonly Result<unknown>[])[] = [];
       let next = 0;
-      let wanted = parcels.length; // parcels from here on come after one that has no order
-      const serve = async (worker: Member): Promise<void> => {
+      let wanted = batches.length; // batches from this index on follow an invalid one
+      const drain = async (worker: PoolWorker): Promise<void> => {
         while (next < wanted) {
-          const parcel = next++;
-          const answer = await worker.ask({ model, jobs: parcels[parcel] as readonly Job[], limits });
-          if ('error' in answer) throw new Error(`a worker could not check its part: ${answer.error}`);
+          const batch = next++;
+          const answer = await worker.ask({ model, jobs: batches[batch] as readonly Job[], limits });
+          if ('error' in answer) throw new Error(`a worker could not check its partitions: ${answer.error}`);
           const { results } = answer;
-          answers[parcel] = results;
-          if (results.at(-1)?.verdict === 'invalid') wanted = Math.min(wanted, parcel + 1);
+          answers[batch] = results;
+          if (results.at(-1)?.verdict === 'invalid') wanted = Math.min(wanted, batch + 1);
         }
       };
-      while (workers.length < Math.min(size, parcels.length)) workers.push(member(spawn()));
-      await Promise.all(workers.map(serve));
+      while (workers.length < Math.min(size, batches.length)) workers.push(wrapWorker(spawn()));
+      await Promise.all(workers.map(drain));
       return answers.slice(0, wanted).flat();
     },
   };
 }
 
-interface Member {
+interface PoolWorker {
   readonly handle: WorkerHandle;
   ask(task: Task): Promise<Answer>;
 }
 
-function member(handle: WorkerHandle): Member {
+function wrapWorker(handle: WorkerHandle): PoolWorker {
   let waiting: { resolve(answer: Answer): void; reject(error: Error): void } | undefined;
   let failure: Error | undefined;
   handle.onAnswer((answer) => waiting?.resolve(answer));
@@ -63,25 +63,25 @@ function member(handle: WorkerHandle): Member {
         try {
           handle.post(task);
         } catch (error) {
-          const why = error instanceof Error ? error.message : String(error);
-          reject(new Error(`the operations could not be sent to a worker: ${why}`, { cause: error }));
+          const reason = error instanceof Error ? error.message : String(error);
+          reject(new Error(`the operations could not be sent to a worker: ${reason}`, { cause: error }));
         }
       }),
   };
 }
 
-/** Neighbours together, about the same number of operations in each. */
-function parcelled(jobs: readonly Job[], most: number): readonly (readonly Job[])[] {
-  const size = jobs.reduce((sum, job) => sum + job.operations.length, 0) / most;
-  const parcels: Job[][] = [];
+/** Splits the jobs into consecutive batches with about the same number of operations. */
+function toBatches(jobs: readonly Job[], limit: number): readonly (readonly Job[])[] {
+  const size = jobs.reduce((sum, job) => sum + job.operations.length, 0) / limit;
+  const batches: Job[][] = [];
   let filled = Number.POSITIVE_INFINITY;
   for (const job of jobs) {
     if (filled >= size) {
-      parcels.push([]);
+      batches.push([]);
       filled = 0;
     }
-    parcels.at(-1)?.push(job);
+    batches.at(-1)?.push(job);
     filled += job.operations.length;
   }
-  return parcels;
+  return batches;
 }

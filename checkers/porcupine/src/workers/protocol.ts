@@ -1,27 +1,31 @@
-// What a checker and its workers say to each other. Everything here survives a structured clone; models do not, being full of
-// functions, and so are named and imported at both ends.
+// The messages between the checker and its workers. All are structured-cloneable. Models contain functions and are not,
+// so both sides import them by reference.
 import type { Budget, CheckOptions, Model, Operation, Result } from '../types.ts';
 
-/** Where a model is to be found. */
+/** Identifies a model that workers can import. */
 export interface ModelReference {
-  /** What to `import`: an absolute address (`new URL('./model.js', import.meta.url)`), a package that the worker can resolve, or this one by its name. */
+  /**
+   * The module to import: an absolute URL (`new URL('./model.js', import.meta.url)`), a package that the worker can
+   * resolve, or `'porcupine-ts'`.
+   */
   readonly module: string | { readonly href: string };
-  /** Of its exports the one that is a model, or a function that makes one. */
+  /** The name of the export, which is a model or a function that returns one. */
   readonly name: string;
-  /** What the function is called with. Structured-cloneable. */
+  /** The argument for that function. Must be structured-cloneable. */
   readonly options?: unknown;
 }
 
+/** A request to a worker. */
 export interface Task {
   readonly model: { readonly module: string; readonly name: string; readonly options: unknown };
-  /** Each of one partition. */
+  /** One job per partition. */
   readonly jobs: readonly { readonly operations: readonly Operation[]; readonly configurations: number }[];
   readonly limits: Limits;
 }
 
-/** Besides the configurations of each job. */
+/** The limits that all jobs share. */
 export interface Limits extends Pick<CheckOptions, 'explain'>, Pick<Budget, 'megabytes'> {
-  /** On the clock of `Date.now`. */
+  /** A timestamp as returned by `Date.now`. */
   readonly deadline: number | undefined;
 }
 
@@ -30,7 +34,7 @@ export function optionsOf({ deadline, megabytes, explain }: Limits, configuratio
   return { budget: { configurations, milliseconds, megabytes }, explain };
 }
 
-/** `results` end at the first invalid one. */
+/** A worker's response to a `Task`. `results` ends at the first invalid one. */
 export type Answer = { readonly results: readonly Result<unknown>[] } | { readonly error: string };
 
 export type AnyModel = Model<unknown, unknown, unknown>;
@@ -39,7 +43,7 @@ export function asTaskModel({ module, name, options }: ModelReference): Task['mo
   return { module: typeof module === 'string' ? module : module.href, name, options };
 }
 
-/** They mean this very package: whether a worker could resolve them depends on how it was installed. */
+/** These names map to this package directly, because a worker may be unable to resolve them in some installations. */
 const ownNames = ['porcupine-ts', 'pitchpole/porcupine-ts'];
 
 export async function importModel({ module, name, options }: Task['model']): Promise<AnyModel> {
@@ -50,7 +54,7 @@ export async function importModel({ module, name, options }: Task['model']): Pro
   const found = exports[name];
   const model: unknown = typeof found === 'function' ? (found as (options: unknown) => unknown)(options) : found;
   if (typeof model !== 'object' || model === null || !('step' in model) || typeof model.step !== 'function') {
-    throw new TypeError(`the export \`${name}\` of ${module} is no model, nor does it make one`);
+    throw new TypeError(`the export \`${name}\` of ${module} is neither a model nor a function that returns one`);
   }
   return model as AnyModel;
 }

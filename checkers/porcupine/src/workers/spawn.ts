@@ -1,19 +1,18 @@
-// A worker as the checker sees it, and how one is begun where nobody says otherwise: as a Web Worker where there are any, as a
-// thread in Node. Node's module is asked for through `process` and not imported, so that this file is the same
-// to a browser, to a bundler and to Node.
+// Starts workers: threads in Node, Web Workers elsewhere. Node's modules are loaded through `process` instead of
+// imported, so that the same file works in browsers, bundlers and Node.
 import type { Answer, Task } from './protocol.ts';
 
-/** One worker. It answers each task once, in order. */
+/** A connection to one worker, which answers each task once, in order. */
 export interface WorkerHandle {
   post(task: Task): void;
   onAnswer(listener: (answer: Answer) => void): void;
-  /** It died, or could not be begun, or spoke of something else. */
+  /** Registers a listener for a worker that exits, fails to start or receives an unreadable message. */
   onFailure(listener: (error: Error) => void): void;
+  /** Terminates the worker. */
   end(): void;
 }
 
-// The parts of the world that this package has no types of. `Worker` and `URL` go by their own names, for that is what bundlers
-// look for.
+// Minimal types for platform globals. `Worker` and `URL` keep their names, because bundlers look for them.
 declare const Worker: (new (address: unknown, options: { type: 'module' }) => WebWorker) | undefined;
 declare const URL: new (path: string, base: string) => unknown;
 interface WebWorker {
@@ -28,9 +27,9 @@ interface NodeWorker {
   on(event: 'error', listener: (error: Error) => void): void;
   on(event: 'exit', listener: (code: number) => void): void;
 }
-/** The worker's own end, in Node as in a browser. */
+/** The worker's side of the connection, in both Node and browsers. */
 export type Port = Omit<WebWorker, 'terminate'>;
-export interface World {
+export interface Globals {
   readonly navigator?: { readonly hardwareConcurrency?: number };
   readonly process?: {
     getBuiltinModule?(name: 'node:worker_threads'): {
@@ -41,47 +40,51 @@ export interface World {
   };
 }
 
-/** The default of `spawn`. */
+/** The default for `WorkerOptions.spawn`. */
 export function spawnWorker(): WorkerHandle {
-  const threads = (globalThis as World).process?.getBuiltinModule?.('node:worker_threads');
+  const threads = (globalThis as Globals).process?.getBuiltinModule?.('node:worker_threads');
   if (threads !== undefined) {
     return threadHandle(new threads.Worker(new URL('./worker.js', (import.meta as { url: string }).url)));
   }
   if (typeof Worker !== 'undefined') {
     return webHandle(new Worker(new URL('./worker.js', (import.meta as { url: string }).url), { type: 'module' }));
   }
-  throw new Error('there are neither Web Workers here nor worker threads (Node 20.16 or later): give `spawn`');
-}
-
-/** How many workers to begin where nobody says. */
-export function processors(): number {
-  const world = globalThis as World;
-  return (
-    world.navigator?.hardwareConcurrency ?? world.process?.getBuiltinModule?.('node:os').availableParallelism() ?? 1
+  throw new Error(
+    'neither Web Workers nor worker threads (Node 20.16 or later) are available: pass the `spawn` option',
   );
 }
 
-/** For a `spawn` of your own in Node: with other options, or another file that calls `serve`. */
+/** The default number of workers. */
+export function processors(): number {
+  const globals = globalThis as Globals;
+  return (
+    globals.navigator?.hardwareConcurrency ?? globals.process?.getBuiltinModule?.('node:os').availableParallelism() ?? 1
+  );
+}
+
+/** Wraps a Node worker thread for a custom `spawn`, for example to pass it other options. */
 export function threadHandle(worker: NodeWorker): WorkerHandle {
   return {
     post: (task) => worker.postMessage(task),
     onAnswer: (listener) => worker.on('message', (message) => listener(message as Answer)),
     onFailure(listener) {
       worker.on('error', listener);
-      worker.on('exit', (code) => listener(new Error(`a worker ended by itself, with code ${code}`)));
+      worker.on('exit', (code) => listener(new Error(`the worker exited unexpectedly with code ${code}`)));
     },
     end: () => void worker.terminate(),
   };
 }
 
-/** The same in a browser. */
+/** Wraps a Web Worker for a custom `spawn`. */
 export function webHandle(worker: WebWorker): WorkerHandle {
   return {
     post: (task) => worker.postMessage(task),
     onAnswer: (listener) => worker.addEventListener('message', ({ data }) => listener(data as Answer)),
     onFailure(listener) {
-      worker.addEventListener('error', ({ message }) => listener(new Error(message ?? 'a worker could not be begun')));
-      worker.addEventListener('messageerror', () => listener(new Error('a worker was sent what it could not read')));
+      worker.addEventListener('error', ({ message }) =>
+        listener(new Error(message ?? 'the worker could not be started')),
+      );
+      worker.addEventListener('messageerror', () => listener(new Error('a message could not be deserialized')));
     },
     end: () => worker.terminate(),
   };

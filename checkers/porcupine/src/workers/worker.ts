@@ -1,22 +1,22 @@
-// What runs in each worker: it imports the model that a task names, checks the task's partitions one after the other, and stops
-// at the first that has no order. One file for Web Workers and for Node's threads.
+// The worker's entry point, for both Web Workers and Node threads. It imports the task's model and checks the
+// partitions in order, stopping at the first invalid one.
 import { checkOperations } from '../check.ts';
 import { type Answer, type AnyModel, importModel, optionsOf, type Task } from './protocol.ts';
-import type { Port, World } from './spawn.ts';
+import type { Globals, Port } from './spawn.ts';
 
-let model: Promise<AnyModel> | undefined; // one for all tasks: a worker serves one check
+let model: Promise<AnyModel> | undefined; // shared by all tasks, because a worker serves one check
 
-const thread = (globalThis as World).process?.getBuiltinModule?.('node:worker_threads').parentPort;
+const thread = (globalThis as Globals).process?.getBuiltinModule?.('node:worker_threads').parentPort;
 const port = thread ?? (globalThis as unknown as Port);
 port.addEventListener('message', ({ data }) => void perform(data as Task).then((answer) => port.postMessage(answer)));
 
-async function perform({ model: named, jobs, limits }: Task): Promise<Answer> {
+async function perform({ model: reference, jobs, limits }: Task): Promise<Answer> {
   try {
-    model ??= importModel(named);
-    const its = await model;
+    model ??= importModel(reference);
+    const loaded = await model;
     const results = [];
     for (const { operations, configurations } of jobs) {
-      const result = checkOperations(its, operations, optionsOf(limits, configurations));
+      const result = checkOperations(loaded, operations, optionsOf(limits, configurations));
       results.push(result);
       if (result.verdict === 'invalid') break;
     }

@@ -1,4 +1,5 @@
-// Real worker threads, on the sources: the same answers as without them, however many there are, and a clear word when one dies.
+// Runs real worker threads on the sources. Results must not depend on the number of workers, and a dead worker must
+// cause a clear error.
 import { Worker } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
 import { checkOperations } from '../check.ts';
@@ -11,13 +12,13 @@ import { threadHandle, type WorkerHandle } from './spawn.ts';
 const here = (file: string): URL => new URL(file, import.meta.url);
 const model = { module: here('../models/key-value.ts'), name: 'keyValue' };
 
-/** TypeScript in a thread needs a loader; otherwise it is begun as everywhere. */
+/** A thread needs a loader to run TypeScript. Otherwise this equals the default `spawn`. */
 const begin = `import('tsx/esm/api').then(({ register }) => (register(), import(${JSON.stringify(here('./worker.ts').href)})))`;
 const spawn = (): WorkerHandle => threadHandle(new Worker(begin, { eval: true }));
 const inWorkers = (operations: readonly Operation[], options: WorkerOptions = {}) =>
   checkInWorkers(model, operations, { spawn, keepFree: true, ...options });
 
-/** Each key is put twice and got twice; `wrong` keys are got the other way round. */
+/** Each key has two puts and two gets. The gets of the `wrong` keys return the values in reverse order. */
 function history(keys: number, wrong: readonly number[] = []): Operation[] {
   return Array.from({ length: keys }, (_, key) => {
     const name = `k${key}`;
@@ -40,7 +41,7 @@ function history(keys: number, wrong: readonly number[] = []): Operation[] {
 }
 
 describe('in workers', () => {
-  it('a valid history is valid, with evidence, and an invalid one convicted of the same as without them', async () => {
+  it('gives the same verdicts and evidence as checkOperations', async () => {
     const good = history(40);
     const result = await inWorkers(good, { workers: 2 });
     expect(result.verdict).toBe('valid');
@@ -54,23 +55,25 @@ describe('in workers', () => {
     expect({ ...together, configurations: 0 }).toEqual({ ...alone, configurations: 0 });
   });
 
-  it('a model that cannot be imported, and one that is none, are errors', async () => {
+  it('rejects a model that cannot be imported, and an export that is not a model', async () => {
     const none = { ...model, name: 'describeValue' };
-    await expect(checkInWorkers(none, history(2))).rejects.toThrow(/`describeValue` of .*key-value.ts is no model/);
+    await expect(checkInWorkers(none, history(2))).rejects.toThrow(
+      /`describeValue` of .*key-value.ts is neither a model/,
+    );
     await expect(checkInWorkers({ ...model, module: here('./absent.ts') }, history(2))).rejects.toThrow();
   });
 
-  it('a wrong time is told with its own number', async () => {
+  it('reports an invalid time with its index in the whole history', async () => {
     const operations = history(3).with(5, { process: 0, input: { action: 'get', key: 'k1' }, call: Number.NaN });
     await expect(inWorkers(operations)).rejects.toThrow(/operation 5: its call is NaN/);
   });
 
-  it('what cannot be cloned is an error', async () => {
+  it('rejects operations that cannot be cloned', async () => {
     const operations = [...history(3), { process: () => 1, input: { action: 'get', key: 'k0' }, call: 9 } as never];
     await expect(inWorkers(operations, { workers: 1 })).rejects.toThrow(/could not be sent to a worker/);
   });
 
-  it('a worker that dies, one that throws, and one that cannot begin are errors', async () => {
+  it('rejects if a worker exits, throws or fails to start', async () => {
     const dying = () => threadHandle(new Worker('process.exit(3)', { eval: true }));
     await expect(inWorkers(history(4), { spawn: dying })).rejects.toThrow(/a worker failed: .* with code 3/);
     const absent = () => threadHandle(new Worker(here('./absent.js')));
@@ -78,7 +81,7 @@ describe('in workers', () => {
   });
 });
 
-/** No threads: the same protocol, so that what is decided can be tested without waiting for any. */
+/** Uses the same protocol without threads, to test the scheduling quickly. */
 describe('the rounds', () => {
   const immediate =
     (seen: number[] = []) =>
@@ -95,34 +98,37 @@ describe('the rounds', () => {
           }
           queueMicrotask(() => listener({ results }));
         },
-        onAnswer(its) {
-          listener = its;
+        onAnswer(entry) {
+          listener = entry;
         },
         onFailure() {},
         end() {},
       };
     };
 
-  it.each([1, 2, 3, 7, 50])('with %i workers the answer is the same, to the configuration', async (workers) => {
-    const of = (operations: readonly Operation[], many: number, configurations = 1_000_000) =>
-      inWorkers(operations, { spawn: immediate(), workers: many, budget: { configurations } });
-    for (const operations of [history(30), history(30, [3, 20]), history(30, [29])]) {
-      expect(await of(operations, workers)).toEqual(await of(operations, 1));
-    }
-    const unknown = await of(history(30), workers, 20);
-    expect(unknown).toMatchObject({ verdict: 'unknown' });
-    expect(unknown).toEqual(await of(history(30), 1, 20));
-  });
+  it.each([1, 2, 3, 7, 50])(
+    'with %i workers the result is identical, including the number of configurations',
+    async (workers) => {
+      const of = (operations: readonly Operation[], many: number, configurations = 1_000_000) =>
+        inWorkers(operations, { spawn: immediate(), workers: many, budget: { configurations } });
+      for (const operations of [history(30), history(30, [3, 20]), history(30, [29])]) {
+        expect(await of(operations, workers)).toEqual(await of(operations, 1));
+      }
+      const unknown = await of(history(30), workers, 20);
+      expect(unknown).toMatchObject({ verdict: 'unknown' });
+      expect(unknown).toEqual(await of(history(30), 1, 20));
+    },
+  );
 
-  it('the budget is shared, and never exceeded by what is decided', async () => {
+  it('the budget is shared, and decided partitions never exceed it', async () => {
     const seen: number[] = [];
     await inWorkers(history(30), { spawn: immediate(seen), workers: 1, budget: { configurations: 3000 } });
     expect(Math.max(...seen)).toBeLessThanOrEqual(100);
   });
 
-  it('what is easy never meets a worker', async () => {
+  it('easy partitions start no worker', async () => {
     const never = (): WorkerHandle => {
-      throw new Error('begun for nothing');
+      throw new Error('unexpected worker');
     };
     const options = { spawn: never };
     expect((await checkInWorkers(model, history(10), options)).verdict).toBe('valid');
