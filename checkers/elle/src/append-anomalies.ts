@@ -1,6 +1,6 @@
-// What single reads and single keys give away, without any cycle: reads of aborted, intermediate, own future or unheard-of
-// values, lists that contradict each other, updates that were lost or built on aborted ones (Kingsbury & Alvaro 2020, §6.1).
-// Reads that agree with the longest one need no look at their elements; their length says what they hold.
+// Anomalies that show in a single read or key, without a cycle: aborted, intermediate, future and garbage reads,
+// incompatible orders, and lost or dirty updates (Kingsbury & Alvaro 2020, §6.1). A read that is a prefix of the
+// longest one is checked by its length alone.
 import { type AppendIndex, failed, ok } from './append-index.ts';
 import type { Findings } from './result.ts';
 import type { Anomaly, Transaction, Value } from './types.ts';
@@ -51,15 +51,15 @@ function futureReads(
   }
 }
 
-/** A read that holds an element of a transaction that failed (G1a), or of none (garbage). */
+/** Reads of an element that a failed transaction appended (G1a), or that no transaction appended (garbage). */
 function abortedAndGarbageReads(index: AppendIndex, { start, order, clean }: Versions, found: Findings): void {
   const { reads, appends, keys, outcome, find } = index;
-  const bad = (a: number) => a < 0 || outcome[appends.transaction[a]!] === failed;
-  // By key: how long a read must be to hold something bad.
+  const isAbortedOrGarbage = (a: number) => a < 0 || outcome[appends.transaction[a]!] === failed;
+  // By key: the index of the first aborted or garbage element.
   const firstBad = new Int32Array(keys.length).fill(0x7fffffff);
   for (let k = 0; k < keys.length; k++) {
     for (let place = start[k]!; place < start[k + 1]! - 1; place++) {
-      if (!bad(order[place]!)) continue;
+      if (!isAbortedOrGarbage(order[place]!)) continue;
       firstBad[k] = place - start[k]!;
       break;
     }
@@ -71,7 +71,7 @@ function abortedAndGarbageReads(index: AppendIndex, { start, order, clean }: Ver
     const t = reads.transaction[r]!;
     for (let i = clean[k] === 1 ? firstBad[k]! : 0; i < list.length; i++) {
       const a = find(k, list[i]!);
-      if (!bad(a)) continue;
+      if (!isAbortedOrGarbage(a)) continue;
       if (a < 0) found.add('garbage-read', () => garbage(t, keys[k]!, list[i]!));
       else found.add('G1a', () => aborted(t, appends.transaction[a]!, keys[k]!, list[i]!));
     }
@@ -102,7 +102,7 @@ function intermediateReads(
     if (writer === t) continue;
     found.add('G1b', () => {
       const key = keys[reads.key[r]!]!;
-      const message = `T${t} saw ${show(key)} just after T${writer} appended ${show(reads.list[r]!.at(-1))}, although T${writer} appended to it again.`;
+      const message = `T${t} read an intermediate state of ${show(key)}: it ends with T${writer}'s append of ${show(reads.list[r]!.at(-1))}, but T${writer} appended to it again.`;
       return { type: 'G1b', transactions: [t, writer], key, message };
     });
   }
@@ -116,30 +116,30 @@ function duplicateElements({ reads, keys }: AppendIndex, { clean }: Versions, fo
     if (clean[k] === 1 || new Set(list).size === list.length) continue;
     found.add('duplicate-elements', () => {
       const t = reads.transaction[r]!;
-      const twice = list.find((element, i) => list.indexOf(element) < i)!;
-      const message = `T${t} read ${show(twice)} more than once in ${show(keys[k])} = ${show(list)}.`;
+      const duplicate = list.find((element, i) => list.indexOf(element) < i)!;
+      const message = `T${t} read ${show(duplicate)} more than once in ${show(keys[k])} = ${show(list)}.`;
       return { type: 'duplicate-elements', transactions: [t], key: keys[k], message };
     });
   }
 }
 
-/** One for each key, as in Elle. */
+/** Reports one anomaly per key, as Elle does. */
 function incompatibleOrders({ reads, keys }: AppendIndex, { incompatible, longest }: Versions, found: Findings): void {
-  const told = new Set<number>();
+  const reported = new Set<number>();
   for (const r of incompatible) {
     const k = reads.key[r]!;
-    if (told.has(k)) continue;
-    told.add(k);
+    if (reported.has(k)) continue;
+    reported.add(k);
     found.add('incompatible-order', () => {
       const t = reads.transaction[r]!;
       const other = reads.transaction[longest[k]!]!;
-      const message = `T${t} read ${show(reads.list[r])} from ${show(keys[k])}, T${other} read ${show(reads.list[longest[k]!])}: neither is a beginning of the other.`;
+      const message = `T${t} read ${show(reads.list[r])} from ${show(keys[k])}, T${other} read ${show(reads.list[longest[k]!])}: neither is a prefix of the other.`;
       return { type: 'incompatible-order', transactions: t === other ? [t] : [t, other], key: keys[k], message };
     });
   }
 }
 
-/** Appends of one transaction that the longest read holds in another order than the one in which they were made. */
+/** Appends of one transaction that appear out of order in the longest read. */
 function swappedAppends(
   { appends, reads, keys }: AppendIndex,
   { order, before, longest }: Versions,
@@ -160,7 +160,7 @@ function swappedAppends(
   }
 }
 
-/** A committed append on top of an aborted one. What lies between them, of unknown outcome, does not matter. */
+/** A committed append on top of an aborted one. Appends of unknown outcome between the two are ignored. */
 function dirtyUpdates({ keys, appends, outcome }: AppendIndex, { start, order }: Versions, found: Findings): void {
   for (let k = 0; k < keys.length; k++) {
     let dirty = -1;
@@ -183,7 +183,7 @@ function dirtyUpdates({ keys, appends, outcome }: AppendIndex, { start, order }:
   }
 }
 
-/** Two committed transactions that read the same state of a key and then both appended to it. */
+/** Committed transactions that read the same version of a key and then all appended to it. */
 function lostUpdates({ reads, keys }: AppendIndex, versions: Versions, found: Findings): void {
   const { start, clean, order } = versions;
   const firstAt = new Int32Array(order.length).fill(-1);
@@ -191,7 +191,7 @@ function lostUpdates({ reads, keys }: AppendIndex, versions: Versions, found: Fi
   for (let r = 0; r < reads.count; r++) {
     if (reads.updates[r] === 0) continue;
     const k = reads.key[r]!;
-    // Where all reads agree, the length says which state it was.
+    // If all reads of the key are compatible, the length identifies the version.
     const place = start[k]! + reads.length[r]!;
     let group: number | string;
     let first: number;
@@ -216,7 +216,7 @@ function lostUpdates({ reads, keys }: AppendIndex, versions: Versions, found: Fi
       const r = members[0]!;
       const key = keys[reads.key[r]!]!;
       const all = members.map((member) => reads.transaction[member]!);
-      const message = `${all.map((t) => `T${t}`).join(', ')} all read ${show(reads.list[r])} from ${show(key)} and then appended to it: each but the first lost what another had added.`;
+      const message = `${all.map((t) => `T${t}`).join(', ')} all read ${show(reads.list[r])} from ${show(key)} and then appended to it, so at least one update was based on a stale read.`;
       return { type: 'lost-update', transactions: all, key, message };
     });
   }

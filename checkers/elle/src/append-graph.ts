@@ -1,6 +1,6 @@
-// Adya's dependencies between transactions of appends and list reads (Adya 1999, §4.4.4; Kingsbury & Alvaro 2020, §5.2), and what
-// proves each. Committed appends that no read shows came after everything that was read, as otherwise
-// some read would hold them; so whoever read the last state is before all of them.
+// Builds Adya's dependency edges for list-append histories, and finds the evidence for each (Adya 1999, §4.4.4;
+// Kingsbury & Alvaro 2020, §5.2). A committed append that no read contains follows all observed appends, so a reader of
+// the last observed version precedes it.
 import type { AppendIndex } from './append-index.ts';
 import type { Evidence } from './explain.ts';
 import { addEdge, collectEdges, type Edges, rw, wr, ww } from './graph.ts';
@@ -12,7 +12,7 @@ export function appendEdges(index: AppendIndex, versions: Versions, nodeOf: Int3
   const { appends, reads, keys } = index;
   const { start, next, before, placeOf, seen } = versions;
   const edges = collectEdges(nodes, appends.count + 2 * reads.count + 5 * nodes);
-  const unseen = unseenWriters(index, versions, nodeOf);
+  const unobserved = unobservedWriters(index, versions, nodeOf);
 
   for (let a = 0; a < appends.count; a++) {
     const node = nodeOf[appends.transaction[a]!]!;
@@ -39,7 +39,7 @@ export function appendEdges(index: AppendIndex, versions: Versions, nodeOf: Int3
       continue;
     }
     const k = reads.key[r]!;
-    const writers = unseen[k];
+    const writers = unobserved[k];
     if (writers === undefined) continue;
     hubs[k] ??= makeHub(edges, writers);
     overwriteByAll(edges, node, hubs[k]!);
@@ -47,31 +47,33 @@ export function appendEdges(index: AppendIndex, versions: Versions, nodeOf: Int3
   return edges;
 }
 
-/** The append whose state read `r` saw, or -1 for the initial state. Of a read that contradicts the order it is the last in it. */
+/**
+ * The append whose version read `r` observed, or -1 for the initial state. For an incompatible read, its last element.
+ */
 function writerOf({ reads, find }: AppendIndex, { seen, before }: Versions, r: number): number {
   if (seen[r] !== -1) return before[seen[r]!]!;
   const list = reads.list[r]!;
   return find(reads.key[r]!, list[list.length - 1]!);
 }
 
-/** By key: the nodes of those that appended what no read shows, ascending. */
-function unseenWriters(
+/** By key: the nodes with an append that no read contains, in ascending order. */
+function unobservedWriters(
   { appends, keys }: AppendIndex,
   { placeOf }: Versions,
   nodeOf: Int32Array,
 ): (number[] | undefined)[] {
-  const unseen: (number[] | undefined)[] = new Array(keys.length);
+  const unobserved: (number[] | undefined)[] = new Array(keys.length);
   for (let a = 0; a < appends.count; a++) {
     const node = nodeOf[appends.transaction[a]!]!;
     if (node < 0 || placeOf[a] !== -1) continue;
     const k = appends.key[a]!;
-    unseen[k] ??= [];
-    if (unseen[k].at(-1) !== node) unseen[k].push(node);
+    unobserved[k] ??= [];
+    if (unobserved[k].at(-1) !== node) unobserved[k].push(node);
   }
-  return unseen;
+  return unobserved;
 }
 
-/** Finds the values behind an edge between two transactions again, which is cheaper than to note them for every edge. */
+/** Looks up the values behind an edge on demand, which is cheaper than storing them for every edge. */
 export function appendEvidence(
   index: AppendIndex,
   versions: Versions,
@@ -105,7 +107,7 @@ export function appendEvidence(
         const overwriter = next[seen[r]!]!;
         const found =
           overwriter < 0
-            ? unseenAppend(index, versions, k, to, appendsOf(to))
+            ? unobservedAppend(index, versions, k, to, appendsOf(to))
             : appends.transaction[overwriter] === to
               ? overwriter
               : -1;
@@ -116,7 +118,7 @@ export function appendEvidence(
   };
 }
 
-function unseenAppend(
+function unobservedAppend(
   { appends }: AppendIndex,
   { placeOf }: Versions,
   key: number,
@@ -129,7 +131,7 @@ function unseenAppend(
   return -1;
 }
 
-/** Where the entries of a transaction begin in an array that ascends by transaction. */
+/** Finds a transaction's first entry in an array that is sorted by transaction. */
 function spans(transactionOf: Int32Array, count: number): (transaction: number) => number {
   return (transaction) => {
     let low = 0;

@@ -1,6 +1,5 @@
-// Reads a history of appends and list reads into arrays: keys become numbers, and every append can be found by its key and
-// value. What a single transaction contradicts by itself (`internal`) is judged here in passing, because
-// only here a transaction is walked operation by operation.
+// Indexes a list-append history in typed arrays: keys become numbers, and each append can be found by key and value.
+// `internal` anomalies are detected here too, because only this pass walks each transaction's operations in order.
 import { keyNumbers, valueTable } from './interning.ts';
 import type { AppendOp, Key, Transaction, Value } from './types.ts';
 
@@ -8,34 +7,34 @@ type Appends = readonly Transaction<AppendOp>[];
 
 export interface AppendIndex {
   readonly keys: readonly Key[];
-  /** By transaction: how it ended, as a number, since the histories that are worth the trouble do not fit into any cache. */
+  /** By transaction: its outcome as a byte, which keeps large histories cache-friendly. */
   readonly outcome: Uint8Array;
   /** By transaction: 1 if it appended anything. */
   readonly writes: Uint8Array;
-  /** Append a put `value` on `key` in `transaction`; `intermediate` if that transaction appended to the key again. */
+  /** Parallel arrays, by append. `intermediate` is 1 if the transaction appended to the same key again. */
   readonly appends: {
     readonly count: number;
     readonly transaction: Int32Array;
     readonly key: Int32Array;
     readonly value: readonly Value[];
     readonly intermediate: Uint8Array;
-    /** The read of the same key that came last before it in its transaction, or -1. */
+    /** The transaction's latest earlier read of the same key, or -1. */
     readonly readBefore: Int32Array;
   };
-  /** Reads by transactions that are ok. */
+  /** The reads of `ok` transactions. */
   readonly reads: {
     readonly count: number;
     readonly transaction: Int32Array;
     readonly key: Int32Array;
     readonly list: readonly (readonly Value[])[];
-    /** The length of the list, so that most questions need not touch the list itself. */
+    /** The length of the list, so that most checks need not load the list. */
     readonly length: Int32Array;
     /** 1 if this was the transaction's first operation on the key, and it appended to the key afterwards. */
     readonly updates: Uint8Array;
   };
-  /** The append that put `value` on the key, or -1. */
+  /** The append of `value` to the key, or -1. */
   find(key: number, value: Value): number;
-  /** Reads that contradict what their own transaction had done before, at most one for each transaction. */
+  /** Reads that contradict earlier operations of their own transaction, at most one per transaction. */
   readonly internal: readonly { transaction: number; op: number }[];
   readonly microOperations: number;
   readonly committed: number;
@@ -45,7 +44,7 @@ export const failed = 0;
 export const unknownOutcome = 1;
 export const ok = 2;
 
-/** The index, or the reason why the history cannot be one of appends (Elle throws `duplicate-appends` here). */
+/** Returns the index, or the reason why the history cannot be checked (such as Elle's `duplicate-appends`). */
 export function indexAppends(transactions: Appends): AppendIndex | string {
   const total = transactions.reduce((sum, { ops }) => sum + ops.length, 0);
   const keys: Key[] = [];
@@ -70,14 +69,14 @@ export function indexAppends(transactions: Appends): AppendIndex | string {
     updates: new Uint8Array(total),
   };
   const internal: { transaction: number; op: number }[] = [];
-  // By key: the transaction that last touched it, with its latest operation there, its latest append, its latest read, and
-  // the read with which it began.
+  // By key: the last transaction that touched it, and that transaction's latest operation, latest append, latest read
+  // and initial read of the key.
   const touched: number[] = [];
   const latest: number[] = [];
   const appended: number[] = [];
   const lastRead: number[] = [];
   const firstRead: number[] = [];
-  // By operation of the transaction at hand: the one before it on the same key.
+  // By operation of the current transaction: the previous operation on the same key.
   const previous: number[] = [];
   let microOperations = 0;
   let committed = 0;
@@ -94,7 +93,7 @@ export function indexAppends(transactions: Appends): AppendIndex | string {
       const op = ops[i]!;
       const kind = op[0];
       if (kind !== 'append' && kind !== 'r') {
-        return `transaction ${t} holds the micro-operation ${JSON.stringify(op)}, which is neither an append nor a read`;
+        return `transaction ${t} contains the micro-operation ${JSON.stringify(op)}, which is neither an append nor a read`;
       }
       const key = numbers(op[1]);
       if (key === keys.length) {
@@ -152,7 +151,7 @@ export function indexAppends(transactions: Appends): AppendIndex | string {
 
 const empty: readonly Value[] = [];
 
-/** Whether read `i` returned something else than the transaction's last read of the key and its own appends since then. */
+/** Whether read `i` differs from the transaction's previous read of the key followed by its own later appends. */
 function contradicts(
   ops: readonly AppendOp[],
   i: number,

@@ -1,11 +1,11 @@
-// The names of cycles. A cycle's kind is decided by its dependencies alone, its suffix by the other orders that it uses.
-// `-item` says that no predicate is involved, which is true of everything that appends and registers show.
+// Names cycles. The dependency edges determine the kind, and process or real-time edges add a suffix. `-item` means
+// that no predicate is involved, which is always true of lists and registers.
 import { process, realtime, rw, wr } from './graph.ts';
 import { hasAdjacentRw } from './paths.ts';
 
-/** From the worst to the mildest. */
+/** From most to least severe. */
 export const kinds = ['G0', 'G1c', 'G-single-item', 'G-nonadjacent-item', 'G2-item'] as const;
-/** A cycle of one layer is, trivially, one of each later layer too. */
+/** A cycle in one layer is also a cycle in every later layer. */
 export const layers = ['', '-process', '-realtime'] as const;
 
 export const G0 = 0;
@@ -14,7 +14,7 @@ export const GSingle = 2;
 export const GNonadjacent = 3;
 export const G2 = 4;
 
-/** The number of a cycle's name: `kinds[id % 5] + layers[floor(id / 5)]`. */
+/** The id of a cycle's type, whose name is `kinds[id % 5] + layers[floor(id / 5)]`. */
 export function cycleType(types: readonly number[]): number {
   const anti = types.filter((type) => type === rw).length;
   const kind =
@@ -27,7 +27,7 @@ export function cycleName(id: number): string {
   return `${kinds[id % kinds.length]}${layers[Math.floor(id / kinds.length)]}`;
 }
 
-/** As bits: the types that a cycle of this one implies (consistency/lattice.ts says the same by name). */
+/** A bit set of the types that this type implies. It mirrors `impliedAnomalies` in consistency/lattice.ts. */
 export function impliedTypes(id: number): number {
   const kind = id % kinds.length;
   const implied = kind <= G1c ? range(kind, G1c) : range(kind, G2);

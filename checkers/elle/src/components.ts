@@ -1,21 +1,21 @@
-// Strongly connected components (Tarjan 1972), without recursion, over the edges of some types only. Components
-// are numbered against the direction of the edges, so that an edge between two leads to the lower number.
+// Strongly connected components (Tarjan 1972), computed iteratively over selected edge types. Components are numbered
+// in reverse topological order: an edge between two components leads to the lower number.
 import { type Graph, through } from './graph.ts';
 
 export interface Components {
   readonly count: number;
-  /** The component of each node. If the first of two nodes reaches the second, its number is not lower. */
+  /** By node: its component. A node reaches only components with an equal or lower number. */
   readonly of: Int32Array;
-  /** The nodes by ascending component; those of component c are at `start[c]` to `start[c + 1] - 1`, ascending. */
+  /** The nodes, sorted by component and then by number. Component c occupies `start[c]` to `start[c + 1] - 1`. */
   readonly nodes: Int32Array;
   readonly start: Int32Array;
 }
 
-/** Working memory for graphs of up to a certain size. One graph after another may use it. */
+/** Reusable working memory for graphs up to a given size. */
 export interface TarjanMemory {
-  /** 0: not seen; otherwise in which order nodes were seen, from 1. */
+  /** By node: its discovery index, starting at 1, or 0 if it is unvisited. */
   readonly order: Int32Array;
-  /** The earliest node, by `order`, that is known to be reachable. */
+  /** By node: the lowest discovery index known to be reachable. */
   readonly low: Int32Array;
   readonly cursor: Int32Array;
   readonly path: Int32Array;
@@ -32,7 +32,7 @@ export function tarjanMemory(size: number): TarjanMemory {
   };
 }
 
-/** The components of `graph` when only edges whose type is in `mask` are followed (`through` always is). */
+/** The components of `graph` over the edge types in `mask`. `through` edges are always followed. */
 export function stronglyConnected(graph: Graph, mask: number, memory = tarjanMemory(graph.size)): Components {
   const { size, start, to, type } = graph;
   const { order, low, cursor, path, open } = memory;
@@ -89,7 +89,7 @@ export function stronglyConnected(graph: Graph, mask: number, memory = tarjanMem
   return { count, of, ...byComponent(of, count) };
 }
 
-/** The components that hold more than one node, each ascending: only they can hold a cycle, as no edge leads to its own origin. */
+/** The components with more than one node. The graph has no self-loops, so only these contain cycles. */
 export function cyclic({ count, nodes, start }: Components): Int32Array[] {
   const found: Int32Array[] = [];
   for (let c = 0; c < count; c++) {

@@ -1,7 +1,7 @@
-// What both workloads do with their dependencies: add the orders that the clients saw, find the cycles, explain the shortest.
-// Transactions that did not commit are no nodes at all, so there are two numberings, of transactions and of nodes.
+// The step that lists and registers share: adds process and real-time edges to the dependencies, finds cycles, and
+// explains the shortest. Only committed transactions are nodes, so nodes and transactions are numbered differently.
 import { cycleName, G2, GSingle } from './classify.ts';
-import { explainCycle, type Language } from './explain.ts';
+import { type Explainer, explainCycle } from './explain.ts';
 import { type Edges, through, toGraph } from './graph.ts';
 import { addProcessOrder, addRealtimeOrder } from './orders.ts';
 import type { Findings } from './result.ts';
@@ -15,7 +15,7 @@ export interface Nodes {
   readonly transactionOf: Int32Array;
 }
 
-/** The committed transactions as nodes, in the order of the history. */
+/** Numbers the committed transactions in history order. */
 export function numberNodes(committed: Uint8Array): Nodes {
   const nodeOf = new Int32Array(committed.length).fill(-1);
   const transactionOf = new Int32Array(committed.length);
@@ -28,29 +28,36 @@ export function numberNodes(committed: Uint8Array): Nodes {
   return { nodeOf, transactionOf: transactionOf.subarray(0, count) };
 }
 
-/** Adds all cycles to what was found, the shortest of each type first; `writes` is 1 for transactions that write. Returns the number of edges of the graph. */
+/**
+ * Adds all cycles to `found`, the shortest of each type first, and returns the number of edges in the graph.
+ *
+ * @param writes By transaction: 1 if it writes.
+ */
 export function addCycles(
   edges: Edges,
   { nodeOf, transactionOf }: Nodes,
   transactions: readonly Transaction<unknown>[],
-  language: Language,
+  explainer: Explainer,
   writes: Uint8Array,
   found: Findings,
 ): number {
   addProcessOrder(edges, transactions, nodeOf);
   addRealtimeOrder(edges, transactions, nodeOf);
-  let counted = 0;
-  for (let e = 0; e < edges.count; e++) if (edges.type[e] !== through) counted++;
+  let edgeCount = 0;
+  for (let e = 0; e < edges.count; e++) if (edges.type[e] !== through) edgeCount++;
   const cycles = findCycles(toGraph(edges, transactionOf.length));
   cycles.sort((a, b) => a.type - b.type || a.nodes.length - b.nodes.length);
   for (const cycle of cycles) {
     const also = isUpdateCycle(cycle, transactionOf, writes) ? ['G-update'] : [];
-    found.add(cycleName(cycle.type), () => explainCycle(cycle, transactionOf, transactions, language, also), also);
+    found.add(cycleName(cycle.type), () => explainCycle(cycle, transactionOf, transactions, explainer, also), also);
   }
-  return counted;
+  return edgeCount;
 }
 
-/** Adya's G-update, of which update serializability must be free: a cycle of updates with anti-dependencies, and one reader at most. */
+/**
+ * Adya's G-update, which update serializability forbids: a cycle with anti-dependencies and at most one read-only
+ * transaction.
+ */
 function isUpdateCycle({ nodes, type }: FoundCycle, transactionOf: Int32Array, writes: Uint8Array): boolean {
   if (type < GSingle || type > G2) return false;
   return nodes.filter((node) => writes[transactionOf[node]!] === 0).length <= 1;

@@ -1,25 +1,25 @@
-// Each level, decided by search, against its definition tried out in full. A failure is also to know
-// nothing, of more than one history in a hundred.
+// Compares the search with each level's definition by brute force. The test also fails if over 1% of the verdicts are
+// unknown.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decideRegister } from './decide.ts';
 import { randomBelow } from './testing/database.ts';
 import { allows } from './testing/definitions.ts';
-import { inTurn, registers } from './testing/notation.ts';
+import { registers, sequentially } from './testing/notation.ts';
 import type { Key, RegisterOp, Transaction } from './types.ts';
 
 const numRuns = Number(process.env.PORCUPINE_RUNS ?? 100);
 
 /**
- * Transactions that overlap, and read what others left behind: mostly what was written last before them, and every so often
- * anything. So there are no aborted, intermediate or internal reads, of which the search does not speak.
+ * Overlapping transactions that usually read a recent write, and sometimes an arbitrary one. There are no aborted,
+ * intermediate or internally inconsistent reads, which the search ignores.
  */
-function drawHistory(seed: number, most: number): Transaction<RegisterOp>[] {
+function drawHistory(seed: number, limit: number): Transaction<RegisterOp>[] {
   const below = randomBelow(seed);
-  const size = 2 + below(most - 1);
-  const [keys, processes, operations, strangeness] = [1 + below(4), 1 + below(6), 1 + below(4), 1 + below(24)];
+  const size = 2 + below(limit - 1);
+  const [keys, processes, operations, randomReadOdds] = [1 + below(4), 1 + below(6), 1 + below(4), 1 + below(24)];
   const free = Array.from({ length: processes }, () => 0);
-  const left = new Map<Key, number[]>();
+  const writtenValues = new Map<Key, number[]>();
   const drafts = Array.from({ length: size }, (_, t): Transaction<RegisterOp> => {
     const process = below(processes);
     const call = Math.max(4 * t, free[process]!);
@@ -31,7 +31,8 @@ function drawHistory(seed: number, most: number): Transaction<RegisterOp>[] {
       if (below(2) === 0) ops.push(['r', key, null]);
       if (below(2) === 0 || ops.length === 0) ops.push(['w', key, 10 * t + i + 1]);
     }
-    for (const [f, key, value] of ops) if (f === 'w') left.set(key, [...(left.get(key) ?? []), value as number]);
+    for (const [f, key, value] of ops)
+      if (f === 'w') writtenValues.set(key, [...(writtenValues.get(key) ?? []), value as number]);
     const type = below(12) === 0 ? 'info' : 'ok';
     return { process, type, ops, call, return: type === 'ok' ? free[process]! - 1 : undefined };
   });
@@ -39,16 +40,16 @@ function drawHistory(seed: number, most: number): Transaction<RegisterOp>[] {
     const own = new Set(transaction.ops.flatMap(([f, , value]) => (f === 'w' ? [value] : [])));
     const ops = transaction.ops.map((op): RegisterOp => {
       if (op[0] === 'w') return op;
-      const others = (left.get(op[1]) ?? []).filter((value) => !own.has(value));
+      const others = (writtenValues.get(op[1]) ?? []).filter((value) => !own.has(value));
       const before = others.filter((value) => value < 10 * t);
-      const seen = below(strangeness) === 0 ? others[below(others.length + 1)] : before.at(-1 - below(2));
+      const seen = below(randomReadOdds) === 0 ? others[below(others.length + 1)] : before.at(-1 - below(2));
       return ['r', op[1], seen ?? null];
     });
     return { ...transaction, ops };
   });
 }
 
-describe('a level is decided as it is defined', () => {
+describe('the search agrees with the definition', () => {
   test.each([
     ['strict-serializable', 18],
     ['strong-session-serializable', 18],
@@ -66,11 +67,11 @@ describe('a level is decided as it is defined', () => {
     ['read-committed', 6],
   ])(
     '%s, with up to %d transactions',
-    (level, most) => {
+    (level, limit) => {
       const seen = { valid: 0, invalid: 0, unknown: 0 };
       fc.assert(
         fc.property(fc.integer(), (seed) => {
-          const history = drawHistory(seed, most);
+          const history = drawHistory(seed, limit);
           const { verdict } = decideRegister(history, level);
           seen[verdict]++;
           if (verdict !== 'unknown') expect(verdict).toBe(allows(level, history) ? 'valid' : 'invalid');
@@ -86,14 +87,14 @@ describe('a level is decided as it is defined', () => {
 });
 
 describe('the evidence', () => {
-  test('for an order is the order of the commits', () => {
-    expect(decideRegister(inTurn(registers('wx1', 'rx1 wx2', 'rx2')), 'strict-serializable')).toEqual({
+  test('for a valid history is the commit order', () => {
+    expect(decideRegister(sequentially(registers('wx1', 'rx1 wx2', 'rx2')), 'strict-serializable')).toEqual({
       verdict: 'valid',
       order: [0, 1, 2],
     });
   });
 
-  test('against it is a cycle, with what each step rests on', () => {
+  test('for an invalid history is a cycle with a reason for each step', () => {
     const skew = decideRegister(registers('wx1 wy1', 'rx1 wy2', 'ry1 wx2', 'wz1', 'wz2', 'wz3'), 'serializable');
     expect(skew).toMatchObject({ verdict: 'invalid', anomaly: { type: 'PL-3-cycle-exists' } });
     if (skew.verdict !== 'invalid') return;
@@ -102,7 +103,7 @@ describe('the evidence', () => {
     expect(skew.anomaly.message).toContain('T2 read "y" = 1, which T1 overwrote with 2');
   });
 
-  test('unrelated transactions do not hide it, however many there are', () => {
+  test('is found among many unrelated transactions', () => {
     const others = Array.from({ length: 300 }, (_, i) => `wz${i}`);
     expect(decideRegister(registers('wx1 wy1', 'rx1 wy2', 'ry1 wx2', ...others), 'serializable').verdict).toBe(
       'invalid',
@@ -110,7 +111,7 @@ describe('the evidence', () => {
     expect(decideRegister(registers('wx1 wy1', 'rx1 wy2', 'ry2 wx2', ...others), 'serializable').verdict).toBe('valid');
   });
 
-  test('is missing where the search was given up, and the answer is unknown', () => {
+  test('is absent if the verdict is unknown', () => {
     const history = registers('wx1 wy1', 'rx1 wy2', 'ry1', 'wx2');
     expect(decideRegister(history, 'serializable', { work: 1 })).toMatchObject({ verdict: 'unknown' });
     expect(decideRegister(registers('wx1', 'wx1'), 'serializable')).toMatchObject({ verdict: 'unknown' });

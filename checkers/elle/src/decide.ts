@@ -1,6 +1,6 @@
-// Whether registers kept a level, decided: with an order that proves it, with a contradiction, or with neither where the search
-// was given up. `checkRegister` names anomalies, and is silent where no dependency can be seen. It is one search
-// for all levels, from read committed to strict serializability, since each is an order of moments under some rules.
+// Decides whether a history satisfies an isolation level, by searching for an order. `checkRegister` finds only
+// anomalies whose dependencies it can infer; this search is complete, up to its budget. One search covers all levels
+// from read committed to strict serializability, because each is a set of ordering rules (see decide/rules.ts).
 import { canonical, forbidden } from './consistency/models.ts';
 import { forcedCycle, smallestCore } from './decide/evidence.ts';
 import { listsAsRegisters } from './decide/lists.ts';
@@ -10,28 +10,35 @@ import { search } from './decide/search.ts';
 import { indexRegisters } from './register-index.ts';
 import type { Anomaly, AppendOp, RegisterOp, Transaction, Value } from './types.ts';
 
+/** The result of `decideRegister` or `decideListAppend`. */
 export type Decision =
-  /** The committed transactions, in the order of their commits. */
+  /** `order` lists the committed transactions in commit order. */
   | { readonly verdict: 'valid'; readonly order: readonly number[] }
   | { readonly verdict: 'invalid'; readonly anomaly: Anomaly }
   | { readonly verdict: 'unknown'; readonly reason: string };
 
+/** Options for `decideRegister`. */
 export interface DecisionOptions {
-  /** What registers hold before anybody has written them. Default null. */
+  /** The value of a register before its first write. Default: null. */
   readonly initialValue?: Value | undefined;
-  /** How much may be searched, in words of 32 bits that are looked at. Default 200 million, which is about a second. */
+  /** The search budget, in 32-bit words processed. Default: 200,000,000, which takes about a second. */
   readonly work?: number | undefined;
 }
 
 const strict = rulesOf('strict-serializable')!;
 const snapshots = rulesOf('strong-snapshot-isolation')!;
 
-/** Tables of two bits for each pair of moments: beyond as many they take more than 100 MB. */
-const mostMoments = 20_000;
+/** The tables take two bits per pair of moments, which is 100 MB at this size. */
+const maxMoments = 20_000;
 
 /**
- * Decides a history against one level. Aborted, intermediate and internal reads are not looked at here: `checkRegister` finds
- * them, so ask it first. The type of the anomaly is `<level>-cycle-exists`, with the level's canonical name.
+ * Searches for an order of a register history that satisfies `level`. Returns that order, an anomaly of type
+ * `<canonical level name>-cycle-exists`, or `unknown` if the budget runs out or the level is not supported.
+ *
+ * It ignores aborted, intermediate and internally inconsistent reads, so run `checkRegister` first.
+ *
+ * @example
+ * decideRegister(history, 'snapshot-isolation').verdict; // 'valid', 'invalid' or 'unknown'
  */
 export function decideRegister(
   transactions: readonly Transaction<RegisterOp>[],
@@ -41,7 +48,7 @@ export function decideRegister(
   return decide(transactions, level, options);
 }
 
-/** The same of lists, whose reads tell the order of most writes. Ask `checkListAppend` first. */
+/** Like `decideRegister`, for lists, whose reads reveal the order of most writes. Run `checkListAppend` first. */
 export function decideListAppend(
   transactions: readonly Transaction<AppendOp>[],
   level: string,
@@ -58,22 +65,26 @@ function decide(
   known?: KnownOrder,
 ): Decision {
   const rules = rulesOf(level);
-  if (rules === undefined) return { verdict: 'unknown', reason: `${level} is not decided by an order` };
+  if (rules === undefined) return { verdict: 'unknown', reason: `the search for an order does not support ${level}` };
   const index = indexRegisters(transactions, initialValue ?? null);
   if (typeof index === 'string') return { verdict: 'unknown', reason: index };
   const problem = problemOf(transactions, index, rules, known);
-  if (problem.size > mostMoments) {
-    return { verdict: 'unknown', reason: `${index.committedCount} transactions are too many to search for an order` };
+  if (problem.size > maxMoments) {
+    return {
+      verdict: 'unknown',
+      reason: `${index.committedCount} transactions exceed the size limit of the search for an order`,
+    };
   }
-  // Real time says so much that the order is quickly found where it was kept, and whatever keeps it has kept the level too.
-  const stronger = rules.order === 'time' ? [] : [strict, ...(isOfSnapshots(level) ? [snapshots] : [])];
+  // Try stronger, real-time levels first. They constrain the search enough to make it fast, and their orders satisfy
+  // this level too.
+  const stronger = rules.order === 'time' ? [] : [strict, ...(isImpliedByStrongSnapshots(level) ? [snapshots] : [])];
   for (const other of stronger) {
     const easier = problemOf(transactions, index, other, known);
-    const found = easier.size > mostMoments ? undefined : search(easier, work / 8);
+    const found = easier.size > maxMoments ? undefined : search(easier, work / 8);
     if (found?.verdict === 'ordered') return { verdict: 'valid', order: orderOf(easier, found.places) };
   }
   const answer = search(problem, work);
-  if (answer.verdict === 'spent') return { verdict: 'unknown', reason: 'the search for an order was given up' };
+  if (answer.verdict === 'spent') return { verdict: 'unknown', reason: 'the search for an order exceeded its budget' };
   if (answer.verdict === 'ordered') return { verdict: 'valid', order: orderOf(problem, answer.places) };
   const type = `${canonical(level)}-cycle-exists`;
   return {
@@ -82,10 +93,10 @@ function decide(
   };
 }
 
-/** Whether snapshots in real time keep the level. */
-function isOfSnapshots(level: string): boolean {
-  const breaks = forbidden(['strong-snapshot-isolation']);
-  return [...forbidden([level])].every((type) => breaks.has(type));
+/** Whether strong snapshot isolation implies the level. */
+function isImpliedByStrongSnapshots(level: string): boolean {
+  const forbiddenTypes = forbidden(['strong-snapshot-isolation']);
+  return [...forbidden([level])].every((type) => forbiddenTypes.has(type));
 }
 
 function orderOf({ commit }: Problem, places: Int32Array): number[] {

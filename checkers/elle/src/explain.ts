@@ -1,5 +1,5 @@
-// Turns cycles of node numbers into anomalies that a person can check: each step with the values that prove it, and a
-// sentence. The evidence is looked up here, for the few cycles that are reported, and never before.
+// Turns a cycle of nodes into an anomaly that a reader can verify: each step gets its values and a sentence. Evidence
+// is looked up only for the few cycles that are reported.
 import { cycleName } from './classify.ts';
 import { process, realtime, rw, wr, ww } from './graph.ts';
 import type { FoundCycle } from './search.ts';
@@ -11,10 +11,10 @@ export interface Evidence {
   readonly next: Value | null;
 }
 
-export interface Language {
-  /** The values behind an edge between two transactions (by index). */
+export interface Explainer {
+  /** The values behind an edge between two transactions, given by index. */
   evidence(from: number, to: number, type: EdgeType): Evidence | undefined;
-  /** The sentence for it. */
+  /** Explains the edge in one sentence. */
   sentence(from: number, to: number, type: EdgeType, evidence: Evidence): string;
 }
 
@@ -30,25 +30,25 @@ export function explainCycle(
   { nodes, types, type }: FoundCycle,
   transactionOf: Int32Array,
   transactions: readonly Transaction<unknown>[],
-  language: Language,
+  explainer: Explainer,
   also: readonly string[] = [],
 ): Anomaly {
-  const around = nodes.map((node) => transactionOf[node]!);
-  const cycle = around.map((from, i) => {
-    const to = around[(i + 1) % around.length]!;
-    return explainStep(from, to, names.get(types[i]!)!, transactions, language);
+  const members = nodes.map((node) => transactionOf[node]!);
+  const cycle = members.map((from, i) => {
+    const to = members[(i + 1) % members.length]!;
+    return explainStep(from, to, names.get(types[i]!)!, transactions, explainer);
   });
   const pattern = knownPattern(cycle);
   const name = cycleName(type);
-  const path = [...around, around[0]].map((index) => `T${index}`).join(' < ');
+  const path = [...members, members[0]].map((index) => `T${index}`).join(' < ');
   const reasons = cycle.map((step) => step.because).join('; ');
   return {
     type: name,
-    transactions: around,
+    transactions: members,
     cycle,
     pattern,
     ...(also.length > 0 ? { also } : {}),
-    message: `${name}${pattern === undefined ? '' : ` (${pattern})`}: ${path}, because ${reasons}. No order of these transactions satisfies that.`,
+    message: `${name}${pattern === undefined ? '' : ` (${pattern})`}: ${path}, because ${reasons}. No order of these transactions satisfies all of these constraints.`,
   };
 }
 
@@ -57,34 +57,34 @@ function explainStep(
   to: number,
   type: EdgeType,
   transactions: readonly Transaction<unknown>[],
-  language: Language,
+  explainer: Explainer,
 ): Step {
   if (type === 'process') {
     const process = transactions[from]!.process;
     return { from, to, type, because: `process ${process} ran T${from} before T${to}` };
   }
   if (type === 'realtime') {
-    const answered = transactions[from]!.return;
-    const asked = transactions[to]!.call;
+    const returnedAt = transactions[from]!.return;
+    const calledAt = transactions[to]!.call;
     return {
       from,
       to,
       type,
-      because: `T${from} was answered (at ${answered}) before T${to} was asked for (at ${asked})`,
+      because: `T${from} completed (at ${returnedAt}) before T${to} began (at ${calledAt})`,
     };
   }
-  const evidence = language.evidence(from, to, type);
+  const evidence = explainer.evidence(from, to, type);
   if (evidence === undefined) throw new Error(`no evidence for the edge ${type} from T${from} to T${to}`);
-  return { from, to, type, ...evidence, because: language.sentence(from, to, type, evidence) };
+  return { from, to, type, ...evidence, because: explainer.sentence(from, to, type, evidence) };
 }
 
-/** The name under which textbooks know some cycles; their type, by which models are judged, is another matter. */
+/** The textbook name of the cycle's shape, if any. It does not affect which models are ruled out. */
 function knownPattern(cycle: readonly Step[]): Anomaly['pattern'] {
   const [first, second, third, fourth] = cycle[0]?.type === 'rw' ? cycle : [...cycle.slice(1), ...cycle.slice(0, 1)];
   if (cycle.length === 2) {
     return first?.type === 'rw' && second?.type === 'rw' && first.key !== second.key ? 'write-skew' : undefined;
   }
-  // One reader missed what the other saw, and the other way round.
+  // Each of two readers saw the write that the other missed.
   const fork =
     cycle.length === 4 &&
     [first, second, third, fourth].map((step) => step?.type).join(' ') === 'rw wr rw wr' &&

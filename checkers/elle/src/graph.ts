@@ -1,16 +1,16 @@
-// The dependency graph in compressed sparse rows: nodes are numbers, edges carry one type bit. Behind
-// the transactions there are auxiliary nodes, which stand for "everything that follows here" so that n·m edges become
-// n + m. An edge into such a node has the type; the edges that leave it (`through`) continue the same step.
+// The dependency graph in compressed sparse row form. Nodes are numbers, and each edge has one type bit. Auxiliary
+// nodes follow the transactions. Each stands for a set of successors, which reduces n·m edges to n + m. The edge into
+// an auxiliary node carries the type, and the `through` edges out of it continue the same step.
 export const ww = 1;
 export const wr = 2;
 export const rw = 4;
 export const process = 8;
 export const realtime = 16;
-/** Out of an auxiliary node: not a step of its own. */
+/** An edge out of an auxiliary node. It does not count as a step. */
 export const through = 32;
 
 export interface Graph {
-  /** Nodes from 0 to `transactions - 1` are transactions, those up to `size - 1` auxiliary. */
+  /** Nodes below this number are transactions. The rest, up to `size - 1`, are auxiliary. */
   readonly transactions: number;
   readonly size: number;
   /** The edges of node v are at `start[v]` to `start[v + 1] - 1`. */
@@ -19,10 +19,10 @@ export interface Graph {
   readonly type: Uint8Array;
 }
 
-/** Edges while they are being collected. `from`, `to` and `type` are replaced by longer ones as they fill up. */
+/** A growable edge list. `from`, `to` and `type` are replaced when they are full. */
 export interface Edges {
   count: number;
-  /** The number of nodes so far: an auxiliary node is made by counting it up. */
+  /** The number of nodes. Increment it to allocate an auxiliary node. */
   nodes: number;
   from: Int32Array;
   to: Int32Array;
@@ -30,8 +30,8 @@ export interface Edges {
 }
 
 export function collectEdges(nodes: number, capacity: number): Edges {
-  const space = Math.max(16, capacity);
-  return { count: 0, nodes, from: new Int32Array(space), to: new Int32Array(space), type: new Uint8Array(space) };
+  const length = Math.max(16, capacity);
+  return { count: 0, nodes, from: new Int32Array(length), to: new Int32Array(length), type: new Uint8Array(length) };
 }
 
 export function addEdge(edges: Edges, from: number, to: number, type: number): void {
@@ -42,7 +42,7 @@ export function addEdge(edges: Edges, from: number, to: number, type: number): v
   edges.type[at] = type;
 }
 
-/** Sorts the edges by their origin, in linear time; edges of one origin stay in the order in which they were added. */
+/** Builds the graph with a stable counting sort by source node. */
 export function toGraph(edges: Edges, transactions: number): Graph {
   const { count, nodes: size, from } = edges;
   const start = new Int32Array(size + 1);
@@ -60,8 +60,8 @@ export function toGraph(edges: Edges, transactions: number): Graph {
 }
 
 /**
- * The part of `graph` that lies within `nodes` (transactions first, then auxiliary ones), with only the edges whose type is
- * in `mask`. Node i of the result is `nodes[i]` of `graph`. `local` is scratch: as long as `graph`, and -1 everywhere.
+ * The subgraph induced by `nodes` (transactions first, then auxiliary nodes), restricted to the edge types in `mask`.
+ * Node i of the result is `nodes[i]`. `local` is scratch space: at least `graph.size` long, and filled with -1.
  */
 export function subgraph(graph: Graph, nodes: Int32Array, mask: number, local: Int32Array): Graph {
   let transactions = 0;
@@ -94,10 +94,10 @@ export function subgraph(graph: Graph, nodes: Int32Array, mask: number, local: I
 }
 
 function grow(edges: Edges): void {
-  const space = edges.from.length * 2;
-  const from = new Int32Array(space);
-  const to = new Int32Array(space);
-  const type = new Uint8Array(space);
+  const length = edges.from.length * 2;
+  const from = new Int32Array(length);
+  const to = new Int32Array(length);
+  const type = new Uint8Array(length);
   from.set(edges.from);
   to.set(edges.to);
   type.set(edges.type);

@@ -1,9 +1,12 @@
-// Many who read a version, and many who overwrote it: every reader is before every writer but itself. That is n·m edges, or
-// two chains of auxiliary nodes and n + m edges. There are two chains because a reader that is a writer too must
-// reach all others and not itself, so it enters one chain just above its own place and the other just below.
+// If n transactions read a version and m overwrite it, each reader precedes every writer except itself. Two chains of
+// auxiliary nodes encode these n·m edges in O(n + m). It takes two because a reader that is also a writer must skip
+// itself: it enters one chain just above its own position and the other just below.
 import { addEdge, type Edges, rw, through } from './graph.ts';
 
-/** With few writers there is an edge to each; with many, `up + i` leads to the writers from i on, `down + i` to those up to i. */
+/**
+ * Node `up + i` leads to the writers from i on, and `down + i` to those up to i. Both are -1 if few writers get direct
+ * edges.
+ */
 export interface Hub {
   readonly writers: readonly number[];
   readonly up: number;
@@ -12,7 +15,7 @@ export interface Hub {
 
 const fewWriters = 4;
 
-/** A hub for writers that are distinct nodes, ascending. */
+/** @param writers Distinct nodes in ascending order. */
 export function makeHub(edges: Edges, writers: readonly number[]): Hub {
   if (writers.length <= fewWriters) return { writers, up: -1, down: -1 };
   const up = edges.nodes;
@@ -29,7 +32,7 @@ export function makeHub(edges: Edges, writers: readonly number[]): Hub {
   return { writers, up, down };
 }
 
-/** Adds the edges from one who read what all of the hub's writers overwrote, except to itself. */
+/** Adds rw edges from `node` to all of the hub's writers except itself. */
 export function overwriteByAll(edges: Edges, node: number, { writers, up, down }: Hub): void {
   if (up < 0) {
     for (const writer of writers) if (writer !== node) addEdge(edges, node, writer, rw);

@@ -1,4 +1,4 @@
-// elle-ts: which isolation levels can this history of transactions still have had?
+// elle-ts: finds transactional anomalies in a history, and reports the isolation levels that they rule out.
 export {
   anomalyNames,
   forbidden,

@@ -1,22 +1,22 @@
-// Finds a number by a pair of key and value: open addressing in flat arrays, because a Map of Maps costs most of the time
-// of a whole check. Values that are small integers are their own number, all others are numbered first.
+// Maps (key, value) pairs to ids by open addressing in flat arrays, because a Map of Maps would dominate the cost of a
+// check. Small integers are used directly, and other values are interned first.
 import type { Key, Value } from './types.ts';
 
 export interface ValueTable {
-  /** Notes `id` for the pair; if there is one already, changes nothing and returns it, otherwise -1. */
+  /** Stores `id` for the pair and returns -1. If the pair already has an id, returns that instead. */
   add(key: number, value: Value, id: number): number;
-  /** The number that was noted for the pair, or -1. */
+  /** The pair's id, or -1. */
   find(key: number, value: Value): number;
 }
 
-/** For numbers below `capacity`. Keys are integers from 0; 1 and "1" are different values. */
+/** A table for ids below `capacity`. Keys are non-negative integers. 1 and "1" are different values. */
 export function valueTable(capacity: number): ValueTable {
   let bits = 4;
   while (1 << bits < capacity * 1.25) bits++;
   const mask = (1 << bits) - 1;
   const shift = 32 - bits;
-  // One more than the number, so that 0 is an empty slot. What a number stands for is kept apart: most slots that are looked
-  // at are empty, and the smaller the table the more of it is in the cache.
+  // Stores id + 1, so that 0 marks an empty slot. Keys and values are stored separately, by id: most probes hit an
+  // empty slot, and a smaller table fits the cache better.
   const ids = new Int32Array(mask + 1);
   const keys = new Int32Array(capacity);
   const values = new Int32Array(capacity);
@@ -56,13 +56,13 @@ export function valueTable(capacity: number): ValueTable {
   };
 }
 
-/** Numbers keys from 0 in the order in which they are first asked for. Keys that are small integers are looked up in an array. */
+/** Numbers keys from 0 in order of first use. Small integer keys are looked up in an array. */
 export function keyNumbers(): (key: Key) => number {
   const small: (number | undefined)[] = [];
   const others = new Map<Key, number>();
   let count = 0;
   return (key) => {
-    // An array that grows at its end only stays one; a large key far beyond it would turn it into a hash table.
+    // Keep the array dense: an index far beyond its end would make V8 convert it to a hash table.
     if (typeof key === 'number' && key === (key | 0) && key >= 0 && key < 2 * small.length + 1024) {
       while (small.length <= key) small.push(undefined);
       const known = small[key] ?? others.get(key);

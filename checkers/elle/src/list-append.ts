@@ -1,24 +1,29 @@
-// The list-append workload: transactions that append unique values to lists and read whole lists. The order of the versions
-// is in the reads themselves, so this is the workload from which most can be concluded (Kingsbury & Alvaro 2020, §4).
-// A read that is null in a transaction that is ok is the empty list, as Jepsen's clients write it.
+// The list-append workload: transactions append unique values to lists and read whole lists. Each read reveals the
+// version order, so this workload allows the most inferences (Kingsbury & Alvaro 2020, §4).
 
 import { appendAnomalies } from './append-anomalies.ts';
 import { appendEdges, appendEvidence } from './append-graph.ts';
 import { type AppendIndex, indexAppends } from './append-index.ts';
 import { addCycles, numberNodes } from './cycles.ts';
-import type { Language } from './explain.ts';
+import type { Explainer } from './explain.ts';
 import { findings, toResult, unknown } from './result.ts';
 import type { AppendOp, CheckOptions, Result, Transaction } from './types.ts';
 import { orderVersions, type Versions } from './versions.ts';
 
 /**
- * Checks a history of list appends. Time and memory are linear in the number of micro-operations plus the lengths of the
- * lists that were read, as long as there are few cycles.
+ * Checks a list-append history for anomalies. If there are few cycles, time and memory are linear in the number of
+ * micro-operations plus the total length of the lists read.
  *
- * `unknown` if a value was appended to one key twice (Elle's `duplicate-appends`), if something is neither an append nor a
- * read, or if no transaction is ok.
+ * The verdict is `unknown` if a value is appended to a key twice (Elle's `duplicate-appends`), if a micro-operation is
+ * neither an append nor a read, or if no transaction is `ok`.
  *
- * @throws {RangeError} if `options.consistency` names no model.
+ * @throws {RangeError} if `options.consistency` contains an unknown model.
+ * @example
+ * const history = [
+ *   { process: 0, type: 'ok', call: 0, return: 2, ops: [['r', 'x', []], ['append', 'y', 1]] },
+ *   { process: 1, type: 'ok', call: 1, return: 3, ops: [['r', 'y', []], ['append', 'x', 1]] },
+ * ] as const;
+ * checkListAppend(history, { consistency: ['serializable'] }).anomalyTypes; // ['G2-item']
  */
 export function checkListAppend(transactions: readonly Transaction<AppendOp>[], options: CheckOptions = {}): Result {
   const index = indexAppends(transactions);
@@ -27,19 +32,19 @@ export function checkListAppend(transactions: readonly Transaction<AppendOp>[], 
   const nodes = numberNodes(versions.committed);
   const edges = appendEdges(index, versions, nodes.nodeOf, nodes.transactionOf.length);
   const found = findings(options);
-  const counted = addCycles(edges, nodes, transactions, appendLanguage(index, versions), index.writes, found);
+  const edgeCount = addCycles(edges, nodes, transactions, appendExplainer(index, versions), index.writes, found);
   appendAnomalies(index, versions, transactions, found);
 
   const counts = {
     transactions: transactions.length,
     committed: index.committed,
     microOperations: index.microOperations,
-    edges: counted,
+    edges: edgeCount,
   };
-  return toResult(found.all(), options, counts, found.besides());
+  return toResult(found.all(), options, counts, found.alsoTypes());
 }
 
-function appendLanguage(index: AppendIndex, versions: Versions): Language {
+function appendExplainer(index: AppendIndex, versions: Versions): Explainer {
   return {
     evidence: appendEvidence(index, versions),
     sentence(from, to, type, { key, value, next }) {

@@ -1,13 +1,13 @@
-// What the clients saw of the order: one session after another (process), and one transaction's answer before the next
-// one's question (realtime). Real time is written with barriers, auxiliary nodes along the clock; an
-// answered transaction leads to the next barrier, each barrier to the following one and to the transactions that start
-// before it. That is linear where Elle's transitive reduction needs one edge per concurrent pair, and says the same.
+// The orders that clients observe: process order and real-time order. Real time is encoded as a chain of auxiliary
+// *barrier* nodes. A completed transaction leads to the next barrier, and each barrier leads to its successor and to
+// the transactions that begin before that successor. This is equivalent to Elle's transitive reduction, but linear in
+// size regardless of concurrency.
 import { addEdge, type Edges, process, realtime, through } from './graph.ts';
 import type { Transaction } from './types.ts';
 
 /**
- * Adds, for each process, the order of its transactions: from one that is ok to the next (and to those of unknown outcome
- * in between, which end nothing). Those that overlap, because the "process" was none, get no edge.
+ * Adds process edges from each `ok` transaction to the next one of its process, and to those of unknown outcome in
+ * between. Overlapping transactions of one process get no edge.
  */
 export function addProcessOrder(edges: Edges, transactions: readonly Transaction<unknown>[], nodeOf: Int32Array): void {
   const last = new Map<number | string, number>();
@@ -23,7 +23,9 @@ export function addProcessOrder(edges: Edges, transactions: readonly Transaction
   }
 }
 
-/** Adds barriers and edges such that one transaction reaches another over them just if it was answered before the other was asked for. */
+/**
+ * Adds barriers so that one transaction reaches another through them exactly if it completed before the other began.
+ */
 export function addRealtimeOrder(
   edges: Edges,
   transactions: readonly Transaction<unknown>[],
@@ -45,7 +47,7 @@ export function addRealtimeOrder(
   }
 }
 
-/** Of all answers between one question and the next, the last: after it whatever is asked follows them all. */
+/** One barrier for the last return between each two consecutive calls. */
 function barrierTimes(transactions: readonly Transaction<unknown>[], nodeOf: Int32Array): Float64Array {
   const calls = new Float64Array(transactions.length);
   const returns = new Float64Array(transactions.length);
@@ -70,7 +72,7 @@ function barrierTimes(transactions: readonly Transaction<unknown>[], nodeOf: Int
   return times.subarray(0, count);
 }
 
-/** How many of the ascending `times` are less than `time`. */
+/** The number of elements of the sorted `times` that are less than `time`. */
 function countBelow(times: Float64Array, time: number): number {
   let low = 0;
   let high = times.length;
@@ -82,7 +84,7 @@ function countBelow(times: Float64Array, time: number): number {
   return low;
 }
 
-/** All indices, in an order in which the transactions of each process ascend: their own, if it is one already. */
+/** All indices, with each process's transactions in call order. Sorts only if necessary. */
 function byCall(transactions: readonly Transaction<unknown>[]): Uint32Array {
   const indices = new Uint32Array(transactions.length);
   const latest = new Map<number | string, number>();

@@ -1,36 +1,36 @@
-// Breadth-first search for the shortest cycle through a given edge. A step over auxiliary nodes counts as
-// one, and a cycle without adjacent anti-dependencies is searched over pairs of a node and "was the last step an rw".
+// Breadth-first search for the shortest cycle through a given edge. A path through auxiliary nodes counts as one step.
+// To avoid adjacent anti-dependencies, each search state pairs a node with whether the last step was rw.
 import { type Graph, rw, through } from './graph.ts';
 
-/** Steps around a cycle: `types[i]` leads from `nodes[i]` to `nodes[i + 1]`, the last to `nodes[0]`. All are transactions. */
+/** A cycle of transactions. `types[i]` is the edge from `nodes[i]` to the next node, wrapping around. */
 export interface Cycle {
   readonly nodes: readonly number[];
   readonly types: readonly number[];
 }
 
 export interface CycleQuery {
-  /** A transaction, where the cycle begins and ends, and those of its edges that may be the first. */
+  /** The transaction at which the cycle starts. The next three fields select the candidates for the first edge. */
   readonly origin: number;
   readonly firstEdge: number;
   readonly endEdge: number;
   readonly firstMask: number;
-  /** Types of all other edges. */
+  /** The allowed types of the other edges. */
   readonly mask: number;
-  /** Types of the edge that closes the cycle. */
+  /** The allowed types of the closing edge. */
   readonly lastMask: number;
-  /** No two rw steps in a row, the last and the first included. */
+  /** Whether to forbid two consecutive rw steps, including the last and the first. */
   readonly nonadjacent: boolean;
-  /** Longer cycles are not of interest. */
+  /** The maximum length of the cycle. */
   readonly atMost: number;
 }
 
 export interface PathFinder {
   shortest(graph: Graph, query: CycleQuery): Cycle | undefined;
-  /** How many edges were looked at so far. */
-  looks(): number;
+  /** The number of edges visited so far. */
+  edgesVisited(): number;
 }
 
-/** Searches graphs of up to `size` nodes, one after another, in the same memory. */
+/** Creates a finder that reuses its memory for graphs of up to `size` nodes. */
 export function pathFinder(size: number): PathFinder {
   const stamp = new Int32Array(2 * size);
   const parent = new Int32Array(2 * size);
@@ -39,7 +39,7 @@ export function pathFinder(size: number): PathFinder {
   let following = new Int32Array(2 * size);
   const stack = new Int32Array(2 * size);
   let round = 0;
-  let looked = 0;
+  let visited = 0;
 
   function shortest(graph: Graph, query: CycleQuery): Cycle | undefined {
     const { transactions, start, to, type } = graph;
@@ -49,7 +49,7 @@ export function pathFinder(size: number): PathFinder {
     let depth = 1;
     let goal = -1;
 
-    /** Follows the edges of one state, and those of the auxiliary nodes that it reaches. */
+    /** Follows the edges of one state, continuing through auxiliary nodes. */
     const expand = (state: number, firstEdge: number, endEdge: number, allowed: number) => {
       let height = 0;
       let from = state;
@@ -57,11 +57,11 @@ export function pathFinder(size: number): PathFinder {
       let end = endEdge;
       let follow = allowed;
       for (;;) {
-        looked += end - edge;
+        visited += end - edge;
         for (; edge < end; edge++) {
           const kind = type[edge]!;
           if ((kind & follow) === 0) continue;
-          // Through an auxiliary node the kind of the step remains that of the edge which led to it.
+          // A `through` edge keeps the type of the edge that entered the auxiliary node.
           const isRw = kind === through ? from & 1 : kind === rw ? 1 : 0;
           const v = to[edge]!;
           if (v === origin) {
@@ -74,7 +74,7 @@ export function pathFinder(size: number): PathFinder {
             continue;
           }
           const reached = 2 * v + isRw;
-          // Only where adjacency matters the two states of a node differ.
+          // A node's two states differ only if adjacency matters.
           if (stamp[reached] === round || (!nonadjacent && stamp[reached ^ 1] === round)) continue;
           stamp[reached] = round;
           parent[reached] = from;
@@ -120,12 +120,12 @@ export function pathFinder(size: number): PathFinder {
     nodes.push(origin);
     return { nodes: nodes.reverse(), types: types.reverse() };
   }
-  return { shortest, looks: () => looked };
+  return { shortest, edgesVisited: () => visited };
 }
 
 /**
- * A cycle that passes a node twice, cut down to one that does not. Without adjacent rw steps a node is passed twice only
- * once after an rw step and once before one: what lies between them, from the former to the latter, is a cycle by itself.
+ * Reduces a cycle that visits a node twice to a simple cycle. Splitting at the repeated node gives two cycles, and it
+ * keeps one without adjacent rw steps.
  */
 export function simplify(cycle: Cycle): Cycle {
   let { nodes, types } = cycle;
@@ -144,9 +144,9 @@ export function simplify(cycle: Cycle): Cycle {
       nodes: [...nodes.slice(0, i), ...nodes.slice(j)],
       types: [...types.slice(0, i), ...types.slice(j)],
     };
-    const sound = hasAdjacentRw(inner.types) ? outer : inner;
-    nodes = sound.nodes;
-    types = sound.types;
+    const kept = hasAdjacentRw(inner.types) ? outer : inner;
+    nodes = kept.nodes;
+    types = kept.types;
   }
 }
 

@@ -1,18 +1,18 @@
-// Which anti-dependencies a → b are closed by a path from b back to a? That is the question of G-single, and the only one
-// here that no component structure answers. Thirty-two targets are followed at once, as bits, along a topological order.
-// An edge that points forward in that order cannot be closed, which leaves few of them to follow.
+// Finds the anti-dependencies a → b that a path from b to a closes. G-single needs this, and components alone cannot
+// answer it. Reachability is propagated along a topological order for 32 targets at a time, as bits. An edge that
+// points forward in that order cannot be closed, which leaves few candidates.
 import type { Components } from './components.ts';
 import { type Graph, rw, through } from './graph.ts';
 
 /**
- * The rw edges (as edge numbers, with their origins) whose target reaches their origin over edges whose type is in `base`.
- * `components` are those of `graph` over `base`. At most `enough` are returned.
+ * Returns up to `limit` rw edges whose target reaches their origin over the edge types in `base`. `components` must be
+ * those of `graph` over `base`.
  */
 export function closedAntiDependencies(
   graph: Graph,
   components: Components,
   base: number,
-  enough: number,
+  limit: number,
 ): { origin: number; edge: number }[] {
   const { start, to, type } = graph;
   const found: { origin: number; edge: number }[] = [];
@@ -20,16 +20,16 @@ export function closedAntiDependencies(
   for (let v = 0; v < graph.transactions; v++) {
     for (let e = start[v]!; e < start[v + 1]!; e++) {
       if (type[e] !== rw) continue;
-      // Components are numbered against the edges: whoever reaches the other has the higher number.
+      // A node can reach only components with an equal or lower number.
       const difference = components.of[to[e]!]! - components.of[v]!;
       if (difference === 0) found.push({ origin: v, edge: e });
       else if (difference > 0) candidates.push({ origin: v, edge: e, from: components.of[to[e]!]! });
-      if (found.length >= enough) return found;
+      if (found.length >= limit) return found;
     }
   }
   candidates.sort((a, b) => b.from - a.from || a.edge - b.edge);
   const mask = new Int32Array(graph.size);
-  for (let first = 0; first < candidates.length && found.length < enough; ) {
+  for (let first = 0; first < candidates.length && found.length < limit; ) {
     let end = first;
     let bits = 0;
     let lowest = components.count;
@@ -45,7 +45,7 @@ export function closedAntiDependencies(
       lowest = Math.min(lowest, components.of[origin]!);
     }
     const highest = candidates[first]!.from;
-    spread(graph, components, base | through, mask, highest, lowest);
+    propagate(graph, components, base | through, mask, highest, lowest);
     for (let i = first; i < end; i++) {
       const { origin, edge } = candidates[i]!;
       if ((mask[origin]! & (1 << bitOf.get(to[edge]!)!)) !== 0) found.push({ origin, edge });
@@ -54,11 +54,11 @@ export function closedAntiDependencies(
     for (let i = bounds[lowest]!; i < bounds[highest + 1]!; i++) mask[nodes[i]!] = 0;
     first = end;
   }
-  return found.slice(0, enough);
+  return found.slice(0, limit);
 }
 
-/** Hands each node's bits on to whatever it reaches, from component `highest` down to `lowest`. */
-function spread(
+/** Propagates each node's bits to everything that it reaches, from component `highest` down to `lowest`. */
+function propagate(
   { start, to, type }: Graph,
   { nodes, start: bounds, of }: Components,
   follow: number,

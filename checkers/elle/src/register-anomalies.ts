@@ -1,5 +1,5 @@
-// What single reads and single keys of registers give away without a cycle between transactions. A value
-// that nobody wrote is a garbage read here, where Elle takes it for an initial state; name that with `initialValue`.
+// Register anomalies that show in a single read or key, without a cycle of transactions. A value that was never written
+// is a garbage read, although Elle treats it as an initial state. Use `initialValue` to declare one.
 import { failed, ok } from './append-index.ts';
 import type { RegisterIndex } from './register-index.ts';
 import type { VersionOrder } from './register-versions.ts';
@@ -32,7 +32,7 @@ function internalReads(
   }
 }
 
-/** Reads of values that were aborted, overwritten by their own transaction, or never written. */
+/** Reads of aborted, intermediate or never-written values. */
 function badReads({ reads, versions, keys, outcome, initial }: RegisterIndex, found: Findings): void {
   for (let r = 0; r < reads.count; r++) {
     const version = reads.version[r]!;
@@ -42,22 +42,27 @@ function badReads({ reads, versions, keys, outcome, initial }: RegisterIndex, fo
     const writer = versions.writer[version]!;
     if (writer === t) continue;
     const key = keys[k]!;
-    const what = () => `T${t} read ${show(key)} = ${show(versions.value[version])}`;
+    const describeRead = () => `T${t} read ${show(key)} = ${show(versions.value[version])}`;
     if (writer < 0) {
       found.add('garbage-read', () => {
-        return { type: 'garbage-read', transactions: [t], key, message: `${what()}, which no transaction wrote.` };
+        return {
+          type: 'garbage-read',
+          transactions: [t],
+          key,
+          message: `${describeRead()}, which no transaction wrote.`,
+        };
       });
       continue;
     }
     if (outcome[writer] === failed) {
       found.add('G1a', () => {
-        const message = `${what()}, which T${writer} wrote, but T${writer} failed.`;
+        const message = `${describeRead()}, which T${writer} wrote, but T${writer} failed.`;
         return { type: 'G1a', transactions: [t, writer], key, message };
       });
     }
     if (versions.intermediate[version] === 1) {
       found.add('G1b', () => {
-        const message = `${what()}, which T${writer} wrote and then overwrote itself.`;
+        const message = `${describeRead()}, which T${writer} wrote and then overwrote in the same transaction.`;
         return { type: 'G1b', transactions: [t, writer], key, message };
       });
     }
@@ -78,7 +83,7 @@ function lostUpdates({ accesses, versions, keys, outcome }: RegisterIndex, found
     if (all.length < 2) continue;
     found.add('lost-update', () => {
       const key = keys[versions.key[version]!]!;
-      const message = `${all.map((t) => `T${t}`).join(', ')} all read ${show(key)} = ${show(versions.value[version])} and then wrote it: each but the first lost what another had written.`;
+      const message = `${all.map((t) => `T${t}`).join(', ')} all read ${show(key)} = ${show(versions.value[version])} and then wrote it, so at least one update was based on a stale read.`;
       return { type: 'lost-update', transactions: all, key, message };
     });
   }
@@ -90,7 +95,7 @@ function cyclicVersions({ versions, keys }: RegisterIndex, { cycles }: VersionOr
       const key = keys[k]!;
       const writers = members.map((version) => versions.writer[version]!).filter((writer) => writer >= 0);
       const values = members.map((version) => show(versions.value[version])).join(', ');
-      const message = `The versions ${values} of ${show(key)} would each have to come before the others, by ${sources.join(' and ')}.`;
+      const message = `The version order of ${show(key)} has a cycle among ${values} (inferred from ${sources.join(' and ')}).`;
       return { type: 'cyclic-versions', transactions: [...new Set(writers)], key, message };
     });
   }

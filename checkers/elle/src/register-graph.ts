@@ -1,6 +1,6 @@
-// Dependencies between transactions on registers, from who read what and from what is known of the version order.
-// Whoever read the initial state of a key is before all who wrote it, which may be many; and so is, of every
-// version, each reader before all writers of the versions that follow. Such edges go through a hub (hubs.ts).
+// Builds the dependency edges for register histories from the reads and the inferred version order. Each reader of a
+// version precedes the writers of its successors, and a reader of the initial state precedes all writers. There may be
+// many such edges, so they go through a hub (see hubs.ts).
 import type { Evidence } from './explain.ts';
 import { addEdge, collectEdges, type Edges, wr, ww } from './graph.ts';
 import { type Hub, makeHub, overwriteByAll } from './hubs.ts';
@@ -35,7 +35,7 @@ export function registerEdges(index: RegisterIndex, order: VersionOrder, nodeOf:
   return edges;
 }
 
-/** The node that left the version behind, or -1: nobody, one that did not commit, or one that overwrote it itself. */
+/** The node that installed the version, or -1 if the version is initial, garbage, uncommitted or intermediate. */
 function finalWriter({ versions }: RegisterIndex, nodeOf: Int32Array, version: number): number {
   const writer = versions.writer[version]!;
   return writer < 0 || versions.intermediate[version] === 1 ? -1 : nodeOf[writer]!;
@@ -59,7 +59,7 @@ function writersByKey({ accesses, keys }: RegisterIndex, nodeOf: Int32Array): nu
   return writers;
 }
 
-/** Finds the versions behind an edge again. */
+/** Looks up the versions behind an edge on demand. */
 export function registerEvidence(
   index: RegisterIndex,
   order: VersionOrder,

@@ -1,6 +1,6 @@
-// Reads a history of register writes and reads into arrays. A version is a key together with a value, or a key's initial
-// state. Only what a transaction shows to others counts for dependencies: of its reads of a key the one
-// that precedes its own writes there, and of its writes the last (Adya's external reads and final writes).
+// Indexes a register history in typed arrays. A version is a key with a value, or a key's initial state. Dependencies
+// use only external reads and final writes: a transaction's read of a key before it writes that key, and its last write
+// of it.
 import { failed, ok, unknownOutcome } from './append-index.ts';
 import { keyNumbers, valueTable } from './interning.ts';
 import type { Key, RegisterOp, Transaction, Value } from './types.ts';
@@ -10,21 +10,21 @@ export interface RegisterIndex {
   readonly outcome: Uint8Array;
   /** By transaction: 1 if it wrote anything. */
   readonly writes: Uint8Array;
-  /** By transaction: 1 if it is ok, or of unknown outcome and seen. */
+  /** By transaction: 1 if it is `ok`, or if its outcome is unknown and one of its writes was read. */
   readonly committed: Uint8Array;
-  /** Version v is `value` of `key`; null is the initial state. `writer` is the transaction that wrote it; -1: none did. */
+  /** Parallel arrays, by version. A null `value` is the initial state. `writer` is a transaction, or -1. */
   readonly versions: {
     readonly key: readonly number[];
     readonly value: readonly (Value | null)[];
     readonly writer: readonly number[];
-    /** 1 for values that their own transaction overwrote. */
+    /** 1 if the writing transaction overwrote the value. */
     readonly intermediate: Uint8Array;
   };
-  /** By key: the version that is its initial state. */
+  /** By key: the version of its initial state. */
   readonly initial: readonly number[];
   /**
-   * What transactions did to keys, by ascending transaction: the version that was read from outside and the one that was
-   * left behind, -1 where there is none. `accesses.start[t]` is the first of transaction t.
+   * One entry per transaction and key, sorted by transaction: the versions of the external read and of the final write,
+   * or -1. The entries of transaction t begin at `start[t]`.
    */
   readonly accesses: {
     readonly count: number;
@@ -34,14 +34,16 @@ export interface RegisterIndex {
     readonly read: Int32Array;
     readonly write: Int32Array;
   };
-  /** All reads of transactions that are ok, also those of their own writes. */
+  /** All reads of `ok` transactions, including reads of their own writes. */
   readonly reads: { readonly count: number; readonly transaction: Int32Array; readonly version: Int32Array };
   readonly internal: readonly { transaction: number; op: number }[];
   readonly microOperations: number;
   readonly committedCount: number;
 }
 
-/** The index, or the reason why nothing can be concluded: a value that was written to one key twice, or a foreign operation. */
+/**
+ * Returns the index, or the reason why the history cannot be checked: a duplicate write or an unknown micro-operation.
+ */
 export function indexRegisters(
   transactions: readonly Transaction<RegisterOp>[],
   initialValue: Value | null,
@@ -70,18 +72,18 @@ export function indexRegisters(
     return k;
   };
 
-  // Writes first, so that a read may come before the write that it shows.
+  // Index the writes first, because a read may be listed before the write that it observes.
   for (let t = 0; t < transactions.length; t++) {
     const { type, ops } = transactions[t]!;
     outcome[t] = type === 'ok' ? ok : type === 'fail' ? failed : unknownOutcome;
     for (const op of ops) {
       if (op[0] === 'r') continue;
       if (op[0] !== 'w') {
-        return `transaction ${t} holds the micro-operation ${JSON.stringify(op)}, which is neither a write nor a read`;
+        return `transaction ${t} contains the micro-operation ${JSON.stringify(op)}, which is neither a write nor a read`;
       }
       const k = keyOf(op[1]);
       if (op[2] === initialValue) {
-        return `${JSON.stringify(op[2])} was written to ${JSON.stringify(op[1])} by transaction ${t}, and is what it holds at first: writes must be unique`;
+        return `${JSON.stringify(op[2])} was written to ${JSON.stringify(op[1])} by transaction ${t}, but is also its initial value: writes must be unique`;
       }
       const same = table.add(k, op[2], writer.length);
       if (same >= 0) {
@@ -92,7 +94,7 @@ export function indexRegisters(
     }
   }
 
-  const committed = outcome.map((how) => (how === ok ? 1 : 0));
+  const committed = outcome.map((status) => (status === ok ? 1 : 0));
   const intermediate = new Uint8Array(writer.length + total);
   const accesses = {
     count: 0,
@@ -104,7 +106,7 @@ export function indexRegisters(
   };
   const reads = { count: 0, transaction: new Int32Array(total), version: new Int32Array(total) };
   const internal: { transaction: number; op: number }[] = [];
-  // By key: its access in the transaction at hand, and the version that the transaction must see there now.
+  // By key: the current transaction's access, and the version that its next read must return.
   const accessOf: number[] = [];
   const current: number[] = [];
   let microOperations = 0;

@@ -1,6 +1,6 @@
-// What is known of the order of a register's versions. A read shows one value and not the ones before, so the order must be
-// inferred: from the initial state, and from what the user says the store guarantees for each key by itself.
-// A guarantee that contradicts itself on a key (`cyclic-versions`) is not used for that key.
+// Infers a partial version order for registers. A read shows only one value, so the order comes from the initial state
+// and from the per-key guarantees that the user asserts. A guarantee that leads to a cycle on a key (`cyclic-versions`)
+// is not used for that key.
 import { cyclic, stronglyConnected } from './components.ts';
 import { addEdge, collectEdges, type Edges, toGraph, ww } from './graph.ts';
 import type { RegisterIndex } from './register-index.ts';
@@ -9,13 +9,13 @@ import type { Transaction } from './types.ts';
 export type VersionSource = 'initial-state' | 'wfr-keys' | 'sequential-keys' | 'linearizable-keys';
 
 export interface VersionOrder {
-  /** The versions that are known to follow version v directly: `after[start[v]]` to `after[start[v + 1] - 1]`. */
+  /** The known direct successors of version v are `after[start[v]]` to `after[start[v + 1] - 1]`. */
   readonly start: Int32Array;
   readonly after: Int32Array;
   readonly cycles: readonly { key: number; versions: readonly number[]; sources: readonly VersionSource[] }[];
 }
 
-/** That the initial state is before all others is not among the edges: it is true of every key, and would be n more. */
+/** The result omits the edges from each initial state to all other versions, which are implicit. */
 export function inferVersionOrder(
   index: RegisterIndex,
   transactions: readonly Transaction<unknown>[],
@@ -60,7 +60,7 @@ function copyEdges(from: Edges, to: Edges, wanted: (version: number) => boolean)
   for (let e = 0; e < from.count; e++) if (wanted(from.from[e]!)) addEdge(to, from.from[e]!, from.to[e]!, ww);
 }
 
-/** Whoever reads a version and then writes the key has put its own version after that one. */
+/** If a transaction reads a key and then writes it, its write follows the version that it read. */
 function writesFollowReads({ accesses, outcome }: RegisterIndex, edges: Edges): void {
   for (let a = 0; a < accesses.count; a++) {
     if (outcome[accesses.transaction[a]!] !== 2) continue;
@@ -68,12 +68,12 @@ function writesFollowReads({ accesses, outcome }: RegisterIndex, edges: Edges): 
   }
 }
 
-/** One process sees the versions of a key in their order. */
+/** Each process observes the versions of a key in order. */
 function sequentialKeys(index: RegisterIndex, transactions: readonly Transaction<unknown>[], edges: Edges): void {
   const { accesses, outcome } = index;
   const last = new Map<number | string, Map<number, { version: number; until: number }>>();
   for (const t of byTime(transactions, (transaction) => transaction.call)) {
-    const { process, call, return: answered } = transactions[t]!;
+    const { process, call, return: returnedAt } = transactions[t]!;
     if (outcome[t] !== 2) continue;
     let seen = last.get(process);
     if (seen === undefined) {
@@ -85,14 +85,14 @@ function sequentialKeys(index: RegisterIndex, transactions: readonly Transaction
       const before = seen.get(accesses.key[a]!);
       if (before !== undefined && before.until <= call) follow(edges, before.version, first);
       follow(edges, first, final);
-      seen.set(accesses.key[a]!, { version: final, until: answered ?? Number.POSITIVE_INFINITY });
+      seen.set(accesses.key[a]!, { version: final, until: returnedAt ?? Number.POSITIVE_INFINITY });
     }
   }
 }
 
 /**
- * Whoever starts after another has ended sees the same version of a key or a later one. For each key the pending successors
- * of what has ended are tracked as in Elle's real-time graph, so that edges are as many as transactions overlap.
+ * A transaction that begins after another completes observes the same version or a later one. As in Elle's real-time
+ * graph, only the frontier of completed transactions is linked, so the number of edges depends on the concurrency.
  */
 function linearizableKeys(index: RegisterIndex, transactions: readonly Transaction<unknown>[], edges: Edges): void {
   const { accesses, committed, outcome, keys } = index;
@@ -109,7 +109,7 @@ function linearizableKeys(index: RegisterIndex, transactions: readonly Transacti
   for (const started of byKey) {
     const ended = [...started].filter((a) => end(a) < Number.POSITIVE_INFINITY).sort((a, b) => end(a) - end(b));
     let next = 0;
-    // What has ended, and no later transaction that started after it has ended yet.
+    // The frontier: completed transactions that no other completed transaction follows yet.
     let open: number[] = [];
     for (const a of started) {
       for (; next < ended.length && end(ended[next]!) < begin(a); next++) {
@@ -124,7 +124,7 @@ function linearizableKeys(index: RegisterIndex, transactions: readonly Transacti
   }
 }
 
-/** The version with which a transaction meets a key, and the one with which it leaves it. */
+/** The first and the last version of a key within a transaction. */
 function ends({ accesses }: RegisterIndex, a: number): { first: number; final: number } {
   const read = accesses.read[a]!;
   const write = accesses.write[a]!;

@@ -1,8 +1,8 @@
-// The rw-register workload: transactions that write unique values to registers and read them. A read shows one version and
-// says nothing of its place, so less is found than with lists; the options say what the store promises for single keys.
-// Without any of them, only the initial state has a place in the version order, and ww edges do not exist.
+// The rw-register workload: transactions write unique values to registers and read them. A read does not reveal its
+// position in the version order, so fewer anomalies are found than with lists. Unless the options assert per-key
+// guarantees, only the initial state is ordered and there are no ww edges.
 import { addCycles, numberNodes } from './cycles.ts';
-import type { Language } from './explain.ts';
+import type { Explainer } from './explain.ts';
 import { registerAnomalies } from './register-anomalies.ts';
 import { registerEdges, registerEvidence } from './register-graph.ts';
 import { indexRegisters, type RegisterIndex } from './register-index.ts';
@@ -10,24 +10,28 @@ import { inferVersionOrder, type VersionOrder, type VersionSource } from './regi
 import { findings, toResult, unknown } from './result.ts';
 import type { CheckOptions, RegisterOp, Result, Transaction, Value } from './types.ts';
 
+/**
+ * Options for `checkRegister`. The three flags assert guarantees of the store, from which version orders are inferred.
+ */
 export interface RegisterOptions extends CheckOptions {
-  /** Whoever reads a key and then writes it puts its version after the one it read. Default false, as in Elle. */
+  /** Writes follow reads: a transaction's write follows the version that it read. Default: false, as in Elle. */
   readonly wfr?: boolean | undefined;
-  /** Each key by itself is sequentially consistent: a process sees its versions in their order. Default false. */
+  /** Each key is sequentially consistent: a process observes its versions in order. Default: false. */
   readonly sequentialKeys?: boolean | undefined;
-  /** Each key by itself is linearizable: real time orders its versions. Default false. */
+  /** Each key is linearizable: its versions follow real-time order. Default: false. */
   readonly linearizableKeys?: boolean | undefined;
-  /** What registers hold before anybody has written them, if it is not null: reads of it are reads of the initial state. */
+  /** The value of a register before its first write. Default: null. */
   readonly initialValue?: Value | undefined;
 }
 
 /**
- * Checks a history of register writes and reads. Time and memory are linear in the number of micro-operations, as long as
- * there are few cycles; with `linearizableKeys` also in how many transactions on one key overlap.
+ * Checks a read/write register history for anomalies. If there are few cycles, time and memory are linear in the number
+ * of micro-operations and, with `linearizableKeys`, in the concurrency per key.
  *
- * `unknown` if a value was written to one key twice, if something is neither a write nor a read, or if no transaction is ok.
+ * The verdict is `unknown` if a value is written to a key twice, if a micro-operation is neither a write nor a read, or
+ * if no transaction is `ok`.
  *
- * @throws {RangeError} if `options.consistency` names no model.
+ * @throws {RangeError} if `options.consistency` contains an unknown model.
  */
 export function checkRegister(transactions: readonly Transaction<RegisterOp>[], options: RegisterOptions = {}): Result {
   const index = indexRegisters(transactions, options.initialValue ?? null);
@@ -36,15 +40,15 @@ export function checkRegister(transactions: readonly Transaction<RegisterOp>[], 
   const nodes = numberNodes(index.committed);
   const edges = registerEdges(index, order, nodes.nodeOf, nodes.transactionOf.length);
   const found = findings(options);
-  const counted = addCycles(edges, nodes, transactions, registerLanguage(index, order), index.writes, found);
+  const edgeCount = addCycles(edges, nodes, transactions, registerExplainer(index, order), index.writes, found);
   registerAnomalies(index, order, transactions, found);
   const counts = {
     transactions: transactions.length,
     committed: index.committedCount,
     microOperations: index.microOperations,
-    edges: counted,
+    edges: edgeCount,
   };
-  return toResult(found.all(), options, counts, found.besides());
+  return toResult(found.all(), options, counts, found.alsoTypes());
 }
 
 function sources({ wfr, sequentialKeys, linearizableKeys }: RegisterOptions): VersionSource[] {
@@ -55,7 +59,7 @@ function sources({ wfr, sequentialKeys, linearizableKeys }: RegisterOptions): Ve
   return chosen;
 }
 
-function registerLanguage(index: RegisterIndex, order: VersionOrder): Language {
+function registerExplainer(index: RegisterIndex, order: VersionOrder): Explainer {
   return {
     evidence: registerEvidence(index, order),
     sentence(from, to, type, { key, value, next }) {

@@ -1,30 +1,30 @@
-// From anomalies to the answer: which of them break the models that were asked for, which models are ruled out, which are
-// left. An invalid history is called invalid only relative to what was asked; everything is listed anyway.
+// Builds the result from the anomalies. The verdict depends only on the requested models, but all anomalies are listed,
+// together with the models that they rule out.
 import { forbidden, ruledOut } from './consistency/models.ts';
 import type { Anomaly, CheckOptions, Result } from './types.ts';
 
-/** Gathers anomalies by type, and makes only as many of each type as shall be reported. */
+/** Collects anomalies by type, and builds only those that will be reported. */
 export interface Findings {
-  /** `also`: see `Anomaly.also`. */
+  /** For `also`, see `Anomaly.also`. */
   add(type: string, make: () => Anomaly, also?: readonly string[]): void;
   all(): readonly Anomaly[];
-  /** What the anomalies are besides, those included that are not reported in full. */
-  besides(): ReadonlySet<string>;
+  /** The `also` types of all anomalies, including those beyond the reporting limit. */
+  alsoTypes(): ReadonlySet<string>;
 }
 
 export function findings(options: CheckOptions): Findings {
-  const most = options.most ?? 8;
+  const limit = options.most ?? 8;
   const found = new Map<string, Anomaly[]>();
-  const besides = new Set<string>();
+  const alsoTypes = new Set<string>();
   return {
     add(type, make, also = []) {
-      for (const other of also) besides.add(other);
-      const already = found.get(type);
-      if (already === undefined) found.set(type, [make()]);
-      else if (already.length < most) already.push(make());
+      for (const other of also) alsoTypes.add(other);
+      const existing = found.get(type);
+      if (existing === undefined) found.set(type, [make()]);
+      else if (existing.length < limit) existing.push(make());
     },
     all: () => [...found.values()].flat(),
-    besides: () => besides,
+    alsoTypes: () => alsoTypes,
   };
 }
 
@@ -32,22 +32,22 @@ export function toResult(
   anomalies: readonly Anomaly[],
   options: CheckOptions,
   counts: Result['counts'],
-  besides: ReadonlySet<string> = new Set(),
+  alsoTypes: ReadonlySet<string> = new Set(),
 ): Result {
-  const breaks = forbidden(options.consistency ?? ['strict-serializable']);
+  const forbiddenTypes = forbidden(options.consistency ?? ['strict-serializable']);
   const types = new Set(anomalies.map((anomaly) => anomaly.type));
-  const everything = new Set([...types, ...besides]);
-  const invalid = [...everything].some((type) => breaks.has(type));
-  const isWorse = ({ type, also = [] }: Anomaly) => [type, ...also].some((name) => breaks.has(name));
+  const everything = new Set([...types, ...alsoTypes]);
+  const invalid = [...everything].some((type) => forbiddenTypes.has(type));
+  const isForbidden = ({ type, also = [] }: Anomaly) => [type, ...also].some((name) => forbiddenTypes.has(name));
   const { not } = ruledOut(types);
   const all = ruledOut(everything);
   return {
     verdict: invalid ? 'invalid' : counts.committed > 0 ? 'valid' : 'unknown',
     reason:
       !invalid && counts.committed === 0
-        ? 'no transaction is known to have committed: there is nothing to judge'
+        ? 'no transaction is known to have committed, so there is nothing to check'
         : undefined,
-    anomalies: [...anomalies.filter(isWorse), ...anomalies.filter((anomaly) => !isWorse(anomaly))],
+    anomalies: [...anomalies.filter(isForbidden), ...anomalies.filter((anomaly) => !isForbidden(anomaly))],
     anomalyTypes: [...types].sort(),
     not,
     alsoNot: [...all.not, ...all.alsoNot].filter((model) => !not.includes(model)).sort(),
@@ -56,7 +56,7 @@ export function toResult(
   };
 }
 
-/** For histories that break the checker's own conditions, such as unique writes. */
+/** The result for a history that violates a precondition of the checker, such as unique writes. */
 export function unknown(reason: string, transactions: number): Result {
   const counts = { transactions, committed: 0, microOperations: 0, edges: 0 };
   const none: readonly string[] = [];

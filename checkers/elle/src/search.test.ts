@@ -1,6 +1,6 @@
-// The search against an enumeration of all simple cycles, on random graphs of a few nodes with every type of edge. What is
-// found exists and has its name; of what exists, everything is found or implied by what was. That
-// G-nonadjacent and G2 may be passed over beside a G0 or G1c, which break every model that those would break.
+// Compares the search with an enumeration of all simple cycles on small random graphs. Every reported cycle must exist
+// and be named correctly, and every existing type must be reported or implied. The exception is that G0 or G1c may mask
+// G-nonadjacent and G2, because they rule out the same models and more.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { cycleName, cycleType, GNonadjacent, impliedTypes, kinds } from './classify.ts';
@@ -25,7 +25,7 @@ const arrow: fc.Arbitrary<Arrow> = fc
     type: fc.constantFrom(ww, wr, rw, rw, rw, process, realtime),
   })
   .filter(({ from, to }) => from !== to)
-  // Sessions and clocks have no cycles of their own.
+  // Process and real-time edges are acyclic by themselves.
   .map(({ from, to, type }) => (type >= process && from > to ? { from: to, to: from, type } : { from, to, type }));
 
 const arrows = fc.uniqueArray(arrow, {
@@ -43,7 +43,7 @@ test('every cycle that is found exists, and every one that exists is found or im
         expect(type).toBe(cycleType(types));
         nodes.forEach((from, i) => {
           const step = { from, to: nodes[(i + 1) % nodes.length], type: types[i] };
-          // Over barriers there are also the steps in real time that follow from two.
+          // Barriers also make real-time edges transitive.
           if (step.type !== realtime) expect(list).toContainEqual(step);
         });
       }
@@ -54,10 +54,10 @@ test('every cycle that is found exists, and every one that exists is found or im
       const missing = present & ~known;
       for (let id = 0; id < 15; id++) {
         if ((missing & (1 << id)) === 0) continue;
-        const excused = id % kinds.length >= GNonadjacent && names(known).some((name) => /^G(0|1c)/.test(name));
-        expect({ missing: excused ? [] : names(missing), found: names(known), list }).toMatchObject({ missing: [] });
+        const isMasked = id % kinds.length >= GNonadjacent && names(known).some((name) => /^G(0|1c)/.test(name));
+        expect({ missing: isMasked ? [] : names(missing), found: names(known), list }).toMatchObject({ missing: [] });
       }
-      // Nothing but what exists is claimed.
+      // Every reported type exists.
       const claimed = found.reduce((bits, { type }) => bits | (1 << type), 0);
       if (!barriers) expect(names(claimed & ~present)).toEqual([]);
     }),
@@ -78,7 +78,7 @@ test('a hub leads from each reader to every writer but itself', () => {
   );
 });
 
-test('components are the sets of nodes that reach each other, numbered against the edges', () => {
+test('components are the sets of mutually reachable nodes, in reverse topological order', () => {
   fc.assert(
     fc.property(arrows, (list) => {
       const edges = encode(list, false);
@@ -97,7 +97,7 @@ test('components are the sets of nodes that reach each other, numbered against t
   );
 });
 
-/** The arrows as a graph; if `barriers`, those in real time lead over an auxiliary node each. */
+/** Builds the graph. With `barriers`, each real-time edge passes through an auxiliary node. */
 function encode(list: readonly Arrow[], barriers: boolean): Edges {
   const edges = collectEdges(size, 4);
   for (const { from, to, type } of list) {

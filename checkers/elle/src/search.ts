@@ -1,7 +1,6 @@
-// Finds the cycles that are anomalies. Whether one exists is decided exactly, by components, reachability and a product
-// graph, each in time that does not depend on luck; only how short the reported example is depends on a budget, which is
-// counted in edges and never in seconds. As in Elle, within one component of the whole graph a type that
-// another found type implies is not looked for.
+// Finds the anomalous cycles. Whether a type of cycle exists is decided exactly, using components, reachability and a
+// product graph. Only the length of the example depends on a budget, which counts edges rather than time. As in Elle, a
+// type that is implied by one already found in the same component is skipped.
 import { cycleType, G0, G1c, G2, GNonadjacent, GSingle, impliedTypes, kinds, layers } from './classify.ts';
 import { type Components, cyclic, stronglyConnected, type TarjanMemory, tarjanMemory } from './components.ts';
 import { type Graph, process, realtime, rw, subgraph, through, wr, ww } from './graph.ts';
@@ -15,7 +14,7 @@ export interface FoundCycle extends Cycle {
 
 const dependencies = ww | wr | rw;
 const layerMasks = [0, process, process | realtime];
-/** Edges to look at in search of a shorter cycle than the one that is known. */
+/** The number of edges to visit while looking for a shorter example. */
 const budget = 1_000_000;
 
 export function findCycles(graph: Graph): FoundCycle[] {
@@ -25,7 +24,7 @@ export function findCycles(graph: Graph): FoundCycle[] {
   const scratch = new Int32Array(graph.size).fill(-1);
   const largest = components.reduce((size, nodes) => Math.max(size, nodes.length), 0);
   const memory: Memory = {
-    // The product graph of a part has two nodes for each of its own.
+    // The product graph has two nodes per node.
     tarjan: tarjanMemory(2 * largest),
     finder: pathFinder(largest),
     local: new Int32Array(largest).fill(-1),
@@ -55,7 +54,7 @@ function cyclesInComponent(whole: Graph, memory: Memory): FoundCycle[] {
     if (layer > 0 && (present & (layer === 1 ? process : realtime)) === 0) continue;
     const mask = dependencies | extra;
     let implied = known;
-    // With all edges that there are, the component is its only part.
+    // If the mask includes every edge, the component does not split.
     const parts =
       (present & ~(mask | through)) === 0 ? [undefined] : cyclic(stronglyConnected(whole, mask, memory.tarjan));
     for (const nodes of parts) {
@@ -70,7 +69,7 @@ function cyclesInComponent(whole: Graph, memory: Memory): FoundCycle[] {
   return found;
 }
 
-/** The cycles of one strongly connected part, where types in `known` need not be looked for. */
+/** The cycles of one strongly connected part, skipping the types in `known`. */
 function cyclesInLayer(part: Graph, layer: number, known: number, { tarjan, finder }: Memory): FoundCycle[] {
   const extra = layerMasks[layer]!;
   const base = ww | wr | extra;
@@ -93,7 +92,7 @@ function cyclesInLayer(part: Graph, layer: number, known: number, { tarjan, find
     if (wanted(G1c)) take(shortestCycle(part, finder, basic, base));
   }
   if (wanted(GSingle)) take(singleCycle(part, finder, components, base));
-  // Two rw edges and something after each: a cycle of four at least.
+  // Two non-adjacent rw edges need a cycle of at least four transactions.
   if (wanted(GNonadjacent) && part.transactions >= 4) {
     take(nonadjacentCycle(part, finder, tarjan, base, basic.length === 0));
   }
@@ -107,7 +106,7 @@ function anyCycle(part: Graph, finder: PathFinder, mask: number): Cycle | undefi
   return shortestCycle(part, finder, [nodes], mask);
 }
 
-/** A shortest cycle over edges in `mask`; `components` are those that hold any. */
+/** A shortest cycle over the edge types in `mask`, given the cyclic `components`. */
 function shortestCycle(
   part: Graph,
   finder: PathFinder,
@@ -115,7 +114,7 @@ function shortestCycle(
   mask: number,
 ): Cycle | undefined {
   let best: Cycle | undefined;
-  const end = finder.looks() + budget;
+  const end = finder.edgesVisited() + budget;
   for (const nodes of components) {
     for (const origin of nodes) {
       if (origin >= part.transactions) break;
@@ -130,22 +129,22 @@ function shortestCycle(
         atMost: best === undefined ? part.transactions : best.nodes.length - 1,
       });
       best = cycle ?? best;
-      if (best !== undefined && (best.nodes.length === 2 || finder.looks() > end)) return best;
+      if (best !== undefined && (best.nodes.length === 2 || finder.edgesVisited() > end)) return best;
     }
   }
   return best;
 }
 
-/** A cycle with exactly one rw edge: exact, however large the part is. */
+/** A cycle with exactly one rw edge. The search is exact for any size of graph. */
 function singleCycle(part: Graph, finder: PathFinder, components: Components, base: number): Cycle | undefined {
   const closed = closedAntiDependencies(part, components, base, 64);
   return shortestThrough(part, finder, closed, { mask: base, lastMask: base, nonadjacent: false });
 }
 
 /**
- * A cycle with several rw edges, no two of them adjacent. If `exact`, the part holds no cycle with fewer, and then it holds
- * one just if the product graph (see paths.ts) has a cycle. Otherwise it is only tried: the worse cycles, which are
- * reported, break every model that this one would break.
+ * A cycle with several rw edges, none of them adjacent. `exact` means that the part has no cycle with fewer rw edges.
+ * Such a cycle then exists exactly if the product graph has one. Otherwise the search is best-effort, which is enough:
+ * the more severe cycles rule out every model that this one would.
  */
 function nonadjacentCycle(
   part: Graph,
@@ -169,7 +168,7 @@ function nonadjacentCycle(
   return exact || (anti > 1 && !hasAdjacentRw(simple.types)) ? simple : undefined;
 }
 
-/** Two rw edges in a row somewhere. Only tried, for parts that hold worse cycles anyway. */
+/** A cycle with two consecutive rw edges. Best-effort, for parts that already have more severe cycles. */
 function adjacentCycle(part: Graph, finder: PathFinder, base: number): Cycle | undefined {
   const seeds: { origin: number; edge: number }[] = [];
   for (let v = 0; v < part.transactions && seeds.length < 1024; v++) {
@@ -186,7 +185,7 @@ function shortestThrough(
   rest: { mask: number; lastMask: number; nonadjacent: boolean },
 ): Cycle | undefined {
   let best: Cycle | undefined;
-  const end = finder.looks() + budget;
+  const end = finder.edgesVisited() + budget;
   for (const { origin, edge } of seeds) {
     const cycle = finder.shortest(part, {
       origin,
@@ -194,16 +193,19 @@ function shortestThrough(
       endEdge: edge + 1,
       firstMask: rw,
       ...rest,
-      // A cycle without adjacent rw edges may pass a node twice before it is cut.
+      // Before `simplify`, a cycle without adjacent rw edges may visit a node twice.
       atMost: best === undefined ? 2 * part.transactions : best.nodes.length - 1,
     });
     best = cycle ?? best;
-    if (best?.nodes.length === 2 || finder.looks() > end) break;
+    if (best?.nodes.length === 2 || finder.edgesVisited() > end) break;
   }
   return best;
 }
 
-/** Node 2v: at v, not just after an rw edge; 2v + 1: just after one, whence no rw edge leads on. */
+/**
+ * The product graph. Node 2v + 1 is v reached by an rw edge, and has no outgoing rw edges. Node 2v is v reached
+ * otherwise.
+ */
 function nonadjacentProduct({ size, transactions, start, to, type }: Graph, base: number): Graph {
   const follow = base | rw;
   const rows = new Int32Array(2 * size + 1);

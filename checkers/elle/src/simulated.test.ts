@@ -1,6 +1,6 @@
-// Histories of a simulated database, too long for brute force: what each isolation promises holds, what it allows is found
-// sooner or later, and names, order and repetition do not matter. Seeds are fixed where something must be
-// found, since a random database may well behave.
+// Histories of a simulated database that are too long for brute force. Each isolation level's guarantees must hold, the
+// anomalies that it allows must be found, and renaming or reordering must not matter. Tests that expect an anomaly use
+// fixed seeds, because a random run may have none.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkListAppend } from './list-append.ts';
@@ -41,16 +41,16 @@ describe('a serial database', () => {
     { wfr: true, sequentialKeys: true, linearizableKeys: true },
   ])('is strict serializable, on registers with %j', (options) => {
     fc.assert(
-      fc.property(simulation('serial'), (how) => {
-        expect(checkRegister(simulateRegisters(how), options)).toMatchObject({ anomalyTypes: [], verdict: 'valid' });
+      fc.property(simulation('serial'), (status) => {
+        expect(checkRegister(simulateRegisters(status), options)).toMatchObject({ anomalyTypes: [], verdict: 'valid' });
       }),
       { numRuns },
     );
   });
 });
 
-describe('a database of snapshots', () => {
-  test('keeps strong snapshot isolation', () => {
+describe('a snapshot-isolated database', () => {
+  test('satisfies strong snapshot isolation', () => {
     fc.assert(
       fc.property(simulation('snapshot'), (options) => {
         const consistency = ['strong-snapshot-isolation'];
@@ -61,7 +61,7 @@ describe('a database of snapshots', () => {
     );
   });
 
-  test('shows write skew, and no worse', () => {
+  test('shows write skew and nothing more severe', () => {
     const result = checkListAppend(simulateLists(busy('snapshot')));
     expect(result.anomalyTypes).toEqual(expect.arrayContaining(['G2-item', 'G2-item-process']));
     expect(result.anomalyTypes.every((type) => type.startsWith('G2-item'))).toBe(true);
@@ -70,9 +70,9 @@ describe('a database of snapshots', () => {
   });
 });
 
-describe('a database that reads what is committed', () => {
-  // Of registers only: a list that a transaction has appended to and not committed has no place for the others' appends.
-  test('keeps strong read committed', () => {
+describe('a read-committed database', () => {
+  // Registers only: a list with an uncommitted append has no well-defined position for concurrent appends.
+  test('satisfies strong read committed', () => {
     fc.assert(
       fc.property(simulation('read-committed'), (options) => {
         const consistency = ['strong-read-committed'];
@@ -111,7 +111,7 @@ test('a database without any isolation shows nearly every anomaly of lists', () 
   );
 });
 
-test('each cycle says what the transactions did', () => {
+test('each step of a cycle matches the history', () => {
   fc.assert(
     fc.property(simulation('chaos', 'snapshot', 'read-committed', 'serial'), (options) => {
       const history = simulateLists(options);
@@ -125,10 +125,10 @@ test('each cycle says what the transactions did', () => {
   );
 });
 
-describe('an answer does not depend on', () => {
+describe('the result does not depend on', () => {
   const chaos = simulation('chaos', 'snapshot', 'read-committed');
 
-  test('being asked for again', () => {
+  test('earlier checks', () => {
     fc.assert(
       fc.property(chaos, (options) => {
         expect(checkListAppend(simulateLists(options))).toEqual(checkListAppend(simulateLists(options)));
@@ -160,7 +160,8 @@ describe('an answer does not depend on', () => {
         const history = simulateLists(options);
         const below = randomBelow(seed);
         const shuffled = [...history].map((t) => ({ t, at: below(1e9) })).sort((a, b) => a.at - b.at);
-        // Two reads of one length that contradict each other make either the order: then the rest may differ.
+        // Of two incompatible reads of equal length, either may define the version order, so the other anomalies may
+        // differ.
         const before = checkListAppend(history);
         if (before.anomalyTypes.includes('incompatible-order')) return;
         const after = checkListAppend(shuffled.map(({ t }) => t));
@@ -193,16 +194,16 @@ function rename(op: AppendOp): AppendOp {
 }
 
 function shape({ anomalies, ...rest }: Result) {
-  const told = anomalies.map(({ type, transactions, cycle, pattern }) => ({
+  const reported = anomalies.map(({ type, transactions, cycle, pattern }) => ({
     type,
     transactions,
     steps: cycle?.map(({ from, to, type: kind }) => [from, to, kind]),
     pattern,
   }));
-  return { ...rest, told };
+  return { ...rest, reported };
 }
 
-/** The step by its definition, from the two transactions alone. */
+/** Checks a step against its definition, using only its two transactions. */
 function holds({ from, to, type, key, value, next }: Step, history: readonly Transaction<AppendOp>[]): boolean {
   const a = history[from];
   const b = history[to];

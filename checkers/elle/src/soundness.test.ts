@@ -1,6 +1,6 @@
-// The checker against brute force over orders, on histories of a simulated database that keeps no promise. What is ruled
-// out must be impossible; and for lists, what is impossible must be ruled out. That second half is exact
-// only because a list read shows its whole past; of registers the checker knows less, and may let a violation pass.
+// Compares the checker with brute force on histories of a database without isolation. It must be sound: every level
+// that it rules out is violated. For lists it must also be complete, because a list read reveals its whole past. For
+// registers it may miss a violation.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkListAppend } from './list-append.ts';
@@ -25,7 +25,7 @@ const simulation = (...isolations: Simulation['isolation'][]): fc.Arbitrary<Simu
 
 const ruledOut = ({ not, alsoNot }: Result): Level[] => levels.filter((level) => [...not, ...alsoNot].includes(level));
 
-/** The same with coarse clocks, so that answers and questions often fall on the same instant. */
+/** The same with coarse clocks, so that returns and calls often coincide. */
 const coarse = <Op>(history: readonly Transaction<Op>[], grain: number): Transaction<Op>[] =>
   history.map((t) => ({
     ...t,
@@ -34,7 +34,7 @@ const coarse = <Op>(history: readonly Transaction<Op>[], grain: number): Transac
   }));
 
 describe('lists', () => {
-  test('what is ruled out is just what no order explains', () => {
+  test('a level is ruled out exactly if no order satisfies it', () => {
     fc.assert(
       fc.property(simulation('chaos', 'snapshot', 'read-committed'), fc.constantFrom(1, 2), (options, grain) => {
         const history = coarse(simulateLists(options), grain);
@@ -42,9 +42,9 @@ describe('lists', () => {
         if (result.verdict === 'unknown') return;
         const impossible = levels.filter((level) => !admits(level, history));
         const claimed = ruledOut(result);
-        // Sound: nothing is claimed that is not so.
+        // Soundness.
         expect(impossible).toEqual(expect.arrayContaining(claimed));
-        // Complete: for serializability always, for snapshots where reads fix the order of all writes.
+        // Completeness: always for serializability, and for snapshot isolation if the reads order all writes.
         const decided = isTotal(history) ? levels : levels.filter((level) => level.endsWith('serializable'));
         expect(claimed).toEqual(expect.arrayContaining(impossible.filter((level) => decided.includes(level))));
       }),
@@ -52,7 +52,7 @@ describe('lists', () => {
     );
   });
 
-  test('a damaged read is ruled out just if no order explains it', () => {
+  test('a corrupted read is ruled out exactly if no order explains it', () => {
     fc.assert(
       fc.property(simulation('serial'), fc.integer(), (options, seed) => {
         const history = damage(simulateLists(options), randomBelow(seed));
@@ -71,24 +71,28 @@ describe('registers', () => {
   const cases: [string, RegisterOptions, readonly Level[]][] = [
     ['without assumptions', {}, levels],
     ['if writes follow reads', { wfr: true }, levels],
-    // Where each key must be sequential or linearizable, only models that promise so may be judged by it.
+    // Per-key guarantees are sound only for the models that imply them.
     ['if keys are sequential', { sequentialKeys: true }, ['strong-session-serializable', 'strict-serializable']],
     ['if keys are linearizable', { linearizableKeys: true }, ['strict-serializable']],
     ['with all of these', { wfr: true, sequentialKeys: true, linearizableKeys: true }, ['strict-serializable']],
   ];
-  test.each(cases)('what is ruled out is impossible, %s', (_, options, judged) => {
+  test.each(cases)('only violated levels are ruled out, %s', (_, options, checkedLevels) => {
     fc.assert(
-      fc.property(simulation('chaos', 'snapshot', 'read-committed', 'serial'), fc.constantFrom(1, 2), (how, grain) => {
-        const history = coarse(simulateRegisters(how), grain);
-        const claimed = ruledOut(checkRegister(history, options)).filter((level) => judged.includes(level));
-        expect(levels.filter((level) => !admits(level, history))).toEqual(expect.arrayContaining(claimed));
-      }),
+      fc.property(
+        simulation('chaos', 'snapshot', 'read-committed', 'serial'),
+        fc.constantFrom(1, 2),
+        (status, grain) => {
+          const history = coarse(simulateRegisters(status), grain);
+          const claimed = ruledOut(checkRegister(history, options)).filter((level) => checkedLevels.includes(level));
+          expect(levels.filter((level) => !admits(level, history))).toEqual(expect.arrayContaining(claimed));
+        },
+      ),
       { numRuns: numRuns / 2 },
     );
   });
 });
 
-/** Whether every append of a transaction that is ok, or was seen, is in some read: then each key's versions are in order. */
+/** Whether every committed append appears in some read, so that each version order is total. */
 function isTotal(history: readonly Transaction<AppendOp>[]): boolean {
   const read = new Set(
     history
@@ -103,7 +107,7 @@ function isTotal(history: readonly Transaction<AppendOp>[]): boolean {
   });
 }
 
-/** Changes one read: an element less, one more, or two in the other order. */
+/** Corrupts one read by removing, adding or swapping elements. */
 function damage(history: Transaction<AppendOp>[], below: (limit: number) => number): Transaction<AppendOp>[] {
   const victim = below(Math.max(1, history.length));
   return history.map((t, i) => {
@@ -114,9 +118,9 @@ function damage(history: Transaction<AppendOp>[], below: (limit: number) => numb
       ops: t.ops.map((op, at) => {
         if (at !== chosen || op[0] !== 'r' || op[2] === null) return op;
         const list = [...op[2]];
-        const how = below(3);
-        if (how === 0) list.pop();
-        else if (how === 1) list.push(1 + below(4));
+        const status = below(3);
+        if (status === 0) list.pop();
+        else if (status === 1) list.push(1 + below(4));
         else list.reverse();
         return ['r', op[1], list] as const;
       }),

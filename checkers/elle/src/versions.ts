@@ -1,28 +1,28 @@
-// The version order of each key, out of list reads: every read shows all versions that came before it, so the longest one
-// is the order. Aborted and unknown elements keep their place in the order, but the order *of
-// transactions* skips them, as Adya's version order holds committed versions only.
+// Derives each key's version order from list reads. A read shows all earlier versions, so the longest read is the
+// order. Aborted and unknown elements keep their positions, but dependencies skip them, because Adya's version order
+// contains only committed versions.
 import { type AppendIndex, ok, unknownOutcome } from './append-index.ts';
 import type { Value } from './types.ts';
 
 export interface Versions {
-  /** Key k has places `start[k]` to `start[k + 1] - 1`: one for each element, and one for the state after the last. */
+  /** Key k has the places `start[k]` to `start[k + 1] - 1`: one per element, and one for the state after the last. */
   readonly start: Int32Array;
-  /** By place: the append that is there; -1 if nobody appended that element (and in the last place of each key). */
+  /** By place: its append, or -1 for a garbage element and for the last place of each key. */
   readonly order: Int32Array;
-  /** By place: the nearest committed append here or later, and the nearest one before; -1 if there is none. */
+  /** By place: the nearest committed append at or after it (`next`) and before it (`before`), or -1. */
   readonly next: Int32Array;
   readonly before: Int32Array;
-  /** By append: its place, or -1 if the longest read does not hold it. */
+  /** By append: its place, or -1 if the longest read does not contain it. */
   readonly placeOf: Int32Array;
-  /** By read: the place of the state that it saw, that is one after its last element; -1 if it is not of this order. */
+  /** By read: the place after its last element, or -1 if the read is incompatible. */
   readonly seen: Int32Array;
   /** By key: the longest read, or -1. */
   readonly longest: Int32Array;
-  /** Reads that are no beginning of the longest of their key. */
+  /** The reads that are not a prefix of their key's longest read. */
   readonly incompatible: readonly number[];
-  /** 1 for keys whose reads all agree and hold nothing twice: there a read's length says everything. */
+  /** By key: 1 if all reads are compatible and free of duplicates, so that a read's length determines its contents. */
   readonly clean: Uint8Array;
-  /** By transaction: whether it counts as committed, that is `ok`, or unknown but seen. */
+  /** By transaction: 1 if it is `ok`, or if its outcome is unknown and one of its appends was read. */
   readonly committed: Uint8Array;
 }
 
@@ -40,7 +40,7 @@ export function orderVersions(index: AppendIndex): Versions {
   }
   const order = new Int32Array(start[keys.length]!).fill(-1);
   const placeOf = new Int32Array(appends.count).fill(-1);
-  const committed = outcome.map((how) => (how === ok ? 1 : 0));
+  const committed = outcome.map((status) => (status === ok ? 1 : 0));
   const observe = (append: number) => {
     const writer = appends.transaction[append]!;
     if (outcome[writer] === unknownOutcome) committed[writer] = 1;
@@ -49,13 +49,13 @@ export function orderVersions(index: AppendIndex): Versions {
   for (let k = 0; k < keys.length; k++) {
     if (longest[k]! < 0) continue;
     const list = reads.list[longest[k]!]!;
-    let strangers: Set<Value> | undefined;
+    let unknownValues: Set<Value> | undefined;
     for (let i = 0; i < list.length; i++) {
       const a = find(k, list[i]!);
       if (a < 0) {
-        strangers ??= new Set();
-        if (strangers.has(list[i]!)) clean[k] = 0;
-        strangers.add(list[i]!);
+        unknownValues ??= new Set();
+        if (unknownValues.has(list[i]!)) clean[k] = 0;
+        unknownValues.add(list[i]!);
       } else if (placeOf[a] !== -1) {
         clean[k] = 0;
       } else {
@@ -75,17 +75,17 @@ export function orderVersions(index: AppendIndex): Versions {
   const next = new Int32Array(order.length);
   const before = new Int32Array(order.length);
   for (let k = 0; k < keys.length; k++) {
-    let near = -1;
+    let nearest = -1;
     for (let place = start[k]!; place < start[k + 1]!; place++) {
-      before[place] = near;
+      before[place] = nearest;
       const a = order[place]!;
-      if (a >= 0 && committed[appends.transaction[a]!] === 1) near = a;
+      if (a >= 0 && committed[appends.transaction[a]!] === 1) nearest = a;
     }
-    near = -1;
+    nearest = -1;
     for (let place = start[k + 1]! - 1; place >= start[k]!; place--) {
       const a = order[place]!;
-      if (a >= 0 && committed[appends.transaction[a]!] === 1) near = a;
-      next[place] = near;
+      if (a >= 0 && committed[appends.transaction[a]!] === 1) nearest = a;
+      next[place] = nearest;
     }
   }
 
@@ -119,7 +119,7 @@ function incompatibleReads({ reads }: AppendIndex, longest: Int32Array): number[
 }
 
 function isPrefix(list: readonly Value[], whole: readonly Value[]): boolean {
-  // From the end: two orders that differ do so in their last elements more often than in their first.
+  // Compare from the end, where differences are more likely.
   for (let i = list.length - 1; i >= 0; i--) if (list[i] !== whole[i]) return false;
   return true;
 }

@@ -1,13 +1,14 @@
-// The three relations between anomalies and consistency models, as Elle has them (jepsen-io/elle, consistency_model.clj,
-// commit dda36d8): plain data, each row with the paper that it is from. A row of `proscribed` holds only what
-// a model forbids beyond the weaker models, and of Cerone's models only what Elle could state, so it is read with both others.
+// The relations between anomalies and consistency models, as in Elle (jepsen-io/elle, consistency_model.clj, commit
+// dda36d8). Each row cites its source. A row of `proscribed` lists only what a model forbids beyond the weaker models
+// (and for Cerone's models only what Elle can express), so it must be combined with `weakerModels` and
+// `impliedAnomalies`.
 
 type Relation = Readonly<Record<string, readonly string[]>>;
 
-/** `a: [b]`: where `a` was found, `b` is present as well. */
+/** `a: [b]` means that anomaly `a` implies anomaly `b`. */
 export const impliedAnomalies: Relation = {
-  // Adya 1999. A cycle without process or real-time edges is, trivially, one with them; and since processes do one thing
-  // at a time, a process order is a real-time order.
+  // Adya 1999. Adding process or real-time edges preserves a cycle. Process order is contained in real-time order,
+  // because a process runs one transaction at a time.
   G0: ['G1c', 'G0-process'],
   'G0-process': ['G1c-process', 'G0-realtime'],
   'G0-realtime': ['G1c-realtime'],
@@ -22,7 +23,7 @@ export const impliedAnomalies: Relation = {
   'G-single-item': ['G-single', 'G-single-item-process', 'G-nonadjacent-item'],
   'G-single-item-process': ['G-single-process', 'G-single-item-realtime', 'G-nonadjacent-item-process'],
   'G-single-item-realtime': ['G-single-realtime', 'G-nonadjacent-item-realtime'],
-  // Adya: a cycle with one rw edge between transactions is one in the graph of their starts as well (GSIb).
+  // Adya: a cycle with one rw edge is also a cycle in the start-ordered graph (GSIb).
   'G-single': ['G-nonadjacent', 'GSIb', 'G-single-process'],
   'G-single-process': ['G-nonadjacent-process', 'G-single-realtime'],
   'G-single-realtime': ['G-nonadjacent-realtime'],
@@ -43,24 +44,24 @@ export const impliedAnomalies: Relation = {
   GSIa: ['GSI'],
   GSIb: ['GSI'],
 
-  // Two committed reads that cannot be of one timeline: one of them saw something that was undone.
+  // If two committed reads are incompatible, one of them observed an aborted state.
   'incompatible-order': ['G1a'],
-  // A transaction that reads its own later write: a cycle of one wr edge, which a graph without loops cannot hold.
+  // Reading one's own later write is a cycle of one wr edge, which a graph without self-loops cannot represent.
   'future-read': ['G1c'],
   'dirty-update': ['G1a'],
-  // Nobody wrote what was read, so nobody who committed did. Elle has no such type: there it is an assertion that fails.
+  // A value that was never written was not committed either. Elle has no such type, and fails an assertion instead.
   'garbage-read': ['G1a'],
-  // Bailis: a write skew of one record. Hermitage: write skew is a G2.
+  // Bailis: a lost update is write skew on one record. Hermitage: write skew is G2.
   'lost-update': ['write-skew', 'G2-item'],
   'write-skew': ['G2'],
 
-  // Not in Elle: what the checks of derived/ find. Two anti-dependencies that are not adjacent: a -rw-> Wy -wr-> b -rw-> Wx
-  // -wr-> a. And one of them, with the order in which clients saw the writes: read -rw-> W1 -realtime-> W2 -wr-> read.
+  // Not in Elle: found by the checks in derived/. A long fork is a -rw-> Wy -wr-> b -rw-> Wx -wr-> a. A causal reverse
+  // is read -rw-> W1 -realtime-> W2 -wr-> read.
   'long-fork': ['G-nonadjacent-item'],
   'causal-reverse': ['G-single-item-realtime'],
 };
 
-/** `a: [b]`: `a` is worse than `b`, though it does not imply it. For the order in which anomalies are listed. */
+/** `a: [b]` means that `a` is more severe than `b`, without implying it. Used only for sorting. */
 export const worseAnomalies: Relation = {
   G0: ['G1c'],
   'G0-process': ['G1c-process'],
@@ -73,8 +74,8 @@ export const worseAnomalies: Relation = {
 };
 
 /**
- * The names that people use, each with the one of the literature. Of two names for one model the first is printed; Elle
- * prints `strong-serializable` where we print `strict-serializable`.
+ * Maps common names to the names in the literature. If a model has two common names, the first is printed. So we print
+ * `strict-serializable`, while Elle prints `strong-serializable`.
  */
 export const canonicalNames: Readonly<Record<string, string>> = {
   'consistent-view': 'PL-2+',
@@ -99,9 +100,9 @@ export const canonicalNames: Readonly<Record<string, string>> = {
   'strong-read-committed': 'strong-PL-2',
 };
 
-/** `a: [b]`: a history that satisfies `a` satisfies `b`. Names as people use them. */
+/** `a: [b]` means that every history that satisfies `a` satisfies `b`. Uses common names. */
 export const weakerModels: Relation = {
-  // Causal consistency of transactions as Plume, AWDIT and dbcop judge it (Biswas & Enea 2019): what a session did counts.
+  // Transactional causal consistency as in Plume, AWDIT and dbcop (Biswas & Enea 2019), which includes session order.
   causal: ['causal-cerone', 'strong-session-read-committed'],
   'causal-cerone': ['read-atomic'], // Cerone
   'consistent-view': ['cursor-stability', 'monotonic-view'], // Adya
@@ -137,7 +138,7 @@ export const weakerModels: Relation = {
     'session-serializable',
   ],
 
-  // Not in the literature: the same step from a model to its session and real-time form that Daudjee & Salem make for SI.
+  // Not in the literature: session and real-time variants, by analogy with those of Daudjee & Salem for SI.
   'strong-session-read-uncommitted': ['read-uncommitted'],
   'strong-session-read-committed': ['read-committed', 'strong-session-read-uncommitted'],
   'strong-read-uncommitted': ['strong-session-read-uncommitted'],
@@ -147,13 +148,13 @@ export const weakerModels: Relation = {
   'strong-session-snapshot-isolation': ['snapshot-isolation', 'causal'],
   'strong-snapshot-isolation': ['strong-session-snapshot-isolation', 'strong-read-committed'],
 
-  // Of single objects (Bailis). No anomaly of transactions says anything about them.
+  // Single-object models (Bailis). No transactional anomaly rules them out.
   linearizable: ['sequential'],
   sequential: ['writes-follow-reads', 'PRAM'],
   PRAM: ['monotonic-reads', 'monotonic-writes', 'read-your-writes'],
 };
 
-/** `model: [anomaly]`: the model forbids it, beyond what the weaker models forbid. */
+/** `model: [anomaly]` lists what the model forbids beyond the weaker models. */
 export const proscribed: Relation = {
   'causal-cerone': ['internal', 'G1a'], // Cerone, incomplete
   'cursor-stability': ['G1', 'G-cursor', 'lost-update'], // Adya, Bailis
@@ -162,14 +163,14 @@ export const proscribed: Relation = {
   'consistent-view': ['G1', 'G-single'], // Adya
   'forward-consistent-view': ['G1', 'G-SIb'], // Adya
   'parallel-snapshot-isolation': ['internal', 'G1a'], // Cerone, incomplete
-  // Adya; Cerone. `predicate-read-miss`: a predicate read did not see an object all of whose versions match it.
+  // Adya; Cerone. `predicate-read-miss`: a predicate read missed an object although all of its versions match.
   serializable: ['G1', 'G2', 'predicate-read-miss', 'PL-3-cycle-exists', 'internal'],
   'read-committed': ['G1', 'PL-2-cycle-exists'], // Adya
-  // Adya. Nothing of his can hold an element twice or a version before itself: version orders are total.
+  // Adya. His version orders are total, which excludes duplicate elements and cyclic versions.
   'read-uncommitted': ['G0', 'duplicate-elements', 'cyclic-versions', 'PL-1-cycle-exists'],
   prefix: ['internal', 'G1a'], // Cerone, incomplete
-  // Adya, Cerone, Daudjee & Salem. Every cycle without two adjacent rw edges, not only those with a single one: Cerone &
-  // Gotsman 2016.
+  // Adya, Cerone, Daudjee & Salem. Forbids every cycle without two adjacent rw edges, not only G-single (Cerone &
+  // Gotsman 2016).
   'snapshot-isolation': ['internal', 'G1', 'G-SI', 'G-nonadjacent', 'PL-SI-cycle-exists'],
   'read-atomic': ['internal', 'G1a', 'future-read'], // Cerone, incomplete
   'repeatable-read': ['G1', 'G2-item', 'PL-2.99-cycle-exists', 'lost-update'], // Adya, Bailis
@@ -195,18 +196,19 @@ export const proscribed: Relation = {
   'update-serializable': ['G1', 'G-update'], // Adya
 };
 
-/** What models forbid of the anomalies that Elle has no name for, and the checks of derived/ find. */
+/** Like `proscribed`, for the anomalies that Elle does not name and the checks in derived/ find. */
 export const proscribedHere: Relation = {
-  // Transfers read and write both of their accounts. So a view that holds all that its transfers depend on, without lost
-  // updates, has the whole sum, and nobody takes from an account what another has taken.
+  // A transfer reads and writes both accounts. So a view that includes all dependencies of its transfers, without lost
+  // updates, has the correct total and no overdrawn account.
   'repeatable-read': ['wrong-total', 'negative-value'],
-  // Bailis: once some effects of a transaction were seen, all are. Adya: likewise, of whatever one depends on.
+  // Bailis: once one effect of a transaction is observed, all are. Adya: the same for every transaction that one
+  // depends on.
   'monotonic-atomic-view': ['non-monotonic-read'],
   'read-atomic': ['fractured-read'],
   'causal-cerone': ['causality-violation'],
   causal: ['non-monotonic-read-process', 'fractured-read-process', 'causality-violation-process'],
 
-  // What `decideRegister` finds where Elle has no name for it: that no order satisfies the level.
+  // Reported by `decideRegister` if no order satisfies the level.
   prefix: ['prefix-cycle-exists'],
   'parallel-snapshot-isolation': ['parallel-snapshot-isolation-cycle-exists', 'wrong-total', 'negative-value'],
   'consistent-view': ['PL-2+-cycle-exists', 'wrong-total', 'negative-value'],

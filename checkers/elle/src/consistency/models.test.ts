@@ -13,13 +13,13 @@ import {
   suggestModel,
 } from './models.ts';
 
-/** What Elle has no name for. */
+/** Anomalies that Elle does not name. */
 const ours =
   'garbage-read long-fork causal-reverse wrong-total negative-value non-monotonic-read fractured-read causality-violation non-monotonic-read-process fractured-read-process causality-violation-process prefix-cycle-exists parallel-snapshot-isolation-cycle-exists PL-2+-cycle-exists PL-FCV-cycle-exists PL-2L-cycle-exists PL-CS-cycle-exists PL-3U-cycle-exists'.split(
     ' ',
   );
 
-// The expected sets are those of Elle's consistency_model_test.clj, with its one other name for strict serializability.
+// The expected sets follow Elle's consistency_model_test.clj, except for our name for strict serializability.
 describe('the lattice of Elle', () => {
   const top = [
     'serializable',
@@ -120,7 +120,7 @@ describe('the lattice of Elle', () => {
 });
 
 describe('names', () => {
-  it('are translated both ways, and unknown ones are left alone', () => {
+  it('are translated in both directions, and unknown ones are unchanged', () => {
     expect(friendly('PL-2.99')).toBe('repeatable-read');
     expect(friendly('conflict-serializable')).toBe('serializable');
     expect(friendly('strong-serializable')).toBe('strict-serializable');
@@ -132,7 +132,7 @@ describe('names', () => {
     expect(modelNames.map(canonical).map(friendly)).toEqual(modelNames);
   });
 
-  it('that are unknown are refused with the nearest one', () => {
+  it('that are unknown throw with a suggestion', () => {
     expect(() => forbidden(['stricct-snappshot-isolation'])).toThrow('did you mean "strong-snapshot-isolation"?');
     expect(() => forbidden(['qqqqq'])).toThrow(/"qqqqq"$/);
     expect(suggestModel('serialisable')).toBe('serializable');
@@ -140,12 +140,12 @@ describe('names', () => {
   });
 });
 
-/** The definition, without anything of models.ts: a path in the relation. */
+/** The definition, independent of models.ts: a path in the relation. */
 function implies(model: string, other: string): boolean {
   return model === other || (weakerModels[model] ?? []).some((each) => implies(each, other));
 }
 
-describe('whatever was found', () => {
+describe('for any set of anomalies', () => {
   const anomalies = fc.uniqueArray(fc.constantFrom(...anomalyNames), { maxLength: 6 });
   const models = fc.uniqueArray(fc.constantFrom(...modelNames), { maxLength: 4 });
   const broken = (found: Iterable<string>) => {
@@ -155,9 +155,9 @@ describe('whatever was found', () => {
 
   it('more anomalies rule out more models', () => {
     fc.assert(
-      fc.property(anomalies, anomalies, (some, others) => {
-        const more = broken([...some, ...others]);
-        for (const model of broken(some)) expect(more).toContain(model);
+      fc.property(anomalies, anomalies, (subset, others) => {
+        const more = broken([...subset, ...others]);
+        for (const model of broken(subset)) expect(more).toContain(model);
       }),
     );
   });
@@ -174,7 +174,7 @@ describe('whatever was found', () => {
     );
   });
 
-  it('implied anomalies say nothing new', () => {
+  it('implied anomalies rule out nothing more', () => {
     fc.assert(
       fc.property(anomalies, (found) => {
         expect(ruledOut(expand(found))).toEqual(ruledOut(found));
@@ -198,9 +198,9 @@ describe('whatever was found', () => {
 
   it('a stronger model forbids at least as much', () => {
     fc.assert(
-      fc.property(models, models, (some, others) => {
-        const both = forbidden([...some, ...others]);
-        for (const anomaly of forbidden(some)) expect(both).toContain(anomaly);
+      fc.property(models, models, (subset, others) => {
+        const both = forbidden([...subset, ...others]);
+        for (const anomaly of forbidden(subset)) expect(both).toContain(anomaly);
       }),
     );
   });

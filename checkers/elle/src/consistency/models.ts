@@ -1,6 +1,6 @@
-// Which consistency models a set of anomalies rules out, and which it leaves: questions to the relations of lattice.ts.
-// `strongest` leaves some out: a model that no anomaly could ever rule out (`linearizable`, `1SR`: they are about other things
-// than transactions' cycles) is never named there, since to say that it remains would say nothing.
+// Queries on the relations in lattice.ts: which models a set of anomalies rules out, and which remain. `strongest`
+// omits models that no transactional anomaly can rule out (`linearizable`, `1SR`), because listing them would be
+// meaningless.
 import {
   canonicalNames,
   impliedAnomalies,
@@ -10,77 +10,82 @@ import {
   worseAnomalies,
 } from './lattice.ts';
 
+/** The models that a set of anomalies rules out, and the strongest that remain. */
 export interface Boundary {
-  /** The weakest models that do not hold. */
+  /** The weakest models that are ruled out. */
   readonly not: readonly string[];
-  /** All stronger ones, which therefore do not hold either. */
+  /** All stronger models, which are ruled out too. */
   readonly alsoNot: readonly string[];
-  /** The strongest models that nothing rules out, of those that an anomaly can rule out. */
+  /** The strongest remaining models, among those that some anomaly can rule out. */
   readonly strongest: readonly string[];
 }
 
-/** The canonical name of a model or its alias: `serializable` is `PL-3`. An unknown name is returned as it is. */
+/** The canonical name of a model, such as `PL-3` for `serializable`. An unknown name is returned unchanged. */
 export function canonical(name: string): string {
   return canonicalOf.get(name) ?? name;
 }
 
-/** The name that people use for a model: of `PL-3`, or of `conflict-serializable`, it is `serializable`. */
+/** The common name of a model, such as `serializable` for `PL-3`. An unknown name is returned unchanged. */
 export function friendly(name: string): string {
   return friendlyOf.get(canonical(name)) ?? name;
 }
 
+/** Whether `name` is the common or canonical name of a consistency model. */
 export function isModel(name: string): boolean {
   return known.has(canonical(name));
 }
 
-/** The known model or alias whose name is nearest to one that is not known; `undefined` if nothing is near. */
+/** The known model name closest to a misspelled one, or `undefined` if none is close. */
 export function suggestModel(name: string): string | undefined {
   const wanted = name.toLowerCase();
   let best: string | undefined;
-  let least = Math.floor(name.length / 3) + 1;
+  let minDistance = Math.floor(name.length / 3) + 1;
   for (const candidate of [...modelNames, ...canonicalOf.keys(), ...known]) {
     const distance = editDistance(wanted, candidate.toLowerCase());
-    if (distance < least) [best, least] = [candidate, distance];
+    if (distance < minDistance) [best, minDistance] = [candidate, distance];
   }
   return best;
 }
 
 /**
- * What anomalies of these types say about consistency models, in the names that people use, each list sorted. Types that no
- * model forbids, unknown ones among them, rule out nothing.
+ * The consistency models that the given anomaly types rule out, as sorted lists of common names. Unknown types rule out
+ * nothing.
+ *
+ * @example
+ * ruledOut(['G2-item']).not; // ['repeatable-read']
  */
 export function ruledOut(anomalyTypes: Iterable<string>): Boundary {
   const broken = new Set<string>();
   for (const anomaly of expand(anomalyTypes)) for (const model of forbidders.get(anomaly) ?? []) broken.add(model);
   const impossible = reach(stronger, broken);
-  const weakest = [...impossible].filter((model) => !meets(strictly(weaker, model), impossible));
+  const weakest = [...impossible].filter((model) => !intersects(descendants(weaker, model), impossible));
   const not = new Set(weakest);
-  const remaining = new Set([...known].filter((model) => !impossible.has(model) && judged(model)));
+  const remaining = new Set([...known].filter((model) => !impossible.has(model) && canBeRuledOut(model)));
   return {
     not: names(not),
     alsoNot: names([...impossible].filter((model) => !not.has(model))),
-    strongest: names([...remaining].filter((model) => !meets(strictly(stronger, model), remaining))),
+    strongest: names([...remaining].filter((model) => !intersects(descendants(stronger, model), remaining))),
   };
 }
 
 /**
- * Every anomaly type that breaks at least one of these models, those that only imply a forbidden one included.
+ * Every anomaly type that violates at least one of the models, directly or by implication.
  *
- * @throws {RangeError} for a name that is no model, with the nearest that is.
+ * @throws {RangeError} for an unknown model. The message suggests the closest name.
  */
 export function forbidden(models: Iterable<string>): ReadonlySet<string> {
-  const asked = [...models].map((name) => {
+  const requested = [...models].map((name) => {
     if (isModel(name)) return canonical(name);
-    const near = suggestModel(name);
+    const suggestion = suggestModel(name);
     throw new RangeError(
-      `there is no consistency model "${name}"${near === undefined ? '' : `; did you mean "${near}"?`}`,
+      `unknown consistency model "${name}"${suggestion === undefined ? '' : `; did you mean "${suggestion}"?`}`,
     );
   });
-  const direct = [...reach(weaker, asked)].flatMap((model) => [...(forbids.get(model) ?? [])]);
+  const direct = [...reach(weaker, requested)].flatMap((model) => [...(forbids.get(model) ?? [])]);
   return reach(impliers, direct);
 }
 
-/** The anomaly types and all that they imply. */
+/** The anomaly types and all types that they imply. */
 export function expand(anomalyTypes: Iterable<string>): ReadonlySet<string> {
   return reach(implied, anomalyTypes);
 }
@@ -92,29 +97,29 @@ const friendlyOf = new Map<string, string>();
 for (const [name, model] of canonicalOf) if (!friendlyOf.has(model)) friendlyOf.set(model, name);
 
 const weaker = graphOf(weakerModels, canonical, canonical);
-const stronger = turned(weaker);
+const stronger = reversed(weaker);
 const implied = graphOf(impliedAnomalies);
-const impliers = turned(implied);
+const impliers = reversed(implied);
 const forbids = union(graphOf(proscribed, canonical), graphOf(proscribedHere, canonical));
-const forbidders = turned(forbids);
+const forbidders = reversed(forbids);
 const known: ReadonlySet<string> = verticesOf(weaker);
 
-/** Every model, by the name that people use, sorted. */
+/** The common names of all consistency models, sorted. */
 export const modelNames: readonly string[] = names(known);
 
-/** Every anomaly type of the lattice, the worst first. */
+/** All anomaly types in the lattice, from most to least severe. */
 export const anomalyNames: readonly string[] = bySeverity();
 
-/** Whether there is an anomaly that rules this model out. */
-function judged(model: string): boolean {
-  for (const each of reach(weaker, [model])) if (forbids.has(each)) return true;
+/** Whether any anomaly rules out this model. */
+function canBeRuledOut(model: string): boolean {
+  for (const item of reach(weaker, [model])) if (forbids.has(item)) return true;
   return false;
 }
 
 function bySeverity(): string[] {
   const worse = graphOf(worseAnomalies);
   const all = new Set([...verticesOf(implied), ...forbidders.keys()]);
-  const before = turned(worse);
+  const before = reversed(worse);
   const depths = new Map<string, number>();
   const depth = (anomaly: string): number => {
     const cached = depths.get(anomaly);
@@ -144,7 +149,7 @@ function union(...graphs: readonly Graph[]): Graph {
   return all;
 }
 
-function turned(graph: Graph): Graph {
+function reversed(graph: Graph): Graph {
   const reverse = new Map<string, Set<string>>();
   for (const [from, targets] of graph) for (const to of targets) link(reverse, to, from);
   return reverse;
@@ -160,20 +165,20 @@ function verticesOf(graph: Graph): Set<string> {
   return new Set([...graph].flatMap(([from, targets]) => [from, ...targets]));
 }
 
-/** `from` and all that can be reached from it. */
+/** `from` and everything reachable from it. */
 function reach(graph: Graph, from: Iterable<string>): ReadonlySet<string> {
   const seen = new Set(from);
-  // A set that grows while it is walked is walked to its end.
-  for (const each of seen) for (const next of graph.get(each) ?? []) seen.add(next);
+  // Iterating over a Set also visits the elements added meanwhile.
+  for (const item of seen) for (const next of graph.get(item) ?? []) seen.add(next);
   return seen;
 }
 
-function strictly(graph: Graph, from: string): ReadonlySet<string> {
+function descendants(graph: Graph, from: string): ReadonlySet<string> {
   return reach(graph, graph.get(from) ?? []);
 }
 
-function meets(a: ReadonlySet<string>, b: ReadonlySet<string>): boolean {
-  for (const each of a) if (b.has(each)) return true;
+function intersects(a: ReadonlySet<string>, b: ReadonlySet<string>): boolean {
+  for (const item of a) if (b.has(item)) return true;
   return false;
 }
 
@@ -181,7 +186,7 @@ function names(models: Iterable<string>): string[] {
   return [...models].map(friendly).sort(compare);
 }
 
-/** By code units, since the order must not depend on a locale. */
+/** Compares by code units, so that the order does not depend on the locale. */
 function compare(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }

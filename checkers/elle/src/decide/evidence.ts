@@ -1,6 +1,6 @@
-// Why there is no order, in sentences: the forced orders are drawn once more, now with their reasons, up to the one that closes
-// a cycle. Where rules alone do not force one, there is no cycle to show, and the answer is a few transactions
-// that have no order by themselves.
+// Explains why no order exists. Saturation is run again, recording the reason for each edge, up to the edge that closes
+// a cycle. If the rules alone force no cycle, the explanation is instead a small set of transactions that has no valid
+// order.
 import type { Anomaly, EdgeType, Step } from '../types.ts';
 import { type Given, initialState, type Problem, type Read, type Register, type Writer } from './problem.ts';
 import { close, relation, state } from './relation.ts';
@@ -16,7 +16,7 @@ interface Reason {
   readonly other?: Writer | undefined;
 }
 
-/** The shortest cycle that the rules force, for a problem of which the search has said that they do. */
+/** The shortest forced cycle. Requires that `search` returned `isForced`. */
 export function forcedCycle(problem: Problem, type: string): Anomaly {
   const reasons: Reason[] = [];
   const table = relation(problem.size);
@@ -30,16 +30,16 @@ export function forcedCycle(problem: Problem, type: string): Anomaly {
   const closing = firstClosing(problem, reasons);
   const last = reasons[closing]!;
   reasons.length = closing + 1;
-  const ways = wayfinder(problem, reasons);
-  // Who had seen a write and then read the initial state has missed that write.
-  const around =
+  const findPath = pathFinder(problem, reasons);
+  // A transaction that observed a write and then read the initial state has an anti-dependency on that write.
+  const edges =
     last.to === 0 && last.read !== undefined
-      ? [{ ...last, from: last.read.at, to: last.from, rule: 'missed' as const }, ...ways(last.from, last.read.at)]
-      : [last, ...ways(last.to, last.from)];
-  return told(problem, type, around, lemmas(around, ways, reasons));
+      ? [{ ...last, from: last.read.at, to: last.from, rule: 'missed' as const }, ...findPath(last.from, last.read.at)]
+      : [last, ...findPath(last.to, last.from)];
+  return toAnomaly(problem, type, edges, lemmas(edges, findPath, reasons));
 }
 
-/** The place of the first reason that closes a cycle with those before it. */
+/** The index of the first edge that closes a cycle with the earlier ones. */
 function firstClosing({ size }: Problem, reasons: readonly Reason[]): number {
   let [low, high] = [0, reasons.length - 1];
   while (low < high) {
@@ -52,48 +52,48 @@ function firstClosing({ size }: Problem, reasons: readonly Reason[]): number {
   return low;
 }
 
-type Ways = (from: number, to: number, before?: number) => Reason[];
+type FindPath = (from: number, to: number, before?: number) => Reason[];
 
-/** The shortest way from one moment to another by what had been known before a reason was found. */
-function wayfinder({ size }: Problem, reasons: readonly Reason[]): Ways {
+/** Finds the shortest path between two moments, using only the edges derived before index `before`. */
+function pathFinder({ size }: Problem, reasons: readonly Reason[]): FindPath {
   const leaving: number[][] = Array.from({ length: size }, () => []);
   for (const [i, { from }] of reasons.entries()) leaving[from]!.push(i);
   return (from, to, before = reasons.length - 1) => {
-    const came = new Map<number, number>();
+    const reachedBy = new Map<number, number>();
     const queue = [from];
     for (const node of queue) {
       if (node === to) break;
       for (const i of leaving[node]!) {
         const next = reasons[i]!.to;
-        if (i >= before || next === from || came.has(next)) continue;
-        came.set(next, i);
+        if (i >= before || next === from || reachedBy.has(next)) continue;
+        reachedBy.set(next, i);
         queue.push(next);
       }
     }
-    const way: Reason[] = [];
-    for (let node = to; node !== from; node = way[0]!.from) way.unshift(reasons[came.get(node)!]!);
-    return way;
+    const path: Reason[] = [];
+    for (let node = to; node !== from; node = path[0]!.from) path.unshift(reasons[reachedBy.get(node)!]!);
+    return path;
   };
 }
 
-const mostLemmas = 6;
+const maxLemmas = 6;
 
-/** What the steps of a cycle rest on, as far as that was forced itself: the order of two writers, or of a writer and a reader. */
-function lemmas(cycle: readonly Reason[], ways: Ways, reasons: readonly Reason[]): readonly Reason[] {
+/** The derived edges on which the steps of a cycle depend. */
+function lemmas(cycle: readonly Reason[], findPath: FindPath, reasons: readonly Reason[]): readonly Reason[] {
   const found = new Set<Reason>();
   const queue = [...cycle];
   for (const reason of queue) {
-    if (found.size > mostLemmas) break;
+    if (found.size > maxLemmas) break;
     const { rule, register, read, other, from, to } = reason;
     if (register === undefined || other === undefined || read === undefined) continue;
     const at = reasons.indexOf(reason);
     const before = at < 0 ? reasons.length - 1 : at;
     const writer = register.writers[read.from]!;
-    const way =
+    const path =
       rule === 'missed'
-        ? ways(writer.out, other.into === from ? to : other.into, before)
-        : ways(other.out, read.at, before);
-    for (const step of way) {
+        ? findPath(writer.out, other.into === from ? to : other.into, before)
+        : findPath(other.out, read.at, before);
+    for (const step of path) {
       if (step.read === undefined || cycle.includes(step) || found.has(step)) continue;
       found.add(step);
       queue.push(step);
@@ -102,13 +102,18 @@ function lemmas(cycle: readonly Reason[], ways: Ways, reasons: readonly Reason[]
   return [...found].reverse();
 }
 
-function told({ owner }: Problem, type: string, around: readonly Reason[], because: readonly Reason[]): Anomaly {
-  const cycle = around.filter(({ from, to }) => owner[from] !== owner[to]).map((reason) => stepOf(reason, owner));
+function toAnomaly({ owner }: Problem, type: string, edges: readonly Reason[], because: readonly Reason[]): Anomaly {
+  const cycle = edges.filter(({ from, to }) => owner[from] !== owner[to]).map((reason) => stepOf(reason, owner));
   const transactions = cycle.map(({ from }) => from);
   const order = [...transactions, transactions[0]].map((t) => `T${t}`).join(' < ');
   const before = because.map((reason) => `${stepOf(reason, owner).because}. `).join('');
   const steps = cycle.map((step) => step.because).join('; ');
-  return { type, transactions, cycle, message: `${before}${order}, because ${steps}. No order satisfies that.` };
+  return {
+    type,
+    transactions,
+    cycle,
+    message: `${before}${order}, because ${steps}. No order satisfies all of these constraints.`,
+  };
 }
 
 const types: Readonly<Record<Given | Forced, EdgeType>> = {
@@ -127,14 +132,14 @@ function stepOf({ from, to, rule, register, read, other }: Reason, owner: Int32A
   const [a, b] = [owner[from]!, owner[to]!];
   const step = { from: a, to: b, type: types[rule] };
   if (rule === 'session') return { ...step, because: `T${a} came before T${b} in their session` };
-  if (rule === 'time') return { ...step, because: `T${a} was over before T${b} began` };
+  if (rule === 'time') return { ...step, because: `T${a} completed before T${b} began` };
   if (rule === 'listed') return { ...step, because: `T${b} appended to a list after T${a}` };
   if (rule === 'read') return { ...step, because: `T${b} read what T${a} wrote` };
   const x = JSON.stringify(register?.name);
-  if (rule === 'apart') return { ...step, because: `both wrote ${x}, and T${a} began before T${b} ended` };
+  if (rule === 'apart') return { ...step, because: `both wrote ${x}, and T${a} began before T${b} committed` };
   const writer = register?.writers[read?.from ?? 0];
   if (writer === undefined || read === undefined || other === undefined)
-    return { ...step, because: 'it was there first' };
+    return { ...step, because: 'the initial state precedes every transaction' };
   const value = JSON.stringify(writer.value);
   const next = JSON.stringify(other.value);
   const keyed = { ...step, key: register!.name };
@@ -143,23 +148,23 @@ function stepOf({ from, to, rule, register, read, other }: Reason, owner: Int32A
     const because = `T${a} read ${seen}, which T${b} overwrote with ${next}`;
     return { ...keyed, value: writer.value, next: other.value, because };
   }
-  const because = `T${read.reader} came after T${a}, which wrote ${x} = ${next}, and read ${value} of T${b}`;
+  const because = `T${read.reader} follows T${a}, which wrote ${x} = ${next}, but read the value ${value} that T${b} wrote`;
   return { ...keyed, value: other.value, next: writer.value, because };
 }
 
-/** Transactions that have no order by themselves: whoever can be left out is, as long as there is still none. */
-export function smallestCore(problem: Problem, type: string, most: number): Anomaly {
+/** Greedily removes transactions as long as no valid order exists, and reports the rest. */
+export function smallestCore(problem: Problem, type: string, limit: number): Anomaly {
   let registers = problem.registers;
   const all = new Set(registers.flatMap(({ writers }) => writers.map(({ transaction }) => transaction)));
   for (const { reads } of registers) for (const { reader } of reads) all.add(reader);
   all.delete(initialState);
   const kept = new Set(all);
-  // What is left out does less, and nothing else changes: its writes stay where somebody reads them.
+  // Removing a transaction only removes constraints. Its writes stay if another transaction reads them.
   for (const transaction of all) {
     const fewer = registers.map((register) => without(register, transaction));
-    if (search({ ...problem, registers: fewer }, most / (4 * all.size)).verdict !== 'impossible') continue;
+    if (search({ ...problem, registers: fewer }, limit / (4 * all.size)).verdict !== 'impossible') continue;
     registers = fewer;
-    if (!registers.some(({ writers }) => writers.some((one) => one.transaction === transaction)))
+    if (!registers.some(({ writers }) => writers.some((writer) => writer.transaction === transaction)))
       kept.delete(transaction);
   }
   const transactions = [...kept].sort((a, b) => a - b);
@@ -167,14 +172,14 @@ export function smallestCore(problem: Problem, type: string, most: number): Anom
   return {
     type,
     transactions,
-    message: `No order of ${names} explains what they read, whichever of them wrote first.`,
+    message: `No order of ${names} is consistent with their reads, under any version order.`,
   };
 }
 
 function without({ name, writers, reads }: Register, transaction: number): Register {
-  const left = reads.filter(({ reader }) => reader !== transaction);
+  const remaining = reads.filter(({ reader }) => reader !== transaction);
   const place = writers.findIndex((writer) => writer.transaction === transaction);
-  if (place < 0 || left.some(({ from }) => from === place)) return { name, writers, reads: left };
-  const moved = left.map((read) => (read.from > place ? { ...read, from: read.from - 1 } : read));
+  if (place < 0 || remaining.some(({ from }) => from === place)) return { name, writers, reads: remaining };
+  const moved = remaining.map((read) => (read.from > place ? { ...read, from: read.from - 1 } : read));
   return { name, writers: writers.toSpliced(place, 1), reads: moved };
 }

@@ -1,5 +1,5 @@
-// Lists as registers: to append is to write, and who read a list read what was appended last. That alone would forget the order
-// of the writes, which the longest read of each list tells, so it is told apart.
+// Translates lists to registers: an append is a write, and a read returns the last element. That would lose the version
+// order that the longest read of each list reveals, so the order is returned separately.
 import type { AppendOp, Key, RegisterOp, Transaction, Value } from '../types.ts';
 import type { KnownOrder } from './problem.ts';
 
@@ -20,14 +20,14 @@ export function listsAsRegisters(transactions: Appends): {
   const registers = transactions.map((transaction): Transaction<RegisterOp> => {
     const { type, ops } = transaction;
     const isSeen = type === 'info' && ops.some((op) => op[0] === 'append' && seen.get(op[1])?.has(op[2]));
-    // It has happened, though nobody was told so: what it read is not known, and nothing came after it.
+    // It committed, but the client never learned that. Its reads are unknown, and it precedes nothing in real time.
     if (isSeen) return { ...transaction, type: 'ok', return: undefined, ops: ops.flatMap(writeOf) };
     return { ...transaction, ops: ops.flatMap((op) => (op[0] === 'r' ? [readOf(op)] : writeOf(op))) };
   });
   return { registers, order: inVersions(longest, transactions) };
 }
 
-/** Of what one transaction appended to a list, only the last is a version. */
+/** Only a transaction's last append to a list counts as a version. */
 function inVersions(lists: KnownOrder, transactions: Appends): KnownOrder {
   const versions = new Map<Key, Map<Value, Value>>();
   for (const { ops } of transactions) {
@@ -40,7 +40,10 @@ function inVersions(lists: KnownOrder, transactions: Appends): KnownOrder {
     }
   }
   return new Map(
-    [...lists].map(([key, values]) => [key, [...new Set(values.map((one) => versions.get(key)?.get(one) ?? one))]]),
+    [...lists].map(([key, values]) => [
+      key,
+      [...new Set(values.map((value) => versions.get(key)?.get(value) ?? value))],
+    ]),
   );
 }
 

@@ -1,5 +1,6 @@
-// A history of registers as a question about moments: which there are, which order is given, and for each key who wrote it and
-// who read what. Transaction -1 is the initial state, taken for a writer of every key that was there before all.
+// Encodes a register history as an ordering problem over *moments*, the points at which transactions read or commit. It
+// lists the given edges, and each key's writers and reads. Transaction -1 is the initial state, which writes every key
+// first.
 import { ok } from '../append-index.ts';
 import type { RegisterIndex } from '../register-index.ts';
 import type { Key, RegisterOp, Transaction, Value } from '../types.ts';
@@ -11,16 +12,16 @@ export const initialState = -1;
 export interface Writer {
   readonly transaction: number;
   readonly value: Value | null;
-  /** Later writers of the key come after `out`, earlier ones before `into`. */
+  /** Earlier writers of the key precede `into`, and later ones follow `out`. */
   readonly into: number;
   readonly out: number;
 }
 
 export interface Read {
   readonly reader: number;
-  /** The moment at which it was read. */
+  /** The moment of the read. */
   readonly at: number;
-  /** The place of the writer among those of the key. */
+  /** The index of the writer in `Register.writers`. */
   readonly from: number;
   readonly isMissed: boolean;
   readonly isNewest: boolean;
@@ -34,15 +35,15 @@ export interface Register {
 
 export type Given = 'read' | 'session' | 'time' | 'itself' | 'initial' | 'listed';
 
-/** By key, the values that were written to it in a known order; all others came later. */
+/** By key: the values whose order is known. All other values follow them. */
 export type KnownOrder = ReadonlyMap<Key, readonly Value[]>;
 
 export interface Problem {
-  /** Moments are numbers below this, roughly in the order of their time; 0 is the initial state. */
+  /** The number of moments. They are numbered roughly by time, and 0 is the initial state. */
   readonly size: number;
-  /** The transaction of each moment. */
+  /** By moment: its transaction. */
   readonly owner: Int32Array;
-  /** The moment at which each transaction commits, or -1 where it did not. */
+  /** By transaction: the moment of its commit, or -1. */
   readonly commit: Int32Array;
   readonly registers: readonly Register[];
   eachGiven(visit: (from: number, to: number, why: Given) => void): void;
@@ -90,7 +91,7 @@ export function problemOf(
   };
 }
 
-/** Each writer with the next, and the last whose place is known with all whose place is not. */
+/** Pairs each writer in the known order with the next, and the last one with every other writer. */
 function listed({ name, writers }: Register, known: KnownOrder): (readonly [Writer, Writer])[] {
   const values = known.get(name) ?? [];
   const places = new Map<Value | null, number>(values.map((value, place) => [value, place]));
@@ -114,7 +115,7 @@ function registersOf(
 ): Register[] {
   const bySteps = rules.moments === 'steps';
   const registers = keys.map((name) => ({ name, writers: [origin], reads: [] as Read[] }));
-  /** By version: the place of its writer among those of the key. */
+  /** By version: the index of its writer in `Register.writers`. */
   const placeOf = new Int32Array(versions.key.length).fill(-1);
   for (const version of initial) placeOf[version] = 0;
   for (let a = 0; a < accesses.count; a++) {
@@ -140,7 +141,7 @@ function registersOf(
       }
       const version = seen.version[next++]!;
       const from = placeOf[version]!;
-      // What is read after a write of one's own, of an aborted or an overwritten one is judged as an anomaly by itself.
+      // Skip reads of own, aborted and intermediate writes, which `checkRegister` covers.
       if (written.has(key) || from < 0 || versions.writer[version] === t) continue;
       const rewritten = (): boolean => ops.some(([verb, name]) => verb === 'w' && name === key);
       registers[versions.key[version]!]!.reads.push({

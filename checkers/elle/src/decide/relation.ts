@@ -1,13 +1,13 @@
-// What must come before what, as two square tables of bits: the orders that were stated, and all that follow from them.
-// Stated orders that follow from others are forgotten on the way, so that each closure is quicker than the last.
+// A precedence relation as two bit matrices: the direct edges and their transitive closure. Computing the closure also
+// drops redundant edges, so each closure is faster than the last.
 
 export interface Relation {
   readonly size: number;
-  /** How many words of 32 bits a row has. */
+  /** The number of 32-bit words per row. */
   readonly words: number;
   readonly next: Uint32Array;
   readonly reach: Uint32Array;
-  /** How much has been done, in words; whoever asks decides when it is enough. */
+  /** The number of words processed so far. Callers compare it with their budget. */
   work: number;
 }
 
@@ -26,7 +26,7 @@ export function state({ next, reach, words }: Relation, from: number, to: number
   reach[at]! |= bit;
 }
 
-/** Finds all that follows. Returns a cycle of the stated orders, if there is one; then `reach` is not complete. */
+/** Computes the transitive closure. Returns a cycle if there is one, in which case `reach` is incomplete. */
 export function close(all: Relation): readonly number[] | undefined {
   const { size, words, next } = all;
   const open = new Uint32Array(words);
@@ -71,7 +71,7 @@ export function close(all: Relation): readonly number[] | undefined {
   return undefined;
 }
 
-/** All that the node leads to is known: it is what they lead to. */
+/** Computes a node's closure from the closures of its successors, which are complete. */
 function leave(all: Relation, node: number): void {
   const { words, next, reach } = all;
   const row = node * words;

@@ -1,26 +1,32 @@
-// Each level as rules about moments: when a transaction reads, when its writes appear, and what has to come before what. All
-// levels are then one question, whether the moments have an order. For registers `repeatable-read` is the same
-// as `serializable`, since only predicates could tell them apart.
+// Expresses each isolation level as rules about moments: when a transaction reads, when its writes become visible, and
+// what must precede what. Checking any level then means ordering the moments. For registers, `repeatable-read` equals
+// `serializable`, because they differ only on predicates.
 import { canonical, friendly } from '../consistency/models.ts';
 
 export interface Rules {
   /**
-   * `one`: a transaction happens at one moment. `two`: it reads at one and writes at a later one. `steps`: each step has a
-   * moment of its own, and the commit is the last.
+   * `one`: a transaction is atomic. `two`: it reads at one moment and writes at a later one. `steps`: each
+   * micro-operation has its own moment, followed by the commit.
    */
   readonly moments: 'one' | 'two' | 'steps';
-  /** Of two transactions that write one key, the later one begins after the earlier has ended. */
+  /** Whether two transactions that write the same key must not overlap. */
   readonly apart?: boolean;
-  /** Whose reads come before the next write of what they read: those of all, only of transactions that write, or of none. */
+  /**
+   * Which reads must precede the next write of their key (anti-dependencies): all, those of writing transactions, or
+   * none.
+   */
   readonly missed: 'all' | 'writers' | 'none';
-  /** Which reads see the newest write that led to them: all, only those whose transaction then writes the key, or none. */
+  /**
+   * Which reads must return the latest write that precedes them: all, those whose transaction writes the same key, or
+   * none.
+   */
   readonly newest: 'all' | 'rewritten' | 'none';
-  /** What comes before what by itself: nothing, what one session did, or also what was over before another began. */
+  /** The client-observed order to respect: none, session order, or both session and real-time order. */
   readonly order: 'none' | 'session' | 'time';
 }
 
 const serial = { moments: 'one', missed: 'all', newest: 'all' } as const;
-// Cerone & Gotsman 2016, theorem 4.1; the two moments make their `(SO ∪ WR ∪ WW) ; RW?` a plain graph.
+// Cerone & Gotsman 2016, theorem 4.1. With two moments, their `(SO ∪ WR ∪ WW) ; RW?` becomes a plain graph.
 const snapshots = { moments: 'two', apart: true, missed: 'all', newest: 'all' } as const;
 const seen = { moments: 'one', missed: 'none', newest: 'none' } as const;
 
@@ -29,7 +35,8 @@ const byLevel: Readonly<Record<string, Rules>> = {
   'strong-session-serializable': { ...serial, order: 'session' },
   serializable: { ...serial, order: 'none' },
   'repeatable-read': { ...serial, order: 'none' },
-  // Adya 1999, §4.3.3: whoever only reads sees a serial order of the writers, and two of them need not see the same.
+  // Adya 1999, §4.3.3: each read-only transaction observes a serial order of the writers, but not necessarily the same
+  // one.
   'update-serializable': { ...serial, missed: 'writers', order: 'none' },
   'strong-snapshot-isolation': { ...snapshots, order: 'time' },
   'strong-session-snapshot-isolation': { ...snapshots, order: 'session' },
@@ -39,9 +46,9 @@ const byLevel: Readonly<Record<string, Rules>> = {
   // No cycle with exactly one anti-dependency (Adya's G-single).
   'parallel-snapshot-isolation': { ...seen, newest: 'all', order: 'none' },
   'consistent-view': { ...seen, newest: 'all', order: 'none' },
-  // It differs from the former by the times at which transactions began on the server, which no client knows.
+  // Differs from consistent view only in server-side start times, which clients cannot observe.
   'forward-consistent-view': { ...seen, newest: 'all', order: 'none' },
-  // Adya 1999, §4.2.2: the same, but a read is only bound by what its transaction had done until then.
+  // Adya 1999, §4.2.2: the same, but a read is constrained only by the earlier steps of its transaction.
   'monotonic-view': { ...seen, moments: 'steps', newest: 'all', order: 'none' },
   'cursor-stability': { ...seen, newest: 'rewritten', order: 'none' },
   'strong-read-committed': { ...seen, order: 'time' },
@@ -49,5 +56,5 @@ const byLevel: Readonly<Record<string, Rules>> = {
   'read-committed': { ...seen, order: 'none' },
 };
 
-/** By any name of the level; undefined for levels that are not said by such rules. */
+/** The rules for a level, given by any of its names, or `undefined` if such rules cannot express it. */
 export const rulesOf = (level: string): Rules | undefined => byLevel[friendly(canonical(level))];

@@ -1,32 +1,42 @@
-// All that the rules of a level force: who read a version comes before whoever wrote the next one, and whoever was before a
-// reader wrote before what it read. Each order may force others, so it goes on until nothing is new, or until an order closes a
-// cycle: then there is none. Mostly this decides, and hardly anything is left to be searched.
+// Derives every edge that a level's rules force. The reader of a version precedes the writer of the next one, and a
+// writer that precedes a reader also precedes the version that it read. This repeats until it reaches a fixed point or
+// closes a cycle, which refutes the level. It usually leaves little to search.
 import type { Problem, Read, Register, Writer } from './problem.ts';
 import { close, leads, type Relation, state } from './relation.ts';
 
-/** `missed`: the reader did not see the later write. `newest`: it had seen the earlier writer. `apart`: they do not overlap. */
+/**
+ * The rule that forced an edge. `missed`: the reader did not observe a later write. `newest`: an earlier writer
+ * precedes the reader. `apart`: two writers must not overlap.
+ */
 export type Forced = 'missed' | 'newest' | 'apart';
 
-/** Told of each forced order: by which rule, and for `missed` and `newest` by which read, with the other writer. */
-export type Tell = (from: number, to: number, rule: Forced, register: Register, read?: Read, other?: Writer) => void;
+/** Called for each forced edge. For `missed` and `newest`, it also receives the read and the other writer. */
+export type OnForced = (
+  from: number,
+  to: number,
+  rule: Forced,
+  register: Register,
+  read?: Read,
+  other?: Writer,
+) => void;
 
 export type Outcome = 'consistent' | 'cyclic' | 'spent';
 
-/** @param most how much work there may be in all, as counted in `relation.work`. */
-export function saturate(problem: Problem, relation: Relation, most: number, tell?: Tell): Outcome {
+/** @param limit The total budget, compared with `relation.work`. */
+export function saturate(problem: Problem, relation: Relation, limit: number, onForced?: OnForced): Outcome {
   for (;;) {
     if (close(relation) !== undefined) return 'cyclic';
-    const outcome = force(problem, relation, tell);
+    const outcome = force(problem, relation, onForced);
     if (outcome !== 'more') return outcome;
-    if (relation.work > most) return 'spent';
+    if (relation.work > limit) return 'spent';
   }
 }
 
-function force({ registers }: Problem, relation: Relation, tell: Tell | undefined): Outcome | 'more' {
+function force({ registers }: Problem, relation: Relation, onForced: OnForced | undefined): Outcome | 'more' {
   let found = false;
-  /** An order that is not known yet; false where it closes a cycle. */
-  const put: (...order: Parameters<Tell>) => boolean = (from, to, ...why) => {
-    tell?.(from, to, ...why);
+  /** Adds a new edge. Returns false if it closes a cycle. */
+  const put: (...order: Parameters<OnForced>) => boolean = (from, to, ...reason) => {
+    onForced?.(from, to, ...reason);
     if (from === to || leads(relation, to, from)) return false;
     state(relation, from, to);
     found = true;
@@ -35,12 +45,13 @@ function force({ registers }: Problem, relation: Relation, tell: Tell | undefine
   for (const register of registers) {
     const { writers, reads } = register;
     relation.work += writers.length * (reads.length + 1);
-    for (const one of writers) {
-      if (one.into === one.out) continue;
+    for (const writer of writers) {
+      if (writer.into === writer.out) continue;
       relation.work += writers.length;
       for (const other of writers) {
-        if (one === other || !leads(relation, one.into, other.out) || leads(relation, one.out, other.into)) continue;
-        if (!put(one.out, other.into, 'apart', register)) return 'cyclic';
+        if (writer === other || !leads(relation, writer.into, other.out) || leads(relation, writer.out, other.into))
+          continue;
+        if (!put(writer.out, other.into, 'apart', register)) return 'cyclic';
       }
     }
     for (const read of reads) {

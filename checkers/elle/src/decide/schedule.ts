@@ -1,10 +1,9 @@
-// A first guess at the whole order: moments are taken one by one, and a write waits while somebody still has to read what it
-// would replace. Where all that is ready would have to wait, one is taken all the same, and the pair of writers
-// at which that happened is what the search should decide next.
+// Guesses a total order greedily. A write waits while the version that it would replace still has readers. If every
+// ready moment has to wait, one is taken anyway, and the search branches next on the pair of writers involved.
 import type { Problem } from './problem.ts';
 import type { Relation } from './relation.ts';
 
-/** Two writers of a register, by their places there. */
+/** Two writers of a register, by index. */
 export interface Pair {
   readonly register: number;
   readonly before: number;
@@ -12,9 +11,9 @@ export interface Pair {
 }
 
 export interface Guess {
-  /** The place of each moment. */
+  /** By moment: its position in the order. */
   readonly places: Int32Array;
-  readonly doubtful: Pair | undefined;
+  readonly conflict: Pair | undefined;
 }
 
 export function schedule({ size, registers }: Problem, relation: Relation): Guess {
@@ -25,7 +24,7 @@ export function schedule({ size, registers }: Problem, relation: Relation): Gues
       needs[to]!++;
     });
   }
-  /** By register and writer: how many have yet to read what it wrote. */
+  /** By register and writer: the number of outstanding reads of its version. */
   const waiting = registers.map(({ writers }) => new Int32Array(writers.length));
   const readsAt: Place[][] = Array.from({ length: size }, () => []);
   const writesAt: Place[][] = Array.from({ length: size }, () => []);
@@ -42,7 +41,7 @@ export function schedule({ size, registers }: Problem, relation: Relation): Gues
     }
   }
   const current = new Int32Array(registers.length);
-  /** By register: the writer that has begun and not ended, or -1. */
+  /** By register: the writer that has begun but not committed, or -1. */
   const busy = new Int32Array(registers.length).fill(-1);
   const obstacle = (moment: number): Pair | undefined => {
     for (const { register, writer } of beginsAt[moment]!) {
@@ -57,13 +56,13 @@ export function schedule({ size, registers }: Problem, relation: Relation): Gues
   };
   const places = new Int32Array(size);
   const ready: number[] = [0];
-  let doubtful: Pair | undefined;
+  let conflict: Pair | undefined;
   for (let place = 0; place < size; place++) {
     let chosen = ready.findIndex((moment) => beginsAt[moment]!.length === 0 && obstacle(moment) === undefined);
     if (chosen < 0) chosen = ready.findIndex((moment) => obstacle(moment) === undefined);
     if (chosen < 0) {
       chosen = 0;
-      doubtful ??= obstacle(ready[0]!);
+      conflict ??= obstacle(ready[0]!);
     }
     relation.work += words + 4 * chosen;
     const [moment = 0] = ready.splice(chosen, 1);
@@ -78,7 +77,7 @@ export function schedule({ size, registers }: Problem, relation: Relation): Gues
       if (--needs[to]! === 0) insert(ready, to);
     });
   }
-  return { places, doubtful };
+  return { places, conflict };
 }
 
 interface Place {
@@ -86,7 +85,7 @@ interface Place {
   readonly writer: number;
 }
 
-/** Ready moments stay in the order of their numbers, which is roughly that of time. */
+/** Keeps the ready moments sorted by number, which is roughly by time. */
 function insert(ready: number[], moment: number): void {
   let at = ready.length;
   while (at > 0 && ready[at - 1]! > moment) at--;

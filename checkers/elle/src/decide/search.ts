@@ -1,6 +1,6 @@
-// Whether the moments have an order: what is forced is drawn first, then the rest is guessed at once, and where the guess is
-// wrong, two writers are tried either way. A dead end teaches which of the choices were to blame.
-// So what is unrelated to a contradiction is never tried again, however much of it there is.
+// Searches for an order of the moments. It saturates the forced edges and guesses the rest. If the guess fails, it
+// branches on the order of two writers. Each dead end yields a conflict set for backjumping, so choices unrelated to
+// the conflict are not retried.
 import type { Problem } from './problem.ts';
 import { leads, type Relation, relation, state } from './relation.ts';
 import { type Outcome, saturate } from './saturate.ts';
@@ -8,19 +8,19 @@ import { type Pair, schedule } from './schedule.ts';
 
 export type Answer =
   | { readonly verdict: 'ordered'; readonly places: Int32Array }
-  /** `isForced`: by the rules alone, without a choice. */
+  /** `isForced`: the rules alone refute it, without branching. */
   | { readonly verdict: 'impossible'; readonly isForced: boolean }
   | { readonly verdict: 'spent' };
 
-type Blame = ReadonlySet<Pair>;
+type ConflictSet = ReadonlySet<Pair>;
 
-class Spent extends Error {}
+class BudgetExceeded extends Error {}
 
-/** @param most the work that may be done, in words of the tables. */
-export function search(problem: Problem, most: number): Answer {
+/** @param limit The budget, in words processed. */
+export function search(problem: Problem, limit: number): Answer {
   const base = relation(problem.size);
   problem.eachGiven((from, to) => state(base, from, to));
-  const first = saturate(problem, base, most);
+  const first = saturate(problem, base, limit);
   if (first === 'cyclic') return { verdict: 'impossible', isForced: true };
   if (first === 'spent') return { verdict: 'spent' };
   const at = relation(problem.size);
@@ -32,38 +32,38 @@ export function search(problem: Problem, most: number): Answer {
     at.reach.set(base.reach);
     at.work += base.next.length;
     for (const choice of choices) put(problem, at, choice);
-    const outcome = saturate(problem, at, most);
-    if (outcome === 'spent') throw new Spent();
+    const outcome = saturate(problem, at, limit);
+    if (outcome === 'spent') throw new BudgetExceeded();
     return outcome;
   };
-  /** The few of the choices that contradict each other by themselves. */
-  const blame = (choices: readonly Pair[]): Blame => {
-    let guilty = choices;
+  /** A minimal subset of the choices that is contradictory by itself. */
+  const minimalConflict = (choices: readonly Pair[]): ConflictSet => {
+    let conflicting = choices;
     for (const choice of choices) {
-      const others = guilty.filter((one) => one !== choice);
-      if (load(others) === 'cyclic') guilty = others;
+      const others = conflicting.filter((other) => other !== choice);
+      if (load(others) === 'cyclic') conflicting = others;
     }
-    return new Set(guilty);
+    return new Set(conflicting);
   };
-  /** Undefined where an order was found. */
-  const explore = (choices: readonly Pair[]): Blame | undefined => {
-    if (load(choices) === 'cyclic') return blame(choices);
+  /** Returns `undefined` if it finds an order. */
+  const explore = (choices: readonly Pair[]): ConflictSet | undefined => {
+    if (load(choices) === 'cyclic') return minimalConflict(choices);
     const guess = schedule(problem, at);
-    const open = guess.doubtful && isOpen(problem, at, guess.doubtful) ? guess.doubtful : firstOpen(problem, at);
-    if (open === undefined || fits(problem, at, guess.places, most)) {
+    const open = guess.conflict && isOpen(problem, at, guess.conflict) ? guess.conflict : firstOpen(problem, at);
+    if (open === undefined || fits(problem, at, guess.places, limit)) {
       places = schedule(problem, at).places;
       return undefined;
     }
-    const guilty: Pair[] = [];
+    const conflicting: Pair[] = [];
     for (const choice of [open, { ...open, before: open.after, after: open.before }]) {
       const found = explore([...choices, choice]);
       if (found === undefined || !found.has(choice)) return found;
-      guilty.push(...[...found].filter((one) => one !== choice));
+      conflicting.push(...[...found].filter((other) => other !== choice));
       if (found.size > 1) continue;
-      // It is impossible whatever else is chosen.
+      // This choice fails regardless of the others, so its opposite is forced.
       put(problem, base, { ...choice, before: choice.after, after: choice.before });
     }
-    return new Set(guilty);
+    return new Set(conflicting);
   };
   try {
     const found = explore([]);
@@ -71,7 +71,7 @@ export function search(problem: Problem, most: number): Answer {
       ? { verdict: 'ordered', places }
       : { verdict: 'impossible', isForced: false };
   } catch (error) {
-    if (error instanceof Spent) return { verdict: 'spent' };
+    if (error instanceof BudgetExceeded) return { verdict: 'spent' };
     throw error;
   }
 }
@@ -81,8 +81,8 @@ function put({ registers }: Problem, relation: Relation, { register, before, aft
   state(relation, writers[before]!.out, writers[after]!.into);
 }
 
-/** Whether the order, with all that it says of writers, obeys the rules: then it is the evidence. */
-function fits(problem: Problem, relation: Relation, places: Int32Array, most: number): boolean {
+/** Whether the version order implied by `places` satisfies the rules. */
+function fits(problem: Problem, relation: Relation, places: Int32Array, limit: number): boolean {
   for (const { writers } of problem.registers) {
     const sorted = [...writers].sort((a, b) => places[a.out]! - places[b.out]!);
     for (const [i, writer] of sorted.entries()) {
@@ -90,8 +90,8 @@ function fits(problem: Problem, relation: Relation, places: Int32Array, most: nu
       if (later !== undefined) state(relation, writer.out, later.into);
     }
   }
-  const outcome = saturate(problem, relation, most);
-  if (outcome === 'spent') throw new Spent();
+  const outcome = saturate(problem, relation, limit);
+  if (outcome === 'spent') throw new BudgetExceeded();
   return outcome === 'consistent';
 }
 

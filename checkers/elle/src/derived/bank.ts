@@ -1,42 +1,46 @@
-// Money is moved between accounts, and whoever reads all of them must see the whole of it (jepsen.tests.bank). An
-// account which is missing from a read is no anomaly by itself, as in Jepsen: only the total is wrong then.
+// The bank workload (jepsen.tests.bank): transfers move money between accounts, and every read of all accounts must
+// show the same total. As in Jepsen, an account missing from a read is not an anomaly in itself, but can make the total
+// wrong.
 import type { Anomaly, Key, Transaction } from '../types.ts';
 import { type DerivedResult, resultOf } from './result.ts';
 
-/** `['transfer', from, to, amount]`; `['r', account, balance]`, `null` where the database has no row for the account. */
+/** `['transfer', from, to, amount]` or `['r', account, balance]`. The balance is `null` if the account has no row. */
 export type BankOp = readonly ['transfer', Key, Key, number] | readonly ['r', Key, number | null];
 
+/** Options for `checkBank`. */
 export interface BankOptions {
+  /** All accounts. */
   readonly accounts: readonly Key[];
-  /** What all balances add up to. */
+  /** The expected sum of all balances. */
   readonly total: number;
-  /** Whether accounts may be overdrawn. Default false. */
+  /** Whether accounts may be overdrawn. Default: false. */
   readonly negativeBalances?: boolean | undefined;
+  /** The maximum number of anomalies to report per type. Default: 8. */
   readonly most?: number | undefined;
 }
 
 /**
- * Judges the committed transactions that only read. Of each the first that is wrong counts: `internal` (one account, two
- * balances), `unexpected-key`, `nil-balance`, `wrong-total`, `negative-value`.
+ * Checks the committed read-only transactions of a bank history. For each, it reports the first of these that applies:
+ * `internal` (two balances for one account), `unexpected-key`, `nil-balance`, `wrong-total`, `negative-value`.
  */
 export function checkBank(transactions: readonly Transaction<BankOp>[], options: BankOptions): DerivedResult {
   const accounts = new Set(options.accounts);
   const anomalies: Anomaly[] = [];
-  let judged = 0;
+  let checked = 0;
   for (const [index, { type, ops }] of transactions.entries()) {
     if (type !== 'ok' || ops.length === 0) continue;
     const reads = ops.filter((op) => op[0] === 'r');
     if (reads.length < ops.length) continue;
-    judged += 1;
-    const wrong = wrongIn(reads, accounts, options);
-    if (wrong !== undefined) {
-      anomalies.push({ type: wrong.type, transactions: [index], message: `T${index} ${wrong.message}` });
+    checked += 1;
+    const anomaly = firstAnomaly(reads, accounts, options);
+    if (anomaly !== undefined) {
+      anomalies.push({ type: anomaly.type, transactions: [index], message: `T${index} ${anomaly.message}` });
     }
   }
-  return resultOf(anomalies, judged, options.most);
+  return resultOf(anomalies, checked, options.most);
 }
 
-function wrongIn(
+function firstAnomaly(
   reads: readonly (readonly ['r', Key, number | null])[],
   accounts: ReadonlySet<Key>,
   { total, negativeBalances = false }: BankOptions,
@@ -50,9 +54,9 @@ function wrongIn(
     balances.set(account, balance);
   }
   const known = [...balances.values()].filter((balance) => balance !== null);
-  const strangers = [...balances.keys()].filter((account) => !accounts.has(account));
-  if (strangers.length > 0)
-    return { type: 'unexpected-key', message: `read ${strangers.join(', ')}, which is no account` };
+  const unknownAccounts = [...balances.keys()].filter((account) => !accounts.has(account));
+  if (unknownAccounts.length > 0)
+    return { type: 'unexpected-key', message: `read ${unknownAccounts.join(', ')}, which is not a known account` };
   if (known.length < balances.size) {
     const empty = [...balances].filter(([, balance]) => balance === null).map(([account]) => account);
     return { type: 'nil-balance', message: `read no balance in ${empty.join(', ')}` };

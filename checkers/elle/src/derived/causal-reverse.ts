@@ -1,6 +1,6 @@
-// A write is seen, and another that was over before it began is not (jepsen.tests.causal-reverse): no order of the writes
-// that agrees with the clock explains the read. Only the latest call among the seen writes matters, so a
-// read is judged in the time that it takes to look at each acknowledged write once.
+// Causal reverse (jepsen.tests.causal-reverse): a read observes one write but misses another that completed before the
+// first began. Only the latest call among the observed writes matters, so each read takes one pass over the
+// acknowledged writes.
 import type { Anomaly, AppendOp, Key, Transaction, Value } from '../types.ts';
 import { type DerivedResult, resultOf, undecidable } from './result.ts';
 
@@ -11,12 +11,13 @@ interface Write {
 }
 
 /**
- * Histories of blind inserts (`append`) and reads of all elements, key by key; the order within a read does not count. Each
- * element must be inserted once, or the answer is `unknown`. One missing write is named for each read.
+ * Checks a history of blind inserts (`append`) and reads for causal reverse, separately for each key. The order within
+ * a read is ignored. Reports at most one missing write per read. The verdict is `unknown` if an element is inserted
+ * twice.
  */
 export function checkCausalReverse(
   transactions: readonly Transaction<AppendOp>[],
-  { most }: { readonly most?: number | undefined } = {},
+  { most: limit }: { readonly most?: number | undefined } = {},
 ): DerivedResult {
   const writes = new Map<Key, Map<Value, Write>>();
   const acknowledged = new Map<Key, (Write & { readonly return: number })[]>();
@@ -37,12 +38,12 @@ export function checkCausalReverse(
   for (const list of acknowledged.values()) list.sort((a, b) => a.return - b.return || a.transaction - b.transaction);
 
   const anomalies: Anomaly[] = [];
-  let judged = 0;
+  let checked = 0;
   for (const [reader, { type, ops }] of transactions.entries()) {
     if (type !== 'ok') continue;
     for (const op of ops) {
       if (op[0] !== 'r' || op[2] === null) continue;
-      judged += 1;
+      checked += 1;
       const [, key, elements] = op;
       const seen = new Set(elements);
       const latest = latestOf(elements, writes.get(key));
@@ -50,10 +51,10 @@ export function checkCausalReverse(
       if (missing) anomalies.push(reversal(reader, key, missing, latest));
     }
   }
-  return resultOf(anomalies, judged, most);
+  return resultOf(anomalies, checked, limit);
 }
 
-/** Of the elements that were seen, the one whose insert began last. */
+/** Among the observed elements, the one whose insert began last. */
 function latestOf(elements: readonly Value[], writes: ReadonlyMap<Value, Write> | undefined): Write | undefined {
   let latest: Write | undefined;
   for (const element of elements) {
@@ -76,8 +77,8 @@ function firstUnseen(
 }
 
 function reversal(reader: number, key: Key, missing: Write, seen: Write): Anomaly {
-  const message = `T${reader} read ${seen.value} in ${key}, and not ${missing.value}, which was there before ${seen.value} was asked for`;
-  // A transaction that both reads and inserts may be the later writer itself; then the way is shorter by its own read.
+  const message = `T${reader} read ${seen.value} in ${key} but not ${missing.value}, although the write of ${missing.value} completed before the write of ${seen.value} began`;
+  // The reader may itself be the later writer. The resulting self-edge is dropped below.
   const cycle = [
     {
       from: reader,
@@ -91,7 +92,7 @@ function reversal(reader: number, key: Key, missing: Write, seen: Write): Anomal
       from: missing.transaction,
       to: seen.transaction,
       type: 'realtime',
-      because: `T${missing.transaction} was answered before T${seen.transaction} was asked for`,
+      because: `T${missing.transaction} completed before T${seen.transaction} began`,
     },
     {
       from: seen.transaction,

@@ -5,7 +5,7 @@ import { checkClosedPredicate } from './closed-predicate.ts';
 import { matches, type Predicate, type PredicateOp } from './closed-universe.ts';
 
 let processes = 0;
-/** All at once, each by another process. */
+/** Concurrent transactions, each in its own process. */
 const txn = (ops: readonly PredicateOp[], more: Partial<Transaction<PredicateOp>> = {}): Transaction<PredicateOp> => ({
   process: processes++,
   type: 'ok',
@@ -22,36 +22,36 @@ const zeros = txn([
 ]);
 const none: PredicateOp = ['rp', 'true', []];
 
-// The histories of Elle's closed_predicate_test.clj, each with a near variant.
+// The scenarios of Elle's closed_predicate_test.clj, each with a similar valid history.
 describe('predicate reads', () => {
   it('that saw each other’s writes are a G1c', () => {
-    const one = txn([
+    const item = txn([
       ['w', 'x', 1],
       ['rp', 'true', [['y', 2]]],
     ]);
     expect(
       types(
-        one,
+        item,
         txn([
           ['w', 'y', 2],
           ['rp', 'true', [['x', 1]]],
         ]),
       ),
     ).toEqual(['G1c']);
-    expect(types(one, txn([['w', 'y', 2], none]))).toEqual([]);
+    expect(types(item, txn([['w', 'y', 2], none]))).toEqual([]);
   });
 
-  it('that missed each other’s new objects are a G2, which no anomaly of items is', () => {
-    const one = txn([['w', 'x', 1], none]);
-    const result = checkClosedPredicate([one, txn([['w', 'y', 2], none])], serializable);
+  it('that missed each other’s inserts are a G2, but not a G2-item', () => {
+    const item = txn([['w', 'x', 1], none]);
+    const result = checkClosedPredicate([item, txn([['w', 'y', 2], none])], serializable);
     expect(result).toMatchObject({ verdict: 'invalid', anomalyTypes: ['G2'], not: ['serializable'] });
     expect(result.anomalies[0]?.cycle?.map(({ type }) => type)).toEqual(['rw', 'rw']);
     expect(result.anomalies[0]?.cycle?.[0]?.because).toBe(
-      'T0 asked for "true" and met y not yet there, before T1 made y = 2 of it, which changes the answer',
+      'T0 queried "true" and observed y = (not yet inserted) before T1 installed y = 2, which changes the result',
     );
     expect(
       types(
-        one,
+        item,
         txn([
           ['w', 'y', 2],
           ['rp', 'true', [['x', 1]]],
@@ -60,7 +60,7 @@ describe('predicate reads', () => {
     ).toEqual([]);
   });
 
-  it('that missed each other’s deleted objects have seen them deleted: a G1c', () => {
+  it('that observed each other’s deletes are a G1c', () => {
     expect(types(zeros, txn([['delete', 'x'], none]), txn([['delete', 'y'], none]))).toEqual(['G1c']);
     const kept = txn([
       ['delete', 'y'],
@@ -69,7 +69,7 @@ describe('predicate reads', () => {
     expect(types(zeros, txn([['delete', 'x'], none]), kept)).toEqual([]);
   });
 
-  it('that are of a value tell which objects have another', () => {
+  it('by value reveal which objects have a different value', () => {
     const reads = (key: Key, writes: Key) =>
       txn([
         ['rp', ['=', 0], [[key, 0]]],
@@ -94,7 +94,7 @@ describe('predicate reads', () => {
     ).toEqual([]);
   });
 
-  it('that miss an object all of whose versions match are told apart', () => {
+  it('that miss an object whose versions all match are a predicate-read-miss', () => {
     const result = checkClosedPredicate([
       txn([['init', 5, 3]]),
       txn([
@@ -108,8 +108,8 @@ describe('predicate reads', () => {
   });
 });
 
-describe('reads of items beside them', () => {
-  it('of a deleted object are of who deleted it', () => {
+describe('item reads combined with predicate reads', () => {
+  it('of a deleted object depend on the deleting transaction', () => {
     const universe = txn([
       ['init', 'x', 0],
       ['init', 'z', 0],
@@ -149,7 +149,7 @@ describe('reads of items beside them', () => {
     ).toEqual([]);
   });
 
-  it('of an object before the universe was made are a G-single of items', () => {
+  it('of an object before init are a G-single-item', () => {
     const universe = txn([
       ['init', 'x', 0],
       ['init', 'z', 0],
@@ -217,7 +217,7 @@ describe('reads of items beside them', () => {
     ).toEqual(['G-single-item']);
   });
 
-  it('of what was aborted, or never written, are told', () => {
+  it('of aborted or unwritten values are reported', () => {
     const failed = txn([['insert', 'x', 1]], { type: 'fail' });
     expect(types(failed, txn([['rp', 'true', [['x', 1]]]]))).toEqual(['G1a']);
     expect(types(failed, txn([['r', 'x', 2]]))).toEqual(['garbage-read']);
@@ -225,7 +225,7 @@ describe('reads of items beside them', () => {
   });
 });
 
-describe('what is not known', () => {
+describe('incomplete information', () => {
   it('a transaction of unknown outcome counts once it was seen', () => {
     const lost = txn(
       [
@@ -256,13 +256,13 @@ describe('what is not known', () => {
     expect(verdict(zeros, txn([['w', 'x', 1]]), txn([['delete', 'x']], { type: 'fail' })).verdict).toBe('valid');
   });
 
-  it('predicates are of numbers as in mathematics', () => {
+  it('mod follows the mathematical definition', () => {
     expect(matches(['mod', 3, 2], 5) && matches(['mod', 3, 2], -1)).toBe(true);
     expect(matches(['mod', 3, 2], 6) || matches(['mod', 3, 2], 'b') || matches(['=', 5], '5')).toBe(false);
   });
 });
 
-describe('against every order', () => {
+describe('against brute force', () => {
   const key = fc.constantFrom('x', 'y', 'z');
   const predicate = fc.constantFrom<Predicate>('true', ['=', 1], ['mod', 2, 0]);
   const step = fc.oneof(
@@ -272,13 +272,13 @@ describe('against every order', () => {
   );
   const drawn = fc.record({
     transactions: fc.array(fc.array(step, { minLength: 2, maxLength: 4 }), { minLength: 3, maxLength: 4 }),
-    /** Which of the orders is run, and in which each transaction's reads are of another run. */
+    /** The orders to run, and the run from which each transaction takes its reads. */
     runs: fc.tuple(fc.nat(), fc.nat()),
     torn: fc.array(fc.nat(1), { minLength: 4, maxLength: 4 }),
   });
 
-  it('a history that some order explains is never convicted, and many others are', () => {
-    const seen = { explained: 0, convicted: 0 };
+  it('never rejects a serializable history, and rejects many others', () => {
+    const seen = { explained: 0, rejected: 0 };
     const numRuns = Number(process.env.PORCUPINE_RUNS ?? 800) / 4;
     fc.assert(
       fc.property(drawn, ({ transactions, runs, torn }) => {
@@ -292,12 +292,12 @@ describe('against every order', () => {
         if (explained) {
           seen.explained += 1;
           expect(verdict).toBe('valid');
-        } else if (verdict === 'invalid') seen.convicted += 1;
+        } else if (verdict === 'invalid') seen.rejected += 1;
       }),
       { numRuns },
     );
     expect(seen.explained).toBeGreaterThan(numRuns / 10);
-    expect(seen.convicted).toBeGreaterThan(numRuns / 50);
+    expect(seen.rejected).toBeGreaterThan(numRuns / 50);
   });
 });
 
@@ -328,12 +328,12 @@ function play(
     const all = run([init, ...order.map((index) => asked[index] ?? [])]).slice(1);
     return asked.map((_, index) => all[order.indexOf(index)] ?? []);
   };
-  const one = runIn(orders[first % orders.length] ?? []);
+  const item = runIn(orders[first % orders.length] ?? []);
   const other = runIn(orders[second % orders.length] ?? []);
-  return [init, ...one.map((ops, index) => (torn[index] === 0 ? (other[index] ?? []) : ops))];
+  return [init, ...item.map((ops, index) => (torn[index] === 0 ? (other[index] ?? []) : ops))];
 }
 
-/** What each transaction reads if they run one after the other. */
+/** The reads of each transaction in a serial execution. */
 function run(order: readonly (readonly PredicateOp[])[]): PredicateOp[][] {
   const state = new Map<Key, Value>();
   return order.map((ops) =>

@@ -1,9 +1,9 @@
-// Reads by predicate, and the phantoms that they miss: Adya's G2 and G-single over predicates. All objects are known and each
-// is changed at most once, so that also a version that was not seen can be named (jepsen-io/elle, closed_predicate.clj).
-// Cycles are looked for twice, first without anti-dependencies over predicates, since `-item` claims more.
+// Predicate reads and phantoms: Adya's G2 and G-single over predicates (jepsen-io/elle, closed_predicate.clj). All
+// objects are known and each changes at most once, so even an unobserved version can be identified. Cycles are searched
+// twice, first without predicate anti-dependencies, because an `-item` anomaly is the stronger claim.
 import { cycleName } from '../classify.ts';
 import { numberNodes } from '../cycles.ts';
-import { explainCycle, type Language } from '../explain.ts';
+import { type Explainer, explainCycle } from '../explain.ts';
 import { addEdge, collectEdges, type Edges, rw, toGraph, wr, ww } from '../graph.ts';
 import { addProcessOrder, addRealtimeOrder } from '../orders.ts';
 import { type Findings, findings, toResult, unknown } from '../result.ts';
@@ -22,11 +22,13 @@ import {
 } from './closed-universe.ts';
 
 /**
- * Every object may be changed by one transaction at most, apart from the one that makes the universe (`init`); if more may
- * have committed, the answer is `unknown`. Beside cycles there are `predicate-read-miss` (whichever version was there, it
- * matched, and was not seen), `G1a` and `garbage-read`. Takes time in proportion to predicate reads times objects.
+ * Checks a history with predicate reads for cycles, `G1a`, `garbage-read` and `predicate-read-miss` (a read missed an
+ * object although all of its versions match). It takes time proportional to predicate reads times objects.
  *
- * @throws {RangeError} if `options.consistency` names no model.
+ * After `init`, each object may be changed by at most one transaction. If more may have committed, the verdict is
+ * `unknown`.
+ *
+ * @throws {RangeError} if `options.consistency` contains an unknown model.
  */
 export function checkClosedPredicate(
   transactions: readonly Transaction<PredicateOp>[],
@@ -45,10 +47,10 @@ export function checkClosedPredicate(
   }
   const committed = Uint8Array.from(transactions, ({ type }) => (type === 'ok' ? 1 : 0));
   for (const { from, type } of dependencies) if (type === 'wr') committed[from] = 1;
-  const edges = findIn(transactions, committed, dependencies, found);
+  const edges = addPredicateCycles(transactions, committed, dependencies, found);
   return toResult(found.all(), options, {
     transactions: transactions.length,
-    committed: committed.reduce((sum, one) => sum + one, 0),
+    committed: committed.reduce((sum, flag) => sum + flag, 0),
     microOperations: transactions.reduce((sum, { ops }, t) => sum + (committed[t] === 1 ? ops.length : 0), 0),
     edges,
   });
@@ -58,7 +60,7 @@ interface Dependency {
   readonly from: number;
   readonly to: number;
   readonly type: EdgeType;
-  /** An anti-dependency of a predicate read. */
+  /** Whether this is an anti-dependency of a predicate read. */
   readonly predicate?: boolean;
   readonly key: Key;
   readonly value: Version;
@@ -70,7 +72,7 @@ function* writeOrders({ versions, writer }: Universe): Generator<Dependency> {
   for (const [key, [value = unborn, next = unborn]] of versions) {
     const [from, to] = [writer(key, value), writer(key, next)];
     if (from === undefined || to === undefined || from === to) continue;
-    const because = `T${to} made ${shown(key, next)} of ${shown(key, value)}, which T${from} had made`;
+    const because = `T${to} installed ${showVersion(key, next)} after T${from} installed ${showVersion(key, value)}`;
     yield { from, to, type: 'ww', key, value, next, because };
   }
 }
@@ -86,19 +88,19 @@ function itemRead(
   if (version === undefined) return;
   const all = universe.versions.get(key) ?? [];
   if (version !== unborn && !all.includes(version)) {
-    strange(universe, reader, key, version, found);
+    reportInvalidRead(universe, reader, key, version, found);
     return;
   }
   const from = universe.writer(key, version);
   if (from !== undefined && from !== reader) {
-    const because = `T${reader} read ${shown(key, version)}, which T${from} had made`;
+    const because = `T${reader} read ${showVersion(key, version)}, which T${from} installed`;
     dependencies.push({ from, to: reader, type: 'wr', key, value: version, next: version, because });
   }
-  // Not yet there, of an object that was always there: before the universe was made.
+  // If an initialized object was read as absent, the read precedes `init`.
   const next = all[all.indexOf(version) + 1];
   const to = next === undefined ? undefined : universe.writer(key, next);
   if (next === undefined || to === undefined || to === reader) return;
-  const because = `T${reader} read ${shown(key, version)}, before T${to} made ${shown(key, next)} of it`;
+  const because = `T${reader} read ${showVersion(key, version)} before T${to} installed ${showVersion(key, next)}`;
   dependencies.push({ from: reader, to, type: 'rw', key, value: version, next, because });
 }
 
@@ -109,7 +111,7 @@ function predicateRead(
   dependencies: Dependency[],
   found: Findings,
 ): void {
-  const asked = JSON.stringify(predicate);
+  const query = JSON.stringify(predicate);
   const keys = new Set(seen.map(([key]) => key));
   for (const [key, all] of universe.versions) {
     if (keys.has(key) || !all.every((version) => matches(predicate, version))) continue;
@@ -117,53 +119,53 @@ function predicateRead(
       type: 'predicate-read-miss',
       transactions: [reader],
       key,
-      message: `T${reader} asked for ${asked} and did not see ${key}, all of whose versions match: ${all.map(String).join(', ')}`,
+      message: `T${reader} queried ${query} and missed ${key}, although all of its versions match: ${all.map(String).join(', ')}`,
     }));
   }
   for (const [key, version] of versionSet(universe, predicate, seen)) {
     const all = universe.versions.get(key) ?? [];
     if (!all.includes(version)) {
-      strange(universe, reader, key, version, found);
+      reportInvalidRead(universe, reader, key, version, found);
       continue;
     }
     const from = universe.writer(key, version);
     if (from !== undefined && from !== reader) {
-      const because = `T${reader} asked for ${asked} and met ${shown(key, version)}, which T${from} had made`;
+      const because = `T${reader} queried ${query} and observed ${showVersion(key, version)}, which T${from} installed`;
       dependencies.push({ from, to: reader, type: 'wr', key, value: version, next: version, because });
     }
     for (const next of all.slice(all.indexOf(version) + 1)) {
       const to = universe.writer(key, next);
       if (to === undefined || to === reader || matches(predicate, version) === matches(predicate, next)) continue;
-      const because = `T${reader} asked for ${asked} and met ${shown(key, version)}, before T${to} made ${shown(key, next)} of it, which changes the answer`;
+      const because = `T${reader} queried ${query} and observed ${showVersion(key, version)} before T${to} installed ${showVersion(key, next)}, which changes the result`;
       dependencies.push({ from: reader, to, type: 'rw', predicate: true, key, value: version, next, because });
     }
   }
 }
 
-/** A read of what nobody who may have committed has written. */
-function strange(universe: Universe, reader: number, key: Key, version: Version, found: Findings): void {
-  const by = universe.aborted(key, version);
-  const type = by === undefined ? 'garbage-read' : 'G1a';
-  const why = by === undefined ? 'which nobody wrote' : `which T${by} wrote before it was aborted`;
+/** Reports a read of a version that was aborted or never written. */
+function reportInvalidRead(universe: Universe, reader: number, key: Key, version: Version, found: Findings): void {
+  const writer = universe.aborted(key, version);
+  const type = writer === undefined ? 'garbage-read' : 'G1a';
+  const reason = writer === undefined ? 'which no transaction wrote' : `which T${writer} wrote, but T${writer} failed`;
   found.add(type, () => ({
     type,
-    transactions: by === undefined ? [reader] : [reader, by],
+    transactions: writer === undefined ? [reader] : [reader, writer],
     key,
-    message: `T${reader} read ${shown(key, version)}, ${why}`,
+    message: `T${reader} read ${showVersion(key, version)}, ${reason}`,
   }));
 }
 
-/** Returns the number of edges. */
-function findIn(
+/** Adds the cycles to `found`, and returns the number of edges. */
+function addPredicateCycles(
   transactions: readonly Transaction<PredicateOp>[],
   committed: Uint8Array,
   dependencies: readonly Dependency[],
   found: Findings,
 ): number {
   const { nodeOf, transactionOf } = numberNodes(committed);
-  const graphOf = (some: readonly Dependency[]): Edges => {
-    const edges = collectEdges(transactionOf.length, some.length);
-    for (const { from, to, type } of some) {
+  const graphOf = (subset: readonly Dependency[]): Edges => {
+    const edges = collectEdges(transactionOf.length, subset.length);
+    for (const { from, to, type } of subset) {
       const [a = -1, b = -1] = [nodeOf[from], nodeOf[to]];
       if (a >= 0 && b >= 0) addEdge(edges, a, b, type === 'ww' ? ww : type === 'wr' ? wr : rw);
     }
@@ -171,32 +173,32 @@ function findIn(
     addRealtimeOrder(edges, transactions, nodeOf);
     return edges;
   };
-  // Where an item says the same as a predicate, the item is the evidence.
+  // If an edge has both item and predicate evidence, prefer the item.
   const evidence = new Map<string, Dependency>();
-  for (const one of dependencies) {
-    const name = `${one.from} ${one.to} ${one.type}`;
+  for (const dependency of dependencies) {
+    const name = `${dependency.from} ${dependency.to} ${dependency.type}`;
     const known = evidence.get(name);
-    if (known === undefined || known.predicate === true) evidence.set(name, one);
+    if (known === undefined || known.predicate === true) evidence.set(name, dependency);
   }
-  const language: Language = {
+  const explainer: Explainer = {
     evidence(from, to, type) {
-      const one = evidence.get(`${from} ${to} ${type}`);
-      return one && { key: one.key, value: plain(one.value), next: plain(one.next) };
+      const dependency = evidence.get(`${from} ${to} ${type}`);
+      return dependency && { key: dependency.key, value: plain(dependency.value), next: plain(dependency.next) };
     },
     sentence: (from, to, type) => evidence.get(`${from} ${to} ${type}`)?.because ?? '',
   };
   const items = dependencies.filter(({ predicate }) => predicate !== true);
   for (const cycle of findCycles(toGraph(graphOf(items), transactionOf.length))) {
-    found.add(cycleName(cycle.type), () => explainCycle(cycle, transactionOf, transactions, language));
+    found.add(cycleName(cycle.type), () => explainCycle(cycle, transactionOf, transactions, explainer));
   }
   const edges = graphOf(dependencies);
   if (items.length === dependencies.length) return edges.count;
   for (const cycle of findCycles(toGraph(edges, transactionOf.length))) {
-    const anomaly = explainCycle(cycle, transactionOf, transactions, language);
-    const ofPredicate = anomaly.cycle?.some(
+    const anomaly = explainCycle(cycle, transactionOf, transactions, explainer);
+    const usesPredicate = anomaly.cycle?.some(
       ({ from, to, type }) => evidence.get(`${from} ${to} ${type}`)?.predicate === true,
     );
-    if (ofPredicate !== true) continue;
+    if (usesPredicate !== true) continue;
     const type = anomaly.type.replace('-item', '');
     found.add(type, () => ({ ...anomaly, type, message: anomaly.message.replace(anomaly.type, type) }));
   }
@@ -205,7 +207,7 @@ function findIn(
 
 const plain = (version: Version): Value | null => (typeof version === 'symbol' ? null : version);
 
-function shown(key: Key, version: Version): string {
-  if (version === unborn) return `${key} not yet there`;
-  return version === dead ? `${key} deleted` : `${key} = ${JSON.stringify(version)}`;
+function showVersion(key: Key, version: Version): string {
+  if (version === unborn) return `${key} = (not yet inserted)`;
+  return version === dead ? `${key} = (deleted)` : `${key} = ${JSON.stringify(version)}`;
 }

@@ -1,14 +1,18 @@
-// All versions that objects can have had, where each is changed at most once, and what a predicate read must have looked at.
-// What was not seen says as much as what was: if all versions of an object but one match the predicate,
-// and the object is missing, then it was that one (jepsen-io/elle, closed_predicate.clj).
+// The possible versions of objects that change at most once, and the version set of a predicate read. Absence is
+// informative: if an object is missing from the result and only one of its versions does not match, the read observed
+// that version (jepsen-io/elle, closed_predicate.clj).
 import type { Key, Transaction, Value } from '../types.ts';
 
-/** Which objects a read asks for: all, those equal to a value, or those whose value has a remainder. */
+/**
+ * Selects all objects (`'true'`), those equal to a value (`['=', value]`), or those with a remainder (`['mod', modulus,
+ * remainder]`).
+ */
 export type Predicate = 'true' | readonly ['=', Value] | readonly ['mod', number, number];
 
 /**
- * `init` makes an object before all else (in the one transaction that makes the universe); `insert`, `w` and `delete` change
- * it. `['rp', predicate, matches]` reads all objects that match; null where nobody knows what was read.
+ * A micro-operation for `checkClosedPredicate`. `init` creates an object in the single setup transaction. `insert`, `w`
+ * and `delete` change it, and `r` reads it. `['rp', predicate, matches]` reads all matching objects, with `null` for an
+ * unknown result.
  */
 export type PredicateOp =
   | readonly ['init' | 'insert' | 'w', Key, Value]
@@ -16,27 +20,27 @@ export type PredicateOp =
   | readonly ['r', Key, Value | null]
   | readonly ['rp', Predicate, readonly (readonly [Key, Value])[] | null];
 
-/** Not yet there, and there no more: no predicate matches either. */
+/** Adya's versions of an object before its insertion and after its deletion. They match no predicate. */
 export const unborn = Symbol('unborn');
 export const dead = Symbol('dead');
 export type Version = Value | typeof unborn | typeof dead;
 
 export interface Universe {
-  /** By key, in their order: at most two. */
+  /** By key: its one or two versions, in order. */
   readonly versions: ReadonlyMap<Key, readonly Version[]>;
-  /** Which transaction made a version; `unborn` is nobody's. */
+  /** The transaction that installed a version. `unborn` has none. */
   writer(key: Key, version: Version): number | undefined;
-  /** The transaction that failed and would have made it. */
+  /** The failed transaction that tried to install a version. */
   aborted(key: Key, version: Version): number | undefined;
 }
 
-/** A text says why nothing can be concluded. */
+/** Returns the universe, or the reason why the history cannot be checked. */
 export function universeOf(transactions: readonly Transaction<PredicateOp>[]): Universe | string {
   const versions = new Map<Key, Version[]>();
   const writers = new Map<Key, Map<Version, number>>();
   const aborted = new Map<Key, Map<Version, number>>();
   const changed = new Set<Key>();
-  const made = new Set<Key>();
+  const initialized = new Set<Key>();
   for (const [transaction, { type, ops }] of transactions.entries()) {
     for (const op of ops) {
       if (op[0] === 'r' || op[0] === 'rp') continue;
@@ -44,7 +48,7 @@ export function universeOf(transactions: readonly Transaction<PredicateOp>[]): U
       const version = op[0] === 'delete' ? dead : op[2];
       put(type === 'fail' ? aborted : writers, key, version, transaction);
       if (type === 'fail') continue;
-      const before = op[0] === 'init' ? made : changed;
+      const before = op[0] === 'init' ? initialized : changed;
       if (before.has(key)) return `${key} was changed more than once`;
       before.add(key);
       const known = versions.get(key);
@@ -65,11 +69,11 @@ export function matches(predicate: Predicate, version: Version): boolean {
   if (predicate === 'true') return true;
   if (predicate[0] === '=') return predicate[1] === version;
   const [, modulus, remainder] = predicate;
-  // As in mathematics, and in Clojure: the remainder has the sign of the modulus.
+  // As in mathematics and Clojure, the remainder has the sign of the modulus.
   return typeof version === 'number' && ((version % modulus) + modulus) % modulus === remainder;
 }
 
-/** What a read of nothing saw: not yet there or no more, where only one can be. */
+/** The version that a read observed. A null resolves to `unborn` or `dead`, or to `undefined` if it could be either. */
 export function resolved({ versions }: Universe, key: Key, value: Value | null): Version | undefined {
   if (value !== null) return value;
   const known = versions.get(key) ?? [];
@@ -78,7 +82,7 @@ export function resolved({ versions }: Universe, key: Key, value: Value | null):
   return isDead ? dead : unborn;
 }
 
-/** Of each object the version that a predicate read must have looked at, where that is known. */
+/** The version set of a predicate read: the version of each object that it must have observed, if known. */
 export function versionSet(
   { versions }: Universe,
   predicate: Predicate,

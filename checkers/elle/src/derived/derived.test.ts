@@ -7,7 +7,7 @@ import { checkInsertPairs, type InsertOp } from './insert-pairs.ts';
 import { checkLongFork } from './long-fork.ts';
 
 let clock = 0;
-/** One after the other, unless it is said otherwise. */
+/** Sequential by default. */
 const txn = <Op>(ops: readonly Op[], more: Partial<Transaction<Op>> = {}): Transaction<Op> => {
   clock += 2;
   return { process: 0, type: 'ok', ops, call: clock, return: clock + 1, ...more };
@@ -18,7 +18,7 @@ const balances = (...all: readonly (number | null)[]) =>
 describe('bank', () => {
   const bank = { accounts: [0, 1, 2], total: 30 };
   const transfer = txn<BankOp>([['transfer', 0, 1, 5]]);
-  it('acquits reads of the whole', () => {
+  it('accepts reads of the correct total', () => {
     expect(checkBank([balances(10, 10, 10), transfer, balances(5, 15, 10)], bank)).toMatchObject({
       verdict: 'valid',
       judged: 2,
@@ -30,7 +30,7 @@ describe('bank', () => {
     ['wrong-total', balances(5, 10, 10), 'read a total of 25 instead of 30'],
     ['negative-value', balances(-5, 25, 10), 'read -5 in 0, which may not be overdrawn'],
     ['nil-balance', balances(20, null, 10), 'read no balance in 1'],
-    ['unexpected-key', balances(10, 10, 10, 0), 'read 3, which is no account'],
+    ['unexpected-key', balances(10, 10, 10, 0), 'read 3, which is not a known account'],
     [
       'internal',
       txn<BankOp>([
@@ -39,19 +39,19 @@ describe('bank', () => {
       ]),
       'read both 30 and 20 in 0',
     ],
-  ])('convicts of %s', (type, read, message) => {
+  ])('detects %s', (type, read, message) => {
     const result = checkBank([transfer, read], bank);
     expect(result).toMatchObject({ verdict: 'invalid', anomalyTypes: [type] });
     expect(result.anomalies).toEqual([{ type, transactions: [1], message: `T1 ${message}` }]);
   });
 
-  it('does not judge what did not commit, or what also moved money', () => {
+  it('ignores uncommitted transactions and transfers', () => {
     expect(checkBank([balances(10, 10, 10), { ...balances(1, 1, 1), type: 'info' }], bank).verdict).toBe('valid');
     expect(checkBank([txn<BankOp>([['r', 0, 3], ...transfer.ops])], bank).verdict).toBe('unknown');
     expect(checkBank([balances(-5, 25, 10)], { ...bank, negativeBalances: true }).verdict).toBe('valid');
   });
 
-  it('says what it breaks, and keeps no more than was asked for', () => {
+  it('reports the violated levels, and limits the number of anomalies', () => {
     const many = Array.from({ length: 5 }, () => balances(1, 1, 1));
     const result = checkBank(many, { ...bank, most: 2 });
     expect(result.anomalies).toHaveLength(2);
@@ -61,7 +61,7 @@ describe('bank', () => {
     });
   });
 
-  it('whatever is moved, one at a time, is never missed; one coin that is lost always is', () => {
+  it('accepts any serial transfers, and detects a single lost unit', () => {
     const moves = fc.array(fc.record({ from: fc.nat(2), to: fc.nat(2), amount: fc.integer({ min: 1, max: 9 }) }));
     fc.assert(
       fc.property(moves, fc.nat(), (transfers, place) => {
@@ -91,7 +91,7 @@ describe('long fork', () => {
   const read = (seen: Record<string, number | null>) =>
     txn<RegisterOp>(Object.entries(seen).map(([key, value]) => ['r', key, value] as const));
 
-  it('convicts two readers who saw opposite orders, with the cycle', () => {
+  it('reports two readers that observed opposite orders, with the cycle', () => {
     const history = [write('x'), write('y'), read({ x: null, y: 1 }), read({ x: 1, y: null })];
     const result = checkLongFork(history);
     expect(result).toMatchObject({ verdict: 'invalid', not: ['repeatable-read', 'snapshot-isolation'] });
@@ -101,7 +101,7 @@ describe('long fork', () => {
     expect(result.anomalies[0]?.message).toBe('T2 saw y and not x, T3 saw x and not y');
   });
 
-  it('acquits the near variants', () => {
+  it('accepts similar valid histories', () => {
     const writes = [write('x'), write('y')];
     expect(checkLongFork([...writes, read({ x: 1, y: null }), read({ x: 1, y: 1 })]).verdict).toBe('valid');
     expect(checkLongFork([...writes, read({ x: 1, y: null }), read({ y: null, x: 1 })]).verdict).toBe('valid');
@@ -110,7 +110,7 @@ describe('long fork', () => {
     expect(checkLongFork(writes).verdict).toBe('unknown');
   });
 
-  it('shortens the cycle where one transaction wrote both', () => {
+  it('shortens the cycle if one transaction wrote both keys', () => {
     const both = txn<RegisterOp>([
       ['w', 'x', 1],
       ['w', 'y', 1],
@@ -122,7 +122,7 @@ describe('long fork', () => {
     ]);
   });
 
-  it('says nothing of keys that were written twice, or held two values', () => {
+  it('is unknown if a key was written twice or held two values', () => {
     expect(checkLongFork([write('x'), write('x'), read({ x: 1 })])).toMatchObject({
       verdict: 'unknown',
       reason: 'x was written more than once',
@@ -160,7 +160,7 @@ describe('causal reverse', () => {
     txn<AppendOp>([['append', 'k', value]], { call, return: returned, type });
   const read = (...values: readonly number[]) => txn<AppendOp>([['r', 'k', values]]);
 
-  it('convicts a read that saw the later of two writes only', () => {
+  it('detects a read that observed only the later of two writes', () => {
     const result = checkCausalReverse([add(1, 0, 1), add(2, 2, 3), read(2)]);
     expect(result).toMatchObject({ verdict: 'invalid', not: ['strong-snapshot-isolation'] });
     expect(result.anomalies).toMatchObject([
@@ -168,7 +168,7 @@ describe('causal reverse', () => {
     ]);
   });
 
-  it('acquits the near variants', () => {
+  it('accepts similar valid histories', () => {
     const verdict = (...history: Transaction<AppendOp>[]) => checkCausalReverse(history).verdict;
     expect(verdict(add(1, 0, 1), add(2, 2, 3), read(1))).toBe('valid');
     expect(verdict(add(1, 0, 2), add(2, 2, 3), read(2))).toBe('valid');
@@ -177,7 +177,7 @@ describe('causal reverse', () => {
     expect(checkCausalReverse([add(1, 0, 1), add(1, 2, 3)]).reason).toBe('1 was added to k more than once');
   });
 
-  it('is found exactly where a seen write was asked for after an unseen one was answered', () => {
+  it('is found exactly if an observed write began after an unobserved one completed', () => {
     const span = fc.tuple(fc.nat(9), fc.nat(3), fc.boolean());
     fc.assert(
       fc.property(fc.array(span, { minLength: 1, maxLength: 6 }), fc.array(fc.nat(5)), (spans, picks) => {
@@ -199,7 +199,7 @@ describe('insert pairs', () => {
   const insert = (key: Key, row: number, type: 'ok' | 'fail' | 'info' = 'ok') =>
     txn<InsertOp>([['insert', key, row]], { type });
 
-  it('convicts two inserts for one key, whenever they ran', () => {
+  it('detects two inserts for one key, regardless of timing', () => {
     const result = checkInsertPairs([insert(1, 10), insert(2, 20), insert(1, 11)]);
     expect(result).toMatchObject({ verdict: 'invalid', anomalyTypes: ['G2'], not: ['serializable'] });
     expect(result.anomalies[0]).toMatchObject({
@@ -211,13 +211,13 @@ describe('insert pairs', () => {
     });
   });
 
-  it('acquits the near variants', () => {
+  it('accepts similar valid histories', () => {
     expect(checkInsertPairs([insert(1, 10), insert('1', 11)]).verdict).toBe('valid');
     expect(checkInsertPairs([insert(1, 10), insert(1, 11, 'fail'), insert(1, 12, 'info')]).verdict).toBe('valid');
     expect(checkInsertPairs([insert(1, 10, 'info')]).verdict).toBe('unknown');
   });
 
-  it('is found exactly if a key has two', () => {
+  it('is found exactly if a key has two inserts', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(5), fc.boolean()), { minLength: 1 }), (inserts) => {
         const good = inserts.filter(([, ok]) => ok).map(([key]) => key);

@@ -1,30 +1,32 @@
-// Two transactions of one key: each looks for a row by a predicate, and inserts one if there is none. Both succeeding is Adya's
-// G2, a cycle of two anti-dependencies over a predicate (jepsen.tests.adya). It is not asked when they
-// ran. Even one after the other, each has missed the other's row.
+// Adya's G2 test (jepsen.tests.adya). Two transactions per key each query by a predicate, and insert a row if they find
+// none. If both commit, they form a cycle of two predicate anti-dependencies, regardless of when they ran.
 import type { Anomaly, Key, Step, Transaction, Value } from '../types.ts';
 import { type DerivedResult, resultOf } from './result.ts';
 
-/** `['insert', key, row]`: the row was inserted after the predicate on `key` had matched nothing. */
+/** `['insert', key, row]`: the transaction inserted `row` after its predicate read on `key` matched nothing. */
 export type InsertOp = readonly ['insert', Key, Value];
 
-/** At most one transaction may commit for each key. One whose outcome is unknown is not counted. */
+/**
+ * Checks that at most one insert per key committed, and reports `G2` otherwise. Ignores transactions of unknown
+ * outcome.
+ */
 export function checkInsertPairs(
   transactions: readonly Transaction<InsertOp>[],
-  { most }: { readonly most?: number | undefined } = {},
+  { most: limit }: { readonly most?: number | undefined } = {},
 ): DerivedResult {
   const inserted = new Map<Key, { readonly transaction: number; readonly row: Value }>();
   const anomalies: Anomaly[] = [];
-  let judged = 0;
+  let checked = 0;
   for (const [transaction, { type, ops }] of transactions.entries()) {
     if (type !== 'ok') continue;
-    judged += 1;
+    checked += 1;
     for (const [, key, row] of ops) {
       const first = inserted.get(key);
       if (first === undefined) inserted.set(key, { transaction, row });
       else if (first.transaction !== transaction) anomalies.push(pair(key, first, { transaction, row }));
     }
   }
-  return resultOf(anomalies, judged, most);
+  return resultOf(anomalies, checked, limit);
 }
 
 interface Insert {
@@ -40,13 +42,13 @@ function pair(key: Key, a: Insert, b: Insert): Anomaly {
     key,
     value: null,
     next: to.row,
-    because: `T${from.transaction} found no row of ${key}, so it read before T${to.transaction} inserted ${to.row}`,
+    because: `T${from.transaction} found no row for ${key}, so it read before T${to.transaction} inserted ${to.row}`,
   });
   return {
     type: 'G2',
     transactions: [a.transaction, b.transaction],
     cycle: [missed(a, b), missed(b, a)],
     key,
-    message: `T${a.transaction} inserted ${a.row} and T${b.transaction} inserted ${b.row} for ${key}, each having found none`,
+    message: `T${a.transaction} inserted ${a.row} and T${b.transaction} inserted ${b.row} for ${key}, although each first found no row`,
   };
 }

@@ -1,10 +1,10 @@
-// What weak levels say of lists: whoever has seen a transaction has seen all that it appended. For that each element of a list
-// is taken for a register of its own, which a read either found or found missing, and `checkWeak` does the rest.
+// Weak isolation levels for lists: observing a transaction means observing all of its appends. Each list element is
+// modeled as its own register, which a read finds either written or unwritten, and `checkWeak` checks the result.
 import type { Anomaly, AppendOp, Key, RegisterOp, Step, Transaction, Value } from '../types.ts';
 import { checkWeak, type WeakLevel } from './weak.ts';
 
-/** So many elements are looked at in all, each as often as its list was read. */
-const mostElements = 4_000_000;
+/** The limit on the total number of element lookups. */
+const maxElements = 4_000_000;
 
 interface Element {
   readonly name: string;
@@ -12,20 +12,19 @@ interface Element {
 }
 
 /**
- * Missed appends: `non-monotonic-read`, `fractured-read` and `causality-violation`, with `-process` where a session is needed to
- * see it. A text says why nothing can be told.
+ * Finds missed appends in a list history: `non-monotonic-read`, `fractured-read` and `causality-violation`, with the
+ * suffix `-process` if session order is involved. Returns a string with the reason if the history is too large.
  *
- * A read has seen whoever appended the last element. Those before it only count for causality, since each of
- * them came before the next.
+ * A read directly observes only the writer of its last element. Earlier elements count only for causality.
  */
 export function missedAppends(transactions: readonly Transaction<AppendOp>[]): readonly Anomaly[] | string {
   const lists = elementsOf(transactions);
-  let looks = 0;
-  for (const { ops } of transactions) for (const [, key] of ops) looks += lists.get(key)?.length ?? 0;
-  if (looks > mostElements) return 'the lists are too long to look for appends that were missed';
+  let cost = 0;
+  for (const { ops } of transactions) for (const [, key] of ops) cost += lists.get(key)?.length ?? 0;
+  if (cost > maxElements) return 'the lists are too long to check for missed appends';
   const found = (level: WeakLevel, since: 'last' | 'all'): Anomaly[] => {
     const { anomalies } = checkWeak(transactions.map(inRegisters(lists, since)), level);
-    return anomalies.filter(({ key, cycle }) => key !== undefined && cycle !== undefined).map(inWords);
+    return anomalies.filter(({ key, cycle }) => key !== undefined && cycle !== undefined).map(toListAnomaly);
   };
   const direct = found('read-atomic', 'last');
   const types = new Set(direct.map(({ type }) => type));
@@ -36,7 +35,7 @@ export function missedAppends(transactions: readonly Transaction<AppendOp>[]): r
   return [...direct, ...causal.filter(({ type }) => !types.has(type))];
 }
 
-/** By key, all that was appended to it. */
+/** By key: all elements appended to it. */
 function elementsOf(transactions: readonly Transaction<AppendOp>[]): ReadonlyMap<Key, readonly Element[]> {
   const lists = new Map<Key, Element[]>();
   for (const { type, ops } of transactions) {
@@ -69,8 +68,8 @@ const inRegisters =
     }),
   });
 
-/** The same of lists: each register of the cycle is an element of one. */
-function inWords({ type, transactions, cycle = [] }: Anomaly): Anomaly {
+/** Translates an anomaly on element registers back to lists. */
+function toListAnomaly({ type, transactions, cycle = [] }: Anomaly): Anomaly {
   const steps = cycle.map((step): Step => {
     if (step.type === 'process') return step;
     const element = JSON.stringify(step.next);

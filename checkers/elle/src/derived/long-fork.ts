@@ -1,36 +1,36 @@
-// Two readers who saw two writes in opposite orders: allowed by parallel snapshot isolation, and by nothing stronger
-// (jepsen.tests.long-fork). No pairs are compared: reads of the same keys agree on one order exactly if
-// what they saw, sorted by size, is a chain of subsets, so neighbours suffice.
+// Long fork (jepsen.tests.long-fork): two readers observe two writes in opposite orders. Parallel snapshot isolation
+// allows it, and stronger levels do not. Reads of the same keys agree on an order exactly if their observed sets form a
+// chain, so it suffices to sort them by size and compare neighbors.
 import type { Anomaly, Key, RegisterOp, Step, Transaction, Value } from '../types.ts';
 import { type DerivedResult, resultOf, undecidable } from './result.ts';
 
 /**
- * Each key must be written at most once, or the answer is `unknown`. Judged are the committed transactions that only read;
- * they are compared with those that read the same keys.
+ * Checks for long forks among committed read-only transactions that read the same keys. The verdict is `unknown` if a
+ * key is written more than once.
  */
 export function checkLongFork(
   transactions: readonly Transaction<RegisterOp>[],
-  { most }: { readonly most?: number | undefined } = {},
+  { most: limit }: { readonly most?: number | undefined } = {},
 ): DerivedResult {
   const writers = writersOf(transactions);
   if (typeof writers === 'string') return undecidable(writers);
   const reads = readsByKeys(transactions, writers);
   if (typeof reads === 'string') return undecidable(reads);
   const anomalies: Anomaly[] = [];
-  let judged = 0;
+  let checked = 0;
   for (const group of reads.values()) {
-    judged += group.length;
+    checked += group.length;
     group.sort((a, b) => a.size - b.size || a.transaction - b.transaction);
     for (const [place, larger] of group.entries()) {
       const smaller = group[place - 1];
       if (smaller === undefined) continue;
       const missed = firstMissing(smaller, larger);
-      // Of two different sets the one that is not larger always has something to miss from the other.
+      // If the smaller set is not contained in the larger one, the larger is not contained in the smaller either.
       const other = missed === undefined ? undefined : firstMissing(larger, smaller);
       if (missed !== undefined && other !== undefined) anomalies.push(fork(smaller, larger, missed, other, writers));
     }
   }
-  return resultOf(anomalies, judged, most);
+  return resultOf(anomalies, checked, limit);
 }
 
 type Writers = ReadonlyMap<Key, { readonly transaction: number; readonly value: Value }>;
@@ -38,11 +38,11 @@ type Writers = ReadonlyMap<Key, { readonly transaction: number; readonly value: 
 interface Read {
   readonly transaction: number;
   readonly seen: ReadonlyMap<Key, Value | null>;
-  /** How many keys it saw written. */
+  /** The number of keys that it observed as written. */
   readonly size: number;
 }
 
-/** A text is the reason why nothing can be said. */
+/** Returns each key's writer, or the reason why the history cannot be checked. */
 function writersOf(transactions: readonly Transaction<RegisterOp>[]): Writers | string {
   const writers = new Map<Key, { readonly transaction: number; readonly value: Value }>();
   for (const [transaction, { type, ops }] of transactions.entries()) {
@@ -55,7 +55,7 @@ function writersOf(transactions: readonly Transaction<RegisterOp>[]): Writers | 
   return writers;
 }
 
-/** The reading transactions, by what they read. */
+/** Groups the read-only transactions by the keys that they read. */
 function readsByKeys(transactions: readonly Transaction<RegisterOp>[], writers: Writers): Map<string, Read[]> | string {
   const groups = new Map<string, Read[]>();
   const values = new Map([...writers].map(([key, { value }]) => [key, value]));
@@ -80,7 +80,7 @@ function readsByKeys(transactions: readonly Transaction<RegisterOp>[], writers: 
   return groups;
 }
 
-/** A key that `a` saw written and `b` did not. */
+/** A key that `a` observed as written and `b` did not. */
 function firstMissing(a: Read, b: Read): Key | undefined {
   for (const [key, value] of a.seen) if (value !== null && b.seen.get(key) === null) return key;
   return undefined;
@@ -100,7 +100,7 @@ function fork(a: Read, b: Read, x: Key, y: Key, writers: Writers): Anomaly {
     key,
     value: null,
     next: other.seen.get(key),
-    because: `T${read.transaction} read ${key} as it was before T${writer} wrote ${other.seen.get(key)}`,
+    because: `T${read.transaction} read ${key} before T${writer} wrote ${other.seen.get(key)}`,
   });
   const saw = (writer: number, key: Key, read: Read): Step => ({
     from: writer,
@@ -111,7 +111,7 @@ function fork(a: Read, b: Read, x: Key, y: Key, writers: Writers): Anomaly {
     next: read.seen.get(key),
     because: `T${read.transaction} read ${read.seen.get(key)} in ${key}, which T${writer} wrote`,
   });
-  // A transaction that wrote both keys would be passed twice; half of the way is then a cycle already.
+  // If one transaction wrote both keys, half of the path is already a cycle.
   const half = [missed(b, x, writerOfX, a), saw(writerOfY, y, b)];
   const cycle =
     writerOfX === writerOfY

@@ -1,15 +1,15 @@
-// What the checks of this folder answer: the same words as for transactions, without the graph's counts. An
-// anomaly always makes it invalid, since each of these checks is of one promise; `not` says which levels made it.
+// The result of the checks in this folder. Each tests one guarantee, so any anomaly makes the verdict `invalid`.
 import { ruledOut } from '../consistency/models.ts';
 import type { Anomaly, Result } from '../types.ts';
 
+/** The result of a single-purpose check such as `checkBank`. Any anomaly makes the verdict `invalid`. */
 export interface DerivedResult extends Omit<Result, 'counts'> {
-  /** How many committed transactions were judged. */
+  /** The number of committed transactions that were checked. */
   readonly judged: number;
 }
 
-/** At most `most` of one type are kept, and every type is named. */
-export function resultOf(anomalies: readonly Anomaly[], judged: number, most = 8): DerivedResult {
+/** Reports at most `limit` anomalies per type, and lists every type. */
+export function resultOf(anomalies: readonly Anomaly[], checked: number, limit = 8): DerivedResult {
   const byType = new Map<string, Anomaly[]>();
   for (const anomaly of anomalies) {
     const known = byType.get(anomaly.type);
@@ -18,12 +18,12 @@ export function resultOf(anomalies: readonly Anomaly[], judged: number, most = 8
   }
   const types = [...byType.keys()].sort();
   return {
-    verdict: anomalies.length > 0 ? 'invalid' : judged > 0 ? 'valid' : 'unknown',
-    ...(anomalies.length > 0 || judged > 0 ? {} : { reason: 'no transaction committed that could be judged' }),
-    anomalies: types.flatMap((type) => byType.get(type)?.slice(0, most) ?? []),
+    verdict: anomalies.length > 0 ? 'invalid' : checked > 0 ? 'valid' : 'unknown',
+    ...(anomalies.length > 0 || checked > 0 ? {} : { reason: 'there is no committed transaction to check' }),
+    anomalies: types.flatMap((type) => byType.get(type)?.slice(0, limit) ?? []),
     anomalyTypes: types,
     ...ruledOut(types),
-    judged,
+    judged: checked,
   };
 }
 

@@ -1,10 +1,10 @@
-// A contradiction put in words: a short cycle, and for each step why it is one. Each inferred order is looked at
-// again, to name the weakest level that already implies it and to say whether the order of a session was needed for it.
+// Explains a violation of a weak level as a short cycle with a reason for each step. Each inferred edge is re-examined
+// to find the weakest level that implies it, and whether it depends on session order.
 import { type Graph, process, subgraph, wr } from '../graph.ts';
 import type { Anomaly, Step } from '../types.ts';
 import { initial, type WeakHistory } from './weak-history.ts';
 
-/** `reader` read `key` from `later`, and had seen `earlier`, which wrote it as well. */
+/** `reader` read `key` from `later`, and had observed `earlier`, which also wrote it. */
 export interface Proof {
   readonly earlier: number;
   readonly later: number;
@@ -12,7 +12,7 @@ export interface Proof {
   readonly key: number;
 }
 
-/** The reader saw the state before all writes, and one of them. */
+/** The reader read a key's initial state, although it had observed a writer of that key. */
 export function contradiction(history: WeakHistory, visible: Graph, proof: Proof): Anomaly {
   const { transaction, keys, finalValue } = history;
   const { earlier, reader, key } = proof;
@@ -26,18 +26,18 @@ export function contradiction(history: WeakHistory, visible: Graph, proof: Proof
     key: name,
     value: null,
     next: value,
-    because: `T${t} read ${name} as it was at first, before T${writer} wrote ${value}`,
+    because: `T${t} read the initial state of ${name} before T${writer} wrote ${value}`,
   };
   return {
     type: typeOf(rank, back),
     transactions: [t, ...back.map(({ from }) => from)],
     cycle: [missed, ...back],
     key: name,
-    message: `T${t} read nothing in ${name}, although T${writer}, which wrote ${value}, was visible to it`,
+    message: `T${t} read the initial state of ${name}, although T${writer}, which wrote ${value}, was visible to it`,
   };
 }
 
-/** `proofs` has at least one for each step that nobody can see. */
+/** `proofs` must cover every step that is not an edge of `visible`. */
 export function cycleAnomaly(
   history: WeakHistory,
   visible: Graph,
@@ -66,13 +66,16 @@ export function cycleAnomaly(
 const none = -1;
 const byRank = ['non-monotonic-read', 'fractured-read', 'causality-violation'] as const;
 
-/** `rank`: of the weakest level at which the steps are inferred, or `none` where there is nothing to infer. */
+/** `rank` is the weakest level that implies all steps, or `none` if no step is inferred. */
 function typeOf(rank: number, steps: readonly Step[], withSession = false): string {
   const sessions = withSession || steps.some(({ type }) => type === 'process');
   return `${byRank[rank] ?? 'G1c'}${sessions ? '-process' : ''}`;
 }
 
-/** How the reader had seen the earlier writer: from which level on that counts, and by which way, without sessions if it can be. */
+/**
+ * How the reader observed the earlier writer: the weakest level at which that counts, and a path, preferably without
+ * session edges.
+ */
 function seenBy(history: WeakHistory, visible: Graph, proof: Proof): { rank: number; path: readonly number[] } {
   const { readStart, readKey, readFrom, chain, place } = history;
   const { earlier, later, reader, key } = proof;
@@ -85,10 +88,13 @@ function seenBy(history: WeakHistory, visible: Graph, proof: Proof): { rank: num
   if (since < latest) return { rank: 0, path: [earlier, reader] };
   if (since !== Number.POSITIVE_INFINITY) return { rank: 1, path: [earlier, reader] };
   if (chain[earlier] === chain[reader] && place[earlier]! < place[reader]!) return { rank: 1, path: [earlier, reader] };
-  return { rank: 2, path: way(visible, earlier, reader, wr) ?? way(visible, earlier, reader, wr | process) ?? [] };
+  return {
+    rank: 2,
+    path: shortestPath(visible, earlier, reader, wr) ?? shortestPath(visible, earlier, reader, wr | process) ?? [],
+  };
 }
 
-/** A step that anyone can see: something was read, or the session went on. */
+/** A directly observable step: a read, or session order. */
 function visibleStep(history: WeakHistory, from: number, to: number): Step {
   const { transaction, keys, readStart, readKey, readFrom, finalValue } = history;
   const [a, b] = [transaction[from]!, transaction[to]!];
@@ -112,7 +118,7 @@ function inferredStep(history: WeakHistory, { earlier, later, reader, key }: Pro
   const { transaction, keys, finalValue } = history;
   const [first, second, third] = [transaction[earlier]!, transaction[later]!, transaction[reader]!];
   const through = path.slice(1, -1).map((node) => `T${transaction[node]}`);
-  const how = through.length === 0 ? '' : ` through ${through.join(', ')}`;
+  const via = through.length === 0 ? '' : ` through ${through.join(', ')}`;
   const name = keys[key]!;
   return {
     from: first,
@@ -121,7 +127,7 @@ function inferredStep(history: WeakHistory, { earlier, later, reader, key }: Pro
     key: name,
     value: finalValue(earlier, key),
     next: finalValue(later, key),
-    because: `T${third} read ${name} from T${second} and had seen T${first}${how}, which wrote ${name} too, so T${first} wrote it before T${second}`,
+    because: `T${third} read ${name} from T${second} and had seen T${first}${via}, which wrote ${name} too, so T${first} wrote it before T${second}`,
   };
 }
 
@@ -135,24 +141,29 @@ function hasEdge({ start, to, type }: Graph, from: number, target: number, mask:
   return false;
 }
 
-/** How many edges may be looked at to find a shorter cycle: from as many nodes as that allows, and from one in any case. */
-const effort = 4_000_000;
+/** The number of edges to visit while looking for a shorter cycle. At least one start node is always tried. */
+const budget = 4_000_000;
 
 /** A short cycle within the strongly connected `nodes` of `graph`. */
 export function shortCycle(graph: Graph, nodes: Int32Array): number[] {
   const part = subgraph(graph, nodes, ~0, new Int32Array(graph.size).fill(none));
   let best: number[] | undefined;
-  const starts = Math.min(nodes.length, 1 + Math.floor(effort / part.to.length));
+  const starts = Math.min(nodes.length, 1 + Math.floor(budget / part.to.length));
   for (let node = 0; node < starts; node++) {
-    const found = way(part, node, node, ~0);
+    const found = shortestPath(part, node, node, ~0);
     if (found && (best === undefined || found.length < best.length)) best = found;
   }
   return (best ?? []).slice(0, -1).map((node) => nodes[node]!);
 }
 
-/** The nodes of a shortest way with at least one edge, both ends included. */
-function way({ size, start, to, type }: Graph, from: number, target: number, mask: number): number[] | undefined {
-  const cameFrom = new Int32Array(size).fill(initial);
+/** The nodes of a shortest path with at least one edge, including both ends. */
+function shortestPath(
+  { size, start, to, type }: Graph,
+  from: number,
+  target: number,
+  mask: number,
+): number[] | undefined {
+  const parent = new Int32Array(size).fill(initial);
   const queue = [from];
   for (const node of queue) {
     for (let e = start[node]!; e < start[node + 1]!; e++) {
@@ -160,11 +171,11 @@ function way({ size, start, to, type }: Graph, from: number, target: number, mas
       if ((type[e]! & mask) === 0) continue;
       if (next === target) {
         const back = [target, node];
-        for (let at = node; at !== from; at = cameFrom[at]!) back.push(cameFrom[at]!);
+        for (let at = node; at !== from; at = parent[at]!) back.push(parent[at]!);
         return back.reverse();
       }
-      if (cameFrom[next] !== initial || next === from) continue;
-      cameFrom[next] = node;
+      if (parent[next] !== initial || next === from) continue;
+      parent[next] = node;
       queue.push(next);
     }
   }

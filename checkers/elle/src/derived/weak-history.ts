@@ -1,36 +1,36 @@
-// A register history as numbers: who committed, in which session, and from whom each read is. Reads that no order can explain
-// (aborted, intermediate, of the future, from nowhere) are found on the way. A transaction of unknown outcome is special:
-// it follows what its session did before, but nothing follows it there, for it may still have been under way.
+// Indexes a register history for the weak levels: the committed transactions, their sessions, and the writer of each
+// read. It also detects aborted, intermediate, future and garbage reads. A transaction of unknown outcome follows the
+// earlier ones of its session but precedes none, because it may still have been running.
 import type { Anomaly, Key, RegisterOp, Transaction, Value } from '../types.ts';
 
-/** Nodes are the committed transactions. All arrays of `…Start` are of compressed rows, one for each node. */
+/** Nodes are the committed transactions. The `…Start` arrays are compressed row offsets, with one row per node. */
 export interface WeakHistory {
   readonly size: number;
-  /** The index of each node's transaction. */
+  /** By node: the index of its transaction. */
   readonly transaction: Int32Array;
-  /** Nodes of which each follows the one before, and where each node is in them. */
+  /** Chains of nodes in session order. `chain` and `place` locate each node in them. */
   readonly chains: readonly (readonly number[])[];
   readonly chain: Int32Array;
   readonly place: Int32Array;
-  /** What each node follows in its session, or `initial`. */
+  /** By node: its predecessor in its session, or `initial`. */
   readonly before: Int32Array;
   readonly keys: readonly Key[];
   /** The keys that each node wrote, ascending. */
   readonly writeStart: Int32Array;
   readonly writeKey: Int32Array;
-  /** What each node read of others, in its order: the key, and the node that wrote it, or `initial`. */
+  /** Each node's external reads, in order: the key, and the writing node or `initial`. */
   readonly readStart: Int32Array;
   readonly readKey: Int32Array;
   readonly readFrom: Int32Array;
   readonly anomalies: readonly Anomaly[];
-  /** The value that a node left in a key. */
+  /** The last value that a node wrote to a key. */
   finalValue(node: number, key: number): Value | null;
 }
 
-/** Not a node: the state before all of them. */
+/** A sentinel for the initial state. */
 export const initial = -1;
 
-/** A text says why nothing can be decided. */
+/** Returns the index, or the reason why the history cannot be checked. */
 export function indexWeakHistory(transactions: readonly Transaction<RegisterOp>[]): WeakHistory | string {
   const table = tabulate(transactions);
   if (typeof table === 'string') return table;
@@ -51,7 +51,7 @@ export function indexWeakHistory(transactions: readonly Transaction<RegisterOp>[
   };
 }
 
-/** The same history, of clients who have no memory. */
+/** The same history with every transaction in its own session. */
 export function withoutSessions(history: WeakHistory): WeakHistory {
   const { size } = history;
   return {
@@ -63,7 +63,7 @@ export function withoutSessions(history: WeakHistory): WeakHistory {
   };
 }
 
-/** All operations one after the other; those of transaction t are at `start[t]` to `start[t + 1] - 1`. */
+/** All micro-operations, concatenated. Those of transaction t are at `start[t]` to `start[t + 1] - 1`. */
 interface Table {
   readonly start: Int32Array;
   readonly key: Int32Array;
@@ -72,7 +72,10 @@ interface Table {
   /** 1 for the last write of a key in a transaction that did not fail. */
   readonly last: Uint8Array;
   readonly keys: readonly Key[];
-  /** By key and value the operation that wrote it. What failed is apart, since a value may be written again after that. */
+  /**
+   * By key and value: the operation that wrote it. Aborted writes are separate, because their values may be written
+   * again.
+   */
   readonly written: readonly Map<Value, number>[];
   readonly aborted: readonly Map<Value, number>[];
 }
@@ -118,7 +121,7 @@ function tabulate(transactions: readonly Transaction<RegisterOp>[]): Table | str
 }
 
 interface Reads {
-  /** Of each operation: the transaction that it read from, `initial`, or `nobody` where it is no read of another. */
+  /** By operation: the transaction that it read from, `initial`, or `noWriter` if it is not an external read. */
   readonly source: Int32Array;
   readonly committed: Uint8Array;
   readonly anomalies: readonly Anomaly[];
@@ -131,7 +134,7 @@ function readsOf(transactions: readonly Transaction<RegisterOp>[], table: Table)
   const anomalies: Anomaly[] = [];
   const committed = new Uint8Array(transactions.length);
   const source = new Int32Array(key.length).fill(noWriter);
-  /** By key: the last operation that wrote it, in the transaction that is looked at. */
+  /** By key: its last write in the current transaction. */
   const own = new Int32Array(table.keys.length).fill(-1);
   for (const [reader, { type, ops }] of transactions.entries()) {
     if (type !== 'ok') continue;
@@ -144,7 +147,7 @@ function readsOf(transactions: readonly Transaction<RegisterOp>[], table: Table)
         own[id] = at;
         continue;
       }
-      const wrong = (anomaly: string, message: string, other?: number) =>
+      const report = (anomaly: string, message: string, other?: number) =>
         anomalies.push({
           type: anomaly,
           transactions: other === undefined ? [reader] : [reader, other],
@@ -152,23 +155,24 @@ function readsOf(transactions: readonly Transaction<RegisterOp>[], table: Table)
           message: `T${reader} read ${value} in ${name}, ${message}`,
         });
       if (own[id]! >= start[reader]!) {
-        const mine = ops[own[id]! - start[reader]!]![2];
-        if (mine !== value) wrong('internal', `where it had written ${mine} itself`);
+        const ownValue = ops[own[id]! - start[reader]!]![2];
+        if (ownValue !== value) report('internal', `although it had written ${ownValue}`);
         continue;
       }
       const write = value === null ? undefined : written[id]!.get(value);
       if (value === null) source[at] = initial;
       else if (write === undefined) {
-        const by = aborted[id]!.get(value);
-        if (by === undefined) wrong('garbage-read', 'which nobody wrote');
-        else wrong('G1a', `which T${owner[by]} wrote before it was aborted`, owner[by]);
+        const writer = aborted[id]!.get(value);
+        if (writer === undefined) report('garbage-read', 'which no transaction wrote');
+        else report('G1a', `which T${owner[writer]} wrote, but T${owner[writer]} failed`, owner[writer]);
       } else if (owner[write] === reader) {
-        wrong('future-read', 'before it wrote it');
+        report('future-read', 'before writing that value itself');
       } else {
-        const by = owner[write]!;
-        if (last[write] === 0) wrong('G1b', `which T${by} then wrote over itself`, by);
-        committed[by] = 1;
-        source[at] = by;
+        const writer = owner[write]!;
+        if (last[write] === 0)
+          report('G1b', `which T${writer} wrote and then overwrote in the same transaction`, writer);
+        committed[writer] = 1;
+        source[at] = writer;
       }
     }
   }
@@ -207,7 +211,9 @@ function rowsOf(
   };
 }
 
-/** A session is a chain; of its transactions of unknown outcome only one that is the last of them can be in it. */
+/**
+ * Each session is a chain. A transaction of unknown outcome gets its own chain, unless it is the last of its session.
+ */
 function chainsOf(
   transactions: readonly Transaction<RegisterOp>[],
   nodes: readonly number[],

@@ -1,10 +1,10 @@
-// Which writes must come before which for a weak level to hold (Biswas & Enea 2019; the near linear ways are those of AWDIT,
-// Møldrup & Pavlogiannis 2025): a reader of x from T1 that had also seen T2, which wrote x, puts T2 before T1. What "had seen"
-// means is the level. This is all. If these orders have no cycle, any order that agrees with them will do.
+// Infers the write order that a weak level requires (Biswas & Enea 2019, with the near-linear algorithms of AWDIT,
+// Møldrup & Pavlogiannis 2025). If a transaction reads x from T1 and has *observed* T2, which also wrote x, then T2
+// precedes T1. Each level defines "observed" differently. The level holds exactly if the resulting graph is acyclic.
 import { addEdge, type Edges, process, wr } from '../graph.ts';
 import { initial, type WeakHistory } from './weak-history.ts';
 
-/** Sessions and reads: the orders that everything else follows from. */
+/** Adds the session and wr edges, from which all others are inferred. */
 export function addVisible({ size, before, readStart, readFrom }: WeakHistory, edges: Edges): void {
   for (let node = 0; node < size; node++) {
     if (before[node] !== initial) addEdge(edges, before[node]!, node, process);
@@ -15,13 +15,13 @@ export function addVisible({ size, before, readStart, readFrom }: WeakHistory, e
   }
 }
 
-/** Called for each order that is inferred; `later` may be `initial`, which is a contradiction by itself. */
+/** Called for each inferred edge. If `later` is `initial`, the edge alone is a violation. */
 export type Infer = (earlier: number, later: number, reader: number, key: number) => void;
 
-/** Seen: what an earlier read of the same transaction was from. */
+/** Observed: the writers of the same transaction's earlier reads. */
 export function inferReadCommitted(history: WeakHistory, infer: Infer): void {
   forEachSeenWriter(history, (seen, since, reader, key, reads) => {
-    // The first read of another is enough: it has been seen by the next.
+    // One edge, to the first later read from another writer, is enough. The rest follow transitively.
     for (const r of reads) {
       if (r <= since || history.readFrom[r] === seen) continue;
       infer(seen, history.readFrom[r]!, reader, key);
@@ -30,7 +30,7 @@ export function inferReadCommitted(history: WeakHistory, infer: Infer): void {
   });
 }
 
-/** Seen: what any read of the same transaction was from, and all that the session did before. */
+/** Observed: the writers of all reads of the same transaction, and all earlier transactions of the session. */
 export function inferReadAtomic(history: WeakHistory, infer: Infer): void {
   forEachSeenWriter(history, (seen, _, reader, key, reads) => {
     for (const r of reads) if (history.readFrom[r] !== seen) infer(seen, history.readFrom[r]!, reader, key);
@@ -42,7 +42,7 @@ export function inferReadAtomic(history: WeakHistory, infer: Infer): void {
     for (const node of chain) {
       for (let r = readStart[node]!; r < readStart[node + 1]!; r++) {
         const seen = last.get(readKey[r]!);
-        // Those before the last one are before it in the session, so they need no order of their own.
+        // Earlier writers precede the last one in session order, so they need no edge.
         if (seen !== undefined && seen !== readFrom[r]) infer(seen, readFrom[r]!, node, readKey[r]!);
       }
       for (let w = writeStart[node]!; w < writeStart[node + 1]!; w++) last.set(writeKey[w]!, node);
@@ -51,29 +51,29 @@ export function inferReadAtomic(history: WeakHistory, infer: Infer): void {
 }
 
 /**
- * Seen: all that leads here by sessions and reads. `order` is a topological order of these. Of each session that wrote a key
- * only the last writer that was seen counts, so it takes time and space in proportion to nodes times sessions.
+ * Observed: all transitive predecessors over session and wr edges. `order` is a topological order of those edges. Only
+ * the last observed writer in each session matters, so time and space are proportional to nodes times sessions.
  */
 export function inferCausal(history: WeakHistory, order: Int32Array, infer: Infer): void {
   const { size, chains, chain, place, before, readStart, readKey, readFrom } = history;
   const writers = writersByChain(history);
-  // How many more nodes will ask for a node's clock: after the last one it is used again for another.
-  const asked = new Int32Array(size);
+  // Reference counts for the vector clocks, which are recycled at zero.
+  const references = new Int32Array(size);
   const eachSource = (node: number, visit: (source: number) => void) => {
     if (before[node] !== initial) visit(before[node]!);
     for (let r = readStart[node]!; r < readStart[node + 1]!; r++) {
       if (readFrom[r] !== initial) visit(readFrom[r]!);
     }
   };
-  for (let node = 0; node < size; node++) eachSource(node, (source) => asked[source]!++);
-  // Of each chain, how many of its nodes lead to a node.
+  for (let node = 0; node < size; node++) eachSource(node, (source) => references[source]!++);
+  // By node: a vector clock with the number of its predecessors in each chain.
   const clocks: (Int32Array | undefined)[] = new Array(size);
   const free: Int32Array[] = [];
   for (const node of order) {
     const clock = free.pop()?.fill(0) ?? new Int32Array(chains.length);
     eachSource(node, (source) => {
       const own = chain[source]!;
-      // Whoever leads here from the source's chain, from there or later, has brought all that the source knew.
+      // The clock already includes the source, and therefore all of its predecessors.
       if (clock[own]! > place[source]!) return;
       const known = clocks[source]!;
       for (let c = 0; c < clock.length; c++) if (known[c]! > clock[c]!) clock[c] = known[c]!;
@@ -85,17 +85,17 @@ export function inferCausal(history: WeakHistory, order: Int32Array, infer: Infe
       const end = writers.start[readKey[r]! + 1]!;
       for (let w = writers.start[readKey[r]!]!; w < end; w++) {
         const other = writers.chain[w]!;
-        // What the writer knew itself is before it already.
+        // Transactions that the writer had observed already precede it.
         const implied = known === undefined ? 0 : known[other]!;
         if (clock[other]! <= implied) continue;
         const seen = lastBefore(writers, w, place, clock[other]!);
         if (seen !== from && seen !== initial && place[seen]! >= implied) infer(seen, from, node, readKey[r]!);
       }
     }
-    if (asked[node]! > 0) clocks[node] = clock;
+    if (references[node]! > 0) clocks[node] = clock;
     else free.push(clock);
     eachSource(node, (source) => {
-      if (--asked[source]! > 0) return;
+      if (--references[source]! > 0) return;
       free.push(clocks[source]!);
       clocks[source] = undefined;
     });
@@ -103,8 +103,9 @@ export function inferCausal(history: WeakHistory, order: Int32Array, infer: Infe
 }
 
 /**
- * Calls `visit` for each transaction that a reader has read from and each key that it wrote and the reader read: with the
- * first read of it, and all reads of the key. Whichever is fewer, the writer's keys or the reader's, is walked.
+ * Calls `visit` for each writer that a reader read from and each key that the one wrote and the other read. `since` is
+ * the first read from that writer, and `reads` are all reads of the key. It iterates over the smaller of the two key
+ * sets.
  */
 function forEachSeenWriter(
   history: WeakHistory,
@@ -133,18 +134,21 @@ function forEachSeenWriter(
         }
       } else {
         for (const [key, reads] of readsOf)
-          if (holds(writeKey, start, end, key)) visit(seen, since, reader, key, reads);
+          if (contains(writeKey, start, end, key)) visit(seen, since, reader, key, reads);
       }
     }
   }
 }
 
-/** The chains that wrote key k are at `start[k]` to `start[k + 1] - 1`; the nodes of the one at w at `first[w]` to `first[w + 1] - 1`. */
+/**
+ * The chains that wrote key k are at `start[k]` to `start[k + 1] - 1`. The writers of entry w are at `first[w]` to
+ * `first[w + 1] - 1`.
+ */
 interface ChainWriters {
   readonly start: Int32Array;
   readonly chain: Int32Array;
   readonly first: Int32Array;
-  /** In the order of their chain. */
+  /** In chain order. */
   readonly nodes: Int32Array;
 }
 
@@ -182,7 +186,7 @@ function writersByChain({ chains, keys, writeStart, writeKey }: WeakHistory): Ch
   return { start, chain, first, nodes };
 }
 
-/** The last of the nodes at w whose place is below `limit`, or `initial`. */
+/** The last writer of entry `w` whose place is below `limit`, or `initial`. */
 function lastBefore({ first, nodes }: ChainWriters, w: number, place: Int32Array, limit: number): number {
   let low = first[w]!;
   let high = first[w + 1]!;
@@ -194,7 +198,7 @@ function lastBefore({ first, nodes }: ChainWriters, w: number, place: Int32Array
   return low === first[w] ? initial : nodes[low - 1]!;
 }
 
-function holds(sorted: Int32Array, start: number, end: number, wanted: number): boolean {
+function contains(sorted: Int32Array, start: number, end: number, wanted: number): boolean {
   let low = start;
   let high = end;
   while (low < high) {

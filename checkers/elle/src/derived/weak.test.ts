@@ -8,7 +8,10 @@ import { checkWeak, type WeakLevel } from './weak.ts';
 
 const levels: readonly WeakLevel[] = ['read-committed', 'read-atomic', 'causal'];
 
-/** `a wx1 ry2`: process a wrote 1 to x and read 2 from y; `r…0` reads the initial state; `?` and `!` end lost and failed ones. */
+/**
+ * In `a wx1 ry2`, process a writes 1 to x and reads 2 from y. 0 is the initial state. A final `?` means unknown
+ * outcome, and `!` failed.
+ */
 function history(...lines: readonly string[]): Transaction<RegisterOp>[] {
   return lines.map((line, index) => {
     const [process = '', ...words] = line.split(' ');
@@ -28,13 +31,13 @@ const [v, i] = ['valid', 'invalid'] as const;
 
 describe('the weak levels', () => {
   it.each([
-    ['a read of what was there', ['a wx1 wy1', 'b rx1 ry1'], [v, v, v]],
+    ['a consistent read', ['a wx1 wy1', 'b rx1 ry1'], [v, v, v]],
     ['a fractured read', ['a wx1 wy1', 'b rx0 ry1'], [v, i, i]],
-    ['a read behind what was read before', ['a wx1 wy1', 'b ry1 rx0'], [i, i, i]],
-    ['its variant with another writer', ['a wx1', 'c wy1', 'b ry1 rx0'], [v, v, v]],
-    ['a reply without what it replies to', ['a wx1', 'b rx1 wy1', 'c ry1 rx0'], [v, v, i]],
-    ['its variant that also saw the cause', ['a wx1', 'b rx1 wy1', 'c ry1 rx1'], [v, v, v]],
-    ['a session that forgets its own write', ['a wx1', 'a rx0'], [v, i, i]],
+    ['a non-monotonic read', ['a wx1 wy1', 'b ry1 rx0'], [i, i, i]],
+    ['the same reads from two different writers', ['a wx1', 'c wy1', 'b ry1 rx0'], [v, v, v]],
+    ['an effect without its cause', ['a wx1', 'b rx1 wy1', 'c ry1 rx0'], [v, v, i]],
+    ['an effect with its cause', ['a wx1', 'b rx1 wy1', 'c ry1 rx1'], [v, v, v]],
+    ['a session that misses its own write', ['a wx1', 'a rx0'], [v, i, i]],
     ['another session that has not seen it yet', ['a wx1', 'b rx0'], [v, v, v]],
     [
       'two orders of the same writes in one session each',
@@ -44,19 +47,28 @@ describe('the weak levels', () => {
     ['a long fork, which causality allows', ['a wx1', 'b wy1', 'c rx1 ry0', 'd ry1 rx0'], [v, v, v]],
     ['an observed cycle', ['a rx1 wy1', 'b ry1 wx1'], [i, i, i]],
     ['a session read before it was written', ['a rx1', 'a wx1'], [i, i, i]],
-    ['a lost transaction that was seen', ['a wx1 wy1 ?', 'b ry1 rx0'], [i, i, i]],
-    ['one that was not', ['a wx1 wy1 ?', 'b ry0 rx0'], [v, v, v]],
-    ['what a lost one is not before', ['a wx1 ?', 'a rx0', 'b rx1'], [v, v, v]],
-    ['what it is after', ['a wx1', 'a wy1 ?', 'b ry1 rx0'], [v, v, i]],
+    ['an indeterminate transaction that was observed', ['a wx1 wy1 ?', 'b ry1 rx0'], [i, i, i]],
+    ['an indeterminate transaction that was not observed', ['a wx1 wy1 ?', 'b ry0 rx0'], [v, v, v]],
+    ['an indeterminate transaction precedes nothing in its session', ['a wx1 ?', 'a rx0', 'b rx1'], [v, v, v]],
+    [
+      'an indeterminate transaction follows the earlier ones of its session',
+      ['a wx1', 'a wy1 ?', 'b ry1 rx0'],
+      [v, v, i],
+    ],
   ])('%s', (_, lines, expected) => expect(verdicts(...lines)).toEqual(expected));
 
   it.each([
-    ['G1a', ['a wx1 !', 'b rx1'], 'T1 read 1 in x, which T0 wrote before it was aborted', [1, 0]],
-    ['G1b', ['a wx1 wx2', 'b rx1'], 'T1 read 1 in x, which T0 then wrote over itself', [1, 0]],
-    ['internal', ['a wx1 rx0'], 'T0 read null in x, where it had written 1 itself', [0]],
-    ['future-read', ['a rx1 wx1'], 'T0 read 1 in x, before it wrote it', [0]],
-    ['garbage-read', ['a rx7'], 'T0 read 7 in x, which nobody wrote', [0]],
-  ])('%s is one at every level', (type, lines, message, transactions) => {
+    ['G1a', ['a wx1 !', 'b rx1'], 'T1 read 1 in x, which T0 wrote, but T0 failed', [1, 0]],
+    [
+      'G1b',
+      ['a wx1 wx2', 'b rx1'],
+      'T1 read 1 in x, which T0 wrote and then overwrote in the same transaction',
+      [1, 0],
+    ],
+    ['internal', ['a wx1 rx0'], 'T0 read null in x, although it had written 1', [0]],
+    ['future-read', ['a rx1 wx1'], 'T0 read 1 in x, before writing that value itself', [0]],
+    ['garbage-read', ['a rx7'], 'T0 read 7 in x, which no transaction wrote', [0]],
+  ])('%s is an anomaly at every level', (type, lines, message, transactions) => {
     for (const level of levels) {
       const result = checkWeak(history(...lines), level);
       expect(result.verdict).toBe('invalid');
@@ -64,7 +76,7 @@ describe('the weak levels', () => {
     }
   });
 
-  it('names the weakest level that is broken, and whether a session was needed', () => {
+  it('names the weakest violated level, and whether session order is involved', () => {
     const types = (...lines: readonly string[]) => checkWeak(history(...lines), 'causal');
     expect(types('a wx1 wy1', 'b ry1 rx0')).toMatchObject({
       anomalyTypes: ['non-monotonic-read'],
@@ -83,23 +95,23 @@ describe('the weak levels', () => {
     expect(types('a rx1', 'a wx1').anomalyTypes).toEqual(['G1c-process']);
   });
 
-  it('names all that is broken, where one cycle could hide another', () => {
-    // b forgets what it wrote, which is nothing but a session; c reads half of a.
+  it('reports every violated level, even if one cycle could mask another', () => {
+    // b misses its own write, which violates only session order. c has a fractured read of a.
     const both = checkWeak(history('b wz1', 'b rz0', 'a wx1 wy1', 'c rx0 ry1'), 'causal');
     expect(both.anomalyTypes).toEqual(['fractured-read', 'fractured-read-process']);
     expect(both.not).toEqual(['read-atomic']);
-    // A loop of a session, and a fractured read that has nothing to do with it.
+    // A cycle within a session, and an unrelated fractured read.
     const loop = checkWeak(history('b rz1', 'b wz1', 'a wx1 wy1', 'c rx0 ry1'), 'causal');
     expect(loop.anomalyTypes).toEqual(['G1c-process', 'fractured-read']);
     expect(loop.not).toEqual(['read-atomic', 'strong-session-read-committed']);
-    // Two of one kind, of which one breaks less.
+    // Two anomalies of one kind, of which one violates fewer levels.
     const reply = ['a wx1', 'b rx1 wy1', 'c ry1 rx0'];
     const two = checkWeak(history(...reply, 'd wu1 wv1', 'e ru1 rv0'), 'causal');
     expect(two.anomalyTypes).toEqual(['causality-violation', 'non-monotonic-read']);
     expect(two.not).toEqual(['monotonic-atomic-view', 'monotonic-view']);
   });
 
-  it('proves it with a cycle', () => {
+  it('reports a cycle as evidence', () => {
     const [cycle] = checkWeak(history('a wx1 wy1', 'b wx2 wy2', 'c ry1 rx2', 'd ry2 rx1'), 'read-committed').anomalies;
     expect(cycle?.cycle?.map(({ from, to, type }) => [from, to, type])).toEqual([
       [0, 1, 'ww'],
@@ -116,7 +128,7 @@ describe('the weak levels', () => {
     ]);
   });
 
-  it('says nothing where a value was written twice, or nothing committed', () => {
+  it('is unknown if a value was written twice or nothing committed', () => {
     expect(checkWeak(history('a wx1', 'b wx1'), 'causal')).toMatchObject({
       verdict: 'unknown',
       reason: 'x was set to 1 by both T0 and T1',
@@ -126,7 +138,7 @@ describe('the weak levels', () => {
   });
 });
 
-// Reads are mostly of what the history holds, so that many histories are nearly right.
+// Most reads return values that the history writes, so that many histories are nearly valid.
 const op = fc.record({ write: fc.boolean(), key: fc.constantFrom('x', 'y'), pick: fc.nat(5) });
 const transaction = fc.record({
   process: fc.constantFrom('a', 'b', 'c'),
@@ -165,7 +177,7 @@ function materialize(
 
 describe('against every order of the committed transactions', () => {
   const numRuns = Number(process.env.PORCUPINE_RUNS ?? 800) / 4;
-  it.each(levels)('%s is decided as its definition says', (level) => {
+  it.each(levels)('%s agrees with its definition', (level) => {
     const seen = { valid: 0, invalid: 0 };
     fc.assert(
       fc.property(fc.array(transaction, { minLength: 2, maxLength: 5 }), (drawn) => {
@@ -184,13 +196,13 @@ describe('against every order of the committed transactions', () => {
     ['monotonic-atomic-view', 'read-committed'],
     ['read-atomic', 'read-atomic'],
     ['causal-cerone', 'causal'],
-  ] as const)('%s, which knows no sessions, is ruled out exactly if there is no order', (model, level) => {
+  ] as const)('%s, which ignores sessions, is ruled out exactly if no order exists', (model, level) => {
     const seen = { valid: 0, invalid: 0 };
     fc.assert(
       fc.property(fc.array(transaction, { minLength: 2, maxLength: 5 }), (drawn) => {
         const transactions = materialize(drawn);
         const { anomalyTypes } = checkWeak(transactions, 'causal');
-        // Bailis does not speak of what a transaction sees of itself.
+        // Bailis does not constrain reads of a transaction's own writes.
         if (level === 'read-committed' && anomalyTypes.includes('internal')) return;
         const { not, alsoNot } = ruledOut(anomalyTypes);
         const expected = oracle(transactions, level, false);
@@ -203,7 +215,7 @@ describe('against every order of the committed transactions', () => {
   });
 
   it.each(['snapshot-isolation', 'strong-session-snapshot-isolation'] as const)(
-    'never rules out a %s that is one',
+    'never rules out %s for a history that satisfies it',
     (level) => {
       let admitted = 0;
       fc.assert(
@@ -220,7 +232,7 @@ describe('against every order of the committed transactions', () => {
     },
   );
 
-  it('a stronger level is broken by whatever breaks a weaker one, and every cycle closes', () => {
+  it('violating a weaker level violates the stronger ones, and every cycle is closed', () => {
     fc.assert(
       fc.property(fc.array(transaction, { minLength: 3, maxLength: 9 }), (drawn) => {
         const results = levels.map((level) => checkWeak(materialize(drawn), level));

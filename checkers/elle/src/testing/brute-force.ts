@@ -1,6 +1,5 @@
-// Isolation levels by their definition, for histories of a handful of transactions: is there any order of commits, and for
-// snapshot isolation any choice of snapshots, that explains every read? It knows nothing of graphs, versions
-// or anomalies, so it cannot share a mistake with the checker.
+// Checks isolation levels by brute force on a few transactions: it tries every commit order and, for snapshot
+// isolation, every choice of snapshots. It uses no graphs or version orders, so it cannot share a bug with the checker.
 import type { AppendOp, Key, RegisterOp, Transaction, Value } from '../types.ts';
 
 export type Level =
@@ -23,7 +22,7 @@ export const levels: readonly Level[] = [
 type Op = AppendOp | RegisterOp;
 type State = ReadonlyMap<Key, readonly Value[]>;
 
-/** Whether the level allows the history. Transactions of unknown outcome may have happened; their reads do not count. */
+/** Whether the level allows the history. Transactions of unknown outcome are optional, and their reads are ignored. */
 export function admits(level: Level, history: readonly Transaction<Op>[]): boolean {
   const snapshots = level.endsWith('isolation');
   const earlier = history.map((_, i) => history.flatMap((_, j) => (precedes(level, history, j, i) ? [j] : [])));
@@ -40,7 +39,7 @@ export function admits(level: Level, history: readonly Transaction<Op>[]): boole
       const committed = states.length - 1;
       const soonest = snapshots ? Math.max(0, ...earlier[i]!.map((j) => positions.get(j)! + 1)) : committed;
       for (let start = committed; start >= soonest; start--) {
-        // Whoever committed since the snapshot must not have written what this one writes.
+        // First committer wins: no transaction since the snapshot may have written the same keys.
         if (start < committed && [...writesAt[start]!].some((key) => written.has(key))) break;
         const reads = transaction.type === 'ok';
         if (run(transaction.ops, states[start]!, reads) === undefined) continue;
@@ -51,7 +50,7 @@ export function admits(level: Level, history: readonly Transaction<Op>[]): boole
         positions.delete(i);
         writesAt.pop();
         states.pop();
-        // Another snapshot that explains the reads leads to the same states.
+        // Any other snapshot that explains the reads leads to the same state.
         break;
       }
     }
@@ -70,7 +69,7 @@ function precedes(level: Level, history: readonly Transaction<Op>[], j: number, 
   return !level.startsWith('strong-session') && before.return < after.call;
 }
 
-/** The state after the operations; `undefined` if one of the reads is not what the state says. */
+/** The state after the operations, or `undefined` if a read does not match. */
 function run(ops: readonly Op[], state: State, checkReads: boolean): State | undefined {
   const now = new Map(state);
   for (const op of ops) {

@@ -1,6 +1,6 @@
-// A simulated transactional database whose isolation can be chosen, and its history: what clients asked for and saw, with
-// aborts, lost answers and overlap. `chaos` picks for every read anew what it may see, committed or not, so
-// that small histories show every anomaly there is.
+// Simulates a transactional database with a chosen isolation level and records its history, including aborts, lost
+// responses and concurrency. With `chaos`, each read randomly sees a snapshot, committed data or uncommitted data, so
+// that small histories show every anomaly.
 import type { AppendOp, Key, RegisterOp, Transaction, Value } from '../types.ts';
 
 export interface Simulation {
@@ -10,10 +10,10 @@ export interface Simulation {
   readonly keys: number;
   readonly operations: number;
   readonly isolation: 'serial' | 'snapshot' | 'read-committed' | 'chaos';
-  /** How many transactions of a hundred fail, and how many are never answered. */
+  /** The percentages of transactions that fail, and that have an unknown outcome. */
   readonly fail?: number;
   readonly info?: number;
-  /** After so many writes a key is given up for a new one, as in Jepsen's workloads. Default: never. */
+  /** The number of writes after which a key is replaced by a new one, as in Jepsen's workloads. Default: no limit. */
   readonly writesPerKey?: number;
 }
 
@@ -44,7 +44,7 @@ export function simulateRegisters(simulation: Simulation): Transaction<RegisterO
   );
 }
 
-/** A stream of integers below its argument, the same for the same seed (mulberry32). */
+/** Returns a seeded generator of integers below its argument (Mulberry32). */
 export function randomBelow(seed: number): (limit: number) => number {
   let state = seed | 0;
   return (limit) => {
@@ -63,7 +63,7 @@ function simulate<Op>(
   const below = randomBelow(seed);
   const history: Transaction<Op>[] = [];
   const state: State = new Map();
-  // With uncommitted writes; only chaos looks there.
+  // Includes uncommitted writes. Only `chaos` reads it.
   const dirty: State = new Map();
   const activeKeys = Array.from({ length: keys }, (_, i) => i);
   const writes = new Map<Key, number>();
@@ -75,51 +75,51 @@ function simulate<Op>(
   const names = running.map((_, i) => i);
 
   const put = (into: State, key: Key, values: readonly Value[]) => into.set(key, [...(into.get(key) ?? []), ...values]);
-  const step = (at: Running<Op>) => {
+  const step = (transaction: Running<Op>) => {
     const slot = below(activeKeys.length);
     const key = activeKeys[slot]!;
-    const own = at.written.get(key) ?? [];
+    const own = transaction.written.get(key) ?? [];
     if (below(2) === 0) {
       const count = (writes.get(key) ?? 0) + 1;
       writes.set(key, count);
-      at.ops.push(write(key, count));
-      at.written.set(key, [...own, count]);
+      transaction.ops.push(write(key, count));
+      transaction.written.set(key, [...own, count]);
       put(dirty, key, [count]);
       if (count >= writesPerKey) activeKeys[slot] = nextKey++;
       return;
     }
     const source =
       isolation === 'snapshot'
-        ? at.snapshot
+        ? transaction.snapshot
         : isolation === 'chaos'
-          ? [at.snapshot, state, state, dirty][below(4)]!
+          ? [transaction.snapshot, state, state, dirty][below(4)]!
           : state;
     const seen = source === dirty ? (dirty.get(key) ?? []) : [...(source.get(key) ?? []), ...own];
-    at.ops.push(read(key, seen));
+    transaction.ops.push(read(key, seen));
   };
-  const finish = (at: Running<Op>, slot: number) => {
+  const finish = (transaction: Running<Op>, slot: number) => {
     running[slot] = undefined;
     const conflict =
       isolation === 'snapshot' &&
-      [...at.written.keys()].some((key) => state.get(key)?.length !== at.snapshot.get(key)?.length);
-    const lot = below(100);
-    const lost = !conflict && lot >= fail && lot < fail + info;
-    const failed = conflict || lot < fail;
-    if (!failed && !(lost && below(2) === 0)) for (const [key, values] of at.written) put(state, key, values);
+      [...transaction.written.keys()].some((key) => state.get(key)?.length !== transaction.snapshot.get(key)?.length);
+    const roll = below(100);
+    const lost = !conflict && roll >= fail && roll < fail + info;
+    const failed = conflict || roll < fail;
+    if (!failed && !(lost && below(2) === 0)) for (const [key, values] of transaction.written) put(state, key, values);
     const type = failed ? 'fail' : lost ? 'info' : 'ok';
     history.push({
-      process: at.process,
+      process: transaction.process,
       type,
-      ops: at.ops,
-      call: at.call,
+      ops: transaction.ops,
+      call: transaction.call,
       return: type === 'info' ? undefined : clock++,
     });
     if (type === 'info') names[slot] = nextProcess++;
   };
-  while (begun < transactions || running.some((at) => at !== undefined)) {
+  while (begun < transactions || running.some((transaction) => transaction !== undefined)) {
     const slot = below(processes);
-    const at = running[slot];
-    if (at === undefined) {
+    const transaction = running[slot];
+    if (transaction === undefined) {
       if (begun++ >= transactions) continue;
       running[slot] = {
         process: names[slot]!,
@@ -129,14 +129,14 @@ function simulate<Op>(
         written: new Map(),
         left: 1 + below(operations),
       };
-    } else if (at.left === 0) finish(at, slot);
+    } else if (transaction.left === 0) finish(transaction, slot);
     else if (isolation === 'serial') {
-      // All at once, and then the answer is on its way: nobody else's step comes between.
-      for (; at.left > 0; at.left--) step(at);
-      finish(at, slot);
+      // Run the whole transaction atomically.
+      for (; transaction.left > 0; transaction.left--) step(transaction);
+      finish(transaction, slot);
     } else {
-      step(at);
-      at.left--;
+      step(transaction);
+      transaction.left--;
     }
   }
   return history;

@@ -1,8 +1,8 @@
-// The definitions of levels for lists: each append writes a version, and every read tells the order of those before it.
+// The level definitions for lists: each append writes a version, and each read fixes the order of the earlier ones.
 import type { AppendOp, RegisterOp, Transaction } from '../types.ts';
 import { allows } from './definitions.ts';
 
-/** Whether a transaction, after it had appended, saw something that came later: of this `allowsLists` does not speak. */
+/** Whether a transaction read a later element after its own append. `allowsLists` does not cover this case. */
 export const isRestless = ({ ops }: Transaction<AppendOp>): boolean =>
   ops.some(([f, key, list], at) => {
     const own = ops.slice(0, at).findLast(([verb, name]) => verb === 'append' && name === key);

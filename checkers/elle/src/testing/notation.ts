@@ -1,6 +1,7 @@
-// Histories in a short notation, as in Elle's tests: `ax1` appends 1 to x, `rx12` reads [1, 2] from x (a list) and `rx1` 1
-// (a register), `rx` the empty list, `rx_` a register's initial state, `wx1` writes 1 to x. After a bar: how the transaction
-// ended, its process, when it ran. `rx1 ax2 | info p3 0-5`. By default all run at once, each in its own process.
+// A compact notation for histories, as in Elle's tests. `ax1` appends 1 to x, and `wx1` writes 1 to x. For lists,
+// `rx12` reads [1, 2] and `rx` the empty list. For registers, `rx1` reads 1 and `rx_` the initial state. The outcome,
+// process and times follow a bar: `rx1 ax2 | info p3 0-5`. By default all transactions are concurrent, each in its own
+// process.
 import type { AppendOp, RegisterOp, Transaction } from '../types.ts';
 
 export const lists = (...lines: string[]): Transaction<AppendOp>[] =>
@@ -17,8 +18,8 @@ export const registers = (...lines: string[]): Transaction<RegisterOp>[] =>
     ),
   );
 
-/** One after the other, as if by a single client whose every transaction is a process of its own. */
-export const inTurn = <Op>(history: readonly Transaction<Op>[]): Transaction<Op>[] =>
+/** Retimes the transactions to run one after another, keeping their processes. */
+export const sequentially = <Op>(history: readonly Transaction<Op>[]): Transaction<Op>[] =>
   history.map((transaction, i) => ({ ...transaction, call: 2 * i, return: 2 * i + 1 }));
 
 function parse<Op>(line: string, i: number, op: (kind: string, key: string, digits: string) => Op): Transaction<Op> {

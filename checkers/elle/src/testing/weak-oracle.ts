@@ -1,15 +1,15 @@
-// The definitions of Biswas & Enea (OOPSLA 2019), word by word: is there a set of lost transactions that committed, and an
-// order of all that did, for which the axiom holds? Tried for every set and every order, so for a handful of transactions.
+// The definitions of Biswas & Enea (OOPSLA 2019) by brute force, for a few transactions. It tries every subset of the
+// transactions of unknown outcome and every commit order, looking for one that satisfies the axiom.
 
 import type { WeakLevel } from '../derived/weak.ts';
 import type { RegisterOp, Transaction } from '../types.ts';
 
-/** `sessions`: whether what a process did before counts as seen by it. */
+/** @param sessions Whether session order counts. */
 export function oracle(transactions: readonly Transaction<RegisterOp>[], level: WeakLevel, sessions = true): boolean {
   const all = transactions.map((_, index) => index);
   const ok = all.filter((index) => transactions[index]?.type === 'ok');
   const lost = all.filter((index) => transactions[index]?.type === 'info');
-  return subsets(lost).some((some) => holds(transactions, [...ok, ...some].sort(), level, sessions));
+  return subsets(lost).some((subset) => holds(transactions, [...ok, ...subset].sort(), level, sessions));
 }
 
 interface Read {
@@ -50,7 +50,7 @@ function holds(
   const leads = (a: number, b: number, passed: readonly number[] = []): boolean =>
     visible(a, b) ||
     committed.some((c) => c !== b && !passed.includes(c) && visible(a, c) && leads(c, b, [...passed, c]));
-  const had = (seen: number, read: Read): boolean => {
+  const hadObserved = (seen: number, read: Read): boolean => {
     if (level === 'causal') return leads(seen, read.reader);
     if (level === 'read-atomic') return visible(seen, read.reader);
     return reads.some(({ reader, from, at }) => reader === read.reader && from === seen && at < read.at);
@@ -61,7 +61,7 @@ function holds(
   for (const read of reads) {
     for (const seen of committed) {
       if (seen === read.from || seen === read.reader || lastWrite(seen, read.key) === undefined) continue;
-      if (had(seen, read)) needed.push([seen, read.from]);
+      if (hadObserved(seen, read)) needed.push([seen, read.from]);
     }
   }
   return permutations(committed).some((order) =>

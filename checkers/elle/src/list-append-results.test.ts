@@ -1,5 +1,4 @@
-// What the answer about a history of lists says beside the names of anomalies: evidence, patterns, levels, and what is not
-// concluded from transactions of unknown outcome or from histories that break the rules. Null is an empty list.
+// List-append results beyond anomaly names: evidence, patterns, levels, unknown outcomes and uncheckable histories.
 import { expect, test } from 'vitest';
 import { checkListAppend } from './list-append.ts';
 import { lists } from './testing/notation.ts';
@@ -33,7 +32,7 @@ test('a cycle comes with the values that prove each of its steps', () => {
           because: 'T1 appended 2 to "x" after T0 appended 1',
         },
       ],
-      message: `G-single-item: T1 < T0 < T1, because T1 saw the initial state of "y", without T0's append of 1; T1 appended 2 to "x" after T0 appended 1. No order of these transactions satisfies that.`,
+      message: `G-single-item: T1 < T0 < T1, because T1 saw the initial state of "y", without T0's append of 1; T1 appended 2 to "x" after T0 appended 1. No order of these transactions satisfies all of these constraints.`,
     },
   ]);
 });
@@ -46,7 +45,7 @@ test.each([
   expect(checkListAppend(history).anomalies.find(({ cycle }) => cycle !== undefined)?.pattern).toBe(pattern);
 });
 
-test('an anomaly that the asked model allows is listed and does not convict', () => {
+test('an anomaly that the requested model allows is listed, and the verdict is valid', () => {
   const skew = lists('ax1 ry', 'ay1 rx');
   expect(checkListAppend(skew, { consistency: ['snapshot-isolation'] })).toMatchObject({
     verdict: 'valid',
@@ -56,7 +55,7 @@ test('an anomaly that the asked model allows is listed and does not convict', ()
   expect(checkListAppend(skew, { consistency: ['repeatable-read'] }).verdict).toBe('invalid');
 });
 
-test('a write skew breaks update serializability, a skew that only two readers see does not', () => {
+test('write skew violates update serializability, but a cycle with two read-only transactions does not', () => {
   const consistency = ['update-serializable'];
   const skew = checkListAppend(lists('ax1 ry', 'ay1 rx'), { consistency });
   expect(skew).toMatchObject({ verdict: 'invalid', anomalyTypes: ['G2-item'], not: ['repeatable-read'] });
@@ -67,7 +66,7 @@ test('a write skew breaks update serializability, a skew that only two readers s
   expect(fork.strongest).toContain('update-serializable');
 });
 
-test('two rw steps in a row are no violation of snapshot isolation', () => {
+test('two consecutive rw steps do not violate snapshot isolation', () => {
   // T0 rw T1 rw T2 wr T3 rw T4 wr T0.
   const history = lists('re1 rb', 'ab1 rc', 'ac1 ad1', 'rd1 re', 'ae1');
   expect(checkListAppend(history, { consistency: ['snapshot-isolation'] }).verdict).toBe('valid');
@@ -81,14 +80,14 @@ test('a cycle with adjacent rw steps does not hide a longer one without', () => 
   expect(result.anomalies[0]?.transactions).toHaveLength(4);
 });
 
-test('an append that no read shows came after all that were read', () => {
+test('an unobserved append follows all observed ones', () => {
   const history = lists('ax1 ay1', 'ax2 ay2', 'ax3 ay3', 'rx12', 'ry2');
   expect(checkListAppend(history).anomalyTypes).toEqual(['G-single-item', 'G0']);
 });
 
-test('a transaction of unknown outcome counts once it is seen, and its reads never', () => {
+test('a transaction of unknown outcome counts once it is observed, and its reads are ignored', () => {
   expect(checkListAppend(lists('ax2 ry | info', 'ax1 ay1', 'rx12 ry1')).verdict).toBe('valid');
-  // Seen on x, so its append to y is committed too, and comes after what was read there.
+  // It was observed on x, so its append to y is committed too, and follows the read of y.
   expect(checkListAppend(lists('ax1 ay1 | info', 'rx1 ry')).anomalyTypes).toEqual(['G-single-item']);
   expect(checkListAppend(lists('ax1 ay1 | info', 'rx ry')).verdict).toBe('valid');
 });
@@ -102,7 +101,7 @@ test('one transaction may append twice to what it read', () => {
   expect(checkListAppend(lists('rx ax1 ax2', 'rx12')).verdict).toBe('valid');
 });
 
-test('many who missed many appends give no more edges than there are of both', () => {
+test('n readers that miss m appends create O(n + m) edges', () => {
   const readers = Array.from({ length: 500 }, () => 'rx');
   const history = lists(...readers, ...readers.map(() => 'rx ax1')).map((t, i) => ({
     ...t,
@@ -116,8 +115,8 @@ test('many who missed many appends give no more edges than there are of both', (
 test.each([
   ['a value that is appended twice', lists('ax1', 'ax1 | fail'), /"x" by transaction 0 and again by transaction 1/],
   ['no transaction that is ok', lists('ax1 | fail', 'ax2 | info'), /no transaction is known to have committed/],
-  ['nothing', [], /no transaction is known to have committed/],
-])('%s leaves nothing to conclude', (_, history, reason) => {
+  ['an empty history', [], /no transaction is known to have committed/],
+])('%s gives an unknown verdict', (_, history, reason) => {
   const result = checkListAppend(history);
   expect(result.verdict).toBe('unknown');
   expect(result.reason).toMatch(reason);
@@ -141,6 +140,6 @@ test('the number 1 and the string "1" are different values and different keys', 
   expect(checkListAppend(history).verdict).toBe('valid');
 });
 
-test('a model that does not exist is an error that names a near one', () => {
+test('an unknown model throws with a suggestion', () => {
   expect(() => checkListAppend(lists('ax1'), { consistency: ['serialisable'] })).toThrow(/serializable/);
 });
