@@ -13,14 +13,11 @@ import { build } from 'esbuild';
 import { seedText } from '../harness/core/util/random.ts';
 import { presets } from '../nemeses/presets.ts';
 import type { Bug } from './published-bugs/bug.ts';
-import { circuitBreaker } from './published-bugs/circuit-breaker.ts';
-import { consensus } from './published-bugs/consensus.ts';
-import { lock } from './published-bugs/lock.ts';
+import { published } from './published-bugs/published.ts';
 import { subtle } from './published-bugs/subtle.ts';
 import type * as trial from './published-bugs/trial.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const all: Readonly<Record<string, readonly Bug[]>> = { consensus, lock, 'circuit-breaker': circuitBreaker };
 const seeds = 20;
 const requiredShare = 0.9;
 
@@ -30,7 +27,7 @@ const folder = mkdtempSync(join(root, '.pitchpole', 'published-bugs-'));
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
 
 const filters = process.argv.slice(2);
-for (const [mechanism, bugs] of Object.entries(all)) await tryAll(mechanism, bugs, 'published', requiredShare);
+for (const [mechanism, bugs] of Object.entries(published)) await tryAll(mechanism, bugs, 'published', requiredShare);
 for (const [mechanism, bugs] of Object.entries(subtle)) await tryAll(mechanism, bugs, 'subtle', 1);
 
 async function tryAll(mechanism: string, bugs: readonly Bug[], kind: string, minShare: number): Promise<void> {

@@ -1,4 +1,4 @@
-/** `pitchpole mutate` on a mechanism of somebody's own: a node in one file, its clients and pattern in the config file. */
+/** Runs `pitchpole mutate` on a user's mechanism: the node is in one file, its client and pattern in the config file. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,7 @@ import { run } from './testing/program.ts';
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-mutate-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** What one mutant leaves in `busy` would refuse every request of the next one. */
+/** If `busy` were not reset between mutants, a key left behind by one would block the requests of the next. */
 const node = `
 const busy = new Set<string>();
 
@@ -28,7 +28,7 @@ export const createNode = () => {
       if (action === 'write') held.set(key, input);
       for (let rest = input; rest >= 1; rest /= 10) digits++;
       reply({ value: held.get(key) ?? null });
-      // Stryker disable next-line BooleanLiteral: nobody looks at it
+      // Stryker disable next-line BooleanLiteral: the value is only inspected
       seen = true;
       busy.delete(key);
     },
@@ -52,16 +52,16 @@ const register = (connection) => ({
   close() {},
 });
 const scenario = {
-  ...{ workload: 'register', concurrency: 3, rate: 50, duration: 2e9, settle: 1e8, observeEvery: 1e9 },
-  ...{ faults: [], checkers: [] },
+  workload: 'register', concurrency: 3, rate: 50, duration: 2e9, settle: 1e8, observeEvery: 1e9,
+  faults: [], checkers: [],
 };
 const pattern = {
-  ...{ id: 'mine/holds', title: 'It holds', card: { section: 'Mine', symptoms: 'Old values.' }, worlds: ['sim'] },
-  ...{ flaws: [], controls: [{ name: 'calm', about: 'nothing happens', scenario }] },
+  id: 'mine/holds', title: 'It holds', card: { section: 'Mine', symptoms: 'Old values.' }, worlds: ['sim'],
+  flaws: [], controls: [{ name: 'baseline', about: 'no faults', scenario }],
 };
 const mine = {
-  ...{ name: 'mine', kind: 'mechanism', worlds: ['sim'], roles: () => ({ n1: 'only' }), defaultNodes: 1 },
-  ...{ reference: {}, node: createNode, clients: { register }, patterns: [pattern] },
+  name: 'mine', kind: 'mechanism', worlds: ['sim'], roles: () => ({ n1: 'only' }), defaultNodes: 1,
+  reference: {}, node: createNode, clients: { register }, patterns: [pattern],
 };
 export default defineConfig({ targets: [mine] });
 `;
@@ -80,25 +80,25 @@ beforeAll(() => {
   git('commit', '--quiet', '--message=One');
 });
 
-it('tells which small bugs its test finds, and which it does not', async () => {
+it('reports detected, timed-out, surviving and equivalent mutants', async () => {
   const { code, out } = await run(['mutate', 'mine', '--json', '--seeds', '2', '-j', '1'], folder);
   const { files, mutants } = JSON.parse(out) as MutationResult;
   expect({ code, files }).toEqual({ code: 0, files: ['node.ts'] });
   const changes = (...statuses: readonly string[]) =>
     mutants.filter(({ status }) => statuses.includes(status)).map(({ after }) => after.join(' ').trim());
   expect(changes('convicted')).toContain('if (false) held.set(key, input);');
-  // Dividing is what ends this loop.
+  // Without the division, the loop never ends.
   expect(changes('timed-out')).toContain('for (let rest = input; rest >= 1; rest *= 10) digits++;');
-  // Nothing depends on how many digits there are.
+  // Nothing depends on the number of digits.
   expect(changes('survived')).toEqual(
     expect.arrayContaining(['for (let rest = input; rest > 1; rest /= 10) digits++;']),
   );
-  // And nobody comes while another is served.
+  // Requests never overlap, so the `busy` guard is never needed.
   expect(changes('survived', 'unknown').filter((change) => !change.includes('digits'))).toEqual(['if (false) return;']);
   expect(changes('equal')).toEqual(['seen = false;']);
 });
 
-it('the page "How much does my test find?" comes from its first score to a better one', async () => {
+it('the tutorial in docs/mutants.md raises the score from 90% to 100%', async () => {
   const elsewhere = mkdtempSync(join(tmpdir(), 'pitchpole-store-'));
   const scores: number[] = [];
   for (const step of stepsOf('mutants.md')) {
@@ -106,7 +106,7 @@ it('the page "How much does my test find?" comes from its first score to a bette
     else if (step.kind === 'change') execFileSync('git', ['apply'], { cwd: elsewhere, input: step.text });
     else if (step.text.startsWith('npx pitchpole')) {
       const { out, err } = await run(step.text.split(' ').slice(2), elsewhere);
-      scores.push(Number(/^store: (\d+) %/m.exec(out)?.[1] ?? Number.NaN));
+      scores.push(Number(/^store: (\d+) ?%/m.exec(out)?.[1] ?? Number.NaN));
       expect(err).not.toContain('pitchpole:');
     }
   }
@@ -114,21 +114,21 @@ it('the page "How much does my test find?" comes from its first score to a bette
   expect(scores).toEqual([90, 100]);
 }, 900_000);
 
-it('can demand a score, of changed lines too', async () => {
+it('--min-score with --changed applies to the changed lines only', async () => {
   const none = await run(['mutate', 'mine', '--changed', '--min-score', '100'], folder);
   expect(none).toMatchObject({ code: 0, out: expect.stringContaining('no line') });
   writeFileSync(join(folder, 'node.ts'), node.replace('digits++;', 'digits += 1;'));
-  const some = await run(['mutate', 'mine', '--changed', 'main', '--min-score', '100', '--seeds', '2'], folder);
-  expect(some).toMatchObject({ code: 1, out: expect.stringContaining('node.ts:15') });
-  expect(some.out).not.toContain('node.ts:14');
+  const edited = await run(['mutate', 'mine', '--changed', 'main', '--min-score', '100', '--seeds', '2'], folder);
+  expect(edited).toMatchObject({ code: 1, out: expect.stringContaining('node.ts:15') });
+  expect(edited.out).not.toContain('node.ts:14');
 });
 
 it.each([
   [['mutate', 'mien'], 3, 'Did you mean `mine`?'],
-  [['mutate', 'etcd'], 3, 'does not run in the simulator'],
-  [['mutate', 'mine', '--min-score', '101'], 64, 'in percent'],
-  [['mutate', 'mine', '--files', 'elsewhere'], 64, 'There is no file'],
-  [['mutate', 'mine', '--changed', 'nowhere'], 64, 'no branch and no commit `nowhere`'],
-])('%s: %i, and what to do', async (words, code, text) => {
+  [['mutate', 'etcd'], 3, 'requires the simulator'],
+  [['mutate', 'mine', '--min-score', '101'], 64, 'percentage'],
+  [['mutate', 'mine', '--files', 'elsewhere'], 64, 'No such file or folder'],
+  [['mutate', 'mine', '--changed', 'nowhere'], 64, '`nowhere`'],
+])('%s exits with %i and explains why', async (words, code, text) => {
   expect(await run(words, folder)).toMatchObject({ code, err: expect.stringContaining(text) });
 });

@@ -1,18 +1,20 @@
-/** The bugs in bench/published-bugs are text replacements, so a refactoring of a mechanism can silently invalidate them. */
+/** Catches a change to a mechanism that breaks `bench/published-bugs.ts`, which otherwise runs only at night. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { circuitBreaker } from '../bench/published-bugs/circuit-breaker.ts';
-import { consensus } from '../bench/published-bugs/consensus.ts';
-import { lock } from '../bench/published-bugs/lock.ts';
+import { published } from '../bench/published-bugs/published.ts';
 import { subtle } from '../bench/published-bugs/subtle.ts';
 
-const edits = [{ consensus, lock, 'circuit-breaker': circuitBreaker }, subtle]
-  .flatMap((group) => Object.entries(group))
-  .flatMap(([mechanism, bugs]) =>
-    bugs.flatMap((bug) => bug.edits.map((edit) => ({ mechanism, bug: bug.name, ...edit }))),
-  );
+const bugs = [...Object.entries(published), ...Object.entries(subtle)].flatMap(([mechanism, list]) =>
+  list.map((bug) => ({ mechanism, ...bug })),
+);
 
-test.each(edits)('$mechanism/$bug matches $file exactly once', ({ mechanism, file, from }) => {
-  const source = readFileSync(new URL(`../targets/mechanisms/${mechanism}/${file}`, import.meta.url), 'utf8');
-  expect(source.split(from).length - 1, from).toBe(1);
+test.each(bugs)('each edit of $mechanism/$name matches exactly once', ({ mechanism, edits }) => {
+  // A later edit of a file applies to the result of the earlier ones.
+  const edited = new Map<string, string>();
+  for (const { file, from, to } of edits) {
+    const path = new URL(`../targets/mechanisms/${mechanism}/${file}`, import.meta.url);
+    const parts = (edited.get(file) ?? readFileSync(path, 'utf8')).split(from);
+    expect(parts.length - 1, `occurrences of ${JSON.stringify(from)} in ${file}`).toBe(1);
+    edited.set(file, parts.join(to));
+  }
 });

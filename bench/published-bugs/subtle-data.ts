@@ -67,7 +67,7 @@ export const subtleData: Readonly<Record<string, readonly Bug[]>> = {
       {
         file: 'saved-state.ts',
         from: 'let since = options.wholeEvery;',
-        to: 'let since = found.number === 0 ? options.wholeEvery : 1;',
+        to: 'let since = restored.number === 0 ? options.wholeEvery : 1;',
       },
     ),
   ],

@@ -1,35 +1,38 @@
-/**
- * In the end no node has much more than its share: of slots, rows or bytes, whichever gauge the nodes export. A node that has none is a
- * spare, and has no share.
- */
+import { formatCount } from '../../harness/core/measure/format.ts';
 import type { NodeId } from '../../harness/core/model/types.ts';
 import { type Checker, invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 
 const name = 'balance';
 
 export interface BalanceOptions {
+  /** The name of the gauge that measures a node's share, such as its slots, rows or bytes. Required. */
   readonly gauge: string;
-  /** What the fullest node may have, as a multiple of the average. */
+  /** The limit for the fullest node, as a multiple of the average. Required. */
   readonly atMost: number;
 }
 
+/**
+ * Checks that data is spread evenly over the nodes at the end of the run. Reports `unbalanced`.
+ *
+ * A node whose gauge is 0 counts as a spare and is left out of the average.
+ */
 export const balance = ({ gauge, atMost }: BalanceOptions): Checker => ({
   name,
   check({ observations }) {
-    const last = new Map<NodeId, number>();
+    const latest = new Map<NodeId, number>();
     for (const { node, metrics } of observations) {
       const value = metrics[gauge];
-      if (value !== undefined) last.set(node, value);
+      if (value !== undefined) latest.set(node, value);
     }
-    const held = [...last].filter(([, value]) => value > 0).sort(([, a], [, b]) => b - a);
-    const [fullest] = held;
-    if (fullest === undefined || held.length < 2) return unknown(name, `fewer than two nodes told of any ${gauge}`);
-    const [node, most] = fullest;
-    const all = held.reduce((sum, [, value]) => sum + value, 0);
-    const times = (most * held.length) / all;
-    const text = `${node} has ${most} of ${all} ${gauge}, ${times.toFixed(2)} times the average of ${held.length} nodes`;
-    if (times <= atMost) return valid(name, text);
-    const because = `${text}; ${atMost} times are allowed.`;
+    const shares = [...latest].filter(([, value]) => value > 0).sort(([, a], [, b]) => b - a);
+    const [fullest] = shares;
+    if (fullest === undefined || shares.length < 2) return unknown(name, `fewer than two nodes reported any ${gauge}`);
+    const [node, largest] = fullest;
+    const total = shares.reduce((sum, [, value]) => sum + value, 0);
+    const ratio = (largest * shares.length) / total;
+    const text = `${node} has ${formatCount(largest)} of ${formatCount(total)} ${gauge}, ${ratio.toFixed(2)} times the average of ${shares.length} nodes`;
+    if (ratio <= atMost) return valid(name, text);
+    const because = `Unbalanced: ${text} (limit: ${atMost} times).`;
     return invalid(name, [{ name: 'unbalanced', because, operations: [] }], because);
   },
 });

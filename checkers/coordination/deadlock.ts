@@ -1,128 +1,123 @@
-/**
- * Nobody waits in a circle: a process that waits for a lock whose holder waits, directly or through others, for a lock that the first
- * one holds, will never get it (`deadlock`). For locks that are taken by `acquire` and given back by `release`, each process one
- * operation at a time.
- *
- * A service that looks for circles, or leases that run out, ends them after a moment: so only those count that last. After a fault the
- * service may not know who holds what, or who waits: circles of what was asked for before the last one are not judged.
- */
-
+import { formatCount, formatDuration } from '../../harness/core/measure/format.ts';
 import { isDisturbed } from '../../harness/core/measure/series.ts';
 import { milliseconds } from '../../harness/core/model/define.ts';
-import type { History, Json, Nanos, Operation } from '../../harness/core/model/types.ts';
+import type { History, Nanos, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../harness/core/model/verdict.ts';
 import { longestStall } from '../lib/stalls.ts';
+import { numberIn } from './fields.ts';
 
 export interface DeadlockOptions {
-  /** So long a circle may last (250). */
+  /** How long a wait cycle may last, in milliseconds. Default: 250. */
   readonly withinMs?: number;
 }
 
 const name = 'deadlock';
 
-/** Anomalies told one by one; the rest are counted. */
-const told = 5;
+/** Further anomalies are only counted. */
+const maxReported = 5;
 
-/** A process that waits for a lock, or certainly holds it. */
-interface Claim {
+interface Interval {
+  readonly from: Nanos;
+  readonly until: Nanos;
+}
+
+/** An interval in which a client waits for a lock, or certainly holds it. */
+interface Claim extends Interval {
   readonly operation: Operation;
-  readonly from: Nanos;
-  readonly until: Nanos;
 }
 
-interface Circle {
+/** A path in the wait-for graph, with the interval in which all of its edges existed. */
+interface WaitPath extends Interval {
   readonly waits: readonly Claim[];
-  /** When the first of those locks was asked for that are held. */
-  readonly begun: Nanos;
-  readonly from: Nanos;
-  readonly until: Nanos;
+  /** The earliest request for any of the locks on the path. */
+  readonly firstRequestAt: Nanos;
 }
 
+/**
+ * Checks that clients do not wait for each other's locks in a cycle. Reports `deadlock`.
+ *
+ * Locks are taken with `acquire` and freed with `release`, and each client runs one operation at a time. Short cycles
+ * are allowed, because deadlock detection and lease expiry need time to break them. A cycle is ignored if a fault
+ * occurred after its first request, because the service may have lost track of holders and waiters.
+ */
 export const deadlock = ({ withinMs = 250 }: DeadlockOptions = {}): Checker => ({
   name,
   check(history) {
-    const asked = history.operations.filter(({ action }) => action === 'acquire');
-    const waits = asked.map((operation): Claim => {
+    const requests = history.operations.filter(({ action }) => action === 'acquire');
+    const waits = requests.map((operation): Claim => {
       const { calledAt: from, returnedAt: until = history.endedAt } = operation;
       return { operation, from, until };
     });
-    const holds = asked.flatMap((operation) => tenureOf(operation, history));
-    if (holds.length === 0) return abstained(name, 'not judged: nobody was granted a lock');
+    const holds = requests.flatMap((operation) => holdOf(operation, history));
+    if (holds.length === 0) return abstained(name, 'skipped: no lock was granted');
     const limit = milliseconds(withinMs) + longestStall(history);
-    const circles = waits
-      .flatMap((wait) => [
-        ...circlesFrom({ waits: [wait], begun: wait.from, ...spanOf(wait) }, { waits, holds, limit }),
-      ])
-      .filter(({ begun, until }) => !isDisturbed(history, { from: begun, to: until }, { besides: ['lull'] }));
-    const text = `${asked.length} asked for a lock, ${circles.length} circles of those who wait for each other`;
-    if (circles.length === 0) return valid(name, text);
-    const anomalies = circles.slice(0, told).map(anomalyOf);
+    const cycles = waits
+      .flatMap((wait) => {
+        const { from, until } = wait;
+        return [...cyclesFrom({ waits: [wait], firstRequestAt: from, from, until }, { waits, holds, limit })];
+      })
+      .filter(({ firstRequestAt: from, until }) => !isDisturbed(history, { from, to: until }, { besides: ['lull'] }));
+    const text = `${formatCount(requests.length)} lock requests, ${formatCount(cycles.length)} wait cycles`;
+    if (cycles.length === 0) return valid(name, text);
+    const anomalies = cycles.slice(0, maxReported).map((cycle) => anomalyOf(cycle, limit));
     return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`);
   },
 });
 
-function tenureOf(operation: Operation, { operations, endedAt }: History): readonly Claim[] {
+function holdOf(operation: Operation, { operations, endedAt }: History): readonly Claim[] {
   const { completion, process, key, calledAt, returnedAt: from } = operation;
   if (completion.type !== 'ok' || from === undefined) return [];
   const release = operations.find(
-    (one) => one.action === 'release' && one.process === process && one.key === key && one.calledAt >= from,
+    (other) => other.action === 'release' && other.process === process && other.key === key && other.calledAt >= from,
   );
-  const ttlMs = fieldOf(completion.output, 'ttlMs') ?? Number.POSITIVE_INFINITY;
-  const leaseEnds = calledAt + milliseconds(ttlMs + (fieldOf(completion.output, 'waitedMs') ?? 0));
+  const ttlMs = numberIn(completion.output, 'ttlMs') ?? Number.POSITIVE_INFINITY;
+  const leaseEnds = calledAt + milliseconds(ttlMs + (numberIn(completion.output, 'waitedMs') ?? 0));
   return [{ operation, from, until: Math.min(release?.calledAt ?? endedAt, leaseEnds) }];
 }
 
-interface Claims {
+interface WaitGraph {
   readonly waits: readonly Claim[];
   readonly holds: readonly Claim[];
   readonly limit: Nanos;
 }
 
-const spanOf = ({ from, until }: Claim): Pick<Claim, 'from' | 'until'> => ({ from, until });
-
-/** What is left of a path's time when this is true as well; undefined where that is too short. */
-function during(path: Circle, { from, until }: Claim, limit: Nanos): Pick<Claim, 'from' | 'until'> | undefined {
-  const both = { from: Math.max(path.from, from), until: Math.min(path.until, until) };
-  return both.until - both.from > limit ? both : undefined;
+/** The intersection of two intervals, if it is longer than `limit`. */
+function overlapOf(a: Interval, b: Interval, limit: Nanos): Interval | undefined {
+  const overlap = { from: Math.max(a.from, b.from), until: Math.min(a.until, b.until) };
+  return overlap.until - overlap.from > limit ? overlap : undefined;
 }
 
-/** From a process to the holder of what it waits for, and on to what that one waits for, as long as all of it is true at once. */
-function* circlesFrom(path: Circle, claims: Claims): Iterable<Circle> {
+/** Extends a path to the holder of the awaited lock and to that holder's own waits, while all edges overlap in time. */
+function* cyclesFrom(path: WaitPath, graph: WaitGraph): Iterable<WaitPath> {
   const first = path.waits[0] as Claim;
   const last = path.waits.at(-1) as Claim;
-  for (const hold of claims.holds) {
+  for (const hold of graph.holds) {
     const { process, key, calledAt } = hold.operation;
-    const held = during(path, hold, claims.limit);
+    const held = overlapOf(path, hold, graph.limit);
     if (key !== last.operation.key || process === last.operation.process || held === undefined) continue;
-    const longer = { ...path, ...held, begun: Math.min(path.begun, calledAt) };
-    if (process === first.operation.process) yield longer;
+    const extended = { ...path, ...held, firstRequestAt: Math.min(path.firstRequestAt, calledAt) };
+    if (process === first.operation.process) yield extended;
     if (path.waits.some(({ operation }) => operation.process === process)) continue;
-    for (const wait of claims.waits) {
+    for (const wait of graph.waits) {
       const { operation } = wait;
-      // Each circle is told once: from the first of its requests on.
+      // Report each cycle once, starting at its earliest request.
       if (operation.process !== process || operation.index < first.operation.index) continue;
-      const both = during(longer, wait, claims.limit);
-      if (both !== undefined) yield* circlesFrom({ ...longer, ...both, waits: [...path.waits, wait] }, claims);
+      const overlap = overlapOf(extended, wait, graph.limit);
+      if (overlap !== undefined) yield* cyclesFrom({ ...extended, ...overlap, waits: [...path.waits, wait] }, graph);
     }
   }
 }
 
-function anomalyOf({ waits, from, until }: Circle): Anomaly {
-  const links = waits.map(({ operation: { process, key } }, place) => {
-    const holder = waits[(place + 1) % waits.length]?.operation.process;
-    return `process ${process} waited for ${key}, which process ${holder} held`;
+function anomalyOf({ waits, from, until }: WaitPath, limit: Nanos): Anomaly {
+  const edges = waits.map(({ operation: { process, key } }, position) => {
+    const holder = waits[(position + 1) % waits.length]?.operation.process;
+    return `client ${process} waited for ${key} (held by client ${holder})`;
   });
-  const lasted = `${Math.round((until - from) / 1e6)} ms`;
   return {
     name: 'deadlock',
-    because: `For ${lasted} ${links.join(', and ')}.`,
+    because: `Deadlock: ${edges.join(' and ')} for ${formatDuration(until - from)} (limit: ${formatDuration(limit)}).`,
     operations: waits.map(({ operation }) => operation.index),
+    keys: waits.flatMap(({ operation }) => operation.key ?? []),
     at: from,
   };
-}
-
-function fieldOf(output: Json, field: string): number | undefined {
-  if (typeof output !== 'object' || output === null || Array.isArray(output)) return undefined;
-  const value = (output as { readonly [key: string]: Json })[field];
-  return typeof value === 'number' ? value : undefined;
 }

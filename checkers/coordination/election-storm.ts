@@ -1,32 +1,35 @@
-/**
- * Elections that follow each other without end, or a cluster without a leader for too long: from the candidates' own word
- * (`note('candidate')`, `note('leader')`), from the metric `consensus_leader_elections_total`, and from probes.
- *
- * Elections are counted in the worst window, not over the run, since a storm of five seconds is one,
- * and a long quiet run would dilute it. A vote that no candidate wins is an election too.
- */
+import { formatCount, formatDuration } from '../../harness/core/measure/format.ts';
 import { milliseconds } from '../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
-import { reignsOf } from './leadership.ts';
+import { type Reign, reignsOf } from './leadership.ts';
 
 export interface ElectionStormOptions {
-  /** More elections than this within `windowMs` are a storm. */
+  /** The maximum number of elections within `windowMs`. Default: 10. */
   readonly elections?: number;
+  /** The length of the sliding window, in milliseconds. Default: 5,000. */
   readonly windowMs?: number;
-  /** Longer without anybody leading is a storm too; not judged where absent. */
+  /** How long the cluster may be without a leader, in milliseconds. Default: no limit. */
   readonly leaderlessMs?: number;
 }
 
 const name = 'election-storm';
 
+/**
+ * Checks that elections are not too frequent and that the cluster is not leaderless for too long. Reports
+ * `election-storm`.
+ *
+ * The evidence is the nodes' `candidate` and `leader` notes, the metric `consensus_leader_elections_total`, and probes.
+ * Elections are counted in the busiest window, because an average over a long run would hide a short storm. An election
+ * without a winner counts too.
+ */
 export const electionStorm = (options: ElectionStormOptions = {}): Checker => ({
   name,
-  check: (history) => judge(history, options),
+  check: (history) => check(history, options),
 });
 
-function judge(history: History, { elections = 10, windowMs = 5000, leaderlessMs }: ElectionStormOptions): Verdict {
+function check(history: History, { elections = 10, windowMs = 5000, leaderlessMs }: ElectionStormOptions): Verdict {
   const times = electionTimes(history);
   const reigns = reignsOf(history);
   if (times.length === 0 && reigns.length === 0) return unknown(name, 'no election and no leader was seen');
@@ -42,12 +45,13 @@ function judge(history: History, { elections = 10, windowMs = 5000, leaderlessMs
     leaderlessMs: gap.length / 1e6,
     changes: reigns.length,
   };
-  const text = `${times.length} elections (${Math.round(perMinute)} a minute, at most ${worst.count} in ${windowMs} ms), ${reigns.length} leaders, longest without one ${Math.round(gap.length / 1e6)} ms`;
+  const window = formatDuration(milliseconds(windowMs));
+  const text = `${formatCount(times.length)} elections (${formatCount(Math.round(perMinute))} per minute, at most ${worst.count} in ${window}), ${reigns.length} leaders, leaderless for at most ${formatDuration(gap.length)}`;
   const anomalies: Anomaly[] = [];
   if (worst.count > elections) {
     anomalies.push({
       name: 'election-storm',
-      because: `${worst.count} elections within ${windowMs} ms from ${Math.round(worst.from / 1e6)} ms on; ${elections} are tolerated.`,
+      because: `Election storm: ${worst.count} elections within ${window}, starting at ${formatDuration(worst.from)} (limit: ${elections}).`,
       operations: [],
       at: worst.from,
     });
@@ -55,7 +59,7 @@ function judge(history: History, { elections = 10, windowMs = 5000, leaderlessMs
   if (leaderlessMs !== undefined && gap.length > milliseconds(leaderlessMs)) {
     anomalies.push({
       name: 'election-storm',
-      because: `Nobody led for ${Math.round(gap.length / 1e6)} ms from ${Math.round(gap.from / 1e6)} ms on; ${leaderlessMs} ms are tolerated.`,
+      because: `Election storm: there was no leader for ${formatDuration(gap.length)}, starting at ${formatDuration(gap.from)} (limit: ${formatDuration(milliseconds(leaderlessMs))}).`,
       operations: [],
       at: gap.from,
     });
@@ -64,9 +68,9 @@ function judge(history: History, { elections = 10, windowMs = 5000, leaderlessMs
   return valid(name, text, details);
 }
 
-/** When candidates stood; where no node says so, when the metric was seen to have grown, once for each election. */
+/** The start time of each election, from `candidate` notes or, if there are none, from increases of the metric. */
 export function electionTimes(history: History): readonly Nanos[] {
-  const notes = history.events.filter(({ kind, name: what }) => kind === 'note' && what === 'candidate');
+  const notes = history.events.filter((event) => event.kind === 'note' && event.name === 'candidate');
   if (notes.length > 0) return notes.map(({ at }) => at).sort((a, b) => a - b);
   const times: Nanos[] = [];
   const before = new Map<string, number>();
@@ -74,7 +78,7 @@ export function electionTimes(history: History): readonly Nanos[] {
     const total = metrics.consensus_leader_elections_total;
     if (total === undefined) continue;
     const last = before.get(node) ?? 0;
-    // A counter that went down has been restarted from 0.
+    // A counter that decreased was reset by a restart.
     for (let i = 0; i < (total < last ? total : total - last); i++) times.push(at);
     before.set(node, total);
   }
@@ -92,16 +96,16 @@ function busiest(times: readonly Nanos[], window: Nanos): { readonly count: numb
   return best;
 }
 
-/** Between two signs of a leader, of whatever node; the run's own beginning counts, its end only where it was watched. */
+/** The longest observed gap between leaders. It may start at time 0, and ends at the last observation at the latest. */
 function longestLeaderless(
   history: History,
-  reigns: ReturnType<typeof reignsOf>,
+  reigns: readonly Reign[],
 ): { readonly length: Nanos; readonly from: Nanos } {
-  const looks = history.observations.map(({ at }) => at).sort((a, b) => a - b);
+  const observedAt = history.observations.map(({ at }) => at).sort((a, b) => a - b);
   let best = { length: 0, from: 0 };
   let covered: Nanos = 0;
-  for (const from of [...reigns.map((reign) => reign.from), looks.at(-1) ?? 0]) {
-    if (from - covered > best.length && looks.some((at) => at > covered && at < from)) {
+  for (const from of [...reigns.map((reign) => reign.from), observedAt.at(-1) ?? 0]) {
+    if (from - covered > best.length && observedAt.some((at) => at > covered && at < from)) {
       best = { length: from - covered, from: covered };
     }
     for (const reign of reigns) if (reign.from <= from) covered = Math.max(covered, reign.until);

@@ -11,7 +11,7 @@ const note = (name: string): NodeEvent => ({
   data: { invariant: 'election-safety', because: 'n2 leads term 1, which n1 led already' },
 });
 
-it('convicts what the world has recorded, by the name of the invariant and at its moment', () => {
+it('reports a recorded violation with its name and time', () => {
   const verdict = invariants().check(historyOf({ events: [note(invariantNote)] }));
   expect(verdict.valid).toBe('invalid');
   expect(verdict.anomalies).toEqual([
@@ -19,6 +19,6 @@ it('convicts what the world has recorded, by the name of the invariant and at it
   ]);
 });
 
-it('acquits a history of other notes', () => {
+it('ignores other notes', () => {
   expect(invariants().check(historyOf({ events: [note('leader')] })).valid).toBe('valid');
 });

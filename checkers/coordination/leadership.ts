@@ -1,25 +1,26 @@
 /**
- * Who was seen to lead, and when: from probes (observations with `leads`) and from the nodes' own word (`note('leader')`).
+ * Reconstructs which node was leader when, from probes (observations with `leads`) and the nodes' `leader` notes.
  *
- * A reign is only as long as it was attested. From the first sign of a node leading in a term to the
- * last one it led all along, because nobody wins the same term twice; what came after the last sign is not claimed. So
- * the overlap of two reigns is never overestimated.
+ * No node wins the same term twice, so a node was leader throughout the time between its first and last sighting in a
+ * term. Nothing is assumed about the time after that, so the overlap of two leaders is never overestimated.
  */
-import type { History, Json, Nanos, NodeId } from '../../harness/core/model/types.ts';
+import type { History, Nanos, NodeId } from '../../harness/core/model/types.ts';
+import { numberIn } from './fields.ts';
 
+/** The interval in which a node is known to have been the leader of a term. */
 export interface Reign {
   readonly node: NodeId;
   readonly term: number;
   readonly from: Nanos;
   readonly until: Nanos;
-  /** How often it was attested. */
+  /** The number of probes and notes that showed the node as leader. */
   readonly signs: number;
 }
 
-/** One for each node and term, by time of the first sign. */
+/** Returns one reign per node and term, in order of first sighting. */
 export function reignsOf(history: History): readonly Reign[] {
   const reigns = new Map<string, { node: NodeId; term: number; from: Nanos; until: Nanos; signs: number }>();
-  const sign = (node: NodeId, term: number, at: Nanos): void => {
+  const record = (node: NodeId, term: number, at: Nanos): void => {
     const id = `${term} ${node}`;
     const reign = reigns.get(id);
     if (reign === undefined) {
@@ -30,27 +31,21 @@ export function reignsOf(history: History): readonly Reign[] {
     reign.until = Math.max(reign.until, at);
     reign.signs++;
   };
-  for (const { at, node, leads } of history.observations) if (leads !== undefined) sign(node, leads.term, at);
+  for (const { at, node, leads } of history.observations) if (leads !== undefined) record(node, leads.term, at);
   for (const { at, node, kind, name, data } of history.events) {
     if (kind !== 'note' || name !== 'leader') continue;
     const term = numberIn(data, 'term');
-    if (term !== undefined) sign(node, term, at);
+    if (term !== undefined) record(node, term, at);
   }
   return [...reigns.values()].sort((a, b) => a.from - b.from);
 }
 
-export function numberIn(data: Json | undefined, field: string): number | undefined {
-  if (typeof data !== 'object' || data === null || !(field in data)) return undefined;
-  const value = (data as { readonly [key: string]: Json })[field];
-  return typeof value === 'number' ? value : undefined;
-}
-
-/** When the node stood still: a paused leader leads nobody, and may not know yet that it was deposed. */
+/** The intervals in which a node was paused. A paused leader does not act, and cannot learn that it was deposed. */
 export function pausesOf(history: History, node: NodeId): readonly (readonly [from: Nanos, until: Nanos])[] {
   const pauses: [Nanos, Nanos][] = [];
   let since: Nanos | undefined;
-  for (const { at, node: who, kind } of history.events) {
-    if (who !== node) continue;
+  for (const { at, node: eventNode, kind } of history.events) {
+    if (eventNode !== node) continue;
     if (kind === 'paused') since ??= at;
     else if (since !== undefined && kind !== 'note') {
       pauses.push([since, at]);
@@ -64,8 +59,8 @@ export function pausesOf(history: History, node: NodeId): readonly (readonly [fr
   return pauses;
 }
 
-/** How much of [from, until] is in none of the spans. */
-export function without(from: Nanos, until: Nanos, spans: readonly (readonly [Nanos, Nanos])[]): Nanos {
+/** The time between `from` and `until` that none of the spans covers. */
+export function timeOutside(from: Nanos, until: Nanos, spans: readonly (readonly [Nanos, Nanos])[]): Nanos {
   let left = Math.max(0, until - from);
   let covered = from;
   for (const [start, end] of [...spans].sort((a, b) => a[0] - b[0])) {

@@ -1,22 +1,27 @@
-/**
- * When a shard joins or leaves, no more moves than its share. A ring with many places for each shard is uneven by some tenths; an owner that
- * depends on the number of shards moves nearly everything.
- */
+import { formatCount, percent } from '../../harness/core/measure/format.ts';
 import { increasesOf } from '../../harness/core/measure/series.ts';
 import { type Checker, invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 
 const name = 'movement';
 
 export interface MovementOptions {
+  /** The total number of slots. Required. */
   readonly slots: number;
-  /** Slots that move for one shard, as a share of all. */
+  /** The share of all slots, from 0 to 1, that may move when one shard joins or leaves. Required. */
   readonly atMost: number;
-  /** The counter of slots that have moved (`partition_moves_total`). */
+  /** The name of the counter of moved slots. Default: `partition_moves_total`. */
   readonly counter?: string;
-  /** What a node notes when a shard joins or leaves (`resized`). */
+  /** The name of the note that a node records when a shard joins or leaves. Default: `resized`. */
   readonly note?: string;
 }
 
+/**
+ * Checks that adding or removing a shard moves only about that shard's share of the slots. Reports `moves-too-much` and
+ * `never-rebalanced`.
+ *
+ * Consistent hashing with virtual nodes misses the ideal share by a few tenths of it. Hashing modulo the number of shards
+ * moves almost every slot.
+ */
 export const movement = ({
   slots,
   atMost,
@@ -29,12 +34,14 @@ export const movement = ({
     if (resizes.length === 0) return unknown(name, 'no shard joined or left');
     const moved = increasesOf(history, counter).reduce((sum, { by }) => sum + by, 0);
     const share = moved / resizes.length / slots;
-    const text = `${moved} slots moved for ${resizes.length} shards that joined or left: ${Math.round(100 * share)}% of all for each`;
-    // The last of them may have come at the very end.
-    if (moved === 0 && resizes.length > 1)
-      return invalid(name, [{ name: 'never-rebalanced', because: `${text}.`, operations: [] }], text);
+    const text = `${formatCount(moved)} slots moved in ${resizes.length} resizes, ${percent(share)} of all slots per resize`;
+    // A single resize may have come too late in the run for anything to move.
+    if (moved === 0 && resizes.length > 1) {
+      const because = `Never rebalanced: no slot moved in ${resizes.length} resizes.`;
+      return invalid(name, [{ name: 'never-rebalanced', because, operations: [] }], because);
+    }
     if (share <= atMost) return valid(name, text);
-    const because = `${text}; its share would be at most ${Math.round(100 * atMost)}%.`;
+    const because = `Excessive movement: ${text} (limit: ${percent(atMost)}).`;
     return invalid(name, [{ name: 'moves-too-much', because, operations: [] }], because);
   },
 });

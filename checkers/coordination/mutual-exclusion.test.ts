@@ -12,11 +12,11 @@ const release = (process: number, from: number, to: number) =>
   ok('release', null, null, from, to, { process, key: 'k' });
 const write = (process: number, value: number, from: number, to: number) =>
   ok('write', value, null, from, to, { process, key: 'k', node: `h${process}` });
-const read = (at: number, ...taken: readonly Json[]) =>
-  ok('read', null, taken, at, at + 1, { key: 'k', phase: 'final', process: 9 });
+const read = (at: number, ...stored: readonly Json[]) =>
+  ok('read', null, stored, at, at + 1, { key: 'k', phase: 'final', process: 9 });
 
-describe('acquitted', () => {
-  test('one after the other: the first lease was given back, the second ran out', () => {
+describe('passes', () => {
+  test('consecutive leases that end by release or by expiry', () => {
     const verdict = check(
       acquire(1, 1, 0, 2),
       release(1, 30, 32),
@@ -27,17 +27,17 @@ describe('acquitted', () => {
     expect(verdict.summary).toContain('3 grants');
   });
 
-  test('a grant that is heard before the release of the one before it is answered', () => {
+  test('a grant that arrives before the previous release is acknowledged', () => {
     expect(check(acquire(1, 1, 0, 2), release(1, 30, 50), acquire(2, 2, 5, 33, 27)).valid).toBe('valid');
   });
 
-  test('a release of unknown fate, which may have come through', () => {
+  test('a grant after a release with an unknown outcome', () => {
     const lost = info('release', null, 30, 90, { process: 1, key: 'k' });
     expect(check(acquire(1, 1, 0, 2), lost, acquire(2, 2, 40, 45)).valid).toBe('valid');
   });
 
-  test('a grant that was long on its way: the lease counts from when it was asked for', () => {
-    // Asked for at 0 and heard at 90: it was perhaps granted at 1, and has run out at 101.
+  test('a delayed grant, whose lease counts from the request', () => {
+    // Requested at 0 and received at 90: the lease may have started at 1 and expired at 101.
     expect(check(acquire(1, 1, 0, 90), acquire(2, 2, 95, 102, 5)).valid).toBe('valid');
   });
 
@@ -45,11 +45,11 @@ describe('acquitted', () => {
     expect(check(acquire(1, 1, 0, 2), acquire(2, 2, 5, 7, 0, 'other')).valid).toBe('valid');
   });
 
-  test('clocks that differ by what quartz may', () => {
+  test('a lease that is slightly short because of clock drift', () => {
     expect(check(acquire(1, 1, 0, 2), acquire(2, 2, 5, 99.99, 95)).valid).toBe('valid');
   });
 
-  test('a former holder whose write was refused, or reached the resource before any of its successor', () => {
+  test("a former holder's write that was rejected or arrived before its successor's", () => {
     const refused = fail('write', 7, 50, 150, { process: 1, key: 'k' });
     expect(
       check(acquire(1, 1, 0, 2), refused, acquire(2, 2, 5, 102, 97), write(2, 8, 110, 120), read(200, [2, 8])),
@@ -59,19 +59,19 @@ describe('acquitted', () => {
   });
 });
 
-describe('convicted', () => {
-  test('a grant while another lease is in force', () => {
+describe('detects', () => {
+  test('a grant during another lease', () => {
     const verdict = check(acquire(1, 1, 0, 2), acquire(2, 2, 5, 60, 50));
     expect(names(verdict)).toEqual(['double-grant']);
-    expect(verdict.anomalies[0]).toMatchObject({ operations: [0, 1], at: 60e6 });
-    expect(verdict.anomalies[0]?.because).toContain('process 2 at h2 was granted the lock k (token 2) at 60 ms');
+    expect(verdict.anomalies[0]).toMatchObject({ operations: [0, 1], keys: ['k'], at: 60e6 });
+    expect(verdict.anomalies[0]?.because).toContain('client 2 on h2 was granted lock k (token 2) at 60 ms');
   });
 
-  test('a lease that began late because it stood in line', () => {
+  test('a grant during a lease that started late because it was queued', () => {
     expect(names(check(acquire(1, 1, 0, 82, 80), acquire(2, 2, 100, 170, 60)))).toEqual(['double-grant']);
   });
 
-  test('a grant before the release of the one before it was even sent', () => {
+  test('a grant before the previous holder sent its release', () => {
     expect(names(check(acquire(1, 1, 0, 2), acquire(2, 2, 5, 60, 50), release(1, 70, 72)))).toEqual(['double-grant']);
   });
 
@@ -80,12 +80,12 @@ describe('convicted', () => {
     expect(names(verdict)).toEqual(['token-regression']);
   });
 
-  test('a token smaller than one that was granted before it was asked for', () => {
+  test('a token that is smaller than one granted before the request', () => {
     const verdict = check(acquire(1, 5, 0, 2), release(1, 5, 7), acquire(2, 4, 10, 12));
     expect(names(verdict)).toContain('token-regression');
   });
 
-  test('a write of a former holder behind one of its successor', () => {
+  test("a former holder's write that is stored after its successor's", () => {
     const verdict = check(
       acquire(1, 1, 0, 2),
       info('write', 7, 50, 150, { process: 1, key: 'k' }),
@@ -95,29 +95,28 @@ describe('convicted', () => {
     );
     expect(names(verdict)).toEqual(['stale-token-write']);
     expect(verdict.anomalies).toHaveLength(1);
-    expect(verdict.anomalies[0]?.because).toContain('took the write of 7 with token 1 after that of 8 with token 2');
-    expect(verdict.anomalies[0]?.operations).toEqual([0, 1, 2, 3, 4]);
+    expect(verdict.anomalies[0]).toMatchObject({ operations: [0, 1, 2, 3, 4], keys: ['k'], values: [7, 8] });
   });
 
-  test('a write that was acknowledged and is not there', () => {
+  test('an acknowledged write that is missing', () => {
     const verdict = check(acquire(1, 1, 0, 2), write(1, 7, 10, 20), read(200));
-    expect(names(verdict)).toEqual(['lost-write']);
+    expect(verdict.anomalies).toMatchObject([{ name: 'lost-write', keys: ['k'], values: [7] }]);
   });
 
-  test('many of a kind are counted, and only the first told', () => {
-    const all = Array.from({ length: 9 }, (_, place) => acquire(place, place + 1, place, place + 1));
+  test('many anomalies of one kind, and lists only the first five', () => {
+    const all = Array.from({ length: 9 }, (_, i) => acquire(i, i + 1, i, i + 1));
     const verdict = check(...all);
     expect(verdict.anomalies).toHaveLength(5);
     expect(verdict.details).toMatchObject({ 'double-grant': 36 });
   });
 });
 
-describe('unknown', () => {
-  test('nobody was granted anything', () => {
+describe('is inconclusive', () => {
+  test('if the lock was never granted', () => {
     expect(check(info('acquire', 100, 0, 50, { key: 'k' })).valid).toBe('unknown');
   });
 
-  test('nobody looked at what was written', () => {
+  test('if the writes were never read back', () => {
     expect(check(acquire(1, 1, 0, 2), write(1, 7, 10, 20)).valid).toBe('unknown');
   });
 });

@@ -1,40 +1,46 @@
-/**
- * A lock with leases and fencing tokens: no two hold it at once (`double-grant`), its tokens grow (`token-regression`), and
- * what it guards takes no write of a former holder (`stale-token-write`) and forgets none (`lost-write`). For the workload
- * `lock`.
- *
- * Holding is judged by what is certain. A lease began at the latest when its grant was heard, and lasts
- * until its request was sent, plus the time in line, plus its length: at least so long nobody else may be granted one,
- * unless it was released. A holder that does not know that its lease is over is no offence; a resource that takes its write is.
- */
+import { formatCount, formatDuration } from '../../harness/core/measure/format.ts';
 import type { History, Json, Nanos, Operation } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
+import { numberIn } from './fields.ts';
 
 const name = 'mutual-exclusion';
-/** Anomalies told one by one for each kind; the rest are counted. */
-const told = 5;
-/** Monotonic clocks may differ in rate by so much (quartz: 1e-4), and a lease be shorter by that. */
+/** The limit per kind of anomaly. Further ones are only counted. */
+const maxReported = 5;
+/** The tolerated difference in clock rates, by which a lease may be shorter. Quartz clocks differ by about 1e-4. */
 const drift = 1e-3;
 
-export const mutualExclusion = (): Checker => ({ name, check: (history) => judge(history) });
+/**
+ * Checks a lock with leases and fencing tokens, as used by the `lock` workload. Reports:
+ *
+ * - `double-grant`: two clients held the lock at the same time.
+ * - `token-regression`: a token was not greater than an earlier one.
+ * - `stale-token-write`: the guarded resource accepted a write from a former holder.
+ * - `lost-write`: the guarded resource lost an acknowledged write.
+ *
+ * A client counts as the holder only while that is certain: from receiving the grant until it releases the lock, or until
+ * the request time plus the queueing time plus the lease duration. A client may be unaware that its lease has expired, as
+ * long as the resource rejects its writes.
+ */
+export const mutualExclusion = (): Checker => ({ name, check });
 
-interface Tenure {
+interface Lease {
   readonly operation: Operation;
   readonly token: number;
-  /** When it certainly had been granted. */
+  /** The latest time at which the lease can have started. */
   readonly from: Nanos;
-  /** Before this it had certainly not run out, nor been given back. */
+  /** The earliest time at which it can have expired or been released. */
   readonly until: Nanos;
   readonly released: boolean;
 }
 
-interface Taken {
+/** A write that the resource accepted. */
+interface StoredWrite {
   readonly token: number;
-  readonly value: string;
+  readonly value: Json;
 }
 
-function judge(history: History): Verdict {
+function check(history: History): Verdict {
   const keys = new Map<string, Operation[]>();
   for (const operation of history.operations) {
     const group = keys.get(operation.key ?? '');
@@ -42,49 +48,48 @@ function judge(history: History): Verdict {
     else keys.set(operation.key ?? '', [operation]);
   }
   const anomalies: Anomaly[] = [];
-  const shown = new Map<string, number>();
-  const tell = (anomaly: Anomaly): void => {
-    const count = (shown.get(anomaly.name) ?? 0) + 1;
-    shown.set(anomaly.name, count);
-    if (count <= told) anomalies.push(anomaly);
+  const countByName = new Map<string, number>();
+  const report = (key: string, found: Iterable<Anomaly>): void => {
+    for (const anomaly of found) {
+      const count = (countByName.get(anomaly.name) ?? 0) + 1;
+      countByName.set(anomaly.name, count);
+      if (count <= maxReported) anomalies.push(key === '' ? anomaly : { ...anomaly, keys: [key] });
+    }
   };
   let grants = 0;
   let writes = 0;
   let unread = 0;
   for (const [key, operations] of keys) {
-    const tenures = tenuresIn(operations);
-    grants += tenures.length;
-    for (const anomaly of [...doubleGrants(key, tenures), ...regressions(key, tenures)]) tell(anomaly);
+    const leases = leasesIn(operations);
+    grants += leases.length;
+    report(key, [...doubleGrants(key, leases), ...regressions(key, leases)]);
     const written = operations.filter(({ action, completion }) => action === 'write' && completion.type === 'ok');
     writes += written.length;
     const read = operations.findLast(({ action, completion }) => action === 'read' && completion.type === 'ok');
     if (read === undefined) unread += written.length;
-    else
-      for (const anomaly of [...staleWrites(key, read, operations, tenures), ...lostWrites(key, read, written)])
-        tell(anomaly);
+    else report(key, [...staleWrites(key, read, operations, leases), ...lostWrites(key, read, written)]);
   }
-  const counts = [...shown].map(([kind, count]) => `, ${count} × ${kind}`).join('');
-  const text = `${grants} grants, ${writes} guarded writes${counts}`;
-  const details = { grants, writes, ...Object.fromEntries(shown) };
+  const counts = [...countByName].map(([kind, count]) => `, ${formatCount(count)} × ${kind}`).join('');
+  const text = `${formatCount(grants)} grants, ${formatCount(writes)} guarded writes${counts}`;
+  const details = { grants, writes, ...Object.fromEntries(countByName) };
   if (anomalies.length > 0) return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`, details);
-  if (grants === 0) return unknown(name, 'nobody was ever granted the lock', details);
-  if (unread > 0)
-    return unknown(name, `${text}; ${unread} writes were never looked for in what they wrote to`, details);
+  if (grants === 0) return unknown(name, 'the lock was never granted', details);
+  if (unread > 0) return unknown(name, `${text}; ${formatCount(unread)} writes were never read back`, details);
   return valid(name, `${text}, one holder at a time`, details);
 }
 
-function tenuresIn(operations: readonly Operation[]): readonly Tenure[] {
-  const found: Tenure[] = [];
+function leasesIn(operations: readonly Operation[]): readonly Lease[] {
+  const found: Lease[] = [];
   for (const operation of operations) {
     const { action, completion, process, calledAt, returnedAt } = operation;
     if (action !== 'acquire' || completion.type !== 'ok' || returnedAt === undefined) continue;
-    const token = numberOf(completion.output, 'token');
+    const token = numberIn(completion.output, 'token');
     if (token === undefined) continue;
-    const ttlMs = numberOf(completion.output, 'ttlMs') ?? 0;
-    const waitedMs = numberOf(completion.output, 'waitedMs') ?? 0;
+    const ttlMs = numberIn(completion.output, 'ttlMs') ?? 0;
+    const waitedMs = numberIn(completion.output, 'waitedMs') ?? 0;
     const end = calledAt + Math.floor((ttlMs + waitedMs) * 1e6 * (1 - drift));
     const release = operations.find(
-      (one) => one.action === 'release' && one.process === process && one.calledAt >= returnedAt,
+      (other) => other.action === 'release' && other.process === process && other.calledAt >= returnedAt,
     );
     const released = release !== undefined && release.calledAt < end;
     found.push({ operation, token, from: returnedAt, until: released ? release.calledAt : end, released });
@@ -92,17 +97,17 @@ function tenuresIn(operations: readonly Operation[]): readonly Tenure[] {
   return found.sort((a, b) => a.token - b.token || a.from - b.from);
 }
 
-/** Tokens tell who was first; so the later grant needs only be heard while the earlier lease certainly was in force. */
-function* doubleGrants(key: string, tenures: readonly Tenure[]): Iterable<Anomaly> {
-  for (const [index, later] of tenures.entries()) {
-    for (const earlier of tenures.slice(0, index)) {
+/** Tokens order the grants, so it is enough that the later grant arrived before the earlier lease can have ended. */
+function* doubleGrants(key: string, leases: readonly Lease[]): Iterable<Anomaly> {
+  for (const [index, later] of leases.entries()) {
+    for (const earlier of leases.slice(0, index)) {
       const same = earlier.token === later.token;
       if (!same && later.from >= earlier.until) continue;
-      // Heard in the other order than granted, each must have been heard within the other's lease.
+      // Equal tokens give no order, so the two leases themselves must overlap.
       if (same && Math.max(earlier.from, later.from) >= Math.min(earlier.until, later.until)) continue;
       yield {
         name: 'double-grant',
-        because: `${who(later)} was granted ${lockOf(key)} (token ${later.token}) at ${inMs(later.from)}, while ${who(earlier)} held it (token ${earlier.token}): that lease was ${earlier.released ? 'given back' : 'to run'} ${earlier.released ? 'only at' : 'until'} ${inMs(earlier.until)}.`,
+        because: `Double grant: ${holderOf(later)} was granted ${lockOf(key)} (token ${later.token}) at ${formatDuration(later.from)}, while ${holderOf(earlier)} held it (token ${earlier.token}). That lease ${earlier.released ? 'was not released' : 'was valid'} until ${formatDuration(earlier.until)}.`,
         operations: [earlier.operation.index, later.operation.index],
         at: later.from,
       };
@@ -110,9 +115,9 @@ function* doubleGrants(key: string, tenures: readonly Tenure[]): Iterable<Anomal
   }
 }
 
-function* regressions(key: string, tenures: readonly Tenure[]): Iterable<Anomaly> {
-  for (const [index, larger] of tenures.entries()) {
-    for (const smaller of tenures.slice(0, index)) {
+function* regressions(key: string, leases: readonly Lease[]): Iterable<Anomaly> {
+  for (const [index, larger] of leases.entries()) {
+    for (const smaller of leases.slice(0, index)) {
       if (smaller.token < larger.token && smaller.operation.calledAt <= larger.from) continue;
       if (
         smaller.token === larger.token &&
@@ -122,7 +127,7 @@ function* regressions(key: string, tenures: readonly Tenure[]): Iterable<Anomaly
         continue;
       yield {
         name: 'token-regression',
-        because: `Token ${smaller.token} of ${lockOf(key)} (operation ${smaller.operation.index}) was asked for after token ${larger.token} (operation ${larger.operation.index}) had been granted; tokens must grow.`,
+        because: `Token regression: ${lockOf(key)} was granted with token ${larger.token} (operation ${larger.operation.index}), and a later request got token ${smaller.token} (operation ${smaller.operation.index}). Tokens must increase.`,
         operations: [larger.operation.index, smaller.operation.index],
         at: smaller.from,
       };
@@ -134,52 +139,53 @@ function* staleWrites(
   key: string,
   read: Operation,
   operations: readonly Operation[],
-  tenures: readonly Tenure[],
+  leases: readonly Lease[],
 ): Iterable<Anomaly> {
-  let newest: Taken | undefined;
-  for (const write of takenIn(read)) {
+  let newest: StoredWrite | undefined;
+  for (const write of storedWritesIn(read)) {
     if (newest !== undefined && write.token < newest.token) {
-      const asked = operations.filter(
-        ({ action, input }) => action === 'write' && [write.value, newest?.value].includes(JSON.stringify(input)),
+      const values = [write.value, newest.value];
+      const texts = values.map((value) => JSON.stringify(value));
+      const writes = operations.filter(
+        ({ action, input }) => action === 'write' && texts.includes(JSON.stringify(input)),
       );
-      const grants = tenures.filter(({ token }) => token === write.token || token === newest?.token);
+      const grants = leases.filter(({ token }) => token === write.token || token === newest?.token);
       yield {
         name: 'stale-token-write',
-        because: `${key === '' ? 'The resource' : key} took the write of ${write.value} with token ${write.token} after that of ${newest.value} with token ${newest.token}: its holder had lost the lock.`,
-        operations: [...grants.map(({ operation }) => operation.index), ...asked.map(({ index }) => index), read.index],
-        ...(asked.length === 0 ? {} : { at: Math.max(...asked.map(({ calledAt }) => calledAt)) }),
+        because: `Stale token write: ${key === '' ? 'the resource' : key} accepted ${texts[0]} with token ${write.token} after ${texts[1]} with token ${newest.token}. The writer no longer held the lock.`,
+        operations: [
+          ...grants.map(({ operation }) => operation.index),
+          ...writes.map(({ index }) => index),
+          read.index,
+        ],
+        values,
+        ...(writes.length === 0 ? {} : { at: Math.max(...writes.map(({ calledAt }) => calledAt)) }),
       };
     } else newest = write;
   }
 }
 
 function* lostWrites(key: string, read: Operation, written: readonly Operation[]): Iterable<Anomaly> {
-  const there = new Set(takenIn(read).map(({ value }) => value));
+  const stored = new Set(storedWritesIn(read).map(({ value }) => JSON.stringify(value)));
   for (const { index, input, node, returnedAt = Number.POSITIVE_INFINITY } of written) {
-    if (returnedAt > read.calledAt || there.has(JSON.stringify(input))) continue;
+    if (returnedAt > read.calledAt || stored.has(JSON.stringify(input))) continue;
     yield {
       name: 'lost-write',
-      because: `${JSON.stringify(input)} was acknowledged${key === '' ? '' : ` in ${key}`} through ${node} (operation ${index}) and is not in the last read, operation ${read.index}.`,
+      because: `Lost write: ${node} acknowledged the write of ${JSON.stringify(input)}${key === '' ? '' : ` to ${key}`} (operation ${index}), but it is missing from the last read (operation ${read.index}).`,
       operations: [index, read.index],
+      values: [input],
       at: returnedAt,
     };
   }
 }
 
-const takenIn = ({ completion }: Operation): readonly Taken[] =>
+const storedWritesIn = ({ completion }: Operation): readonly StoredWrite[] =>
   completion.type === 'ok' && Array.isArray(completion.output)
     ? completion.output.map((entry: Json) => {
         const [token, value = null] = Array.isArray(entry) ? (entry as readonly Json[]) : [];
-        return { token: Number(token), value: JSON.stringify(value) };
+        return { token: Number(token), value };
       })
     : [];
 
-function numberOf(output: Json, field: string): number | undefined {
-  if (typeof output !== 'object' || output === null || Array.isArray(output)) return undefined;
-  const value = (output as { readonly [key: string]: Json })[field];
-  return typeof value === 'number' ? value : undefined;
-}
-
-const who = ({ operation: { process, node } }: Tenure): string => `process ${process} at ${node}`;
-const lockOf = (key: string): string => (key === '' ? 'the lock' : `the lock ${key}`);
-const inMs = (time: Nanos): string => `${Math.round(time / 1e6)} ms`;
+const holderOf = ({ operation: { process, node } }: Lease): string => `client ${process} on ${node}`;
+const lockOf = (key: string): string => (key === '' ? 'the lock' : `lock ${key}`);

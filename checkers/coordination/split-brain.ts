@@ -1,58 +1,69 @@
-/**
- * Two primaries of one term (`split-brain`), or two of different terms at once for longer than an election timeout
- * (`two-primaries`): from the harness's probes and from what the nodes said themselves.
- *
- * Two at once is legal for a while. A leader that is cut off cannot know that it was deposed; with
- * check-quorum it finds out within about an election timeout, and one that is paused does not even find out that it was
- * paused. So overlaps are measured without pauses, and only the longer ones count.
- */
+import { formatDuration } from '../../harness/core/measure/format.ts';
 import { milliseconds } from '../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
-import { numberIn, pausesOf, type Reign, reignsOf, without } from './leadership.ts';
+import { numberIn } from './fields.ts';
+import { pausesOf, type Reign, reignsOf, timeOutside } from './leadership.ts';
 
 export interface SplitBrainOptions {
-  /** Where absent, the `electionTimeoutMs` of the header's facts; without either, only one term's primaries are judged. */
+  /**
+   * The system's election timeout, in milliseconds. Default: `electionTimeoutMs` in the target's facts. If neither is
+   * set, leaders of different terms may overlap for any length of time.
+   */
   readonly electionTimeoutMs?: number;
-  /** How many election timeouts two may overlap: one by right, half of another for the sampling. */
+  /**
+   * How long leaders of different terms may overlap, in election timeouts. Default: 1.5 (one for the old leader to step
+   * down, and a half for the sampling interval).
+   */
   readonly tolerance?: number;
   /**
-   * How often a node must have been seen to lead in a term before its word is believed. 1 where an inspection is one
-   * moment (our mechanisms); 2 for systems whose status page reads leader and term one after the other.
+   * The number of times a node must be seen as leader of a term before it counts. Use 2 if the system's status endpoint
+   * does not read role and term atomically. Default: 1.
    */
   readonly signs?: number;
 }
 
 const name = 'split-brain';
 
+/**
+ * Checks that there is one leader at a time, using probes and the nodes' `leader` notes. Reports:
+ *
+ * - `split-brain`: two nodes were leader in the same term.
+ * - `two-primaries`: leaders of different terms overlapped for too long.
+ *
+ * A short overlap is legal, because an isolated leader with check-quorum needs about one election timeout to step down.
+ * Time during which either leader was paused is not counted.
+ */
 export const splitBrain = (options: SplitBrainOptions = {}): Checker => ({
   name,
-  check: (history) => judge(history, options),
+  check: (history) => check(history, options),
 });
 
-function judge(history: History, { electionTimeoutMs, tolerance = 1.5, signs = 1 }: SplitBrainOptions): Verdict {
+function check(history: History, { electionTimeoutMs, tolerance = 1.5, signs = 1 }: SplitBrainOptions): Verdict {
   const reigns = reignsOf(history).filter((reign) => reign.signs >= signs);
-  if (reigns.length === 0) return unknown(name, 'nobody was ever seen to lead');
+  if (reigns.length === 0) return unknown(name, 'no leader was observed');
   const timeoutMs = electionTimeoutMs ?? numberIn(history.header.facts, 'electionTimeoutMs');
   const anomalies = [...sameTerm(history, reigns)];
   let longest: Nanos = 0;
   if (timeoutMs !== undefined) {
+    const limit = milliseconds(timeoutMs * tolerance);
     for (const [first, second] of pairs(reigns)) {
       if (first.term === second.term || first.node === second.node) continue;
       const overlap = overlapOf(history, first, second);
       longest = Math.max(longest, overlap);
-      if (overlap > milliseconds(timeoutMs * tolerance))
-        anomalies.push(twoAtOnce(history, first, second, overlap, timeoutMs));
+      if (overlap > limit) anomalies.push(twoPrimaries(history, first, second, overlap, limit));
     }
   }
   const terms = new Set(reigns.map(({ term }) => term)).size;
   const details = { reigns: reigns.length, terms, longestOverlapMs: longest / 1e6 };
-  const counted = `${reigns.length} ${reigns.length === 1 ? 'primary' : 'primaries'} in ${terms} ${terms === 1 ? 'term' : 'terms'}`;
-  if (anomalies.length > 0) return invalid(name, anomalies, `${counted}: ${anomalies[0]?.because}`, details);
+  const text = `${reigns.length} ${reigns.length === 1 ? 'leader' : 'leaders'} in ${terms} ${terms === 1 ? 'term' : 'terms'}`;
+  if (anomalies.length > 0) return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`, details);
   const overlap =
-    timeoutMs === undefined ? 'no election timeout known, overlaps not judged' : `longest overlap ${inMs(longest)}`;
-  return valid(name, `${counted}, one in each; ${overlap}`, details);
+    timeoutMs === undefined
+      ? 'overlaps not checked because the election timeout is unknown'
+      : `longest overlap ${formatDuration(longest)}`;
+  return valid(name, `${text}, one per term; ${overlap}`, details);
 }
 
 function* pairs(reigns: readonly Reign[]): Iterable<readonly [Reign, Reign]> {
@@ -66,40 +77,38 @@ function* sameTerm(history: History, reigns: readonly Reign[]): Iterable<Anomaly
   for (const reign of reigns) byTerm.set(reign.term, [...(byTerm.get(reign.term) ?? []), reign]);
   for (const [term, rivals] of byTerm) {
     if (rivals.length < 2) continue;
-    const who = rivals.map(({ node, from }) => `${node} from ${inMs(from)} on`).join(' and ');
+    const leaders = rivals.map(({ node, from }) => `${node} (from ${formatDuration(from)})`).join(' and ');
     yield {
       name: 'split-brain',
-      because: `Term ${term} had ${rivals.length} leaders, and may have one: ${who}.`,
+      because: `Split brain: ${leaders} were ${rivals.length === 2 ? 'both' : 'all'} leader in term ${term}.`,
       operations: rivals.flatMap((reign) => acknowledgedBy(history, reign)),
       at: Math.max(...rivals.map(({ from }) => from)),
     };
   }
 }
 
-/** How long both were seen to lead, the time not counted in which either stood still. */
+/** How long both nodes were leader while neither was paused. */
 function overlapOf(history: History, first: Reign, second: Reign): Nanos {
   const from = Math.max(first.from, second.from);
   const until = Math.min(first.until, second.until);
   if (until <= from) return 0;
-  return without(from, until, [...pausesOf(history, first.node), ...pausesOf(history, second.node)]);
+  return timeOutside(from, until, [...pausesOf(history, first.node), ...pausesOf(history, second.node)]);
 }
 
-const twoAtOnce = (history: History, first: Reign, second: Reign, overlap: Nanos, timeoutMs: number): Anomaly => ({
+const twoPrimaries = (history: History, first: Reign, second: Reign, overlap: Nanos, limit: Nanos): Anomaly => ({
   name: 'two-primaries',
-  because: `${first.node} (term ${first.term}) and ${second.node} (term ${second.term}) both led for ${inMs(overlap)}; a deposed primary must know it within an election timeout, ${timeoutMs} ms.`,
+  because: `Two primaries: ${first.node} (term ${first.term}) and ${second.node} (term ${second.term}) were both leader for ${formatDuration(overlap)} (limit: ${formatDuration(limit)}).`,
   operations: [...acknowledgedBy(history, first, second.from), ...acknowledgedBy(history, second)],
   at: Math.max(first.from, second.from),
 });
 
-/** The first few operations that the node acknowledged as primary: what the rivals did to the data. */
+/** The first three operations that the node acknowledged as leader. They show the effect on the data. */
 function acknowledgedBy(history: History, { node, from, until }: Reign, since: Nanos = from): readonly number[] {
   const found: number[] = [];
-  for (const { index, node: asked, calledAt, completion } of history.operations) {
-    if (asked !== node || completion.type !== 'ok' || calledAt < since || calledAt > until) continue;
+  for (const { index, node: server, calledAt, completion } of history.operations) {
+    if (server !== node || completion.type !== 'ok' || calledAt < since || calledAt > until) continue;
     found.push(index);
     if (found.length === 3) break;
   }
   return found;
 }
-
-const inMs = (time: Nanos): string => `${Math.round(time / 1e6)} ms`;

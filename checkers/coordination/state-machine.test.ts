@@ -15,11 +15,11 @@ const move = (from: string, to: string, at: number, instance = 'd1', node = 'c1'
 const check = (events: Parameters<typeof historyOf>[0]['events'] = []) =>
   stateMachine({ event: 'breaker', initial: 'Closed', edges }).check(historyOf({ events }));
 
-test('no move at all is legal', () => {
+test('passes without any transition', () => {
   expect(check().valid).toBe('valid');
 });
 
-test('every edge of the diagram is', () => {
+test('passes every allowed transition', () => {
   const events = [
     move('Closed', 'Open', 1),
     move('Open', 'HalfOpen', 2),
@@ -32,33 +32,33 @@ test('every edge of the diagram is', () => {
   expect(verdict.summary).toContain('Open → HalfOpen 2×');
 });
 
-describe('convicted', () => {
-  test('an edge that the diagram lacks', () => {
+describe('detects', () => {
+  test('a transition that is not allowed', () => {
     const verdict = check([move('Closed', 'Open', 1), move('Open', 'Closed', 2)]);
     expect(names(verdict)).toEqual(['illegal-transition']);
     expect(verdict.anomalies).toHaveLength(1);
     expect(verdict.anomalies[0]?.because).toContain('c1 d1');
   });
 
-  test('a move that begins where the machine was not', () => {
+  test('a transition from a state that the machine was not in', () => {
     expect(check([move('HalfOpen', 'Closed', 1)]).anomalies).toHaveLength(1);
     expect(check([move('Closed', 'Open', 1), move('HalfOpen', 'Closed', 2)]).anomalies).toHaveLength(1);
   });
 
-  test('a note without its fields', () => {
+  test('a note without `from` and `to`', () => {
     expect(check([note('c1', 'breaker', null, 1)]).valid).toBe('invalid');
   });
 });
 
-describe('acquitted', () => {
-  test('machines that move in turn, on one node or on several', () => {
+describe('passes', () => {
+  test('interleaved machines on one node or several', () => {
     expect(
       check([move('Closed', 'Open', 1, 'd1'), move('Closed', 'Open', 2, 'd2'), move('Closed', 'Open', 3, 'd1', 'c2')])
         .valid,
     ).toBe('valid');
   });
 
-  test('a restarted node that begins anew, though not its neighbour', () => {
+  test('a return to the initial state after a restart, but only on the restarted node', () => {
     const events = [move('Closed', 'Open', 1), event('c1', 'started', 2), move('Closed', 'Open', 3)];
     expect(check(events).valid).toBe('valid');
     expect(check([move('Closed', 'Open', 1), event('c2', 'started', 2), move('Closed', 'Open', 3)]).valid).toBe(
@@ -66,7 +66,7 @@ describe('acquitted', () => {
     );
   });
 
-  test('notes of another name', () => {
+  test('notes with another name', () => {
     expect(check([note('c1', 'leader', { from: 'a', to: 'b' }, 1)]).valid).toBe('valid');
   });
 });

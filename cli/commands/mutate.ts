@@ -1,6 +1,6 @@
 /**
- * `pitchpole mutate`: how much does a test find? Small bugs are put into a target's node code, one at a time, and its patterns are run
- * until one convicts it. What nobody convicts is a promise without a check, a fault that is missing, or code that does nothing.
+ * `pitchpole mutate`: injects small bugs into a target's node code, one at a time, and runs its patterns until one fails.
+ * A surviving mutant points to a missing checker, a missing fault or dead code.
  */
 
 import { existsSync, writeFileSync } from 'node:fs';
@@ -36,8 +36,8 @@ interface Flags {
   readonly [name: string]: unknown;
 }
 
-/** Of each scenario: each is run once, and the runs for a mutant are chosen among them. */
-const usualSeeds = 20;
+/** Seeds per scenario. Each runs once for coverage, and a mutant's runs are chosen from those. */
+const defaultSeeds = 20;
 
 export async function mutate(context: Context, name: string, flags: Flags): Promise<number> {
   const project = await openProject(context.folder, flags.config);
@@ -45,22 +45,25 @@ export async function mutate(context: Context, name: string, flags: Flags): Prom
   const target = targetNamed(project, name);
   const { workers = defaultWorkers() } = settings;
   const timeLimit = flags.timeLimit === undefined ? undefined : read.duration(flags.timeLimit, '--time-limit') / 1e6;
-  const least = flags.minScore === undefined ? undefined : percent(flags.minScore);
+  const minScore = flags.minScore === undefined ? undefined : readMinScore(flags.minScore);
   const changed =
     flags.changed === undefined
       ? undefined
       : changedLines(context.folder, flags.changed === true ? undefined : flags.changed);
   const result = await mutateTarget({
-    ...{ target, version: context.version, workers: Math.max(1, workers), registryUrl: registryUrl(undefined) },
+    target,
+    version: context.version,
+    workers: Math.max(1, workers),
+    registryUrl: registryUrl(undefined),
     ...sourcesOf(project, target, context.folder, flags.files),
-    named: (file) => relative(context.folder, file),
+    displayName: (file) => relative(context.folder, file),
     baseSeed: read.seed(flags.seed ?? '1', '--seed'),
-    seeds: read.wholeNumber(1, 10_000)(flags.seeds ?? String(usualSeeds), '--seeds'),
+    seeds: read.wholeNumber(1, 10_000)(flags.seeds ?? String(defaultSeeds), '--seeds'),
     ...(flags.tries === undefined ? {} : { tries: read.wholeNumber(1, 1_000_000)(flags.tries, '--tries') }),
-    ...(changed === undefined ? {} : { wanted: isChanged(context.folder, changed) }),
+    ...(changed === undefined ? {} : { includesMutant: isChanged(context.folder, changed) }),
     ...(timeLimit === undefined ? {} : { timeLimit }),
     signal: context.signal,
-    progress: teller(context),
+    progress: progressReporter(context),
   });
   overwrite(context.stderr, '');
   const page = result.mutants.length === 0 ? undefined : writePage(resolve(context.folder, settings.out), result);
@@ -68,10 +71,10 @@ export async function mutate(context: Context, name: string, flags: Flags): Prom
   context.stdout.write(text);
   const { percent: score } = scoreOf(result.mutants);
   if (context.signal.aborted) return exitCodes.interrupted;
-  return least !== undefined && score !== undefined && score < least ? 1 : 0;
+  return minScore !== undefined && score !== undefined && score < minScore ? 1 : 0;
 }
 
-/** Beside the runs: the report of the next one has it too. */
+/** Stores the result next to the runs, so that the next run's report includes it. */
 function writePage(root: string, result: MutationResult): string {
   saveMutation(root, result);
   const page = join(mutantsFolder(root), `${encodeURIComponent(result.target)}.html`);
@@ -79,9 +82,9 @@ function writePage(root: string, result: MutationResult): string {
   return page;
 }
 
-/** A mutant counts where all of its lines are new: what a changed line stands in is not. */
+/** Selects a mutant only if all of its lines changed. That excludes blocks that merely contain a changed line. */
 const isChanged =
-  (folder: string, changed: ChangedLines): NonNullable<MutateOptions['wanted']> =>
+  (folder: string, changed: ChangedLines): NonNullable<MutateOptions['includesMutant']> =>
   ({ file, place }) => {
     const path = resolve(folder, file);
     for (let line = place.line; line <= place.endLine; line++) if (!changed.has(path, line)) return false;
@@ -94,74 +97,73 @@ function targetNamed({ registry }: Project, name: string): Target {
   if (target.node !== undefined && target.patterns.some(({ worlds }) => worlds.includes('sim'))) return target;
   throw new HarnessError({
     code: 'no-match',
-    message: `\`${name}\` does not run in the simulator, and mutants live only there.`,
-    hint: 'Give a mechanism: `pitchpole list` tells which targets are.',
+    message: `Mutation testing requires the simulator, which \`${name}\` does not support.`,
+    hint: 'Choose a mechanism. `pitchpole list` shows the kind of each target.',
   });
 }
 
-/** Where the target is from, and which files are its own. */
+/** The module that exports the target, and the files to mutate. */
 function sourcesOf(
   { config, configFile }: Project,
   { name }: Target,
   folder: string,
-  asked: readonly string[] | undefined,
-): Pick<MutateOptions, 'entry' | 'chosen'> {
-  const named = asked?.map((path) => resolve(folder, path));
-  const missing = asked?.find((_, place) => !existsSync(named?.[place] ?? ''));
+  paths: readonly string[] | undefined,
+): Pick<MutateOptions, 'entry' | 'includesFile'> {
+  const missing = paths?.find((path) => !existsSync(resolve(folder, path)));
   if (missing !== undefined) {
     throw new HarnessError({
       code: 'bad-usage',
-      message: `There is no file and no folder \`${missing}\`.`,
-      hint: 'Give --files paths from here.',
+      message: `No such file or folder: \`${missing}\`.`,
+      hint: 'Paths for --files are relative to the current folder.',
     });
   }
-  const isIn = (place: string) => (file: string) => file === place || file.startsWith(`${place}${sep}`);
-  const isAsked = named === undefined ? undefined : (file: string) => named.some((place) => isIn(place)(file));
+  const isIn = (path: string) => (file: string) => file === path || file.startsWith(`${path}${sep}`);
+  const isListed = paths && ((file: string) => paths.some((path) => isIn(resolve(folder, path))(file)));
   if (configFile !== undefined && config.targets?.some((target) => target.name === name)) {
     const text = `export { default } from ${JSON.stringify(`./${basename(configFile)}`)};`;
-    return { entry: { text, folder: dirname(configFile) }, chosen: isAsked ?? (() => true) };
+    return { entry: { text, folder: dirname(configFile) }, includesFile: isListed ?? (() => true) };
   }
   const home = join(ownFolder, 'targets', name in compositions ? 'compositions' : 'mechanisms', name);
   return {
-    entry: shippedEntry(home, name),
-    chosen: isAsked ?? ((file) => isIn(home)(file) && !isIn(join(home, 'checkers'))(file)),
+    entry: builtInEntry(home, name),
+    includesFile: isListed ?? ((file) => isIn(home)(file) && !isIn(join(home, 'checkers'))(file)),
   };
 }
 
-/** A config that has one of our targets, built anew. */
-const shippedEntry = (folder: string, name: string): Entry => ({
+/** A config that contains one built-in target, so that it is bundled from source. */
+const builtInEntry = (folder: string, name: string): Entry => ({
   folder,
   text: `import * as all from './patterns';
-export default { targets: Object.values(all).filter((one) => one?.name === ${JSON.stringify(name)}) };`,
+export default { targets: Object.values(all).filter((value) => value?.name === ${JSON.stringify(name)}) };`,
 });
 
-const percent = (text: string): number => {
+const readMinScore = (text: string): number => {
   const value = read.positiveNumber(text.replace(/ ?%$/, ''), '--min-score');
   if (value <= 100) return value;
   throw new HarnessError({
     code: 'bad-usage',
-    message: `--min-score does not take \`${text}\`.`,
-    hint: 'Give a share of the mutants in percent, such as 80.',
+    message: `Invalid value for --min-score: \`${text}\`.`,
+    hint: 'Use a percentage of at most 100, such as 80.',
   });
 };
 
-/** Where nobody looks on, a line now and then will do; in milliseconds. */
-const quiet = 15_000;
+/** The time between progress lines if stderr is not a terminal. */
+const logIntervalMs = 15_000;
 
-function teller({ stderr }: Context): (progress: MutateProgress) => void {
-  let began = performance.now();
-  let toldAt = began;
-  let doing: MutateProgress['doing'] = 'coverage';
+function progressReporter({ stderr }: Context): (progress: MutateProgress) => void {
+  let startedAt = performance.now();
+  let loggedAt = startedAt;
+  let phase: MutateProgress['phase'] = 'coverage';
   return (progress) => {
     const now = performance.now();
-    if (progress.doing !== doing) began = now;
-    doing = progress.doing;
+    if (progress.phase !== phase) startedAt = now;
+    phase = progress.phase;
     const { done, planned, found } = progress;
-    const what = doing === 'coverage' ? 'looking where runs come by' : `${found} of ${done} mutants found`;
-    const text = ` … ${what}${paceText({ all: { done, planned, before: 0 } }, now - began)}`;
+    const status = phase === 'coverage' ? 'measuring coverage' : `${found} of ${done} mutants detected`;
+    const text = ` … ${status}${paceText({ all: { done, planned, before: 0 } }, now - startedAt)}`;
     overwrite(stderr, text);
-    if (stderr.live || now - toldAt < quiet) return;
-    toldAt = now;
+    if (stderr.live || now - loggedAt < logIntervalMs) return;
+    loggedAt = now;
     stderr.write(`${text}\n`);
   };
 }

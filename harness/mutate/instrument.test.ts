@@ -1,4 +1,3 @@
-/** Which changes count as bugs, and how they are told. */
 import { expect, it } from 'vitest';
 import { instrument } from './instrument.ts';
 
@@ -7,13 +6,16 @@ const mutantsOf = async (...lines: readonly string[]) => {
   return mutants;
 };
 
-it('tells each change with the lines as they are and as they would be', async () => {
+it('reports each mutant with its lines before and after', async () => {
   const mutants = await mutantsOf('export const isOver = (now: number, end: number) =>', '  now >= end;');
   expect(mutants.filter(({ kind }) => kind === 'EqualityOperator')).toEqual([
     {
-      ...{ id: expect.any(String), file: 'node.ts', kind: 'EqualityOperator' },
+      id: expect.any(String),
+      file: 'node.ts',
+      kind: 'EqualityOperator',
       place: { line: 2, column: 3, endLine: 2, endColumn: 13 },
-      ...{ before: ['  now >= end;'], after: ['  now > end;'] },
+      before: ['  now >= end;'],
+      after: ['  now > end;'],
     },
     expect.objectContaining({ after: ['  now < end;'] }),
   ]);
@@ -29,13 +31,13 @@ it.each([
   'const node = { inspect: () => ({ waiting: queue.length > 0 }) };',
   'const node = { inspectChanged: () => (queue.length > 0 ? show() : undefined) };',
   "const type = 'granted';",
-])('leaves out what a node only tells: %s', async (line) => {
+])('does not mutate diagnostics: %s', async (line) => {
   const kinds = (await mutantsOf(line)).map(({ after }) => after.join());
-  // The object that carries a text is more than the text.
+  // The object that contains the diagnostic is still mutated.
   expect(kinds.filter((after) => after !== 'reply({});' && after !== 'const node = {};')).toEqual([]);
 });
 
-it('counts a log that is a data structure, and a condition whose body does more than tell', async () => {
+it('mutates a log that is a data structure, and a condition that guards more than diagnostics', async () => {
   expect(await mutantsOf('log.append(term + 1);')).toHaveLength(1);
   expect((await mutantsOf("if (late) { metrics.add('late'); end(); }")).map(({ kind }) => kind)).toEqual([
     'ConditionalExpression',
@@ -44,7 +46,7 @@ it('counts a log that is a data structure, and a condition whose body does more 
   ]);
 });
 
-it('knows equal code by the comment beside it, which has to say why', async () => {
+it('marks a mutant as equivalent if a comment gives a reason', async () => {
   const mutants = await mutantsOf(
     '// Stryker disable next-line EqualityOperator: at the very end both are the same',
     'const isOver = now > end;',
@@ -54,16 +56,16 @@ it('knows equal code by the comment beside it, which has to say why', async () =
     new Set(['ConditionalExpression: undefined', `EqualityOperator: ${reason}`]),
   );
   await expect(mutantsOf('// Stryker disable next-line all', 'const isOver = now > end;')).rejects.toThrow(
-    'does not say why',
+    'gives no reason',
   );
 });
 
-it('a restore that would leave the rest of the file without mutants is refused', async () => {
+it('rejects a restore comment that Stryker would miss', async () => {
   const [begin, restore, rest] = [
     '{\n// Stryker disable all: equal\nlet a = 1 + 1;',
     '// Stryker restore all',
     'let b = 2 + 2;',
   ];
-  await expect(mutantsOf(begin, restore, '}', rest)).rejects.toThrow(':4 ends a block');
+  await expect(mutantsOf(begin, restore, '}', rest)).rejects.toThrow(':4 is at the end of a block');
   expect((await mutantsOf(begin, '}', restore, rest)).at(-1)?.equal).toBeUndefined();
 });

@@ -1,88 +1,86 @@
-/**
- * Worker threads for mutants. One that is stuck in a mutant is ended and another takes its place: no switch gets a thread out of a loop
- * that runs for ever.
- */
+/** A pool of worker threads that run mutants. A thread that a mutant sends into an infinite loop is terminated and replaced. */
 import type { Worker } from 'node:worker_threads';
 import { startThread } from '../suite/workers/thread.ts';
-import type { Answers, MutantTask, MutantWorkerData, Told } from './worker.ts';
+import type { Answers, MutantTask, MutantWorkerData, WorkerMessage } from './worker.ts';
 
 export interface MutantPool {
-  /** Rejects where the thread ended, of a `Stuck` where it had to be ended. */
+  /** Rejects if the thread exits, and with a `StuckError` if it hangs or runs out of memory. */
   ask<K extends MutantTask['kind']>(task: Extract<MutantTask, { readonly kind: K }>): Promise<Answers[K]>;
   close(): Promise<void>;
 }
 
-export class Stuck extends Error {}
+export class StuckError extends Error {}
 
-/** So much of the processor's time one run may take, in milliseconds; usual are some ten. */
-const mostForOneRun = 20_000;
+/** The CPU time limit for one run. A typical run takes tens of milliseconds. */
+const maxRunCpuMs = 20_000;
 /**
- * A mutant may collect things for ever: then the thread ends before the machine has no memory left. The young generation is small, since
- * a large one overshoots the limit by so much that V8 ends the whole process.
+ * Ends a thread whose mutant leaks, before the machine runs out of memory. The young generation is small because a large
+ * one overshoots the limit so far that V8 aborts the whole process.
  */
 const resourceLimits = { maxYoungGenerationSizeMb: 24, maxOldGenerationSizeMb: 1024 };
-/** Each evaluates the target's code anew, and what was evaluated stays in memory. */
-const mostTasks = 400;
+/** A task may evaluate the target's code again, and evaluated modules are never freed. */
+const maxTasksPerThread = 400;
 
-interface Member {
+interface Thread {
   readonly worker: Worker;
   tasks: number;
-  /** Ends the task that it has. */
-  settle?: ((told: Told | Error) => void) | undefined;
-  /** Of this process, in microseconds, since it was last heard. */
-  heardAt: number;
+  /** Settles the current task. */
+  settle?: ((message: WorkerMessage | Error) => void) | undefined;
+  /** The process's CPU time at the thread's last message, in microseconds. */
+  lastMessageAt: number;
 }
 
 export function createMutantPool(workers: number, data: MutantWorkerData): MutantPool {
-  const idle: Member[] = [];
-  const busy = new Set<Member>();
+  const idle: Thread[] = [];
+  const busy = new Set<Thread>();
   const waiting: { task: MutantTask; resolve: (answer: never) => void; reject: (error: Error) => void }[] = [];
   let closed = false;
 
-  const used = (): number => {
+  const cpuTime = (): number => {
     const { user, system } = process.cpuUsage();
     return user + system;
   };
-  const startOne = (): Member => {
+  const spawn = (): Thread => {
     const file = import.meta.url.endsWith('.js') ? './worker.js' : './worker.ts';
     const worker = startThread(new URL(file, import.meta.url), data, resourceLimits);
-    const member: Member = { worker, tasks: 0, heardAt: used() };
-    worker.on('message', (told: Told) => {
-      member.heardAt = used();
-      if (!('ran' in told)) member.settle?.(told);
+    const thread: Thread = { worker, tasks: 0, lastMessageAt: cpuTime() };
+    worker.on('message', (message: WorkerMessage) => {
+      thread.lastMessageAt = cpuTime();
+      if (!('ran' in message)) thread.settle?.(message);
     });
     worker.on('error', (error: Error & { code?: string }) => {
-      const isFull = error.code === 'ERR_WORKER_OUT_OF_MEMORY';
-      member.settle?.(isFull ? new Stuck('it used up the memory') : error);
+      const isOutOfMemory = error.code === 'ERR_WORKER_OUT_OF_MEMORY';
+      thread.settle?.(isOutOfMemory ? new StuckError('the run ran out of memory') : error);
     });
-    worker.on('exit', () => member.settle?.(new Error('the worker thread ended')));
-    return member;
+    worker.on('exit', () => thread.settle?.(new Error('the worker thread exited')));
+    return thread;
   };
   const assign = (): void => {
     while (waiting.length > 0 && !closed && busy.size < workers) {
-      const member = idle.pop() ?? startOne();
+      const thread = idle.pop() ?? spawn();
       const { task, resolve, reject } = waiting.shift() as (typeof waiting)[number];
-      busy.add(member);
-      member.heardAt = used();
-      member.settle = (told) => {
-        member.settle = undefined;
-        busy.delete(member);
-        const isLost = told instanceof Error;
-        if (isLost || ++member.tasks >= mostTasks) void member.worker.terminate();
-        else idle.push(member);
-        if (isLost) reject(told);
-        else if ('error' in told) reject(new Error(told.error));
-        else if ('answer' in told) resolve(told.answer as never);
+      busy.add(thread);
+      thread.lastMessageAt = cpuTime();
+      thread.settle = (message) => {
+        thread.settle = undefined;
+        busy.delete(thread);
+        const hasDied = message instanceof Error;
+        if (hasDied || ++thread.tasks >= maxTasksPerThread) void thread.worker.terminate();
+        else idle.push(thread);
+        if (hasDied) reject(message);
+        else if ('error' in message) reject(new Error(message.error));
+        else if ('answer' in message) resolve(message.answer as never);
         assign();
       };
-      member.worker.postMessage(task);
+      thread.worker.postMessage(task);
     }
   };
-  // By the processor's time and not by the clock's: on a busy machine a run takes as long as it takes.
+  // Measure CPU time instead of wall time, so that a busy machine does not cause timeouts.
   const watchdog = setInterval(() => {
-    const now = used();
-    for (const member of [...busy]) {
-      if ((now - member.heardAt) / 1000 / busy.size > mostForOneRun) member.settle?.(new Stuck('it goes on for ever'));
+    const now = cpuTime();
+    for (const thread of [...busy]) {
+      if ((now - thread.lastMessageAt) / 1000 / busy.size > maxRunCpuMs)
+        thread.settle?.(new StuckError('the run did not terminate'));
     }
   }, 500);
   watchdog.unref();
@@ -98,7 +96,7 @@ export function createMutantPool(workers: number, data: MutantWorkerData): Mutan
       clearInterval(watchdog);
       for (const { reject } of waiting.splice(0)) reject(new Error('closed'));
       const all = [...idle, ...busy];
-      for (const member of busy) member.settle?.(new Error('closed'));
+      for (const thread of busy) thread.settle?.(new Error('closed'));
       await Promise.all(all.map(({ worker }) => worker.terminate()));
     },
   };

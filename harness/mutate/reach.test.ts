@@ -1,10 +1,14 @@
-/** What counts as node code, where nobody says it. */
 import { expect, it } from 'vitest';
 import type { Mutant } from '../core/model/mutants.ts';
 import { type CoveredRun, reachedBy } from './reach.ts';
 
 const mutant = (id: string, file: string, line: number, endLine = line): Mutant => ({
-  ...{ id, file, place: { line, column: 1, endLine, endColumn: 80 }, kind: 'BlockStatement', before: [], after: [] },
+  id,
+  file,
+  place: { line, column: 1, endLine, endColumn: 80 },
+  kind: 'BlockStatement',
+  before: [],
+  after: [],
 });
 const run = (flaw: string, seed: number, events: number, inNodes: string[], elsewhere: string[] = []): CoveredRun => ({
   run: { pattern: 'p', flaw, seed },
@@ -13,7 +17,7 @@ const run = (flaw: string, seed: number, events: number, inNodes: string[], else
 const reached = (mutants: Mutant[], loaded: string[], runs: CoveredRun[]) =>
   reachedBy(mutants, new Set(loaded), runs).map(({ mutant: { id }, runs }) => [id, runs.length]);
 
-it('takes a file in which only nodes are at work as a whole', () => {
+it('includes a whole file if only nodes execute it', () => {
   const mutants = [mutant('handler', 'node.ts', 5), mutant('never', 'node.ts', 9), mutant('once', 'node.ts', 1)];
   expect(reached(mutants, ['once'], [run('a', 1, 10, ['handler']), run('a', 2, 10, [])])).toEqual([
     ['handler', 1],
@@ -22,14 +26,13 @@ it('takes a file in which only nodes are at work as a whole', () => {
   ]);
 });
 
-it('takes of a mixed file what is inside of code that nodes come by', () => {
+it('includes only the code inside node handlers from a mixed file', () => {
   const mutants = [
-    ...[mutant('node', 'config.ts', 1, 9), mutant('never in node', 'config.ts', 4)],
-    ...[
-      mutant('client', 'config.ts', 10, 19),
-      mutant('never in client', 'config.ts', 12),
-      mutant('faults', 'config.ts', 30),
-    ],
+    mutant('node', 'config.ts', 1, 9),
+    mutant('never in node', 'config.ts', 4),
+    mutant('client', 'config.ts', 10, 19),
+    mutant('never in client', 'config.ts', 12),
+    mutant('faults', 'config.ts', 30),
     mutant('other', 'checker.ts', 1),
   ];
   expect(reached(mutants, ['faults'], [run('a', 1, 10, ['node'], ['client', 'other'])])).toEqual([
@@ -38,13 +41,13 @@ it('takes of a mixed file what is inside of code that nodes come by', () => {
   ]);
 });
 
-it('begins with the run in which most happens, and soon comes to each scenario', () => {
+it('starts with the run that covers the most, then alternates scenarios', () => {
   const runs = [run('a', 1, 10, ['m', 'x']), run('a', 2, 10, ['m', 'x', 'y']), run('b', 1, 10, ['m'])];
   const [found] = reachedBy([mutant('m', 'node.ts', 1)], new Set(), runs);
   expect(found?.runs.map(({ flaw, seed }) => flaw + seed)).toEqual(['a2', 'b1', 'a1']);
 });
 
-it('leaves out the runs in which a mutant changes no value, unless it is at work before them', () => {
+it('skips runs in which a mutant changes no value, unless it executes at load time', () => {
   const same = run('a', 1, 10, ['m']);
   const runs = [{ ...same, coverage: { ...same.coverage, inert: ['m'] } }, run('a', 2, 10, ['m'])];
   const mutants = [mutant('m', 'node.ts', 1)];

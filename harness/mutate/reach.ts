@@ -1,9 +1,9 @@
 /**
- * Which mutants are in node code, and which runs come by them.
+ * Determines which mutants are in node code, and which runs cover them.
  *
- * Nobody has to say which of a project's files are node code: what runs while a node handles something is. A file in which nothing but
- * that runs is node code as a whole, with what is evaluated once and what nothing ever reaches. In other files, such as one that holds
- * clients and patterns too, what nothing reaches belongs to the code around it.
+ * Node code is detected, not configured: it is the code that executes inside a node's handlers. If no other code in a file
+ * executes during a run, the whole file counts, including its load-time and uncovered code. In a mixed file, such as one
+ * that also has clients and patterns, uncovered code is classified like the code that encloses it.
  */
 import type { Mutant, MutantRun, Place } from '../core/model/mutants.ts';
 import type { Coverage } from './runner.ts';
@@ -16,15 +16,15 @@ export interface CoveredRun {
 
 export interface Reached<M> {
   readonly mutant: M;
-  /** Runs that it may change, the most promising first. */
+  /** The runs that the mutant may change, most promising first. */
   readonly runs: readonly KnownRun[];
-  /** How many more come by it, and would be the same with it. Neither of the two where nothing reaches it. */
+  /** The number of other runs that cover the mutant, but in which it changes no value. */
   readonly inertIn: number;
-  /** It is in code that runs when the target is loaded. */
+  /** The mutant is in code that executes at load time. */
   readonly isLoaded: boolean;
 }
 
-/** @param loaded those in code that runs when the target is loaded */
+/** @param loaded the IDs of the mutants in code that executes at load time */
 export function reachedBy<M extends Mutant>(
   mutants: readonly M[],
   loaded: ReadonlySet<string>,
@@ -35,7 +35,7 @@ export function reachedBy<M extends Mutant>(
     inNodes,
     inert: new Set(inert),
   }));
-  // The run in which most happens is the likeliest to convict.
+  // The run that exercises the most code is the most likely to detect a mutant.
   all.sort((a, b) => b.inNodes.length - b.inert.size - (a.inNodes.length - a.inert.size));
   const runsOf = new Map<string, typeof all>();
   for (const run of all) {
@@ -50,20 +50,20 @@ export function reachedBy<M extends Mutant>(
   return mutants.flatMap((mutant) => {
     const own = runsOf.get(mutant.id);
     const isLoaded = loaded.has(mutant.id);
-    const by = (runs: typeof all): Reached<M>[] => {
+    const coveredBy = (runs: typeof all): Reached<M>[] => {
       const changed = runs.filter(({ inert }) => isLoaded || !inert.has(mutant.id)).map(({ known }) => known);
-      return [{ mutant, isLoaded, runs: inTurn(changed), inertIn: runs.length - changed.length }];
+      return [{ mutant, isLoaded, runs: interleave(changed), inertIn: runs.length - changed.length }];
     };
-    if (own !== undefined) return by(own);
+    if (own !== undefined) return coveredBy(own);
     if (elsewhere.has(mutant.id)) return [];
     const neighbours = byFile.get(mutant.file) ?? [];
-    const isPure = neighbours.some(({ id }) => runsOf.has(id)) && !neighbours.some(({ id }) => elsewhere.has(id));
-    if (isLoaded) return isPure ? by(all) : [];
-    const around = smallestAround(
+    const isNodeFile = neighbours.some(({ id }) => runsOf.has(id)) && !neighbours.some(({ id }) => elsewhere.has(id));
+    if (isLoaded) return isNodeFile ? coveredBy(all) : [];
+    const around = innermostEnclosing(
       mutant,
       neighbours.filter(({ id }) => runsOf.has(id) || elsewhere.has(id)),
     );
-    return (around === undefined ? isPure : runsOf.has(around.id)) ? by([]) : [];
+    return (around === undefined ? isNodeFile : runsOf.has(around.id)) ? coveredBy([]) : [];
   });
 }
 
@@ -77,7 +77,7 @@ function grouped<T>(items: readonly T[], keyOf: (item: T) => string): Map<string
   return groups;
 }
 
-function smallestAround<M extends Mutant>({ place }: M, others: readonly M[]): M | undefined {
+function innermostEnclosing<M extends Mutant>({ place }: M, others: readonly M[]): M | undefined {
   const [smallest] = others
     .filter((other) => encloses(other.place, place))
     .toSorted((a, b) => (encloses(a.place, b.place) ? 1 : -1));
@@ -88,10 +88,10 @@ const encloses = (outer: Place, inner: Place): boolean =>
   (outer.line < inner.line || (outer.line === inner.line && outer.column <= inner.column)) &&
   (outer.endLine > inner.endLine || (outer.endLine === inner.endLine && outer.endColumn >= inner.endColumn));
 
-/** By turns the next best run of all, and that of the next scenario: what one does not convict another kind may. */
-function inTurn(runs: readonly KnownRun[]): KnownRun[] {
+/** Alternates between the best remaining run and the best run of the next scenario, since scenarios detect different bugs. */
+function interleave(runs: readonly KnownRun[]): KnownRun[] {
   const byScenario = [...grouped(runs, ({ pattern, flaw }) => `${pattern} ${flaw}`).values()]
-    .flatMap((alike) => alike.map((run, round) => ({ run, round })))
+    .flatMap((group) => group.map((run, round) => ({ run, round })))
     .toSorted((a, b) => a.round - b.round);
-  return [...new Set(byScenario.flatMap(({ run }, place) => [run, runs[place] as KnownRun]))];
+  return [...new Set(byScenario.flatMap(({ run }, index) => [run, runs[index] as KnownRun]))];
 }

@@ -1,4 +1,3 @@
-/** A mutant is called inert only where it would have changed nothing. */
 import { expect, it } from 'vitest';
 import { instrument } from './instrument.ts';
 import { isComparable, switchVariable } from './rewrite.ts';
@@ -9,7 +8,7 @@ it.each([
   [2, { size: 2 }],
   [3, { size: 0 }],
   [1, null],
-])('agrees with running each mutant, of %j and %j', async (...given) => {
+])('a mutant reported as inert does not change the result for %j and %j', async (...given) => {
   const text = `function f(n, box) {
       const seen = [];
       if (box !== null && n < box.size) seen.push(n + box.size);
@@ -39,4 +38,4 @@ it.each([
   '(a += 1) > 2',
   '(a >>= 1) > 2',
   'await a',
-])('does not work out %s a second time', (code) => expect(isComparable('ConditionalExpression', code)).toBe(false));
+])('does not evaluate %s twice', (code) => expect(isComparable('ConditionalExpression', code)).toBe(false));

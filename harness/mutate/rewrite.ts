@@ -1,27 +1,27 @@
 /**
- * Two builds are made of the instrumenter's code: one in which a mutant can be switched on, and one that tells what a run comes by.
+ * Rewrites Stryker's output into two builds: one that can activate a mutant, and one that records coverage.
  *
- * The second also works out what each mutant of an expression without side effects would have given. Where that is the same all through a
- * run, the run would be the same with the mutant, and need not be made (state infection: Just, Ernst and Fraser 2014).
+ * The coverage build also evaluates the mutants of side-effect-free expressions. If a mutant gives the original value
+ * throughout a run, it cannot change that run, which is then skipped (state infection: Just, Ernst and Fraser 2014).
  */
 
-/** What the builds call their `MutantSwitch`. */
+/** The name of the variable that holds the `MutantSwitch` in both builds. */
 export const switchVariable = 'pitchpoleMutants';
 
-const asked = /stryMutAct_9fa48\(\s*"(\d+)"\s*\)/g;
+const activeCheck = /stryMutAct_9fa48\(\s*"(\d+)"\s*\)/g;
 const covered = /stryCov_9fa48\(([^)]*)\)/g;
-/** The unchanged expression follows, and the closing bracket. */
+/** A match is followed by the original expression and a closing parenthesis. */
 const coveredExpression = /\(stryCov_9fa48\(([^)]*)\),/g;
 
 const idsOf = (list: string): string[] => list.match(/\d+/g) ?? [];
 
 export const withSwitch = (text: string): string =>
-  text.replace(covered, '0').replace(asked, `(${switchVariable}.active === $1 && ${switchVariable}.hit())`);
+  text.replace(covered, '0').replace(activeCheck, `(${switchVariable}.active === $1 && ${switchVariable}.hit())`);
 
-/** @param comparable what stands in place of the expression, by the mutant's id */
+/** @param comparable the replacement expression of each mutant, by ID */
 export function withCoverage(text: string, comparable: ReadonlyMap<string, string>): string {
   return text
-    .replace(asked, 'false')
+    .replace(activeCheck, 'false')
     .replace(coveredExpression, (whole, list: string) => {
       const ids = idsOf(list);
       if (!ids.every((id) => comparable.has(id))) return whole;
@@ -33,9 +33,9 @@ export function withCoverage(text: string, comparable: ReadonlyMap<string, strin
 
 const comparableKinds = ['ConditionalExpression', 'EqualityOperator', 'LogicalOperator', 'ArithmeticOperator'];
 
-/** A call, an assignment or a wait, or what only looks like one. */
+/** Matches calls, assignments and `await`. False positives are harmless. */
 const sideEffect = /[\w$\]).]!?\s*\(|>\(|\+\+|--|[^=!<>]=(?!=)|(<<|>>)=|\/[/*]|`|\b(await|yield|delete|new)\b/;
 
-/** Whether the mutant of this code can be worked out beside it, without changing the run. */
+/** Whether the mutant can be evaluated next to the original code without affecting the run. */
 export const isComparable = (kind: string, code: string): boolean =>
   comparableKinds.includes(kind) && !sideEffect.test(code);

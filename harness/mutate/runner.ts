@@ -1,10 +1,8 @@
 /**
- * What a worker does with the build: runs of the reference with no mutant, to learn what they come by, and runs with one, until one
- * convicts it.
+ * Executes a worker's tasks: coverage runs of the unmodified code, and runs with a mutant until one detects it.
  *
- * The target's code stays from one mutant to the next, for the engine runs code that it knows several times as fast. It is evaluated anew
- * where that would show: for a mutant in code that runs only once, when the module is loaded, and after one that has left something behind
- * in a module's variables.
+ * The target's modules are reused between mutants, because JIT-compiled code is several times faster. They are evaluated
+ * again for a mutant in load-time code, and after a mutant that left state behind in module variables.
  */
 import type { Config } from '../config.ts';
 import type { MutantRun } from '../core/model/mutants.ts';
@@ -27,44 +25,45 @@ export interface Coverage {
   readonly hash: string;
   readonly events: number;
   readonly milliseconds: number;
-  /** Ids of the mutants that node code came by, and of those that only other code did. */
+  /** The IDs of the mutants covered inside node handlers. */
   readonly inNodes: readonly string[];
+  /** The IDs of the mutants covered only by other code. */
   readonly elsewhere: readonly string[];
-  /** Of those that would have changed no value in this run. */
+  /** The IDs of the mutants that would have changed no value in this run. */
   readonly inert: readonly string[];
 }
 
 export interface Attempted {
   readonly id: string;
-  /** It is in code that runs when the target is loaded. */
+  /** The mutant is in code that executes at load time. */
   readonly isLoaded: boolean;
 }
 
 export interface Runner {
-  /** Ids of the mutants in code that runs when the target is loaded. */
+  /** Returns the IDs of the mutants in code that executes at load time. */
   load(): Promise<readonly string[]>;
   coverage(run: MutantRun): Promise<Coverage>;
-  /** @param ran told after each run */
-  attempt(mutant: Attempted, runs: readonly KnownRun[], ran: () => void): Promise<Outcome>;
+  /** @param onRun called after each run */
+  attempt(mutant: Attempted, runs: readonly KnownRun[], onRun: () => void): Promise<Outcome>;
 }
 
 export interface RunnerOptions {
   readonly target: string;
   readonly mutants: MutantSwitch;
-  /** Evaluates a build anew. */
+  /** Evaluates a fresh copy of a build. */
   evaluate(build: BuildName): Promise<Config>;
   registryOf(config: Config): Registry;
 }
 
-/** A run with a mutant may have more events than without, but not for ever. */
-const mostTimesTheEvents = 20;
+/** A run with a mutant counts as endless if it has this many times the events of the original run. */
+const maxEventsFactor = 20;
 
 export function createRunner({ target, mutants, evaluate, registryOf }: RunnerOptions): Runner {
-  /** True while a node shows its state: what it comes by then is for those who look. */
-  let isShowing = false;
+  /** True during `inspect`. Code covered there is diagnostic, not node code. */
+  let isInspecting = false;
   let unchanged: Registry | undefined;
-  /** Evaluated for an earlier mutant, which has left nothing behind. */
-  let kept: Registry | undefined;
+  /** The modules that the previous mutant used, if it left no state behind. */
+  let reusable: Registry | undefined;
 
   const run = async (registry: Registry, { pattern, flaw, seed }: MutantRun, mostEvents: number) => {
     const named = findFlaw(registry, { target, pattern, flaw });
@@ -72,7 +71,9 @@ export function createRunner({ target, mutants, evaluate, registryOf }: RunnerOp
     let world: SimWorld | undefined;
     const result = await runOnce({
       ...circumstancesOf(named, 'fixed', 'sim'),
-      ...{ seed, registries: registry, stopEarly: false },
+      seed,
+      registries: registry,
+      stopEarly: false,
       createWorld(options) {
         world = createSimWorld({ ...options, mostEvents });
         return world;
@@ -81,74 +82,79 @@ export function createRunner({ target, mutants, evaluate, registryOf }: RunnerOp
     return { result, events: world?.events() ?? 0 };
   };
 
-  /** Without the mutant, the run that was its last goes as it went before there was any. */
-  const isAsBefore = async (registry: Registry, known: KnownRun): Promise<boolean> => {
+  /** Repeats a run without the mutant. The original hash shows that the mutant left no state behind. */
+  const isClean = async (registry: Registry, known: KnownRun): Promise<boolean> => {
     const { result } = await run(registry, known, known.events + 1);
     return result.hash === known.hash;
   };
 
   const load = async (): Promise<Registry> => {
     const registry = registryOf(await evaluate('coverage'));
-    const watched = watch(registry.targets[target] as Target, (showing) => {
-      isShowing = showing;
+    const watched = trackInspection(registry.targets[target] as Target, (inspecting) => {
+      isInspecting = inspecting;
     });
     return { ...registry, targets: { ...registry.targets, [target]: watched } };
   };
 
   return {
     async load() {
-      const places = new Set<string>();
-      mutants.listen((place) => places.add(place));
+      const sites = new Set<string>();
+      mutants.listen((site) => sites.add(site));
       unchanged = await load();
       mutants.listen(undefined);
-      return [...places].flatMap(idsAt);
+      return [...sites].flatMap(idsAt);
     },
-    async coverage(asked) {
+    async coverage(request) {
       unchanged ??= await load();
       const inNodes = new Set<string>();
       const elsewhere = new Set<string>();
-      mutants.listen((place) => (isInNode() && !isShowing ? inNodes : elsewhere).add(place));
-      const { result, events } = await run(unchanged, asked, Number.POSITIVE_INFINITY);
+      mutants.listen((site) => (isInNode() && !isInspecting ? inNodes : elsewhere).add(site));
+      const { result, events } = await run(unchanged, request, Number.POSITIVE_INFINITY);
       const inert = mutants.inert();
       mutants.listen(undefined);
       return {
-        ...{ valid: result.valid, because: reasonOf(result), hash: result.hash ?? '', events },
-        ...{ milliseconds: result.milliseconds, inNodes: [...inNodes].flatMap(idsAt), inert },
-        elsewhere: [...elsewhere].filter((place) => !inNodes.has(place)).flatMap(idsAt),
+        valid: result.valid,
+        because: reasonOf(result),
+        hash: result.hash ?? '',
+        events,
+        milliseconds: result.milliseconds,
+        inNodes: [...inNodes].flatMap(idsAt),
+        inert,
+        elsewhere: [...elsewhere].filter((site) => !inNodes.has(site)).flatMap(idsAt),
       };
     },
-    async attempt({ id, isLoaded }, runs, ran) {
+    async attempt({ id, isLoaded }, runs, onRun) {
       const tally = createTally();
       let last: KnownRun | undefined;
-      let registry = isLoaded ? undefined : (kept ?? registryOf(await evaluate('mutants')));
-      if (!isLoaded) kept = undefined;
+      let registry = isLoaded ? undefined : (reusable ?? registryOf(await evaluate('mutants')));
+      if (!isLoaded) reusable = undefined;
       mutants.choose(id);
       try {
         registry ??= registryOf(await evaluate('mutants'));
         for (last of runs) {
           mutants.restart();
-          const { result } = await run(registry, last, last.events * mostTimesTheEvents + 10_000);
-          ran();
+          const { result } = await run(registry, last, last.events * maxEventsFactor + 10_000);
+          onRun();
           if (mutants.isEndless()) throw new Error(endless);
           if (tally.add(last, result)) break;
         }
       } catch (error) {
-        // A run that breaks is seen by whoever runs it.
+        // An aborted run is visible to the user, so it counts as a detection.
         const isEndless = mutants.isEndless() || error instanceof TooManyEvents;
-        tally.broke(last, isEndless ? 'timed-out' : 'convicted', `the run broke: ${messageOf(error)}`);
+        tally.abort(last, isEndless ? 'timed-out' : 'convicted', `the run aborted: ${messageOf(error)}`);
         registry = undefined;
       } finally {
         mutants.choose(undefined);
       }
-      if (!isLoaded && registry !== undefined && last !== undefined && (await isAsBefore(registry, last)))
-        kept = registry;
+      if (!isLoaded && registry !== undefined && last !== undefined && (await isClean(registry, last)))
+        reusable = registry;
       return tally.outcome();
     },
   };
 }
 
-/** The target with nodes that say when they are asked what they show. */
-const watch = (target: Target, showing: (is: boolean) => void): Target => ({
+/** Wraps the target's nodes to report when `inspect` or `inspectChanged` is executing. */
+const trackInspection = (target: Target, setInspecting: (value: boolean) => void): Target => ({
   ...target,
   ...(target.node === undefined
     ? {}
@@ -156,12 +162,12 @@ const watch = (target: Target, showing: (is: boolean) => void): Target => ({
         node: (environment, variant) => {
           const node = (target.node as NonNullable<Target['node']>)(environment, variant);
           const { control, inspectChanged } = node;
-          const show = <T>(ask: () => T): T => {
-            showing(true);
+          const tracked = <T>(inspect: () => T): T => {
+            setInspecting(true);
             try {
-              return ask();
+              return inspect();
             } finally {
-              showing(false);
+              setInspecting(false);
             }
           };
           return {
@@ -169,8 +175,8 @@ const watch = (target: Target, showing: (is: boolean) => void): Target => ({
             onMessage: (from, body) => node.onMessage(from, body),
             onRequest: (body, reply) => node.onRequest(body, reply),
             ...(control === undefined ? {} : { control: (body) => control.call(node, body) }),
-            ...(inspectChanged && { inspectChanged: () => show(() => inspectChanged.call(node)) }),
-            inspect: () => show(() => node.inspect()),
+            ...(inspectChanged && { inspectChanged: () => tracked(() => inspectChanged.call(node)) }),
+            inspect: () => tracked(() => node.inspect()),
           } satisfies Node;
         },
       }),

@@ -1,58 +1,59 @@
 /**
- * The switch between the mutants of a build, and the counter of which of them a run came by. The instrumented code asks it at every
- * place that has mutants, so it does as little as it can.
+ * Selects the active mutant of a build and records coverage. Instrumented code calls it at every mutation site, so it must
+ * be fast.
  */
 
-/** Where the build looks for it: a build is evaluated on its own and imports nothing of ours. */
+/** The key of the global symbol that holds the switch. A build is evaluated in isolation and cannot import it. */
 export const switchName = 'pitchpole mutants';
 
-/** Thrown in the middle of node code that would go on for ever. */
-export const endless = 'this mutant was asked for too often: it goes on for ever';
+/** The message of the error that interrupts an infinite loop in node code. */
+export const endless = 'the mutant exceeded its execution limit (infinite loop)';
 
 export interface MutantSwitch {
-  /** The id of the mutant that is there; -1 for none. */
+  /** The ID of the active mutant, or -1. */
   readonly active: number;
-  /** Its place is come by. */
+  /** Counts one execution of the active mutant. */
   hit(): true;
-  /** A place is come by. It is named by the ids of its mutants, with commas between them. */
-  cover(place: string): void;
-  /** The same, where what each mutant would give is held against `value`. */
-  compare<T>(place: string, instead: (id: string) => unknown, value: T): T;
-  /** Only this mutant is there from now on; undefined for none. */
+  /** Records that a site was executed. A site is named by the comma-separated IDs of its mutants. */
+  cover(site: string): void;
+  /** Like `cover`, and compares the value of each mutant with the original `value`. */
+  compare<T>(site: string, mutatedValue: (id: string) => unknown, value: T): T;
+  /** Activates a mutant, or none if `id` is undefined. */
   choose(id: string | undefined): void;
-  /** Counts from here on, and tells whether it came by more often than any run that ends. */
+  /** Resets the execution count for a new run. */
   restart(): void;
+  /** Whether the active mutant has exceeded the execution limit. */
   readonly isEndless: () => boolean;
-  /** From now on each place that is come by is told; undefined ends that. */
-  listen(reached: ((place: string) => void) | undefined): void;
-  /** The mutants that would have given the same each time, since `listen`. */
+  /** Sets or removes the listener that is called for each executed site. */
+  listen(onCover: ((site: string) => void) | undefined): void;
+  /** The mutants that have always given the original value since the last `listen`. */
   inert(): string[];
 }
 
-/** A run of seconds comes by a place some thousand times. */
-const most = 2_000_000;
+/** A run of a few seconds executes a site thousands of times. */
+const maxHits = 2_000_000;
 
-export const idsAt = (place: string): string[] => place.split(',');
+export const idsAt = (site: string): string[] => site.split(',');
 
 export function createSwitch(): MutantSwitch {
   let hits = 0;
-  let listener: ((place: string) => void) | undefined;
+  let listener: ((site: string) => void) | undefined;
   const inert = new Map<string, Set<string>>();
   const mutants = {
     active: -1,
     hit() {
-      if (++hits > most) throw new Error(endless);
+      if (++hits > maxHits) throw new Error(endless);
       return true;
     },
-    cover: (place) => listener?.(place),
-    compare(place, instead, value) {
-      listener?.(place);
-      let ids = inert.get(place);
+    cover: (site) => listener?.(site),
+    compare(site, mutatedValue, value) {
+      listener?.(site);
+      let ids = inert.get(site);
       if (ids === undefined) {
-        ids = new Set(idsAt(place));
-        inert.set(place, ids);
+        ids = new Set(idsAt(site));
+        inert.set(site, ids);
       }
-      if (ids.size > 0) for (const id of ids) if (!gives(instead, id, value)) ids.delete(id);
+      if (ids.size > 0) for (const id of ids) if (!gives(mutatedValue, id, value)) ids.delete(id);
       return value;
     },
     choose(id): void {
@@ -62,9 +63,9 @@ export function createSwitch(): MutantSwitch {
     restart() {
       hits = 0;
     },
-    isEndless: () => hits > most,
-    listen(reached) {
-      listener = reached;
+    isEndless: () => hits > maxHits,
+    listen(onCover) {
+      listener = onCover;
       inert.clear();
     },
     inert: () => [...inert.values()].flatMap((ids) => [...ids]),
@@ -72,9 +73,9 @@ export function createSwitch(): MutantSwitch {
   return mutants;
 }
 
-function gives(instead: (id: string) => unknown, id: string, value: unknown): boolean {
+function gives(mutatedValue: (id: string) => unknown, id: string, value: unknown): boolean {
   try {
-    return Object.is(instead(id), value);
+    return Object.is(mutatedValue(id), value);
   } catch {
     return false;
   }

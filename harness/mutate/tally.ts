@@ -1,8 +1,8 @@
-/** What the runs of one mutant come to, from the first that reaches it until one settles the matter. */
+/** Combines the runs of one mutant into its outcome. */
 import type { MutantRun, MutantStatus } from '../core/model/mutants.ts';
 import type { FullRunResult } from '../run/run.ts';
 
-/** A run as it was without the mutant. */
+/** A run, with its hash and number of events without any mutant. */
 export interface KnownRun extends MutantRun {
   readonly hash: string;
   readonly events: number;
@@ -10,7 +10,7 @@ export interface KnownRun extends MutantRun {
 
 export interface Outcome {
   readonly status: Extract<MutantStatus, 'convicted' | 'timed-out' | 'unjudged' | 'unknown' | 'survived'>;
-  /** The run that settled it; of a survivor the first that went otherwise. */
+  /** The run that decided the outcome or, for a survivor, the first run that differed. */
   readonly run?: MutantRun;
   readonly because?: string;
   readonly runs: number;
@@ -18,27 +18,28 @@ export interface Outcome {
 }
 
 export interface Tally {
-  /** True when it is settled. */
+  /** Returns true if no more runs are needed. */
   add(known: KnownRun, result: Pick<FullRunResult, 'valid' | 'hash' | 'verdicts' | 'doubts'>): boolean;
-  /** The run did not end as a run does. */
-  broke(known: KnownRun | undefined, status: 'convicted' | 'timed-out', because: string): void;
+  /** Records a run that threw an error. */
+  abort(known: KnownRun | undefined, status: 'convicted' | 'timed-out', because: string): void;
   outcome(): Outcome;
 }
 
-/** After so many runs of a scenario of which none could be judged, the others will not be either. */
-const enough = 3;
+/** Stop when a scenario has this many more inconclusive runs than passing ones. */
+const maxExcess = 3;
 
 export function createTally(): Tally {
   let outcome: Outcome = { status: 'survived', runs: 0, differed: 0 };
-  /** By scenario: by how many those that could not be judged outnumber the others. */
+  /** Inconclusive runs minus passing runs, by scenario. */
   const excess = new Map<string, number>();
   const settle = (known: KnownRun | undefined, differs: boolean, status: Outcome['status'], because?: string): void => {
     const { runs, differed, ...before } = outcome;
-    const isTelling = status !== 'survived' || (differs && differed === 0);
+    const isNewEvidence = status !== 'survived' || (differs && differed === 0);
     outcome = {
-      ...(isTelling ? { status, ...(known === undefined ? {} : { run: namesOf(known) }) } : before),
-      ...(isTelling && because !== undefined ? { because } : {}),
-      ...{ runs: runs + 1, differed: differed + (differs ? 1 : 0) },
+      ...(isNewEvidence ? { status, ...(known === undefined ? {} : { run: namesOf(known) }) } : before),
+      ...(isNewEvidence && because !== undefined ? { because } : {}),
+      runs: runs + 1,
+      differed: differed + (differs ? 1 : 0),
     };
   };
   return {
@@ -50,17 +51,17 @@ export function createTally(): Tally {
         return true;
       }
       const scenario = `${known.pattern} ${known.flaw}`;
-      const more = (excess.get(scenario) ?? 0) + (valid === 'unknown' ? 1 : -1);
-      excess.set(scenario, more);
-      const isNews = valid === 'unknown' && outcome.status === 'survived';
-      if (isNews) settle(known, differs, 'unknown', reasonOf(result));
+      const count = (excess.get(scenario) ?? 0) + (valid === 'unknown' ? 1 : -1);
+      excess.set(scenario, count);
+      const isFirstInconclusive = valid === 'unknown' && outcome.status === 'survived';
+      if (isFirstInconclusive) settle(known, differs, 'unknown', reasonOf(result));
       else if (outcome.status === 'survived') settle(known, differs, 'survived');
       else outcome = { ...outcome, runs: outcome.runs + 1, differed: outcome.differed + (differs ? 1 : 0) };
-      return more >= enough;
+      return count >= maxExcess;
     },
-    broke: (known, status, because) => settle(known, true, status, because),
+    abort: (known, status, because) => settle(known, true, status, because),
     outcome: () =>
-      outcome.status === 'unknown' && [...excess.values()].some((more) => more > 0)
+      outcome.status === 'unknown' && [...excess.values()].some((count) => count > 0)
         ? { ...outcome, status: 'unjudged' }
         : outcome,
   };
@@ -68,7 +69,7 @@ export function createTally(): Tally {
 
 const namesOf = ({ pattern, flaw, seed }: MutantRun): MutantRun => ({ pattern, flaw, seed });
 
-/** Who convicted it and of what; or why it cannot be judged. */
+/** The checker and anomalies of a failed run, or the reason why a run is inconclusive. */
 export function reasonOf({ valid, verdicts, doubts }: Pick<FullRunResult, 'valid' | 'verdicts' | 'doubts'>): string {
   const worst = verdicts.find((verdict) => verdict.valid === valid);
   if (valid !== 'invalid') return doubts[0] ?? worst?.summary ?? '';

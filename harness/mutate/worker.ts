@@ -1,4 +1,4 @@
-/** A worker thread: it has the build and its switch, and does as it is told, one thing at a time. */
+/** The entry point of a mutation worker thread. It owns a mutant switch and executes one task at a time. */
 import { parentPort, workerData } from 'node:worker_threads';
 import type { Config } from '../config.ts';
 import type { MutantRun } from '../core/model/mutants.ts';
@@ -11,9 +11,9 @@ import type { KnownRun, Outcome } from './tally.ts';
 
 export interface MutantWorkerData {
   readonly target: string;
-  /** Addresses of the builds. */
+  /** The URL of each build. */
   readonly builds: Readonly<Record<BuildName, string>>;
-  /** Address of a module that exports `registryOf`. */
+  /** The URL of a module that exports `registryOf`. */
   readonly registry: string;
 }
 
@@ -28,7 +28,10 @@ export interface Answers {
   readonly attempt: Outcome;
 }
 
-export type Told = { readonly ran: true } | { readonly answer: Answers[keyof Answers] } | { readonly error: string };
+export type WorkerMessage =
+  | { readonly ran: true }
+  | { readonly answer: Answers[keyof Answers] }
+  | { readonly error: string };
 
 const { target, builds, registry } = workerData as MutantWorkerData;
 const mutants = createSwitch();
@@ -37,24 +40,26 @@ const loading = import(registry) as Promise<{ registryOf(config: Config): Regist
 let evaluated = 0;
 const runner = loading.then(({ registryOf }) =>
   createRunner({
-    ...{ target, mutants, registryOf },
+    target,
+    mutants,
+    registryOf,
     evaluate: async (build) => ((await import(`${builds[build]}?${evaluated++}`)) as { default: Config }).default,
   }),
 );
 
-const tell = (told: Told): void => parentPort?.postMessage(told);
+const post = (message: WorkerMessage): void => parentPort?.postMessage(message);
 
 parentPort?.on('message', (task: MutantTask) => {
   runner
     .then((ready) => perform(ready, task))
     .then(
-      (answer) => tell({ answer }),
-      (error: unknown) => tell({ error: messageOf(error) }),
+      (answer) => post({ answer }),
+      (error: unknown) => post({ error: messageOf(error) }),
     );
 });
 
 function perform(ready: Awaited<typeof runner>, task: MutantTask): Promise<Answers[keyof Answers]> {
   if (task.kind === 'load') return ready.load();
   if (task.kind === 'coverage') return ready.coverage(task.run);
-  return ready.attempt(task.mutant, task.runs, () => tell({ ran: true }));
+  return ready.attempt(task.mutant, task.runs, () => post({ ran: true }));
 }

@@ -1,4 +1,4 @@
-/** async-retry, and node-retry within it (https://github.com/vercel/async-retry, https://github.com/tim-kos/node-retry). */
+/** async-retry (https://github.com/vercel/async-retry), which wraps node-retry (https://github.com/tim-kos/node-retry). */
 import { defineTarget } from '../../harness/core/model/define.ts';
 import { installOf, load, type Package } from './shared/load.ts';
 import { callers, guarded } from './shared/nodes.ts';

@@ -5,7 +5,7 @@ import { defineFlaw, definePattern, defineTarget } from '../../harness/core/mode
 import { readSettings } from '../../harness/core/model/settings.ts';
 import { within } from '../mechanisms/parts/scenario.ts';
 import { sendWithin } from './shared/caller.ts';
-import { asOurs, reference as common, hanging, perDependency } from './shared/limits.ts';
+import { bulkheadControl, reference as common, hanging, perDependency } from './shared/limits.ts';
 import { installOf, load, type Package } from './shared/load.ts';
 import { callers, guarded } from './shared/nodes.ts';
 
@@ -17,9 +17,9 @@ type Bottleneck = new (options: {
 
 const reference = {
   ...common,
-  /** When the clock has been set back, a new limiter takes the place of the old one. */
+  /** Replace the limiter when the clock goes backwards. */
   renews: true,
-  /** Each request has a time limit of its own, and ends with it. */
+  /** Abort each request at its own timeout. */
   endsRequests: true,
 } as const;
 const library: Package = { name: 'bottleneck', major: 2 };
@@ -66,8 +66,7 @@ export const bottleneck = defineTarget({
       flaws: [
         defineFlaw({
           name: 'expiration',
-          about:
-            'a job that expires gives its place back while it still runs: more are executing than `maxConcurrent` says',
+          about: 'an expired job frees its slot while it is still running, so more than `maxConcurrent` jobs execute',
           switches: { endsRequests: false },
           expect: ['over-capacity'],
           scenario: hanging,
@@ -79,7 +78,7 @@ export const bottleneck = defineTarget({
         }),
         defineFlaw({
           name: 'clock-set-back',
-          about: 'when the system’s clock is set back, no job is launched until it is again as late as it was',
+          about: 'after the system clock is set back, no job starts until the clock catches up',
           switches: { renews: false },
           expect: ['unavailable'],
           scenario: {
@@ -102,7 +101,7 @@ export const bottleneck = defineTarget({
           },
         }),
       ],
-      controls: [asOurs],
+      controls: [bulkheadControl],
     }),
   ],
 });

@@ -1,4 +1,4 @@
-/** cockatiel: circuit breaker, bulkhead and timeout as policies that can be combined (https://github.com/connor4312/cockatiel). */
+/** cockatiel: composable circuit breaker, bulkhead and timeout policies (https://github.com/connor4312/cockatiel). */
 import { crashes } from '../../checkers/availability/crashes.ts';
 import { deadline } from '../../checkers/traffic/deadline.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../harness/core/model/define.ts';
@@ -8,10 +8,10 @@ import type { VariantSettings } from '../../harness/core/model/types.ts';
 import { promises } from '../mechanisms/circuit-breaker/patterns/promises.ts';
 import type { Guard } from './shared/caller.ts';
 import { withinCapacity } from './shared/capacity.ts';
-import { asOurBreaker, circuitFacts, circuitReference, circuitsOf } from './shared/circuits.ts';
+import { breakerControl, circuitFacts, circuitReference, circuitsOf } from './shared/circuits.ts';
 import { installOf, load, type Package } from './shared/load.ts';
 import { callers, guarded } from './shared/nodes.ts';
-import { hangingDependency, illDependency } from './shared/scenarios.ts';
+import { failingDependency, hangingDependency } from './shared/scenarios.ts';
 
 type Work = (context: { readonly signal: AbortSignal }) => Promise<void>;
 interface Policy {
@@ -22,7 +22,7 @@ interface Circuit extends Policy {
   onHalfOpen(listener: () => void): void;
   onReset(listener: () => void): void;
 }
-/** What counts successes and failures for a circuit. */
+/** Counts successes and failures for a circuit. */
 interface Breaker {
   state: unknown;
   success(state: number): void;
@@ -39,11 +39,11 @@ interface Cockatiel {
 
 const reference = {
   ...circuitReference,
-  /** Calls at a time to one dependency; 0 for any number. */
+  /** Maximum concurrent calls per dependency. 0 means no limit. */
   capacity: 0,
-  /** After a time without calls counting begins anew. */
+  /** Reset the counts after a window without calls. */
   forgets: true,
-  /** Who waits longer than the time limit is told so, whatever the request does. */
+  /** Reject a call at its timeout, even if the request ignores the abort signal. */
   isAggressive: true,
 } as const;
 
@@ -60,12 +60,12 @@ function cockatielGuard(environment: Environment, variant: VariantSettings): Gua
         breaker: samplingBreaker(loaded, environment, settings),
       });
       const bulkhead = settings.capacity > 0 ? [loaded.bulkhead(settings.capacity, 0)] : [];
-      // With a bulkhead the limit is inside of it, so that a request gives its place back when it is over.
+      // The timeout goes inside the bulkhead, so that a timed-out request frees its slot.
       const policy = loaded.wrap(...(bulkhead.length > 0 ? [...bulkhead, limit] : [limit, circuit]));
-      // A signal for each call: thousands would listen to the one that the library takes otherwise.
+      // Pass a signal per call. Otherwise thousands of listeners accumulate on the library's default signal.
       return {
         run: (request) => policy.execute(({ signal }) => request.send(signal), new AbortController().signal),
-        tells: { Open: circuit.onBreak, HalfOpen: circuit.onHalfOpen, Closed: circuit.onReset },
+        onEnter: { Open: circuit.onBreak, HalfOpen: circuit.onHalfOpen, Closed: circuit.onReset },
       };
     }),
     outcomeOf(error) {
@@ -79,7 +79,7 @@ function cockatielGuard(environment: Environment, variant: VariantSettings): Gua
 
 type Settings = ReturnType<typeof readSettings<typeof reference, Record<never, never>>>;
 
-/** The library's own; where it shall forget, a new one takes its place after a window without calls. */
+/** The library's `SamplingBreaker`. With `forgets`, it is replaced after a window without calls. */
 function samplingBreaker({ SamplingBreaker }: Cockatiel, { clock }: Environment, settings: Settings): Breaker {
   const { windowMs, minimumVolume, forgets } = settings;
   const create = (): Breaker =>
@@ -115,12 +115,11 @@ const breaking = definePattern({
   flaws: [
     defineFlaw({
       name: 'sampling-window',
-      about:
-        'after a time without calls a SamplingBreaker still counts those from before it: the first failures open the circuit',
+      about: 'after an idle period, a SamplingBreaker still counts old calls, so the first failures open the circuit',
       switches: { forgets: false },
       expect: ['false-positive'],
       scenario: {
-        ...illDependency,
+        ...failingDependency,
         duration: seconds(6),
         faults: [
           {
@@ -146,11 +145,11 @@ const breaking = definePattern({
     }),
     defineFlaw({
       name: 'lost-signal',
-      about: 'a call that had to wait for a half-open circuit gets no abort signal: its time limit does nothing',
+      about: 'a call that waited for a half-open circuit gets no abort signal, so its timeout has no effect',
       switches: { isAggressive: false },
       expect: ['late-answer'],
       scenario: {
-        ...illDependency,
+        ...failingDependency,
         rate: 240,
         faults: [
           {
@@ -170,7 +169,7 @@ const breaking = definePattern({
       },
     }),
   ],
-  controls: [asOurBreaker],
+  controls: [breakerControl],
 });
 
 const capacity = 10;
@@ -187,7 +186,7 @@ const limiting = definePattern({
   controls: [
     {
       name: 'hanging-dependency',
-      about: 'what our own bulkhead goes through: one dependency of several hangs',
+      about: 'the scenario of the built-in bulkhead: one of several dependencies hangs',
       scenario: {
         ...hangingDependency,
         settings: { capacity },

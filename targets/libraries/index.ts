@@ -1,4 +1,4 @@
-/** Libraries of npm that people use for these mechanisms, by name. A new one is one file and one line here. */
+/** The npm libraries that can be tested, by name. To add one, write its adapter and list it here. */
 import { asyncRetry } from './async-retry.ts';
 import { bottleneck } from './bottleneck.ts';
 import { cockatiel } from './cockatiel.ts';

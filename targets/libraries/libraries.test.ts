@@ -13,7 +13,7 @@ describe.each(
   all.filter((library) => library.install?.() === undefined).map((library) => [library.name, library] as const),
 )('%s', (_name, library) => provePatterns(library, [1]));
 
-it('each has a control that it must pass, or a fixed variant, and says of each flaw what its documentation says', () => {
+it('each library has a flaw or a control, and each flaw cites its documentation', () => {
   for (const { name, patterns } of all) {
     const flaws = patterns.flatMap((pattern) => pattern.flaws);
     const controls = patterns.flatMap((pattern) => pattern.controls ?? []);
@@ -25,14 +25,14 @@ it('each has a control that it must pass, or a fixed variant, and says of each f
   }
 });
 
-it('takes a package of another major version for one that is not there', () => {
+it('treats another major version as not installed', () => {
   expect(installOf({ name: 'vitest', major: 1 })()).toBe('npm install --save-dev vitest@1');
 });
 
-it('says what to install where a library is not there', () => {
+it('gives the install command for a missing library', () => {
   const install = installOf({ name: 'no-such-library-anywhere', major: 2 });
   expect(install()).toBe('npm install --save-dev no-such-library-anywhere@2');
   expect(() => refuseUninstalled({ name: 'no-such-library-anywhere', install })).toThrow(
-    '`no-such-library-anywhere` is not installed here.',
+    '`no-such-library-anywhere` is not installed',
   );
 });

@@ -1,4 +1,4 @@
-/** lru-cache in the fronts of a store (https://github.com/isaacs/node-lru-cache). */
+/** lru-cache in front of a store (https://github.com/isaacs/node-lru-cache). */
 import { crashes } from '../../checkers/availability/crashes.ts';
 import { defineFlaw, definePattern, defineTarget } from '../../harness/core/model/define.ts';
 import type { Environment, Node } from '../../harness/core/model/node.ts';
@@ -29,15 +29,15 @@ interface LruCache {
 
 const reference = {
   ttlMs: common.ttlMs,
-  /** Longer than a query takes: who gives up sooner asks again, while the store is still busy with the first. */
+  /** Longer than a slow query. With a shorter timeout, a key is requested again while the store is still loading it. */
   timeoutMs: 1500,
-  /** Misses are loaded by the cache itself, by way of `fetch` and `fetchMethod`. */
+  /** Let the cache load missing values, with `fetch` and `fetchMethod`. */
   fetches: true,
 } as const;
 const library: Package = { name: 'lru-cache', major: 11 };
 const version = 'lru-cache 11.6.2';
 
-/** Each write ends the query that is under way, and another begins while the store is still busy with the first. */
+/** A write invalidates the query in flight and the next read starts another, so a few concurrent queries are legal. */
 const scenario: Scenario = { ...popularKeys, checkers: [stampede({ atMost: 8 }), crashes()] };
 
 function createFront(environment: Environment, variant: VariantSettings): Node {
@@ -112,7 +112,7 @@ export const lruCache = defineTarget({
       flaws: [
         defineFlaw({
           name: 'get-and-set',
-          about: 'with `get` and `set` whoever misses a value loads it, however many do already',
+          about: 'with `get` and `set`, every cache miss queries the store, even if the key is already being loaded',
           switches: { fetches: false },
           expect: ['cache-stampede'],
           scenario,
@@ -122,7 +122,7 @@ export const lruCache = defineTarget({
       controls: [
         {
           name: 'slow-store',
-          about: 'what our own cache goes through: few keys that everybody reads, and a store that becomes slow',
+          about: 'the scenario of the built-in cache: a few hot keys and a store that becomes slow',
           scenario,
         },
       ],

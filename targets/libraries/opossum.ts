@@ -8,10 +8,10 @@ import type { VariantSettings } from '../../harness/core/model/types.ts';
 import { within } from '../mechanisms/parts/scenario.ts';
 import { type Guard, sendWithin } from './shared/caller.ts';
 import { withinCapacity } from './shared/capacity.ts';
-import { asOurBreaker, circuitFacts, circuitReference, circuitsOf } from './shared/circuits.ts';
+import { breakerControl, circuitFacts, circuitReference, circuitsOf } from './shared/circuits.ts';
 import { installOf, load, type Package } from './shared/load.ts';
 import { callers, guarded } from './shared/nodes.ts';
-import { hangingDependency, illDependency } from './shared/scenarios.ts';
+import { failingDependency, hangingDependency } from './shared/scenarios.ts';
 
 type Send = (signal?: AbortSignal) => Promise<void>;
 type Opossum = new (
@@ -27,9 +27,9 @@ const reference = {
   ...circuitReference,
   errorPercentage: 50,
   capacity: 1000,
-  /** Each request has a time limit of its own, and ends with it. */
+  /** Abort each request at its own timeout. */
   endsRequests: true,
-  /** Requests take the breaker's own signal. */
+  /** Use the breaker's abort signal for requests (`autoRenewAbortController`). */
   renewsController: false,
 } as const;
 
@@ -39,7 +39,7 @@ function opossumGuard(environment: Environment, variant: VariantSettings): Guard
   return {
     ...circuitsOf(environment, () => {
       const breaker = new Breaker((signal, send) => send(signal), {
-        // Where requests end by themselves, no second limit is needed.
+        // Requests that have their own timeout do not need the breaker's.
         timeout: settings.endsRequests && !settings.renewsController ? false : settings.callTimeoutMs,
         resetTimeout: settings.resetMs,
         rollingCountTimeout: settings.windowMs,
@@ -55,7 +55,7 @@ function opossumGuard(environment: Environment, variant: VariantSettings): Guard
               ? sendWithin(environment, request, settings.callTimeoutMs)
               : request.send(signal),
           ),
-        tells: {
+        onEnter: {
           Open: (listener) => breaker.on('open', listener),
           HalfOpen: (listener) => breaker.on('halfOpen', listener),
           Closed: (listener) => breaker.on('close', listener),
@@ -86,13 +86,12 @@ const breaking = definePattern({
   flaws: [
     defineFlaw({
       name: 'renewed-controller',
-      about:
-        'with `autoRenewAbortController` one call that times out aborts all that follow, until the circuit has been open',
+      about: 'with `autoRenewAbortController`, one timeout aborts all later calls until the circuit has opened',
       switches: { renewsController: true },
       expect: ['metastable-failure'],
       scenario: {
-        ...illDependency,
-        // Some calls time out, and there are too few to open a circuit.
+        ...failingDependency,
+        // Some calls time out, but too few to open the circuit.
         settings: { minimumVolume: 50 },
         faults: [
           { nemesis: 'dependency', options: { latencyMs: 500 }, first: within(1000, 1500), lasts: within(100, 200) },
@@ -107,7 +106,7 @@ const breaking = definePattern({
       },
     }),
   ],
-  controls: [asOurBreaker],
+  controls: [breakerControl],
 });
 
 const limiting = definePattern({
@@ -123,7 +122,7 @@ const limiting = definePattern({
     defineFlaw({
       name: 'capacity',
       about:
-        'a call that times out gives its place back while its request still runs: a dependency that hangs gets more and more',
+        'a timed-out call frees its slot while its request is still running, so requests pile up at a hanging dependency',
       switches: { endsRequests: false },
       expect: ['over-capacity'],
       scenario: {

@@ -2,7 +2,7 @@
 import { defineFlaw, definePattern, defineTarget } from '../../harness/core/model/define.ts';
 import { readSettings } from '../../harness/core/model/settings.ts';
 import { sendWithin } from './shared/caller.ts';
-import { asOurs, reference as common, hanging, perDependency } from './shared/limits.ts';
+import { bulkheadControl, reference as common, hanging, perDependency } from './shared/limits.ts';
 import { installOf, load, type Package } from './shared/load.ts';
 import { callers, guarded } from './shared/nodes.ts';
 
@@ -17,7 +17,7 @@ interface PLimit {
 
 const reference = {
   ...common,
-  /** Who would have to wait is turned away. */
+  /** Reject calls instead of queueing them. */
   isBounded: true,
 } as const;
 const library: Package = { name: 'p-limit', major: 7 };
@@ -56,14 +56,14 @@ export const pLimit = defineTarget({
       flaws: [
         defineFlaw({
           name: 'endless-queue',
-          about: 'while a dependency hangs, calls wait for their turn as long as it takes',
+          about: 'while a dependency hangs, calls wait in an unbounded queue',
           switches: { isBounded: false },
           expect: ['late-answer'],
           scenario: { ...hanging, rate: 240 },
           documentation: { isBroken: false, source: version },
         }),
       ],
-      controls: [asOurs],
+      controls: [bulkheadControl],
     }),
   ],
 });

@@ -2,7 +2,7 @@
 import { defineFlaw, definePattern, defineTarget } from '../../harness/core/model/define.ts';
 import { readSettings } from '../../harness/core/model/settings.ts';
 import { sendWithin } from './shared/caller.ts';
-import { asOurs, reference as common, hanging, perDependency } from './shared/limits.ts';
+import { bulkheadControl, reference as common, hanging, perDependency } from './shared/limits.ts';
 import { installOf, load, type Package } from './shared/load.ts';
 import { callers, guarded } from './shared/nodes.ts';
 
@@ -17,7 +17,7 @@ interface PQueue {
 
 const reference = {
   ...common,
-  /** Each request has a time limit of its own, and ends with it. */
+  /** Abort each request at its own timeout. */
   endsRequests: true,
 } as const;
 const library: Package = { name: 'p-queue', major: 9 };
@@ -58,8 +58,7 @@ export const pQueue = defineTarget({
       flaws: [
         defineFlaw({
           name: 'timeout',
-          about:
-            'a task that times out gives its place back while it still runs: more are at work than `concurrency` says',
+          about: 'a timed-out task frees its slot while it is still running, so more than `concurrency` tasks run',
           switches: { endsRequests: false },
           expect: ['over-capacity'],
           scenario: hanging,
@@ -70,7 +69,7 @@ export const pQueue = defineTarget({
           },
         }),
       ],
-      controls: [asOurs],
+      controls: [bulkheadControl],
     }),
   ],
 });

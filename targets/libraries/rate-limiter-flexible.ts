@@ -1,4 +1,4 @@
-/** rate-limiter-flexible, with the limits of one process in its memory (https://github.com/animir/node-rate-limiter-flexible). */
+/** The in-memory limiter of rate-limiter-flexible (https://github.com/animir/node-rate-limiter-flexible). */
 
 import { crashes } from '../../checkers/availability/crashes.ts';
 import { admission } from '../../checkers/traffic/admission.ts';
@@ -17,7 +17,7 @@ type Limiter = new (options: {
   duration: number;
   blockDuration: number;
 }) => {
-  /** Rejects with what is known of the key where nothing is left. */
+  /** Rejects with the key's state if no points are left. */
   consume(key: string): Promise<unknown>;
   penalty(key: string, points: number): Promise<unknown>;
   block(key: string, seconds: number): Promise<unknown>;
@@ -27,11 +27,11 @@ const day = 24 * 3600;
 const reference = {
   points: 20,
   durationSeconds: 1,
-  /** Of who has asked for more than there is; 0 for not at all. */
+  /** How long to block a key that exceeds its limit. 0 disables blocking. */
   blockSeconds: 0,
-  /** The user `eager` is to be blocked after the first request, as after a wrong password. */
+  /** Block the user `eager` after its first request, as after a wrong password. */
   punishes: false,
-  /** By `block`, and not by a penalty that uses up all points. */
+  /** Block with `block()` instead of a penalty that consumes all points. */
   blocks: true,
 } as const;
 const library: Package = { name: 'rate-limiter-flexible', major: 11 };
@@ -39,7 +39,7 @@ const version = 'rate-limiter-flexible 11.6.2';
 
 const limiterNode: NodeFactory = (environment, variant) => {
   const { points, durationSeconds, blockSeconds, punishes, blocks } = readSettings(reference, variant);
-  // The main module asks for the clients of all its stores.
+  // The main module loads the backends for all supported stores.
   const RateLimiter = load<Limiter>(library, environment, '/lib/RateLimiterMemory.js');
   const limiter = new RateLimiter({ points, duration: durationSeconds, blockDuration: blockSeconds });
   const punish = (user: string): Promise<unknown> =>
@@ -61,15 +61,15 @@ const limiterNode: NodeFactory = (environment, variant) => {
   };
 };
 
-/** A window begins with a key's first request: around its end twice the points can be consumed. */
+/** A fixed window starts at a key's first request, so twice the points can be consumed around its end. */
 const windows = { rate: reference.points, burst: reference.points, slack: reference.points };
 const keepers = ({ header }: { readonly header: { readonly nodes: readonly string[] } }) => header.nodes;
 const checkedBy = (scenario: Scenario, ...checkers: Scenario['checkers']): Scenario => ({
   ...scenario,
   checkers: [...checkers, crashes()],
 });
-const plenty = 100;
-const monthly = { rate: plenty / (30 * day), burst: plenty, keepers };
+const monthlyPoints = 100;
+const monthly = { rate: monthlyPoints / (30 * day), burst: monthlyPoints, keepers };
 
 export const rateLimiterFlexible = defineTarget({
   name: 'rate-limiter-flexible',
@@ -95,7 +95,7 @@ export const rateLimiterFlexible = defineTarget({
         defineFlaw({
           name: 'penalty',
           about:
-            'a key whose points were used up by a penalty is not blocked for `blockDuration`, but free again with the next window',
+            'a key whose points were consumed by a penalty is admitted in the next window instead of being blocked for `blockDuration`',
           switches: { blocks: false },
           expect: ['not-blocked'],
           scenario: {
@@ -110,12 +110,13 @@ export const rateLimiterFlexible = defineTarget({
         }),
         defineFlaw({
           name: 'month',
-          about: 'a limit for 30 days lets everybody in: the timer that ends the window rings at once',
+          about:
+            'a 30-day limit admits every request, because the timer that ends the window overflows and fires immediately',
           switches: { durationSeconds: 30 * day },
           expect: ['over-admission'],
           scenario: {
             ...checkedBy(eagerUser, admission(monthly)),
-            settings: { points: plenty, durationSeconds: 24 * day },
+            settings: { points: monthlyPoints, durationSeconds: 24 * day },
           },
           documentation: {
             isBroken: false,
@@ -127,12 +128,12 @@ export const rateLimiterFlexible = defineTarget({
       controls: [
         {
           name: 'eager-user',
-          about: 'what our own limiter goes through: many users, one of whom asks for far too much',
+          about: 'the scenario of the built-in rate limiter: many users, one of whom far exceeds the limit',
           scenario: checkedBy(eagerUser, admission({ ...windows, keepers })),
         },
         {
           name: 'clocks-set-back',
-          about: 'the same, and the clock is set back: limits end with timers, whatever the clock says',
+          about: 'as `eager-user`, with the clock set back; windows end by timer and must not be affected',
           scenario: checkedBy(clocksSetBack, admission({ ...windows, keepers })),
         },
       ],

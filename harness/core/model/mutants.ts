@@ -1,9 +1,6 @@
-/**
- * What became of the mutants of a target's node code: small changes, each of which a good test convicts. Plain data, for the terminal,
- * the report and the file that is stored.
- */
+/** The results of mutation testing, as plain data for the terminal, the HTML report and the stored JSON file. */
 
-/** Lines and columns count from 1; the end is the place after the last character. */
+/** A range in a source file. Lines and columns start at 1, and the end is exclusive. */
 export interface Place {
   readonly line: number;
   readonly column: number;
@@ -13,33 +10,35 @@ export interface Place {
 
 export interface Mutant {
   readonly id: string;
-  /** As it is told: relative to where the person stands. */
+  /** Relative to the working directory. */
   readonly file: string;
   readonly place: Place;
-  /** Stryker's name of the change, such as `EqualityOperator`: comments use it. */
+  /** Stryker's name for the mutation, such as `EqualityOperator`. `Stryker disable` comments use it. */
   readonly kind: string;
-  /** The lines that it changes, and what stands there instead. */
+  /** The affected lines, before and after the mutation. */
   readonly before: readonly string[];
   readonly after: readonly string[];
 }
 
 export type MutantStatus =
+  /** Detected: a run failed. */
   | 'convicted'
-  /** It went on for ever, or used up the memory: nobody would miss that. */
+  /** Detected: a run did not terminate or ran out of memory. */
   | 'timed-out'
-  /** Most runs of some scenario could not be judged any more: `pitchpole run` ends with 2 of that. */
+  /** Detected: most runs of a scenario became inconclusive, so `pitchpole run` would exit with code 2. */
   | 'unjudged'
-  /** No run convicted it, but some could not be judged. */
+  /** Not detected: no run failed, but some were inconclusive. */
   | 'unknown'
+  /** Not detected: every run passed. */
   | 'survived'
-  /** No run came by here. */
+  /** No run covers the code. */
   | 'unreached'
-  /** Marked beside the code as no change at all, with the reason. */
+  /** A comment in the source marks it as an equivalent mutant. */
   | 'equal'
-  /** The time was over before. */
+  /** Testing stopped before its turn. */
   | 'untried';
 
-/** The run that says most of it: the one that convicted it, or for one that was not convicted the first that reached it. */
+/** The run that detected a mutant or, for a survivor, the first run that it changed. */
 export interface MutantRun {
   readonly pattern: string;
   readonly flaw: string;
@@ -49,11 +48,11 @@ export interface MutantRun {
 export interface MutantResult extends Mutant {
   readonly status: MutantStatus;
   readonly run?: MutantRun;
-  /** Who convicted it: checkers and anomalies; or why it is unknown, or equal. */
+  /** The checker and anomalies that detected it, or the reason why it is inconclusive or equivalent. */
   readonly because?: string;
-  /** How many runs it took or survived. */
+  /** The number of runs with this mutant. */
   readonly runs: number;
-  /** In how many of them anything happened that does not happen without it. */
+  /** The number of those runs that differed from the same run without it. */
   readonly differed: number;
 }
 
@@ -62,14 +61,14 @@ export interface MutationResult {
   readonly target: string;
   readonly baseSeed: number;
   readonly files: readonly string[];
-  /** In the order in which they deserve a look. */
+  /** Sorted with {@link inOrderOfInterest}. */
   readonly mutants: readonly MutantResult[];
   readonly milliseconds: number;
-  /** The time was over, or somebody stopped it. */
+  /** The time limit was reached, or the command was interrupted. */
   readonly unfinished?: boolean;
 }
 
-/** Whoever runs the patterns sees that something is wrong. */
+/** Whether `pitchpole run` would reveal the mutant. */
 export const isFound = ({ status }: Pick<MutantResult, 'status'>): boolean =>
   status === 'convicted' || status === 'timed-out' || status === 'unjudged';
 
@@ -78,7 +77,7 @@ const isMissed = ({ status }: MutantResult): boolean => status === 'survived' ||
 export interface Score {
   readonly found: number;
   readonly missed: number;
-  /** Of those that were reached, tried and are not equal, in percent; undefined where there are none. */
+  /** The percentage detected, excluding uncovered, untried and equivalent mutants. Undefined if none remain. */
   readonly percent: number | undefined;
 }
 
@@ -90,8 +89,8 @@ export function scoreOf(mutants: readonly MutantResult[]): Score {
 }
 
 /**
- * Those first that change what happens, and that no check minds: there a promise has no check. Then those that leave runs nobody can
- * judge, then what no run came by. Last of the survivors come those that changed nothing in any run: equal code, mostly.
+ * Sorts mutants for review. Survivors that change behaviour come first, because they point to a missing checker. They are
+ * followed by inconclusive mutants, uncovered ones, and survivors that changed no run, which are usually equivalent.
  */
 export function inOrderOfInterest(mutants: readonly MutantResult[]): MutantResult[] {
   return mutants.toSorted(

@@ -1,6 +1,6 @@
 /**
- * The caller whose calls a library guards. Around it all is as in our own mechanisms: clients ask it to call a dependency, and are told
- * what came of it. A request waits for its answer as long as it takes, as a request over HTTP does, unless it is aborted.
+ * A node that calls dependencies through the library under test. As in the built-in mechanisms, a client asks it to make a
+ * call and receives the outcome. Like an HTTP request, a request waits for its response unless it is aborted.
  */
 import { setMaxListeners } from 'node:events';
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
@@ -11,37 +11,37 @@ import { field, numberField } from '../../mechanisms/parts/fields.ts';
 export interface Request {
   readonly to: NodeId;
   /**
-   * Sends it. Rejects with what the dependency says, or when it is aborted.
+   * Sends the request. Rejects if the dependency returns an error or the signal aborts.
    *
-   * @param leftMs for how long somebody waits for the answer, where that is known: later it is of no use
+   * @param leftMs the time until the caller's deadline, if it has one
    */
   send(signal?: AbortSignal, leftMs?: number): Promise<void>;
 }
 
 export interface Guard {
-  /** Makes the call by way of the library. What it rejects with is told by `outcomeOf`. */
+  /** Makes the call through the library. `outcomeOf` classifies a rejection. */
   call(request: Request): Promise<unknown>;
-  /** How an error of the library's is told: `rejected`, `timeout`; `error` for all others. */
+  /** Classifies one of the library's errors as `rejected`, `timeout` or `error`. */
   outcomeOf(error: unknown): string;
-  /** What else is known of a call when it ends. */
+  /** Extra fields for the reply to the client. */
   about?(request: Request): { readonly [name: string]: Json };
   inspect?(): { readonly [name: string]: Json };
 }
 
-/** A request that nobody answers ends with its connection. */
+/** An unanswered request fails when its connection times out. */
 const connectionMs = 10_000;
 
 export function createCaller(environment: Environment, guard: Guard): Node {
   const { clock, metrics, note } = environment;
   const calls = createCalls<Json>(environment);
-  /** Requests that are being made, by dependency, and how many there were at most. */
-  const open = new Map<NodeId, { now: number; most: number }>();
+  /** The current and peak number of requests in flight, by dependency. */
+  const inFlight = new Map<NodeId, { now: number; peak: number }>();
 
   const send = (to: NodeId, signal: AbortSignal | undefined, leftMs: number | null = null): Promise<void> => {
-    const count = open.get(to) ?? { now: 0, most: 0 };
-    open.set(to, count);
-    if (++count.now > count.most) {
-      count.most = count.now;
+    const count = inFlight.get(to) ?? { now: 0, peak: 0 };
+    inFlight.set(to, count);
+    if (++count.now > count.peak) {
+      count.peak = count.now;
       note('requests', { to, at: count.now });
     }
     metrics.add('library_attempts_total');
@@ -52,7 +52,7 @@ export function createCaller(environment: Environment, guard: Guard): Node {
         field(answer ?? null, 'outcome') === 'ok' ? resolve() : reject(new Error('error')),
       );
       if (signal === undefined) return;
-      // Many requests may have one signal.
+      // Many requests may share one signal.
       setMaxListeners(0, signal);
       signal.addEventListener('abort', () => {
         calls.drop(id);
@@ -82,12 +82,14 @@ export function createCaller(environment: Environment, guard: Guard): Node {
   };
 }
 
-/** After so long the request is given up: what a library's own time limit may or may not do. */
+/** Sends a request and aborts it after `ms`. A library's own timeout does not always abort the request. */
 export function sendWithin(environment: Environment, request: Request, ms: number): Promise<void> {
   const controller = new AbortController();
-  const name = `limit ${limits.set(environment, (limits.get(environment) ?? 0) + 1).get(environment)}`;
+  const id = (timerCounts.get(environment) ?? 0) + 1;
+  timerCounts.set(environment, id);
+  const name = `limit ${id}`;
   environment.timers.set(name, ms * 1e6, () => controller.abort(new Error('timeout')));
   return request.send(controller.signal, ms).finally(() => environment.timers.cancel(name));
 }
 
-const limits = new WeakMap<Environment, number>();
+const timerCounts = new WeakMap<Environment, number>();

@@ -1,51 +1,53 @@
-/** A circuit for each dependency, whichever library makes it: its states are told as our own breaker's are, and checked as those. */
+/** Keeps one circuit per dependency and records its transitions like the built-in breaker, so that the same checkers apply. */
 import type { Environment } from '../../../harness/core/model/node.ts';
 import type { Control } from '../../../harness/core/model/target.ts';
 import type { JsonObject, NodeId } from '../../../harness/core/model/types.ts';
 import type { BreakerState } from '../../mechanisms/circuit-breaker/breaker.ts';
 import type { Guard, Request } from './caller.ts';
 import { dependencySettings } from './nodes.ts';
-import { illDependency } from './scenarios.ts';
+import { failingDependency } from './scenarios.ts';
 
 export const circuitReference = {
   ...dependencySettings,
   callTimeoutMs: 400,
   resetMs: 1000,
-  /** No longer than the reset time, or a circuit that has just closed opens on what was before. */
+  /** Must not exceed `resetMs`, or old failures reopen a circuit that has just closed. */
   windowMs: 1000,
   minimumVolume: 10,
 } as const;
 
-/** What the checks of our own breaker hold a library to. */
+/** The limits that the built-in breaker's checkers apply to a library. */
 export const circuitFacts = (settings: JsonObject): JsonObject => ({
   ...settings,
-  ...{ slowCallMs: circuitReference.callTimeoutMs, trialCalls: 1, rampFrom: 1 },
+  slowCallMs: circuitReference.callTimeoutMs,
+  trialCalls: 1,
+  rampFrom: 1,
 });
 
-export const asOurBreaker: Control = {
+export const breakerControl: Control = {
   name: 'ill-dependency',
-  about: 'what our own breaker goes through: a dependency that fails for seconds, and is well again',
-  scenario: illDependency,
+  about: 'the scenario of the built-in circuit breaker: a dependency fails for a few seconds, then recovers',
+  scenario: failingDependency,
 };
 
 export interface Circuit {
-  /** Makes a call by way of it. */
+  /** Makes a call through the circuit. */
   run(request: Request): Promise<unknown>;
-  /** How the library is asked to tell when it comes into each state. */
-  readonly tells: Readonly<Record<BreakerState, (listener: () => void) => void>>;
+  /** For each state, registers a listener that is called when the circuit enters it. */
+  readonly onEnter: Readonly<Record<BreakerState, (listener: () => void) => void>>;
 }
 
 export function circuitsOf(
   { nodes, roles, note }: Environment,
   create: () => Circuit,
 ): Pick<Guard, 'call' | 'about' | 'inspect'> {
-  /** In which state a request was let through, and in which of the circuit's periods. */
+  /** The circuit's state and period at the time each request was admitted. */
   const admitted = new WeakMap<Request, { readonly state: BreakerState; readonly period: number }>();
   const circuitOf = (instance: NodeId) => {
     const now: { state: BreakerState; period: number } = { state: 'Closed', period: 0 };
-    const { run, tells } = create();
+    const { run, onEnter } = create();
     for (const to of ['Open', 'HalfOpen', 'Closed'] as const) {
-      tells[to](() => {
+      onEnter[to](() => {
         if (to === now.state) return;
         note('breaker', { instance, from: now.state, to });
         now.state = to;

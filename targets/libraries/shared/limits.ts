@@ -1,4 +1,4 @@
-/** What libraries that limit calls at a time have in common: the settings, and what our own bulkhead goes through. */
+/** The settings and scenario shared by the libraries that limit concurrency. */
 import type { Control, Scenario } from '../../../harness/core/model/target.ts';
 import { withinCapacity } from './capacity.ts';
 import { dependencySettings } from './nodes.ts';
@@ -6,7 +6,7 @@ import { hangingDependency } from './scenarios.ts';
 
 export const reference = {
   ...dependencySettings,
-  /** Calls at a time of one caller to one dependency. */
+  /** Maximum concurrent calls per caller and dependency. */
   capacity: 10,
   callTimeoutMs: 250,
 } as const;
@@ -17,9 +17,9 @@ export const hanging: Scenario = {
   checkers: [...hangingDependency.checkers, withinCapacity(reference.capacity)],
 };
 
-export const asOurs: Control = {
+export const bulkheadControl: Control = {
   name: 'hanging-dependency',
-  about: 'what our own bulkhead goes through: one dependency of several hangs',
+  about: 'the scenario of the built-in bulkhead: one of several dependencies hangs',
   scenario: hanging,
 };
 

@@ -1,4 +1,4 @@
-/** Where a library is found: in the project in whose folder pitchpole runs, else beside pitchpole itself. The program depends on none. */
+/** Loads a library from the user's project or, failing that, from next to pitchpole. None is a dependency of pitchpole. */
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -7,14 +7,14 @@ import { pathToFileURL } from 'node:url';
 import type { Environment } from '../../../harness/core/model/node.ts';
 import { loadLibrary } from '../../../harness/sim/library/library.ts';
 
-/** A package, and the major version whose interface its adapter speaks. Others are often there for somebody else's sake. */
+/** A package and the major version that its adapter supports. Other versions are often present as transitive dependencies. */
 export interface Package {
   readonly name: string;
   readonly major: number;
 }
 
-/** The address of a module from which it is found; undefined where it is not installed. */
-function addressOf({ name, major }: Package): string | undefined {
+/** The URL of a module from which the package resolves, or undefined if it is not installed. */
+function resolveBase({ name, major }: Package): string | undefined {
   const project = pathToFileURL(join(cwd(), 'node.js')).href;
   return [project, import.meta.url].find((from) => majorOf(name, from) === major);
 }
@@ -27,10 +27,10 @@ function majorOf(name: string, from: string): number | undefined {
   return Number.parseInt(version ?? '', 10);
 }
 
-/** What has to be typed before its nodes can start. */
+/** Implements `Target.install`: returns the install command if the package is missing. */
 export const installOf = (wanted: Package) => (): string | undefined =>
-  addressOf(wanted) === undefined ? `npm install --save-dev ${wanted.name}@${wanted.major}` : undefined;
+  resolveBase(wanted) === undefined ? `npm install --save-dev ${wanted.name}@${wanted.major}` : undefined;
 
-/** @param file a module within the package, where its main one asks for more than a simulated process has */
+/** @param file a module inside the package, if the main module needs APIs that the simulator lacks */
 export const load = <T>(wanted: Package, environment: Environment, file = ''): T =>
-  loadLibrary<T>(`${wanted.name}${file}`, environment, addressOf(wanted) ?? import.meta.url);
+  loadLibrary<T>(`${wanted.name}${file}`, environment, resolveBase(wanted) ?? import.meta.url);

@@ -5,10 +5,10 @@ import { callClient } from '../../mechanisms/parts/clients.ts';
 import { createDependency } from '../../mechanisms/parts/dependency.ts';
 import { createCaller, type Guard } from './caller.ts';
 
-/** Of the dependencies: how many requests each serves at a time, and how long one takes. */
+/** Each dependency's concurrency and service time. */
 export const dependencySettings = { workers: 1000, serviceMs: 5 } as const;
 
-/** @param guard makes the library's part of a caller */
+/** @param guard creates the library's adapter for a caller */
 export const guarded =
   (guard: (environment: Environment, variant: VariantSettings) => Guard): NodeFactory =>
   (environment, variant) => {
@@ -22,7 +22,7 @@ export const guarded =
     });
   };
 
-/** What all targets of such libraries have in common. */
+/** The target fields shared by these libraries. */
 export const callers = {
   kind: 'library',
   worlds: ['sim'],

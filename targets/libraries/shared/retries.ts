@@ -1,4 +1,4 @@
-/** What libraries that try again have in common: the same load, the same budget around them, and the same two findings. */
+/** The load, retry budget and two flaws shared by the retry libraries. */
 
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { goodput } from '../../../checkers/availability/goodput.ts';
@@ -16,30 +16,30 @@ export const reference = {
   retries: 5,
   firstPauseMs: 20,
   longestPauseMs: 400,
-  /** The library's own limit for a call as a whole. */
+  /** The library's `maxRetryTime` for a whole call. */
   mostMs: 1000,
   attemptMs: 150,
-  /** The dependencies have a worker each, and little room to spare. */
+  /** Each dependency has one worker and little spare capacity. */
   workers: 1,
   serviceMs: 10,
 
-  /** Only calls earn retries: a tenth of one each. */
+  /** Limit retries with a budget, to which each call adds 0.1 retries. */
   hasBudget: true,
-  /** Each attempt has a time limit of its own. */
+  /** Give each attempt its own timeout. */
   limitsAttempts: true,
 } as const;
 
 export type Settings = SettingsOf<typeof reference>;
 
-/** @param run makes attempts by way of the library, for as long as `mayRetry` says so */
+/** @param run makes attempts through the library while `mayRetry` returns true */
 export function retryingGuard(
   environment: Environment,
   variant: VariantSettings,
   run: (attempt: () => Promise<void>, mayRetry: () => boolean, settings: Settings) => Promise<void>,
 ): Guard {
   const settings = readSettings(reference, variant);
-  const most = 10;
-  let budget = most;
+  const maxBudget = 10;
+  let budget = maxBudget;
   const mayRetry = (): boolean => {
     if (!settings.hasBudget) return true;
     if (budget < 1) return false;
@@ -48,7 +48,7 @@ export function retryingGuard(
   };
   return {
     call(request) {
-      budget = Math.min(most, budget + 0.1);
+      budget = Math.min(maxBudget, budget + 0.1);
       const attempt = (): Promise<void> =>
         settings.limitsAttempts ? sendWithin(environment, request, settings.attemptMs) : request.send();
       return run(attempt, mayRetry, settings);
@@ -66,7 +66,7 @@ const storm: Scenario = {
   ],
 };
 
-/** @param about what its README says of it */
+/** @param about a description quoted from the library's README */
 export const retryPattern = (library: string, version: string, about: string, limit: Documentation) =>
   definePattern({
     id: `${library}/retry`,
@@ -80,7 +80,7 @@ export const retryPattern = (library: string, version: string, about: string, li
     flaws: [
       defineFlaw({
         name: 'no-budget',
-        about: 'every call may use all its retries, also when all calls fail',
+        about: 'every call may use all its retries, even when all calls are failing',
         switches: { hasBudget: false },
         expect: ['retry-storm', 'metastable-failure'],
         scenario: storm,
@@ -88,7 +88,7 @@ export const retryPattern = (library: string, version: string, about: string, li
       }),
       defineFlaw({
         name: 'max-retry-time',
-        about: 'an attempt that hangs is not ended by `maxRetryTime`, which is looked at between attempts only',
+        about: '`maxRetryTime` is checked only between attempts, so it does not end an attempt that hangs',
         switches: { limitsAttempts: false },
         expect: ['late-answer'],
         scenario: {

@@ -1,4 +1,4 @@
-/** What our own mechanisms go through, for libraries that do the same work: taken from their patterns, so that it stays the same. */
+/** Scenarios taken from the built-in mechanisms, so that libraries are tested under the same conditions. */
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { goodput } from '../../../checkers/availability/goodput.ts';
 import { isolation } from '../../../checkers/traffic/bulkhead.ts';
@@ -10,27 +10,27 @@ import { circuitBreaker } from '../../mechanisms/circuit-breaker/patterns.ts';
 import { rateLimit } from '../../mechanisms/rate-limit/patterns.ts';
 import { retry } from '../../mechanisms/retry/patterns.ts';
 
-/** The names of a target's flaws, known to the compiler. */
+/** The union of a target's flaw names. */
 type FlawOf<T extends Target> = T['patterns'][number]['flaws'][number]['name'];
 
 function scenarioOf<T extends Target>(target: T, name: FlawOf<T>): Scenario {
-  const flaw = target.patterns.flatMap(({ flaws }) => flaws).find((one) => one.name === name);
+  const flaw = target.patterns.flatMap(({ flaws }) => flaws).find((candidate) => candidate.name === name);
   if (flaw === undefined) throw new Error(`${target.name} has no flaw ${name}`);
   return flaw.scenario;
 }
 
-/** A dependency fails for seconds, and is well again. */
-export const illDependency = scenarioOf(circuitBreaker, 'never-half-opens');
-/** One dependency of several hangs. Our own bulkhead also shows its permits, which libraries do not. */
+/** A dependency fails for a few seconds, then recovers. */
+export const failingDependency = scenarioOf(circuitBreaker, 'never-half-opens');
+/** One of several dependencies hangs. The checkers of the built-in bulkhead's permits do not apply to libraries. */
 export const hangingDependency: Scenario = {
   ...scenarioOf(bulkhead, 'shared-pool'),
   checkers: [isolation({ withinMs: 100 }), deadline({ withinMs: 500 }), goodput({ afterMs: 1000 }), crashes()],
 };
-/** A dependency without room to spare becomes slow for a while. */
+/** A dependency without spare capacity is temporarily slow. */
 export const slowDependency = scenarioOf(retry, 'no-budget');
-/** Many users, one of whom asks for far too much. */
+/** Many users, one of whom far exceeds the limit. */
 export const eagerUser = scenarioOf(rateLimit, 'one-limit-for-all');
-/** The same, and the clocks are set back. */
+/** Like `eagerUser`, with the clocks set back. */
 export const clocksSetBack = scenarioOf(rateLimit, 'wall-clock');
-/** Few keys that everybody reads, and a store that becomes slow. */
+/** A few hot keys, and a store that becomes slow. */
 export const popularKeys = scenarioOf(cache, 'everybody-loads');
