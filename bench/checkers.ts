@@ -1,7 +1,9 @@
 /**
- * Speed of porcupine-ts, beside Porcupine where Go is here: `npm run bench:checkers [-- porcupine] [phases] [groups] [generated]`.
+ * Benchmarks porcupine-ts, and compares it with Porcupine if Go is installed.
  *
- * The machine is noisy: compare ratios within one run, and the counts of configurations, which are exact.
+ * Usage: `npm run bench:checkers [-- porcupine] [phases] [groups] [generated]`
+ *
+ * Timings are noisy. Compare ratios within one run, or the configuration counts, which are exact.
  */
 import { hasData } from '../harness/histories/formats/testing/data-set.ts';
 import { groups } from './checkers/groups.ts';
@@ -10,21 +12,20 @@ import { headToHead } from './checkers/head-to-head.ts';
 import { phases } from './checkers/phases.ts';
 import { buildPorcupineGo } from './checkers/porcupine-go.ts';
 
-const asked = process.argv.slice(2);
-const isAsked = (section: string): boolean => asked.length === 0 || asked.includes(section);
+const sections = process.argv.slice(2);
+const isSelected = (section: string): boolean => sections.length === 0 || sections.includes(section);
 
 const go = buildPorcupineGo();
 if ('missing' in go) console.log(go.missing);
 const program = 'program' in go ? go.program : undefined;
 
-if (!hasData)
-  console.log('The histories of other projects are not here (../shared/data): only generated ones are measured.');
-// Only by name, since it would warm up the cold pass of the groups.
-if (hasData && asked.includes('phases')) phases();
-if (hasData && isAsked('groups')) fail(groups());
-if (hasData && isAsked('porcupine')) fail(await headToHead(program));
-if (isAsked('generated')) fail(await growth(program));
+if (!hasData) console.log('../shared/data is missing, so only generated histories are measured.');
+// Runs only on request, because it would warm up the JIT before the cold pass of `groups`.
+if (hasData && sections.includes('phases')) phases();
+if (hasData && isSelected('groups')) failUnless(groups());
+if (hasData && isSelected('porcupine')) failUnless(await headToHead(program));
+if (isSelected('generated')) failUnless(await growth(program));
 
-function fail(isRight: boolean): void {
-  if (!isRight) process.exitCode = 1;
+function failUnless(passed: boolean): void {
+  if (!passed) process.exitCode = 1;
 }

@@ -1,15 +1,18 @@
 /**
- * What the container path costs: how long a cluster takes to come up, each fault to hit and to heal (proofs included),
- * and how many operations per second get from a client through a published port to a node and back.
- * `npx tsx bench/containers.ts`.
+ * Measures the overhead of containers: cluster startup time, the time to inject and heal each fault (including
+ * verification), and request throughput through a published port.
+ *
+ * Usage: `npx tsx bench/containers.ts`
  */
 import Table from 'cli-table3';
-import type { ActiveFault } from '../harness/core/faults/cluster.ts';
+import type { Cluster } from '../harness/core/faults/cluster.ts';
+import type { FaultSpec } from '../harness/core/faults/faults.ts';
+import { percentile } from '../harness/core/measure/latency.ts';
 import { HarnessError } from '../harness/core/util/errors.ts';
 import { connectEngine, requireEngine } from '../harness/docker/engine/engine.ts';
 import { createToyWorld, type ToyWorld } from '../harness/docker/testing/toy-world.ts';
 
-/** How long each load is kept up. */
+/** The duration of each load test. */
 const loadMs = 3000;
 
 async function main(): Promise<void> {
@@ -18,29 +21,26 @@ async function main(): Promise<void> {
   const began = performance.now();
   const world = await createToyWorld(5, { powerCuttable: true });
   const up = performance.now() - began;
-  const faults = new Table({ head: ['fault', 'hits in ms', 'heals in ms', 'proof'] });
+  const faults = new Table({ head: ['fault', 'inject ms', 'heal ms', 'evidence'] });
   const loads = new Table({ head: ['operation', 'clients', 'per second', 'p50 ms', 'p99 ms'] });
   try {
     const { cluster } = world;
-    const cut = () =>
-      cluster.cut(
-        new Map([
-          ['n1', ['n2', 'n3']],
-          ['n2', ['n1']],
-          ['n3', ['n1']],
-        ]),
-      );
+    const grudge = new Map([
+      ['n1', ['n2', 'n3']],
+      ['n2', ['n1']],
+      ['n3', ['n1']],
+    ]);
     faults.push(
-      await timed('cut, 4 of 20 links', cut),
-      await timed('slow, one node', () => cluster.disturb(['n1'], { kind: 'slow', mean: 10e6, jitter: 0 })),
-      await timed('pause', () => cluster.pause(['n2'])),
-      await timed('clock', () => cluster.bendClock('n3', 10e9)),
-      await timed('kill', () => cluster.kill(['n4'])),
-      await timed('power cut', () => cluster.powerCut(['n5'])),
+      await timed('cut, 4 of 20 links', cluster, { kind: 'cut', grudge }),
+      await timed('slow, one node', cluster, { kind: 'slow', nodes: ['n1'], mean: 10e6, jitter: 0 }),
+      await timed('pause', cluster, { kind: 'pause', nodes: ['n2'] }),
+      await timed('clock', cluster, { kind: 'clock', node: 'n3', offset: 10e9 }),
+      await timed('kill', cluster, { kind: 'kill', nodes: ['n4'] }),
+      await timed('power cut', cluster, { kind: 'power', nodes: ['n5'] }),
     );
     for (const clients of [1, 20]) {
-      loads.push(await load('answered at once', clients, world, { verb: 'echo', value: 1 }));
-      loads.push(await load('synced to disk first', clients, world, { verb: 'append', sync: true }));
+      loads.push(await load('echo', clients, world, { verb: 'echo', value: 1 }));
+      loads.push(await load('append and fsync', clients, world, { verb: 'append', sync: true }));
     }
   } finally {
     const closing = performance.now();
@@ -52,16 +52,16 @@ async function main(): Promise<void> {
   console.log(`${faults}\n\n${loads}`);
 }
 
-async function timed(name: string, inject: () => Promise<ActiveFault>): Promise<[string, string, string, string]> {
+async function timed(name: string, cluster: Cluster, fault: FaultSpec): Promise<[string, string, string, string]> {
   const began = performance.now();
-  const active = await inject();
-  const hit = performance.now();
+  const active = await cluster.inject(fault);
+  const injectedAt = performance.now();
   const healed = await active.heal();
-  const proven = active.evidence.took && healed.took ? 'took and healed' : `${active.evidence.how} / ${healed.how}`;
-  return [name, (hit - began).toFixed(0), (performance.now() - hit).toFixed(0), proven];
+  const evidence = active.evidence.took && healed.took ? 'verified' : `${active.evidence.how} / ${healed.how}`;
+  return [name, (injectedAt - began).toFixed(0), (performance.now() - injectedAt).toFixed(0), evidence];
 }
 
-/** As many requests as so many clients get answered, each one after the other, over all nodes. */
+/** Runs closed-loop clients that send their requests to the nodes in round-robin order. */
 async function load(
   name: string,
   clients: number,
@@ -79,12 +79,11 @@ async function load(
     }
   };
   await Promise.all(Array.from({ length: clients }, (_, number) => client(number)));
-  times.sort((a, b) => a - b);
-  const at = (share: number): string => (times[Math.floor(times.length * share)] ?? 0).toFixed(2);
+  const at = (share: number): string => (percentile(times, share) ?? 0).toFixed(2);
   return [name, clients, Math.round(times.length / (loadMs / 1000)), at(0.5), at(0.99)];
 }
 
 await main().catch((error: unknown) => {
   if (!(error instanceof HarnessError) || error.code !== 'missing') throw error;
-  console.log(`SKIPPED, no containers here: ${error.message} ${error.hint}`);
+  console.log(`SKIPPED: containers are unavailable. ${error.message} ${error.hint}`);
 });

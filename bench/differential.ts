@@ -1,11 +1,14 @@
 /**
- * A million random small histories of every model, judged by brute force and by porcupine-ts; 20 000 larger ones, judged by
- * each model's own fast path and by the search; and 200 000 registers of which much is lost, judged by brute force and by every
- * shortcut of the search: `npm run bench:differential`, or `npx tsx bench/differential.ts [small] [large] [first seed] [lost]`.
- * It ends with 1 if any two disagree.
+ * Differential tests of porcupine-ts on random histories. Exits with code 1 on any disagreement.
  *
- * Of a failure only a number is printed. `npx tsx bench/differential.ts 1 0 <seed> 0` finds the history
- * again (`0 0 <seed> 1` one of which much is lost), whatever the number of processes that shared the work.
+ * - 1,000,000 small histories of all models: brute force against porcupine-ts.
+ * - 20,000 larger ones: each model's fast path against the search.
+ * - 200,000 register histories with many lost operations: brute force against each shortcut of the search.
+ *
+ * Usage: `npm run bench:differential`, or `npx tsx bench/differential.ts [small] [large] [first seed] [lost]`
+ *
+ * To reproduce a failure, pass `1 0 <seed> 0`, or `0 0 <seed> 1` for the last kind. A seed gives the same history for any
+ * number of processes.
  */
 import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
@@ -20,7 +23,7 @@ import {
 } from '../checkers/porcupine/src/testing/differential.ts';
 import { judgeShortcuts, lostHeavy } from '../checkers/porcupine/src/testing/lost-heavy.ts';
 
-interface Order {
+interface WorkShare {
   readonly small: number;
   readonly large: number;
   readonly first: number;
@@ -35,22 +38,22 @@ interface Tally {
   lost: number;
   valid: number;
   invalid: number;
-  /** Of the small: where the model decided by itself, which was then compared as well. */
+  /** Histories that the model's fast path also decided. Its verdict was compared too. */
   decided: number;
-  /** Larger histories that the model left to the search, or the search did not finish: drawn again. */
+  /** Larger histories that were replaced, because no fast path applied or the search did not finish. */
   passed: number;
-  /** Of those of which much is lost: convictions by shortcuts. */
+  /** Violations that shortcuts found in the histories with many lost operations. */
   shortcuts: number;
   failures: string[];
 }
 
 const REPORT_EVERY = 2_000;
-/** The sign that this process is one of several. */
+/** Set for child processes. Holds their share of the work as JSON. */
 const PART = 'PITCHPOLE_DIFFERENTIAL_PART';
 
 const part = process.env[PART];
 if (part === undefined) await lead();
-else work(JSON.parse(part) as Order, (tally) => process.send?.(tally));
+else work(JSON.parse(part) as WorkShare, (tally) => process.send?.(tally));
 
 async function lead(): Promise<void> {
   const [small = 1_000_000, large = 20_000, first = 0, lost = 200_000] = process.argv.slice(2).map(Number);
@@ -59,11 +62,11 @@ async function lead(): Promise<void> {
   const tallies: Tally[] = [];
   const failures: string[] = [];
   console.log(
-    `${small} small, ${large} larger and ${lost} lost histories from seed ${first} on, in ${parts} processes`,
+    `${small} small, ${large} larger and ${lost} lossy histories, starting at seed ${first}, in ${parts} processes`,
   );
   const ended = Array.from({ length: parts }, async (_, i) => {
-    const order: Order = { small, large, first, lost, part: i, parts };
-    const child = fork(fileURLToPath(import.meta.url), [], { env: { ...process.env, [PART]: JSON.stringify(order) } });
+    const share: WorkShare = { small, large, first, lost, part: i, parts };
+    const child = fork(fileURLToPath(import.meta.url), [], { env: { ...process.env, [PART]: JSON.stringify(share) } });
     child.on('message', (message) => {
       const tally = message as Tally;
       for (const failure of tally.failures) console.log(`\nWRONG: ${failure}`);
@@ -80,10 +83,10 @@ async function lead(): Promise<void> {
   function progress(): void {
     const sum = (of: (tally: Tally) => number): number => tallies.reduce((total, tally) => total + of(tally), 0);
     const line = [
-      `${sum((one) => one.small)} small (${sum((one) => one.decided)} decided by the model too)`,
-      `${sum((one) => one.large)} larger (${sum((one) => one.passed)} passed over)`,
-      `${sum((one) => one.lost)} lost (${sum((one) => one.shortcuts)} convictions by shortcuts)`,
-      `${sum((one) => one.valid)} valid, ${sum((one) => one.invalid)} invalid`,
+      `${sum((tally) => tally.small)} small (${sum((tally) => tally.decided)} also decided by a fast path)`,
+      `${sum((tally) => tally.large)} larger (${sum((tally) => tally.passed)} skipped)`,
+      `${sum((tally) => tally.lost)} lossy (${sum((tally) => tally.shortcuts)} violations found by shortcuts)`,
+      `${sum((tally) => tally.valid)} valid, ${sum((tally) => tally.invalid)} invalid`,
       `${((performance.now() - began) / 1000).toFixed(0)} s`,
     ].join(', ');
     if (process.stdout.isTTY) process.stdout.write(`\r${line} `);
@@ -91,7 +94,7 @@ async function lead(): Promise<void> {
   }
 }
 
-function work({ small, large, first, lost, part: own, parts }: Order, report: (tally: Tally) => void): void {
+function work({ small, large, first, lost, part: own, parts }: WorkShare, report: (tally: Tally) => void): void {
   const tally: Tally = {
     small: 0,
     large: 0,
@@ -108,7 +111,7 @@ function work({ small, large, first, lost, part: own, parts }: Order, report: (t
     if (isDecided) tally.decided++;
     if (fault !== undefined) tally.failures.push(`${fault}; ${script()}`);
   };
-  const tell = (done: number): void => {
+  const reportEvery = (done: number): void => {
     if (done % REPORT_EVERY !== 0 && tally.failures.length === 0) return;
     report(tally);
     tally.failures = [];
@@ -119,7 +122,7 @@ function work({ small, large, first, lost, part: own, parts }: Order, report: (t
     const operations = subject.source.small(of);
     count(judgeSmall(subject, operations), () => `small, seed ${seed}, ${subject.name}: ${JSON.stringify(operations)}`);
     tally.small++;
-    if (tally.small % 20 === 0 || tally.failures.length > 0) tell(tally.small);
+    if (tally.small % 20 === 0 || tally.failures.length > 0) reportEvery(tally.small);
   }
   const ofLarge = largeSubjects();
   for (let seed = first + own; tally.large < Math.ceil((large - own) / parts); seed += parts) {
@@ -129,7 +132,7 @@ function work({ small, large, first, lost, part: own, parts }: Order, report: (t
     if (outcome?.isCompared) {
       count(outcome, () => `larger, seed ${seed}, ${subject.name}: ${JSON.stringify(operations)}`);
       tally.large++;
-      tell(tally.large);
+      reportEvery(tally.large);
     } else {
       tally.passed++;
     }
@@ -143,7 +146,7 @@ function work({ small, large, first, lost, part: own, parts }: Order, report: (t
     );
     tally.lost++;
     tally.shortcuts += shortcuts;
-    if (tally.lost % 20 === 0 || tally.failures.length > 0) tell(tally.lost);
+    if (tally.lost % 20 === 0 || tally.failures.length > 0) reportEvery(tally.lost);
   }
   report(tally);
 }

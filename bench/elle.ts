@@ -1,11 +1,13 @@
 /**
- * Speed of elle-ts, beside Elle's own figures: `npm run bench:elle`. Strict serializability, parsing not counted.
+ * Benchmarks elle-ts against recorded times of Elle, for strict serializability and excluding parsing.
  *
- * Elle's figures are of its newest version (2026, JVM 17) on a machine like this one, and are not measured again here.
- * The machine is noisy: a best of several runs says more than one, and where others run beside it, user time more than both.
+ * Usage: `npm run bench:elle`
+ *
+ * Elle's times were measured once, with its latest version of 2026 on JVM 17 and comparable hardware. Timings are noisy, so
+ * the best of several runs is reported. On a busy machine, user CPU time is the more reliable figure.
  */
 import { hasData } from '../harness/histories/formats/testing/data-set.ts';
-import { printTable, shown } from './checkers/table.ts';
+import { formatMs, printTable } from './checkers/table.ts';
 import { inFreshProcess, type Measured, type Task } from './elle/fresh-process.ts';
 
 const limits = { coldMs: 10_000, peakMb: 4096 };
@@ -16,7 +18,7 @@ interface Row {
   readonly verdict: string;
   /** What Elle reports. */
   readonly anomalies: readonly string[];
-  /** Warm best and cold, in ms; undefined where Elle was not measured. */
+  /** Elle's best warm time and its cold time in ms, if measured. */
   readonly elle?: { readonly warm: number; readonly cold: number };
 }
 
@@ -52,8 +54,7 @@ const generated: readonly Row[] = [10_000, 200_000].flatMap((transactions) =>
   })),
 );
 
-if (!hasData)
-  console.log('The histories of other projects are not here (../shared/data): only generated ones are measured.');
+if (!hasData) console.log('../shared/data is missing, so only generated histories are measured.');
 const rows: string[][] = [];
 for (const row of [...(hasData ? peers : []), ...generated]) {
   const measured = await inFreshProcess(row.task);
@@ -72,9 +73,9 @@ function cells({ name, elle }: Row, measured: Measured): string[] {
     String(microOperations),
     elle === undefined ? '-' : String(elle.cold),
     elle === undefined ? '-' : String(elle.warm),
-    shown(coldMs),
-    shown(warmMs),
-    shown(cpuMs),
+    formatMs(coldMs),
+    formatMs(warmMs),
+    formatMs(cpuMs),
     elle === undefined ? '-' : `${(elle.warm / warmMs).toFixed(1)}x`,
     peakMb.toFixed(0),
     [verdict, ...anomalyTypes].join(' '),

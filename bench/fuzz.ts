@@ -1,20 +1,22 @@
 /**
- * 100 000 damaged histories through what `pitchpole check` does with a file: never anything but a verdict or a refusal, never
- * a verdict without having read to the end, never for ever. `npm run bench:fuzz`, or `npx tsx bench/fuzz.ts [files] [seed]`.
+ * Fuzzes `pitchpole check` with 100,000 corrupted histories. Each must be rejected with an error message or get a verdict
+ * after being read to the end, and none may hang.
  *
- * There is a watchdog. A file that hangs us hangs this thread too, so another one looks whether the count still
- * grows, and names the seed that stopped it.
+ * Usage: `npm run bench:fuzz`, or `npx tsx bench/fuzz.ts [files] [seed]`
+ *
+ * A hang blocks the main thread, so a watchdog thread monitors progress and prints the seed.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import Table from 'cli-table3';
 import { examine, mutantOf } from '../cli/testing/fuzz.ts';
+import { percentile } from '../harness/core/measure/latency.ts';
 import { wordsOf } from '../harness/core/util/errors.ts';
 import { type Specimen, specimens } from '../harness/histories/formats/testing/specimens.ts';
 
 const files = Number(process.argv[2] ?? 100_000);
 const first = Number(process.argv[3] ?? 0);
-/** Far more than the slowest file takes on a busy machine. */
+/** Far longer than the slowest file takes on a busy machine. */
 const patienceSeconds = 120;
 
 const progress = new Int32Array(new SharedArrayBuffer(4));
@@ -34,7 +36,7 @@ watchdog.unref();
 const all = [...specimens(), ...realHistories()];
 const counts = new Map<string, Map<string, number>>();
 const times: number[] = [];
-let worst = { milliseconds: 0, story: '' };
+let worst = { milliseconds: 0, description: '' };
 const failures: string[] = [];
 const began = performance.now();
 for (let seed = first; seed < first + files; seed++) {
@@ -51,24 +53,23 @@ for (let seed = first; seed < first + files; seed++) {
   }
   const milliseconds = performance.now() - before;
   times.push(milliseconds);
-  if (milliseconds > worst.milliseconds) worst = { milliseconds, story: mutant.story };
+  if (milliseconds > worst.milliseconds) worst = { milliseconds, description: mutant.story };
 }
 
-times.sort((a, b) => a - b);
-const quantile = (part: number): string => (times[Math.floor(part * (times.length - 1))] ?? 0).toFixed(2);
+const at = (share: number): string => (percentile(times, share) ?? 0).toFixed(2);
 const verdicts = ['valid', 'invalid', 'unknown', 'refused'];
-const table = new Table({ head: ['taken for', ...verdicts], style: { head: [], border: [], compact: true } });
+const table = new Table({ head: ['detected format', ...verdicts], style: { head: [], border: [], compact: true } });
 for (const [format, row] of [...counts].sort()) table.push([format, ...verdicts.map((word) => row.get(word) ?? 0)]);
 console.log(table.toString());
 console.log(`${times.length} files of ${all.length} specimens in ${((performance.now() - began) / 1000).toFixed(0)} s`);
 console.log(
-  `per file, in ms: median ${quantile(0.5)}, 99% ${quantile(0.99)}, worst ${worst.milliseconds.toFixed(0)} (${worst.story})`,
+  `per file, in ms: p50 ${at(0.5)}, p99 ${at(0.99)}, max ${worst.milliseconds.toFixed(0)} (${worst.description})`,
 );
 for (const failure of failures) console.error(failure);
-console.log(failures.length === 0 ? 'Nothing but verdicts and refusals.' : `${failures.length} files broke it.`);
+console.log(failures.length === 0 ? 'PASS: every file was checked or rejected.' : `FAIL: ${failures.length} files.`);
 process.exit(failures.length === 0 ? 0 : 1);
 
-/** Small ones of other projects, where they lie beside the repository. */
+/** Small histories of other projects, if ../shared/data exists. */
 function realHistories(): Specimen[] {
   const data = new URL('../../shared/data/', import.meta.url);
   if (!existsSync(data)) return [];

@@ -1,10 +1,10 @@
 /**
- * Whether guided search finds more: consensus is searched twice over the same seeds, once with faults that are all drawn afresh and
- * once with `--guided`, and both are told side by side. First each flaw under faults that are not aimed at it, where some are
- * rare; then how many paths from mark to mark the reference has taken.
- * `npm run bench:guided search -- [--fault-plan gale] [--searches 5] [--tries 500] [--flaw name] [--workers 2]`.
+ * Compares random and guided search (`--guided`) on consensus, with the same seeds. It searches for each flaw under a
+ * generic fault preset, which triggers some flaws only rarely, and then counts the paths between marks that the reference covers.
  *
- * A search that finds nothing counts with all its runs, so the figure is runs for each conviction and no mean.
+ * Usage: `npm run bench:guided -- [--fault-plan moderate] [--searches 5] [--tries 500] [--flaw name] [--workers 2]`
+ *
+ * Runs per detection include all runs of the searches that found nothing.
  */
 import { parseArgs } from 'node:util';
 import Table from 'cli-table3';
@@ -13,11 +13,13 @@ import { createMutator } from '../harness/suite/search/corpus.ts';
 import { createPool, defaultWorkers } from '../harness/suite/workers/pool.ts';
 import type { Task, TaskResult } from '../harness/suite/workers/task.ts';
 import { presets } from '../nemeses/presets.ts';
-import * as registry from './hurricane-registry.ts';
+import * as registry from './consensus-registry.ts';
 
 const { values } = parseArgs({
   options: {
-    weather: { type: 'string', default: 'gale' },
+    'fault-plan': { type: 'string', default: 'moderate' },
+    /** The former name of `--fault-plan`. */
+    weather: { type: 'string' },
     searches: { type: 'string', default: '5' },
     tries: { type: 'string', default: '500' },
     flaw: { type: 'string' },
@@ -29,13 +31,14 @@ const [searches, tries, workers] = [values.searches, values.tries, values.worker
   number,
   number,
 ];
-if (!Object.hasOwn(presets, values.weather)) throw new Error(`there is no fault plan ${values.weather}`);
-const overrides: Overrides = { weather: presets[values.weather as keyof typeof presets] };
+const preset = values.weather ?? values['fault-plan'];
+if (!Object.hasOwn(presets, preset)) throw new Error(`Unknown fault preset: ${preset}`);
+const overrides: Overrides = { weather: presets[preset as keyof typeof presets] };
 const target = registry.targets.consensus;
-const pool = createPool({ workers, registryUrl: new URL('./hurricane-registry.ts', import.meta.url).href, registry });
+const pool = createPool({ workers, registryUrl: new URL('./consensus-registry.ts', import.meta.url).href, registry });
 
-/** Base seeds of the searches lie so far apart. */
-const apart = 1_000_000;
+/** The distance between the base seeds of two searches. */
+const seedStride = 1_000_000;
 
 interface Searched {
   readonly runs: number;
@@ -45,66 +48,76 @@ interface Searched {
 
 try {
   const table = new Table({
-    head: ['flaw', 'found afresh', 'runs for each', 'found guided', 'runs for each'],
+    head: ['flaw', 'found (random)', 'runs per detection', 'found (guided)', 'runs per detection'],
     colAligns: ['left', 'right', 'right', 'right', 'right'],
     style: { head: [], border: [] },
   });
   for (const pattern of target.patterns) {
     for (const { name } of pattern.flaws) {
       if (values.flaw !== undefined && values.flaw !== name) continue;
-      const [afresh, bred] = [await searchAll('search', name, false), await searchAll('search', name, true)];
-      table.push([name, ...told(afresh), ...told(bred)]);
-      console.error(` … ${name}: ${[...told(afresh), ...told(bred)].join('  ')}`);
+      const cells = [
+        ...cellsOf(await searchAll('search', name, false)),
+        ...cellsOf(await searchAll('search', name, true)),
+      ];
+      table.push([name, ...cells]);
+      console.error(` … ${name}: ${cells.join('  ')}`);
     }
   }
-  console.log(`each flaw of consensus under ${values.weather}, ${searches} searches of at most ${tries} runs`);
+  console.log(`consensus flaws under the ${preset} preset, ${searches} searches of at most ${tries} runs each`);
   console.log(table.toString());
   if (values.flaw === undefined) {
-    const of = 'commit-old-term';
-    const [afresh, bred] = [await searchAll('acquit', of, false), await searchAll('acquit', of, true)];
+    const flaw = 'commit-old-term';
+    const [random, guided] = [await searchAll('acquit', flaw, false), await searchAll('acquit', flaw, true)];
     const mean = (all: readonly Searched[]): string =>
       (all.reduce((sum, { paths }) => sum + paths, 0) / all.length).toFixed(1);
-    console.log(`paths of the reference after ${tries} runs: ${mean(afresh)} afresh, ${mean(bred)} guided`);
+    console.log(`paths covered by the reference after ${tries} runs: ${mean(random)} random, ${mean(guided)} guided`);
   }
 } finally {
   await pool.close();
 }
 
-function told(all: readonly Searched[]): string[] {
+function cellsOf(all: readonly Searched[]): string[] {
   const found = all.filter((search) => search.found).length;
   const runs = all.reduce((sum, search) => sum + search.runs, 0);
   return [`${found} of ${all.length}`, found === 0 ? `over ${runs}` : (runs / found).toFixed(0)];
 }
 
-/** The same searches whoever asks: number by number, as many at a time as there are workers. */
+/** Runs all searches in parallel. Their seeds are fixed, so the results are reproducible. */
 async function searchAll(kind: 'search' | 'acquit', flaw: string, guided: boolean): Promise<Searched[]> {
-  return Promise.all(Array.from({ length: searches }, (_, number) => search(kind, flaw, guided, apart * (number + 1))));
+  return Promise.all(
+    Array.from({ length: searches }, (_, index) => search(kind, flaw, guided, seedStride * (index + 1))),
+  );
 }
 
 async function search(kind: 'search' | 'acquit', name: string, guided: boolean, baseSeed: number): Promise<Searched> {
-  const pattern = target.patterns.find((one) => flawsOf(one).some((flaw) => flaw.name === name));
-  const flaw = pattern?.flaws.find((one) => one.name === name);
+  const pattern = target.patterns.find((entry) => flawsOf(entry).some((flaw) => flaw.name === name));
+  const flaw = pattern?.flaws.find((entry) => entry.name === name);
   if (pattern === undefined || flaw === undefined) throw new Error(`consensus has no flaw ${name}`);
   const mutator = createMutator(baseSeed, scenarioOf(flaw, 'sim', overrides));
   const paths = new Set<number>();
   for (let first = 0; first < tries; ) {
     const end = Math.min(tries, mutator.endOf(first));
     const runs = Array.from({ length: end - first }, (_, index) => first + index);
-    const bred = runs.flatMap((run) => {
+    const mutated = runs.flatMap((run) => {
       const schedule = guided ? mutator.scheduleOf(run) : undefined;
       return schedule === undefined ? [] : [[seedOf(baseSeed, run), schedule] as const];
     });
     const task: Task = {
-      ...{ kind, target: target.name, pattern: pattern.id, flaw: name, overrides },
-      ...{ seeds: runs.map((run) => seedOf(baseSeed, run)), bred: Object.fromEntries(bred) },
+      kind,
+      target: target.name,
+      pattern: pattern.id,
+      flaw: name,
+      overrides,
+      seeds: runs.map((run) => seedOf(baseSeed, run)),
+      bred: Object.fromEntries(mutated),
     };
     const result: TaskResult = await pool.run(task);
     if (result.kind !== 'search' && result.kind !== 'acquit') throw new Error(`${name}: ${JSON.stringify(result)}`);
     for (const path of result.paths?.flat() ?? []) paths.add(path);
-    // Under fault plan that is not its own a flaw may be convicted while the document's signal stays silent.
-    const convicted = result.kind === 'search' ? [result.found, result.silent].flatMap((run) => run?.seed ?? []) : [];
-    if (convicted.length > 0) {
-      return { runs: Math.min(...convicted) - baseSeed + 1, found: true, paths: paths.size };
+    // Under a generic fault plan, a flaw may be detected without its alert firing.
+    const failing = result.kind === 'search' ? [result.found, result.silent].flatMap((run) => run?.seed ?? []) : [];
+    if (failing.length > 0) {
+      return { runs: Math.min(...failing) - baseSeed + 1, found: true, paths: paths.size };
     }
     if (guided) mutator.learn(first, result.paths ?? []);
     first = end;

@@ -1,16 +1,17 @@
 /**
- * The example nodes of the process world, again and again: each must be acquitted and its flawed variant convicted, in both
- * languages, under every workload, within 30 s a run.
+ * Runs the example nodes of the process world repeatedly, in both languages and under every workload. The fixed variant must
+ * pass and the buggy variant must fail, within 30 s per run. Exits with code 1 otherwise.
  *
- *     npx tsx bench/process.ts [runs] [at once] [workload,…]
+ * Usage: `npx tsx bench/process.ts [runs] [concurrency] [workload,…]`
  *
- * Other seeds each time, and real processes, so that no two runs are the same. Ends with 1 where one was not as it must be.
+ * Each repetition uses another seed, and the nodes are real processes, so no two runs are the same.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import Table from 'cli-table3';
+import { formatDuration } from '../harness/core/measure/format.ts';
 import { seconds } from '../harness/core/model/define.ts';
 import { flawOf } from '../harness/core/model/target.ts';
 import { createProcessWorld } from '../harness/process/world.ts';
@@ -20,7 +21,7 @@ import { nemeses } from '../targets/catalogue.ts';
 import { greetingsOf, ownProgram, programWorkloads } from '../targets/programs/program.ts';
 import { workloads } from '../workloads/index.ts';
 
-const [runs = 20, atOnce = 1] = process.argv.slice(2, 4).map(Number);
+const [runs = 20, concurrency = 1] = process.argv.slice(2, 4).map(Number);
 const chosen = process.argv[4]?.split(',') ?? programWorkloads;
 const examples = fileURLToPath(new URL('../examples/process/', import.meta.url));
 const languages = {
@@ -31,8 +32,8 @@ const languages = {
 interface Row {
   readonly workload: string;
   readonly language: keyof typeof languages;
-  readonly twin: 'fixed' | 'flawed';
-  asItMustBe: number;
+  readonly variantName: 'fixed' | 'flawed';
+  asExpected: number;
   tried: number;
   slowestMs: number;
   operations: number;
@@ -42,8 +43,14 @@ interface Row {
 const rows = chosen.flatMap((workload) =>
   (Object.keys(languages) as (keyof typeof languages)[]).flatMap((language) =>
     (['fixed', 'flawed'] as const).map(
-      (twin): Row => ({
-        ...{ workload, language, twin, asItMustBe: 0, tried: 0, slowestMs: 0, operations: 0 },
+      (variantName): Row => ({
+        workload,
+        language,
+        variantName,
+        asExpected: 0,
+        tried: 0,
+        slowestMs: 0,
+        operations: 0,
         found: new Set(),
       }),
     ),
@@ -54,35 +61,42 @@ const queue = Array.from({ length: runs }, (_, seed) => rows.map((row) => ({ row
 const pull = async (): Promise<void> => {
   for (let job = queue.shift(); job !== undefined; job = queue.shift()) await once(job.row, job.seed);
 };
-await Promise.all(Array.from({ length: atOnce }, pull));
+await Promise.all(Array.from({ length: concurrency }, pull));
 rmSync(folder, { recursive: true, force: true });
 
 const table = new Table({
-  head: ['workload', 'language', 'twin', 'as it must be', 'operations', 'slowest', 'anomalies'],
+  head: ['workload', 'language', 'variant', 'result', 'operations', 'slowest', 'anomalies'],
 });
 for (const row of rows) {
-  const { workload, language, twin, asItMustBe, tried, operations, slowestMs, found } = row;
-  const verdict = `${twin === 'fixed' ? 'acquitted' : 'convicted'} ${asItMustBe} of ${tried}`;
-  const slowest = `${(slowestMs / 1000).toFixed(1)} s`;
-  table.push([workload, language, twin, verdict, operations, slowest, [...found].join(', ')]);
+  const { workload, language, variantName, asExpected, tried, operations, slowestMs, found } = row;
+  const verdict = `${asExpected} of ${tried} ${variantName === 'fixed' ? 'passed' : 'failed as expected'}`;
+  const slowest = formatDuration(slowestMs * 1e6);
+  table.push([workload, language, variantName, verdict, operations, slowest, [...found].join(', ')]);
 }
 console.log(table.toString());
-if (rows.some(({ asItMustBe, tried, slowestMs }) => asItMustBe < tried || slowestMs > 30_000)) process.exitCode = 1;
+if (rows.some(({ asExpected, tried, slowestMs }) => asExpected < tried || slowestMs > 30_000)) process.exitCode = 1;
 
 async function once(row: Row, seed: number): Promise<void> {
-  const { workload, language, twin } = row;
+  const { workload, language, variantName } = row;
   const [program, file] = languages[language];
   const { target, pattern, control } = ownProgram(`${language} example`, workload);
   const flaw = flawOf(control);
   const began = performance.now();
   const { valid, anomalies, operations, doubts, verdicts } = await runOnce({
-    ...{ target, pattern, flaw, twin, seed, world: 'process', variant: {}, registries: { workloads, nemeses } },
+    target,
+    pattern,
+    flaw,
+    twin: variantName,
+    seed,
+    world: 'process',
+    variant: {},
+    registries: { workloads, nemeses },
     scenario: scenarioOf(flaw, 'process', { duration: seconds(3), nemesis: 'partition' }),
     createWorld: (options) =>
       createProcessWorld({
         ...options,
-        command: [program, file, workload, ...(twin === 'flawed' ? ['flawed'] : [])],
-        logs: join(folder, `${workload}-${language}-${twin}-${seed}`),
+        command: [program, file, workload, ...(variantName === 'flawed' ? ['flawed'] : [])],
+        logs: join(folder, `${workload}-${language}-${variantName}-${seed}`),
         greetings: (_node, nodes) => greetingsOf(workload, nodes),
       }),
   });
@@ -90,9 +104,9 @@ async function once(row: Row, seed: number): Promise<void> {
   row.operations += operations;
   row.slowestMs = Math.max(row.slowestMs, performance.now() - began);
   for (const anomaly of anomalies) row.found.add(anomaly);
-  if (valid === (twin === 'fixed' ? 'valid' : 'invalid')) row.asItMustBe++;
+  if (valid === (variantName === 'fixed' ? 'valid' : 'invalid')) row.asExpected++;
   else {
     const why = doubts[0] ?? verdicts.find((verdict) => verdict.valid === valid)?.summary;
-    console.log(`${workload}, ${language}, ${twin}, seed ${seed}: ${valid}: ${why}`);
+    console.log(`${workload}, ${language}, ${variantName}, seed ${seed}: ${valid}: ${why}`);
   }
 }

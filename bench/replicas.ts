@@ -1,11 +1,14 @@
 /**
- * What replication and quorums cost and promise, measured in the simulator beside the document's words: the latency of a write by mode,
- * the time to a failover, and whether reads miss acknowledged writes for every N, R and W up to `--most` (5).
- * `npm run bench:replicas -- [--seeds 20] [--most 5]`. The exit code is 1 where W + R > N missed a write.
+ * Compares the specification's figures for replication and quorums with measurements in the simulator: write latency by
+ * mode, failover time, and stale reads for every N, R and W up to `--most`. Exits with code 1 if a read misses an
+ * acknowledged write although W + R > N.
+ *
+ * Usage: `npm run bench:replicas -- [--seeds 20] [--most 5]`
  */
 import { parseArgs } from 'node:util';
 import Table from 'cli-table3';
-import { quantile } from '../harness/core/measure/series.ts';
+import { formatDuration } from '../harness/core/measure/format.ts';
+import { percentile } from '../harness/core/measure/latency.ts';
 import { seconds } from '../harness/core/model/define.ts';
 import type { FaultPlan, Scenario, Target } from '../harness/core/model/target.ts';
 import type { History, VariantSettings } from '../harness/core/model/types.ts';
@@ -41,7 +44,13 @@ async function* runs(target: Target, settings: VariantSettings, faults: readonly
   const variant = { ...target.reference, ...settings };
   for (let seed = 1; seed <= seeds; seed++) {
     const run: Run = await runOnce({
-      ...{ target, pattern, flaw, twin: 'fixed', variant, seed, world: 'sim' },
+      target,
+      pattern,
+      flaw,
+      twin: 'fixed',
+      variant,
+      seed,
+      world: 'sim',
       scenario: { ...scenario, nodes, faults },
       registries: { workloads, nemeses },
     });
@@ -49,20 +58,21 @@ async function* runs(target: Target, settings: VariantSettings, faults: readonly
   }
 }
 
-const ms = (nanos: number | undefined): string => (nanos === undefined ? '-' : `${(nanos / 1e6).toFixed(1)} ms`);
+const percentileText = (times: readonly number[], share: number): string =>
+  formatDuration(percentile(times, share) ?? Number.NaN);
 
 async function latencies(): Promise<void> {
-  const table = new Table({ head: ['a write, by mode', 'median', '99 %'] });
+  const table = new Table({ head: ['write latency by mode', 'p50', 'p99'] });
   for (const mode of ['async', 'semi-sync', 'sync']) {
     const times: number[] = [];
     for await (const { history } of runs(targets.replication, { mode }, [], 3)) {
-      // Until then the first primary is chosen.
+      // Skip the first second, in which the primary is elected.
       for (const { action, completion, calledAt, returnedAt = calledAt } of history.operations)
         if (action === 'write' && completion.type === 'ok' && calledAt > seconds(1)) times.push(returnedAt - calledAt);
     }
-    table.push([mode, ms(quantile(times, 0.5)), ms(quantile(times, 0.99))]);
+    table.push([mode, percentileText(times, 0.5), percentileText(times, 0.99)]);
   }
-  console.log(`${table}\nThe document: "Latency: Same-DC: +2ms"\n`);
+  console.log(`${table}\nSpecification: "Latency: Same-DC: +2ms"\n`);
 }
 
 async function failovers(): Promise<void> {
@@ -75,19 +85,19 @@ async function failovers(): Promise<void> {
   }
   const lease = targets.replication.reference.leaseMs;
   console.log(
-    `A killed primary was followed after ${ms(quantile(times, 0.5))} at the median, ${ms(Math.max(...times))} at most, with a lease of ${lease} ms.\nThe document: "Automated with Patroni in 30-60 seconds", whose lease is 30 s\n`,
+    `Failover after killing the primary: p50 ${percentileText(times, 0.5)}, max ${percentileText(times, 1)}, with a lease of ${lease} ms.\nSpecification: "Automated with Patroni in 30-60 seconds", with a lease of 30 s\n`,
   );
 }
 
-/** Partitions, and one node whose writes reach the others one by one, so that a read may find just those that lack them. */
+/** Partitions and one slow node. Its writes reach the replicas at different times, so a read may see only stale ones. */
 const uneven: readonly FaultPlan[] = [
   { every: seconds(1), of: { nemesis: 'partition', options: { shape: 'random' }, lasts: seconds(0.5) } },
   { nemesis: 'slow', options: { target: 'n1', meanMs: 80, jitterMs: 80 }, first: seconds(0.2), lasts: seconds(60) },
 ];
 
-/** On how many seeds a read missed an acknowledged write. */
+/** The number of seeds on which a read missed an acknowledged write. */
 async function missesOf(copies: number, read: number, write: number): Promise<number> {
-  // Repairs would close the gap that is looked for.
+  // Repairs would hide the stale reads.
   const settings = { copies, read, write, conflicts: 'latest', repairs: false };
   let missed = 0;
   for await (const { verdicts } of runs(targets.quorum, settings, uneven, copies))
@@ -108,7 +118,7 @@ async function overlaps(): Promise<boolean> {
       }
     }
   }
-  console.log(`${table}\nThe document: "W + R > N ensures overlap"`);
+  console.log(`${table}\nSpecification: "W + R > N ensures overlap"`);
   return isRight;
 }
 

@@ -1,6 +1,8 @@
 /**
- * How soon a report answers to keys: `npx tsx bench/report.ts <page.html>`. Times end when the answer has been painted. The time of
- * the page's own thread on the processor is told too, for it hardly depends on what else the machine does.
+ * Measures the time from opening a report until it paints its response to a key press. Also prints the CPU time of the page's
+ * main thread, which depends little on machine load.
+ *
+ * Usage: `npx tsx bench/report.ts <page.html>`
  */
 import { loadavg } from 'node:os';
 import { pathToFileURL } from 'node:url';
@@ -9,11 +11,11 @@ import { launchChromium } from '../test/testing/chromium.ts';
 const OPENINGS = 5;
 
 const file = process.argv[2];
-if (file === undefined) throw new Error('name the page of a pattern: npx tsx bench/report.ts <page.html>');
+if (file === undefined) throw new Error('Usage: npx tsx bench/report.ts <page.html>');
 
 const browser = await launchChromium();
 for (let opening = 0; opening < OPENINGS; opening++) {
-  // In a context of its own, so that no script is compiled already.
+  // Each page has its own context, so no compiled scripts are cached.
   const page = await browser.newPage();
   const devtools = await page.context().newCDPSession(page);
   await devtools.send('Performance.enable');
@@ -29,8 +31,8 @@ for (let opening = 0; opening < OPENINGS; opening++) {
   const { metrics } = await devtools.send('Performance.getMetrics');
   const thread = Math.round(1000 * (metrics.find(({ name }) => name === 'ThreadTime')?.value ?? Number.NaN));
   const second = await answered('j');
-  if (!(await page.isVisible('[role=dialog]'))) throw new Error('the page did not answer to `?`');
-  console.log(`first key answered after ${first} ms (${thread} ms of CPU), the next within ${second - first} ms`);
+  if (!(await page.isVisible('[role=dialog]'))) throw new Error('the page did not respond to `?`');
+  console.log(`first key handled after ${first} ms (${thread} ms of CPU), the next within ${second - first} ms`);
   await page.close();
 }
 await browser.close();

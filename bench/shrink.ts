@@ -1,10 +1,10 @@
 /**
- * How small a failure becomes: for each flaw of a target the first seeds that convict it are shrunk, and what is left is
- * told. `npm run bench:shrink -- [--target consensus] [--scripts 3] [--limit 10] [--flaw name] [--operations 9]`,
- * the limit in seconds for each script.
+ * Shrinks the first failing seeds of each flaw of a target and prints the size of the resulting scripts.
  *
- * It is one thread, since what is measured is how long a person waits for one script. The exit code is 1
- * where a script has more operations than that, three faults or more, or was not finished within the limit.
+ * Usage: `npm run bench:shrink -- [--target consensus] [--scripts 3] [--limit 10] [--flaw name] [--operations 9]`
+ *
+ * It uses one thread, to measure how long a user waits for one script. Exits with code 1 if a script has more than
+ * `--operations` operations or more than two faults, or takes longer than `--limit` seconds to shrink.
  */
 import { parseArgs } from 'node:util';
 import Table from 'cli-table3';
@@ -24,10 +24,10 @@ const { values } = parseArgs({
     flaw: { type: 'string' },
   },
 });
-if (!(values.target in targets)) throw new Error(`There is no target ${values.target}: \`pitchpole list\` names them.`);
+if (!(values.target in targets)) throw new Error(`Unknown target: ${values.target}. See \`pitchpole list\`.`);
 const target: Target = targets[values.target as keyof typeof targets];
 const [scripts, limit] = [Number(values.scripts), Number(values.limit)];
-/** A script is small with fewer than these. */
+/** Exclusive limits for a script to count as small. */
 const bounds = { operations: Number(values.operations) + 1, faults: 3 };
 const tries = 1000;
 
@@ -36,7 +36,7 @@ const table = new Table({
   colAligns: ['left', 'left', 'right', 'right', 'right', 'right', 'right', 'left'],
   style: { head: [], border: [] },
 });
-let [told, small] = [0, 0];
+let [total, small] = [0, 0];
 for (const pattern of target.patterns) {
   for (const flaw of pattern.flaws) {
     if (values.flaw === undefined || values.flaw === flaw.name) await shrinkAll(pattern, flaw);
@@ -44,9 +44,9 @@ for (const pattern of target.patterns) {
 }
 console.log(table.toString());
 console.log(
-  `${small} of ${told} scripts have under ${bounds.operations} operations and ${bounds.faults} faults, within ${limit} s`,
+  `${small} of ${total} scripts have under ${bounds.operations} operations and ${bounds.faults} faults, within ${limit} s`,
 );
-process.exitCode = told > 0 && small === told ? 0 : 1;
+process.exitCode = total > 0 && small === total ? 0 : 1;
 
 async function shrinkAll(pattern: FailurePattern, flaw: Flaw): Promise<void> {
   let found = 0;
@@ -55,11 +55,11 @@ async function shrinkAll(pattern: FailurePattern, flaw: Flaw): Promise<void> {
     const anomaly = run.anomalies.find((name) => flaw.expect.includes(name));
     if (anomaly === undefined) continue;
     found++;
-    told++;
+    total++;
     table.push(await scriptFor(pattern, flaw, run, anomaly));
   }
   if (found > 0) return;
-  told++;
+  total++;
   table.push([flaw.name, `none of ${tries}`, '', '', '', '', '', 'not found']);
 }
 
@@ -67,7 +67,7 @@ async function scriptFor(pattern: FailurePattern, flaw: Flaw, run: FullRunResult
   const { history } = run;
   const shrunk = await shrink({ ...plan(pattern, flaw), history, anomaly, limitMs: limit * 1000 });
   const name = [flaw.name, seedText(run.seed)];
-  if (shrunk === undefined) return [...name, '', '', '', '', '', 'does not fail when it is told'];
+  if (shrunk === undefined) return [...name, '', '', '', '', '', 'does not fail as a script'];
   const { seeded, runs, milliseconds, finished } = shrunk;
   const [operations, faults] = [seeded.story.operations.length, seeded.schedule.length];
   const meets = finished && operations < bounds.operations && faults < bounds.faults;

@@ -1,14 +1,16 @@
 /**
- * How fast virtual time passes: the bare event loop, messages alone, a five-node consensus under load, and whole runs
- * with faults and checking. `npm run bench:simulator`.
+ * Measures the simulator's speed: the bare event loop, messages only, five-node consensus under load, and full runs with
+ * faults and checkers.
  *
- * It is bundled first, since `tsx` gives each function its name as it is made, and a simulator that makes
- * many is a third slower by it than what users run. Figures are per CPU second of this process, not per wall second, so that a
- * busy neighbour changes them less. Those of different machines, or of different days, say little beside each other.
+ * Usage: `npm run bench:simulator`
+ *
+ * The script is bundled first, because `tsx` sets the name of every closure it creates, which slows the simulator by a
+ * third. Figures are per CPU second, to reduce the effect of machine load. They are not comparable across machines or days.
  */
 import Table from 'cli-table3';
 import { linearizable } from '../checkers/consistency/linearizable.ts';
 import { createRecorder } from '../harness/core/history/history.ts';
+import { percentile } from '../harness/core/measure/latency.ts';
 import { milliseconds, seconds } from '../harness/core/model/define.ts';
 import type { NodeFactory } from '../harness/core/model/node.ts';
 import type { Client, Scenario, Target } from '../harness/core/model/target.ts';
@@ -28,7 +30,7 @@ interface Figures {
   readonly events: number;
 }
 
-/** Only messages: everyone answers everyone, at once. */
+/** Replies to every message immediately, and does nothing else. */
 const gossipNode: NodeFactory = ({ self, nodes, network }) => ({
   start() {
     for (const node of nodes) if (node !== self) network.send(node, { type: 'ping', count: 0 });
@@ -58,25 +60,25 @@ interface Load {
   readonly clients: number;
 }
 
-/** A world of five nodes, with clients that write and read at a steady rate. The invariants are looked at, the history is not. */
+/** Simulates five nodes under a steady read/write load. Invariants are checked, but the history is not. */
 async function simulate(target: Target, duration: Nanos, load?: Load, seed = 1): Promise<number> {
   return (await record(target, duration, load, seed)).events;
 }
 
-/** The same, and then the history is held against the model, key by key. */
+/** Like `simulate`, and checks the history for linearizability. */
 async function simulateAndCheck(duration: Nanos, load: Load, seed: number): Promise<void> {
   const { history } = await record(consensus, duration, load, seed);
-  judge(history, duration, load);
+  checkHistory(history, duration, load);
 }
 
-/** The same of the skeleton. */
+/** Like `simulateAndCheck`, for the skeleton. */
 async function skeletonAndCheck(duration: Nanos, load: Load, seed: number): Promise<void> {
   const recorder = recorderOf(consensus, seed, load);
   simulateSkeleton(duration, load, seed, recorder);
-  judge(recorder.end(duration), duration, load);
+  checkHistory(recorder.end(duration), duration, load);
 }
 
-function judge(history: History, duration: Nanos, load: Load): void {
+function checkHistory(history: History, duration: Nanos, load: Load): void {
   const { valid, summary } = linearizable().check(history);
   const answered = history.operations.filter(({ completion }) => completion.type === 'ok').length;
   const expected = ((duration / 1e9 - 1) * load.rate) | 0;
@@ -143,7 +145,7 @@ function drive(world: SimWorld, recorder: ReturnType<typeof createRecorder>, tar
   world.at(seconds(1), next);
 }
 
-/** Load, faults, observation and checking, as `pitchpole run` does it 2400 times. */
+/** A typical scenario of `pitchpole run`, with load, faults, observation and checking. */
 const scenario: Scenario = {
   workload: 'register',
   concurrency: 10,
@@ -180,7 +182,7 @@ async function wholeRun(seed: number): Promise<void> {
   if (valid === 'invalid' || doubts.length > 0) throw new Error(`seed ${seed} is ${valid}: ${doubts.join('; ')}`);
 }
 
-/** What a whole run of the register workload makes of it: its generator, the interpreter and an observation of all nodes every 100 ms. */
+/** A full fault-free run of the register workload, including its generator, the interpreter and observations every 100 ms. */
 async function steadyRun(duration: Nanos, rate: number, seed: number): Promise<void> {
   const { valid, doubts } = await runOnce({
     target: consensus,
@@ -193,23 +195,22 @@ async function steadyRun(duration: Nanos, rate: number, seed: number): Promise<v
   if (valid !== 'valid' || doubts.length > 0) throw new Error(`seed ${seed} is ${valid}: ${doubts.join('; ')}`);
 }
 
-interface Paces {
+interface Speeds {
   readonly best: number;
-  readonly middle: number;
+  readonly median: number;
 }
 
-/** Simulated seconds per CPU second, of several runs: the least disturbed one, and the middle one. */
-async function paces(times: number, simulated: Nanos, work: (seed: number) => Promise<void>): Promise<Paces> {
+/** The best and median speed of several runs, in simulated seconds per CPU second. */
+async function speeds(times: number, simulated: Nanos, work: (seed: number) => Promise<void>): Promise<Speeds> {
   const all: number[] = [];
   for (let seed = 1; seed <= times; seed++) {
     const { cpu } = await measure('', simulated, () => work(seed).then(() => 0));
     all.push(simulated / 1e9 / cpu);
   }
-  all.sort((a, b) => b - a);
-  return { best: all[0] as number, middle: all[times >> 1] as number };
+  return { best: Math.max(...all), median: percentile(all, 0.5) ?? 0 };
 }
 
-const inWords = ({ best, middle }: Paces): string => `${best.toFixed(0)} at best, ${middle.toFixed(0)} in the middle`;
+const formatSpeeds = ({ best, median }: Speeds): string => `best ${best.toFixed(0)}, median ${median.toFixed(0)}`;
 
 function bareHeap(events: number): Promise<number> {
   const scheduler = createScheduler();
@@ -232,8 +233,8 @@ async function measure(what: string, simulated: Nanos, work: () => Promise<numbe
 const steady: Load = { rate: 100, clients: 20 };
 
 /**
- * The cluster's speed as a share of the skeleton's, both recorded and checked. They run in turns, in short pieces of which the
- * least disturbed counts: so a busy machine changes it little.
+ * Prints the cluster's speed as a fraction of the skeleton's, with both recorded and checked. They alternate in short runs
+ * and the fastest of each counts, so machine load has little effect.
  */
 async function compare(): Promise<void> {
   const [length, rounds] = [seconds(20), 60];
@@ -247,7 +248,7 @@ async function compare(): Promise<void> {
   const [mine, bare] = [least.cluster * 1000, least.skeleton * 1000];
   const share = `${(bare / mine).toFixed(2)} of the speed of the bare skeleton`;
   console.log(
-    `five nodes, recorded and checked: ${share} (${mine.toFixed(1)} and ${bare.toFixed(1)} ms for 20 s; a third is the aim)`,
+    `five nodes, recorded and checked: ${share} (${mine.toFixed(1)} and ${bare.toFixed(1)} ms for 20 s; goal: 0.33)`,
   );
 }
 
@@ -264,8 +265,8 @@ async function main(): Promise<void> {
   };
   const small: Load = { rate: 50, clients: 10 };
   const figures = [
-    await measure('the heap alone, 50 entries', 0, () => bareHeap(3_000_000)),
-    await measure('messages alone, 20 under way', seconds(20), () => simulate(gossip, seconds(20))),
+    await measure('event heap only, 50 entries', 0, () => bareHeap(3_000_000)),
+    await measure('messages only, 20 in flight', seconds(20), () => simulate(gossip, seconds(20))),
     await measure('consensus, 5 nodes, idle', seconds(400), () => simulate(consensus, seconds(400))),
     await measure('consensus, 5 nodes, 100 operations/s', seconds(200), () =>
       simulate(consensus, seconds(200), { rate: 100, clients: 20 }),
@@ -280,10 +281,10 @@ async function main(): Promise<void> {
   const whole = await measure('whole runs', 0, () => repeat(runs, (seed) => wholeRun(seed).then(() => 1)));
   const empty = await measure('empty worlds', 0, () => repeat(1000, (seed) => simulate(gossip, 0, undefined, seed)));
 
-  const checked = await paces(9, seconds(100), (seed) => simulateAndCheck(seconds(100), steady, seed));
-  const interpreted = await paces(9, seconds(100), (seed) => steadyRun(seconds(100), steady.rate, seed));
-  const skeleton = await paces(9, seconds(100), async (seed) => simulateSkeleton(seconds(100), steady, seed));
-  const judged = await paces(9, seconds(100), (seed) => skeletonAndCheck(seconds(100), steady, seed));
+  const checked = await speeds(9, seconds(100), (seed) => simulateAndCheck(seconds(100), steady, seed));
+  const interpreted = await speeds(9, seconds(100), (seed) => steadyRun(seconds(100), steady.rate, seed));
+  const skeleton = await speeds(9, seconds(100), async (seed) => simulateSkeleton(seconds(100), steady, seed));
+  const skeletonChecked = await speeds(9, seconds(100), (seed) => skeletonAndCheck(seconds(100), steady, seed));
 
   const table = new Table({
     head: ['simulator', 'simulated s per CPU s', 'events per CPU s', 'CPU s'],
@@ -295,16 +296,16 @@ async function main(): Promise<void> {
     table.push([what, pace, `${(events / cpu / 1e6).toFixed(2)} M`, cpu.toFixed(2)]);
   }
   console.log(table.toString());
-  console.log('five nodes, 100 operations/s, simulated seconds per CPU second, of 9 runs (2000 is the aim):');
-  console.log(`  recorded, invariants and linearizability checked: ${inWords(checked)}`);
+  console.log('five nodes, 100 operations/s, simulated seconds per CPU second over 9 runs (goal: 2,000):');
+  console.log(`  recorded, invariants and linearizability checked: ${formatSpeeds(checked)}`);
   console.log(
-    `  the same through the interpreter, with the register workload and observations: ${inWords(interpreted)}`,
+    `  the same through the interpreter, with the register workload and observations: ${formatSpeeds(interpreted)}`,
   );
-  console.log(`  the bare steps of the protocol and nothing else (skeleton.ts): ${inWords(skeleton)}`);
-  console.log(`  the same, recorded and linearizability checked: ${inWords(judged)}`);
+  console.log(`  protocol steps only (skeleton.ts): ${formatSpeeds(skeleton)}`);
+  console.log(`  the same, recorded and linearizability checked: ${formatSpeeds(skeletonChecked)}`);
   console.log(`one run of 10 s at 50 operations/s: ${((1000 * (figures.at(-1) as Figures).cpu) / runs).toFixed(1)} ms`);
   console.log(`the same with faults, observation and checking: ${((1000 * whole.cpu) / runs).toFixed(1)} ms`);
-  console.log(`a world made and closed: ${empty.cpu.toFixed(2)} ms`);
+  console.log(`creating and closing a world: ${empty.cpu.toFixed(2)} ms`);
 }
 
 await main();

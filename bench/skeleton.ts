@@ -1,10 +1,9 @@
 /**
- * The yardstick of `bench/simulator.ts`: the bare steps by which five nodes replicate a log, on the simulator's own
- * scheduler and delays, and nothing else. No elections, faults or retries, no bytes on a disk, nothing frozen, hashed or held
- * against an invariant: what a simulator does of all this comes on top. It is a yardstick and no proof of a limit.
+ * The baseline for `bench/simulator.ts`: minimal log replication on five nodes, using the simulator's scheduler and delays.
  *
- * The leader never changes, so most of what makes the protocol hard is missing; what is left is what each
- * operation costs whatever is built around it: a request, an entry to each follower, a sync on each disk, the answers.
+ * It has only the steps that every operation needs: a request, an append to each follower, a sync on each disk, and the
+ * replies. The leader is fixed, and there are no faults, retries, disk contents, freezing, hashing or invariants. It is a
+ * point of comparison, not a proven lower bound.
  */
 import type { Recorder } from '../harness/core/history/history.ts';
 import type { Nanos } from '../harness/core/model/types.ts';
@@ -17,7 +16,7 @@ interface Operation {
   readonly key: string;
   /** Null for a read. */
   readonly value: number | null;
-  /** Its place in the history, where there is one. */
+  /** The index in the history, if one is recorded. */
   readonly index: number;
   readonly thread: number;
   output: number | null;
@@ -45,8 +44,8 @@ interface Node {
   applied: number;
   syncing: boolean;
   syncedTo: number;
-  /** Rounds of the appends that wait for the disk. */
-  owed: number[];
+  /** The rounds of the appends that are waiting for a sync. */
+  pendingRounds: number[];
 }
 
 interface Follower {
@@ -61,8 +60,9 @@ const count = 5;
 const majority = 3;
 
 /**
- * @param clients each has one operation under way at a time
- * @param recorder gets the history, where one is wanted
+ * Each client has one operation in flight at a time.
+ *
+ * @param recorder records the history, if given
  */
 export function simulateSkeleton(
   duration: Nanos,
@@ -74,10 +74,10 @@ export function simulateSkeleton(
   const random = createRandom(seed);
   const [travel, sync] = [createDelay(networkDefaults.delay, random), createDelay(diskDefaults.sync, random)];
   const median = ([shortest, longest]: readonly [Nanos, Nanos]): Nanos => (shortest + longest) / 2;
-  const [way, write] = [median(networkDefaults.delay.median), median(diskDefaults.sync.median)];
+  const [latency, write] = [median(networkDefaults.delay.median), median(diskDefaults.sync.median)];
   const nodes = Array.from({ length: count }, (_, number): Node => {
     const rest = { durable: 0, commit: 0, applied: 0, syncing: false, syncedTo: 0 };
-    return { number, log: [], values: new Map(), owed: [], ...rest };
+    return { number, log: [], values: new Map(), pendingRounds: [], ...rest };
   });
   const leader = nodes[0] as Node;
   const followers = nodes
@@ -85,7 +85,7 @@ export function simulateSkeleton(
     .map(({ number }): Follower => ({ number, match: 0, sent: 0, waiting: false, round: 0 }));
   const reads: { readonly operation: Operation; readonly round: number }[] = [];
   const idle = Array.from({ length: clients }, (_, thread) => thread);
-  let [round, asked, answered] = [0, 0, 0];
+  let [round, invoked, answered] = [0, 0, 0];
 
   const flush = (node: Node): void => {
     if (node.syncing || node.durable === node.log.length) return;
@@ -97,14 +97,14 @@ export function simulateSkeleton(
     node.syncing = false;
     node.durable = node.syncedTo;
     if (node === leader) advance();
-    for (const confirmed of node.owed.splice(0)) answer(node, confirmed);
+    for (const confirmed of node.pendingRounds.splice(0)) answer(node, confirmed);
     flush(node);
   };
   const apply = (node: Node): void => {
     while (node.applied < node.commit) {
       const operation = node.log[node.applied++] as Operation;
       node.values.set(operation.key, operation.value as number);
-      if (node === leader) scheduler.at(scheduler.now + travel(way), returned, operation);
+      if (node === leader) scheduler.at(scheduler.now + travel(latency), returned, operation);
     }
   };
 
@@ -117,7 +117,7 @@ export function simulateSkeleton(
       follower.sent = leader.log.length;
     }
     const message: Append = { to: follower.number, entries, commit: leader.commit, round };
-    scheduler.at(scheduler.now + travel(way), append, message);
+    scheduler.at(scheduler.now + travel(latency), append, message);
   };
   const append = ({ to, entries, commit, round: confirmed }: Append): void => {
     const node = nodes[to] as Node;
@@ -125,14 +125,14 @@ export function simulateSkeleton(
     node.commit = Math.min(commit, node.log.length);
     apply(node);
     if (entries.length === 0) answer(node, confirmed);
-    else node.owed.push(confirmed);
+    else node.pendingRounds.push(confirmed);
     flush(node);
   };
   const answer = ({ number, durable }: Node, confirmed: number): void => {
     const message: Answer = { from: number, match: durable, round: confirmed };
-    scheduler.at(scheduler.now + travel(way), hear, message);
+    scheduler.at(scheduler.now + travel(latency), onAnswer, message);
   };
-  const hear = ({ from, match, round: confirmed }: Answer): void => {
+  const onAnswer = ({ from, match, round: confirmed }: Answer): void => {
     const follower = followers[from - 1] as Follower;
     if (confirmed > follower.round) follower.round = confirmed;
     if (match > follower.match) {
@@ -161,7 +161,7 @@ export function simulateSkeleton(
       if (have < majority) return;
       reads.shift();
       first.operation.output = leader.values.get(first.operation.key) ?? null;
-      scheduler.at(scheduler.now + travel(way), returned, first.operation);
+      scheduler.at(scheduler.now + travel(latency), returned, first.operation);
     }
   };
 
@@ -183,12 +183,12 @@ export function simulateSkeleton(
     scheduler.at(scheduler.now + gap, ask, gap);
     const thread = idle.shift();
     if (thread === undefined) return;
-    const [key, value] = [`k${++asked % 5}`, asked % 2 === 0 ? null : asked];
+    const [key, value] = [`k${++invoked % 5}`, invoked % 2 === 0 ? null : invoked];
     const invocation = { action: value === null ? 'read' : 'write', input: value, key };
-    const index = recorder?.invoke(invocation, thread, 'n1', scheduler.now, 'main') ?? asked;
-    scheduler.at(scheduler.now + travel(way), arrive, { key, value, index, thread, output: null });
+    const index = recorder?.invoke(invocation, thread, 'n1', scheduler.now, 'main') ?? invoked;
+    scheduler.at(scheduler.now + travel(latency), arrive, { key, value, index, thread, output: null });
   };
   scheduler.at(0, ask, Math.round(1e9 / rate));
   while (scheduler.now < duration) scheduler.step();
-  if (answered < asked * 0.99) throw new Error(`the skeleton answered ${answered} of ${asked} operations`);
+  if (answered < invoked * 0.99) throw new Error(`the skeleton answered ${answered} of ${invoked} operations`);
 }

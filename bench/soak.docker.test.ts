@@ -1,4 +1,4 @@
-/** The short version of `soak.ts`. */
+/** A short version of `soak.ts`. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { connectEngine } from '../harness/docker/engine/engine.ts';
 import { type Compiled, compileController } from './soak/compile.ts';
@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => compiled.remove());
 
-test('random schedules, two at a time, of all nemeses and of a hurricane, leave nothing behind', async () => {
+test('two concurrent random schedules, with all nemeses and with the severe preset, leave nothing behind', async () => {
   const soaked = await Promise.all([0, 1].map((seed) => soak(engine, compiled.program, seed)));
   for (const { run, broken, result, left } of soaked) {
     expect(broken).toBeUndefined();
@@ -21,7 +21,7 @@ test('random schedules, two at a time, of all nemeses and of a hurricane, leave 
   }
 });
 
-test('nor does one whose controller is killed while faults stand', async () => {
+test('a run leaves nothing behind if its controller is killed during active faults', async () => {
   const { run, killed, remained, left } = await soak(engine, compiled.program, 2, 4000);
   expect([run === undefined, killed, remained > 0]).toEqual([false, true, true]);
   expect(left).toEqual([]);

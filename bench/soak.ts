@@ -1,28 +1,27 @@
 /**
- * Random schedules on containers, several at a time, each by a process of its own; one in ten is killed (SIGKILL) at a random
- * moment. After each, and of all of them once more at the end, nothing may be left on this machine.
- * `npm run bench:soak -- [--runs 500] [--seed 1] [--jobs 2] [--results soak.jsonl]`: Ctrl-C lets those that run come to their
- * end, and the same command goes on where the results stop.
+ * Checks that container runs leave nothing behind. It runs random fault schedules concurrently, each in its own process, and
+ * sends SIGKILL to one in ten at a random time. If a run ends before it is killed, the next one is killed instead. Leftovers
+ * are checked after each run, and again for all runs at the end.
  *
- * What is judged is what they leave. Their verdicts are only told: among all faults there are wiped and damaged disks, which may
- * cost a majority of three its data.
+ * Usage: `npm run bench:soak -- [--runs 500] [--seed 1] [--jobs 2] [--results soak.jsonl]`
  *
- * A killed one must be killed in time. Who was to be killed and came to its end before is made up for by
- * the next.
+ * Ctrl-C waits for the current runs, and the same command resumes from the results file. Verdicts are printed but do not
+ * affect the exit code, because wiped and corrupted disks can destroy the data of a majority.
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { formatDuration } from '../harness/core/measure/format.ts';
 import { createRandom } from '../harness/core/util/random.ts';
 import { connectEngine, requireEngine } from '../harness/docker/engine/engine.ts';
 import { compileController } from './soak/compile.ts';
 import { remainsOf, type Soaked, soak } from './soak/schedule.ts';
 
-/** A line of the results. */
+/** One line of the results file. */
 type Outcome = Soaked & { readonly seed: number; readonly number: number };
 
-/** One in so many is killed. */
+/** One in this many runs is killed. */
 const killedShare = 10;
-/** What a whole one is taken to last until some have been seen. */
+/** The assumed duration of a run until one has completed. */
 const firstGuessMs = 8_000;
 
 const { values } = parseArgs({
@@ -52,11 +51,11 @@ const random = createRandom(seed);
 let [stopping, killing] = [false, 0];
 process.once('SIGINT', () => {
   stopping = true;
-  console.log('stopping: those that run come to their end');
+  console.log('Stopping after the current runs.');
 });
 
 console.log(
-  `${runs} random schedules on containers, ${already} of them done before; Docker ${version}, seed ${seed}, ${jobs} at a time`,
+  `${runs} random schedules on containers, ${already} already done; Docker ${version}, seed ${seed}, ${jobs} at a time`,
 );
 const { program, remove } = await compileController();
 try {
@@ -74,11 +73,11 @@ async function work(): Promise<void> {
     killing -= Number(kill !== undefined);
     outcomes.push(outcome);
     appendFileSync(file, `${JSON.stringify(outcome)}\n`);
-    tell(outcome);
+    printOutcome(outcome);
   }
 }
 
-/** Drawn over the whole of a run, from its first moments to its last; undefined for those that come to their end. */
+/** A uniformly random time within a typical run, or undefined if this run is not to be killed. */
 function killMoment(number: number): number | undefined {
   const killed = outcomes.filter((outcome) => outcome.killed).length;
   if (killed + killing >= Math.floor((number + killedShare / 2) / killedShare)) return undefined;
@@ -87,11 +86,11 @@ function killMoment(number: number): number | undefined {
   return 50 + random.split(`kill:${number}`).unit() * typical;
 }
 
-function tell(outcome: Outcome): void {
-  const { number, run = 'nothing made', killed, lasted, result, broken, left, swept, goneAfter, remained } = outcome;
+function printOutcome(outcome: Outcome): void {
+  const { number, run = 'nothing created', killed, lasted, result, broken, left, swept, goneAfter, remained } = outcome;
   const verdict = [result?.valid, ...(result?.anomalies ?? [])];
   const how = killed
-    ? `killed after ${seconds(lasted)}, with ${remained} things standing, gone after ${seconds(goneAfter)}${swept ? ', swept' : ''}`
+    ? `killed after ${seconds(lasted)}, ${remained} resources cleaned up after ${seconds(goneAfter)}${swept ? ', swept' : ''}`
     : (broken ??
       `${result?.weather}, ${result?.struck.length} faults, ${result?.skipped.length} skipped, ${verdict.join(' ')}, ${seconds(lasted)}`);
   const elapsed = (performance.now() - began) / 1000;
@@ -100,16 +99,16 @@ function tell(outcome: Outcome): void {
   console.log(
     `${outcomes.length}/${runs} #${number} ${run}: ${how}${left.length === 0 ? '' : `; LEFT: ${left.join(', ')}`} (${rest})`,
   );
-  for (const doubt of result?.doubts ?? []) console.log(`    doubt: ${doubt}`);
+  for (const warning of result?.doubts ?? []) console.log(`    warning: ${warning}`);
 }
 
 async function conclude(): Promise<void> {
-  // Once more, and of all: what nobody saw when it ended would be seen now.
+  // Check all runs again, in case a resource appeared after its run was checked.
   const late: string[] = [];
   for (const { run } of outcomes) late.push(...(await remainsOf(engine, run)));
   for (const name of late) console.log(`LEFT at the end: ${name}`);
   const count = (is: (outcome: Outcome) => boolean): number => outcomes.filter(is).length;
-  const hit = outcomes.flatMap(({ result }) => result?.struck ?? []);
+  const injected = outcomes.flatMap(({ result }) => result?.struck ?? []);
   const verdicts = new Map<string, number>();
   for (const { result } of outcomes)
     if (result !== undefined) verdicts.set(result.valid, (verdicts.get(result.valid) ?? 0) + 1);
@@ -121,11 +120,11 @@ async function conclude(): Promise<void> {
   console.log(
     [
       `${outcomes.length} of ${runs} schedules, ${outcomes.length - already} of them now in ${((performance.now() - began) / 60_000).toFixed(1)} min`,
-      `${hit.length} faults of ${new Set(hit).size} kinds hit, ${count(({ result }) => (result?.doubts.length ?? 0) > 0)} runs with a doubt of one`,
-      `a whole run takes ${mean(whole.map(({ lasted }) => lasted))}; verdicts: ${[...verdicts].map(([name, times]) => `${name} ${times}`).join(', ')}`,
-      `${killed.length} controllers killed after ${mean(killed.map(({ lasted }) => lasted))}, the leavings gone after ${mean(killed.map(({ goneAfter }) => goneAfter))}, ` +
-        `at most ${seconds(Math.max(0, ...killed.map(({ goneAfter }) => goneAfter)))}; ${count(({ swept }) => swept)} were swept`,
-      ...(broken === 0 ? [] : [`${broken} ended by themselves without a result`]),
+      `${injected.length} faults of ${new Set(injected).size} kinds injected, ${count(({ result }) => (result?.doubts.length ?? 0) > 0)} runs with an unverified fault`,
+      `a complete run takes ${mean(whole.map(({ lasted }) => lasted))}; verdicts: ${[...verdicts].map(([name, times]) => `${name} ${times}`).join(', ')}`,
+      `${killed.length} controllers killed after ${mean(killed.map(({ lasted }) => lasted))}, cleaned up after ${mean(killed.map(({ goneAfter }) => goneAfter))}, ` +
+        `at most ${seconds(Math.max(0, ...killed.map(({ goneAfter }) => goneAfter)))}; ${count(({ swept }) => swept)} needed a sweep`,
+      ...(broken === 0 ? [] : [`${broken} exited without a result`]),
       dirty + late.length === 0 ? 'nothing was left behind' : `${dirty} left something behind`,
     ].join('\n'),
   );
@@ -133,5 +132,5 @@ async function conclude(): Promise<void> {
 }
 
 function seconds(milliseconds: number): string {
-  return `${(milliseconds / 1000).toFixed(1)} s`;
+  return formatDuration(milliseconds * 1e6);
 }

@@ -1,4 +1,4 @@
-/** How long a piece of work takes, by the wall and on the processor, which is more where the collector works beside it. */
+/** Measures wall time and CPU time. CPU time can be higher, because it includes the garbage collector's threads. */
 export function timed<T>(work: () => T): { ms: number; cpuMs: number; result: T } {
   const before = process.cpuUsage();
   const start = performance.now();

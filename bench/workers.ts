@@ -1,39 +1,38 @@
 /**
- * What several workers save: histories of many keys, each checked in this thread and by one, two and as many workers as there
- * are processors, to which all keys are left: `npm run bench:workers [-- keys…]`, each of 500 operations.
+ * Measures the speed-up from worker threads on histories with many keys of 500 operations each. Each history is checked in
+ * the main thread, and then entirely by one worker, two workers, and one worker per core.
  *
- * The column `CPU` is the work of all threads together: on a machine that is busy with other things two workers
- * are no faster than one, and only that column tells whether they did more work than one thread or just waited for a processor.
+ * Usage: `npm run bench:workers [-- keys…]`
+ *
+ * `CPU ms` is the sum over all threads. On a busy machine, it shows whether workers did more work or only waited for a core.
  */
 import { availableParallelism, loadavg } from 'node:os';
 import { checkOperations, type KeyValueInput, keyValue, type Operation } from 'pitchpole/porcupine-ts';
 import { checkInWorkers } from 'pitchpole/porcupine-ts/workers';
 import { openTable } from './checkers/table.ts';
 
-const asked = process.argv.slice(2).map(Number);
-const sizes = asked.length > 0 ? asked : [10, 40, 160, 640];
+const args = process.argv.slice(2).map(Number);
+const sizes = args.length > 0 ? args : [10, 40, 160, 640];
 const each = 500;
 const clients = 12;
 const budget = { configurations: 100_000_000 };
 const model = { module: import.meta.resolve('pitchpole/porcupine-ts'), name: 'keyValue' };
 const counts = [...new Set([1, 2, availableParallelism()])];
 
-console.log(`${each} operations on each key by ${clients} clients; ${availableParallelism()} processors, of which`);
-console.log(
-  `${(loadavg()[0] ?? 0).toFixed(1)} were busy in the minute before this. Faster: than this thread when it is warm.\n`,
-);
-const head = ['operations', 'where', 'verdict', 'ms', 'CPU ms', 'at once', 'faster'];
+console.log(`${each} operations per key, ${clients} clients. Speed-up is relative to the warm main thread.`);
+console.log(`Load average: ${(loadavg()[0] ?? 0).toFixed(1)} on ${availableParallelism()} cores.\n`);
+const head = ['operations', 'threads', 'verdict', 'ms', 'CPU ms', 'cores', 'speed-up'];
 const print = openTable(head, [10, 13, 7, 7, 7, 7, 6]);
 
 for (const keys of sizes) {
   const history = Array.from({ length: keys }, (_, key) => ofKey(`k${key}`, key + 1)).flat();
-  const here = async (): Promise<{ verdict: string }> => checkOperations(keyValue(), history, { budget });
-  row(history.length, 'here, first', await timed(here));
-  const warm = await timed(here);
-  row(history.length, 'here', warm);
+  const inMain = async (): Promise<{ verdict: string }> => checkOperations(keyValue(), history, { budget });
+  row(history.length, 'main, cold', await timed(inMain));
+  const warm = await timed(inMain);
+  row(history.length, 'main, warm', warm);
   for (const workers of counts) {
-    const its = await timed(() => checkInWorkers(model, history, { workers, budget, keepFree: true }));
-    row(history.length, `${workers} ${workers === 1 ? 'worker' : 'workers'}`, its, warm.ms / its.ms);
+    const result = await timed(() => checkInWorkers(model, history, { workers, budget, keepFree: true }));
+    row(history.length, `${workers} ${workers === 1 ? 'worker' : 'workers'}`, result, warm.ms / result.ms);
   }
 }
 
@@ -57,9 +56,9 @@ async function timed(work: () => Promise<{ verdict: string }>): Promise<Timed> {
   return { verdict, ms, cpuMs: (user + system) / 1000 };
 }
 
-/** Few strings, appended again and again by many clients at once, some of them lost: a read says little about who wrote what. */
+/** Many clients concurrently append a few distinct strings, and some appends are lost, so reads constrain the order little. */
 function ofKey(key: string, seed: number): Operation<KeyValueInput, string>[] {
-  const random = dice(seed);
+  const random = createRandom(seed);
   const free = new Array<number>(clients).fill(0);
   const plans = Array.from({ length: each }, (_, i) => {
     const client = random(clients);
@@ -87,7 +86,7 @@ function ofKey(key: string, seed: number): Operation<KeyValueInput, string>[] {
     });
 }
 
-function dice(seed: number): (sides: number) => number {
+function createRandom(seed: number): (sides: number) => number {
   let state = seed;
   return (sides) => {
     state = (Math.imul(state, 1664525) + 1013904223) >>> 0;

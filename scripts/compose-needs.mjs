@@ -1,5 +1,5 @@
 // Finds Docker Compose for the differential tests, or installs conda-forge's into node_modules/.cache if there is micromamba.
-// Exit code as of container-needs.mjs.
+// Exit codes: see container-needs.mjs.
 import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';

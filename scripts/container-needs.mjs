@@ -1,5 +1,5 @@
-// Finds a container engine, or on Debian as root installs and starts one. Exit code: 0 the container suites can run,
-// 75 they are skipped (one loud line says why), 1 they cannot run although PITCHPOLE_REQUIRE_CONTAINERS=1 says they must.
+// Finds a container engine, or installs and starts one if running as root on Debian.
+// Exit codes: 0 if the container tests can run, 75 if they are skipped, and 1 if PITCHPOLE_REQUIRE_CONTAINERS=1 forbids skipping.
 import { spawn, spawnSync } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { request } from 'node:http';
@@ -12,22 +12,22 @@ const log = '/var/log/pitchpole-dockerd.log';
 const problem = await ensureEngine();
 conclude('the container suites', problem, process.env.PITCHPOLE_REQUIRE_CONTAINERS === '1');
 
-/** Why there is no engine, or undefined where there is one. */
+/** Returns undefined if an engine is running, or else the reason why not. */
 async function ensureEngine() {
   const first = await ping();
   if (first === undefined) return undefined;
-  // A host that the user chose is not for us to start.
-  if (process.env.DOCKER_HOST) return `DOCKER_HOST=${process.env.DOCKER_HOST} does not answer (${first})`;
+  // Never start an engine if the user has chosen a host.
+  if (process.env.DOCKER_HOST) return `DOCKER_HOST=${process.env.DOCKER_HOST} does not respond (${first})`;
   const forbidden = whyNotInstall();
-  if (forbidden !== undefined) return `no Docker engine answers (${first}), and none may be installed: ${forbidden}`;
-  // A client of another make may be there already; only the engine and the packet filter count.
+  if (forbidden !== undefined) return `Docker does not respond (${first}) and cannot be installed: ${forbidden}`;
+  // A `docker` client may exist without the daemon, so check for the daemon and iptables.
   if (!hasCommand('dockerd') || !hasCommand('iptables')) {
     const failure = install('docker.io', 'iptables');
     if (failure !== undefined) return `docker.io could not be installed (${failure})`;
   }
   if (existsSync('/run/systemd/system')) {
     spawnSync('systemctl', ['start', 'docker'], { stdio: 'inherit' });
-    return (await answersWithin(60_000, () => false)) ? undefined : 'systemd’s docker service does not answer';
+    return (await respondsWithin(60_000, () => false)) ? undefined : 'the docker service of systemd does not respond';
   }
   console.log(`starting dockerd, log in ${log}`);
   mkdirSync('/var/log', { recursive: true });
@@ -39,30 +39,30 @@ async function ensureEngine() {
   daemon.once('exit', () => {
     ended = true;
   });
-  if (await answersWithin(60_000, () => ended)) return undefined;
-  const words = existsSync(log) ? lastLine(readFileSync(log, 'utf8')) : '';
-  return `dockerd ${ended ? 'ended' : 'does not answer'}: ${words}`;
+  if (await respondsWithin(60_000, () => ended)) return undefined;
+  const lastLogLine = existsSync(log) ? lastLine(readFileSync(log, 'utf8')) : '';
+  return `dockerd ${ended ? 'exited' : 'does not respond'}: ${lastLogLine}`;
 }
 
-async function answersWithin(limitMs, hopeless) {
-  for (const end = Date.now() + limitMs; Date.now() < end && !hopeless(); await sleep(100)) {
+async function respondsWithin(limitMs, hasExited) {
+  for (const end = Date.now() + limitMs; Date.now() < end && !hasExited(); await sleep(100)) {
     if ((await ping()) === undefined) return true;
   }
   return false;
 }
 
-/** Why the engine does not answer, or undefined where it does. */
+/** Returns undefined if the engine responds, or else the error. */
 function ping() {
   const host = process.env.DOCKER_HOST;
   const { protocol, hostname, port } = host?.startsWith('tcp://') ? new URL(host) : {};
   const where = protocol ? { hostname, port } : { socketPath: host?.replace(/^unix:\/\//, '') || socket };
   return new Promise((resolve) => {
-    const asked = request({ ...where, path: '/_ping', timeout: 3000 }, (answer) => {
+    const probe = request({ ...where, path: '/_ping', timeout: 3000 }, (answer) => {
       answer.resume();
       resolve(answer.statusCode === 200 ? undefined : `HTTP ${answer.statusCode}`);
     });
-    asked.on('timeout', () => asked.destroy(new Error('no answer in 3 s')));
-    asked.on('error', (error) => resolve(error.message));
-    asked.end();
+    probe.on('timeout', () => probe.destroy(new Error('no response within 3 s')));
+    probe.on('error', (error) => resolve(error.message));
+    probe.end();
   });
 }

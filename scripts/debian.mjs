@@ -1,8 +1,8 @@
-// Installing what tests need beyond npm packages: only on a Debian whose root we are, and never on somebody's laptop.
+// Installs system packages that the tests need. It does so only as root on Debian, and never on a personal machine.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 
-/** Why nothing may be installed here, or undefined where it may. */
+/** Returns undefined if installing is allowed, or else the reason why not. */
 export function whyNotInstall(environment = process.env) {
   if (process.platform !== 'linux' || !isDebian()) return 'this is not Debian';
   if (process.getuid() !== 0) return 'this user is not root';
@@ -10,13 +10,13 @@ export function whyNotInstall(environment = process.env) {
   const { CI, PITCHPOLE_INSTALL, PITCHPOLE_REQUIRE_CONTAINERS, PITCHPOLE_REQUIRE_BROWSER } = environment;
   if (CI === 'true' || [PITCHPOLE_INSTALL, PITCHPOLE_REQUIRE_CONTAINERS, PITCHPOLE_REQUIRE_BROWSER].includes('1'))
     return;
-  // A person became root for a moment, or sits at a desktop: it is theirs to decide.
+  // sudo or a desktop session suggests a personal machine, whose owner should decide.
   const { SUDO_USER, DISPLAY, WAYLAND_DISPLAY } = environment;
   if (SUDO_USER || DISPLAY || WAYLAND_DISPLAY)
-    return "this looks like a person's machine; PITCHPOLE_INSTALL=1 allows it";
+    return 'this looks like a personal machine; set PITCHPOLE_INSTALL=1 to allow it';
 }
 
-/** Installs packages by the machine's own apt; returns why that failed, or undefined. */
+/** Installs packages with apt-get. Returns undefined on success, or else the error. */
 export function install(...packages) {
   console.log(`installing ${packages.join(' ')}`);
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
@@ -30,7 +30,7 @@ export const hasCommand = (name) => spawnSync('sh', ['-c', `command -v ${name}`]
 
 export const lastLine = (text) => text?.trim().split('\n').at(-1);
 
-/** The script's end: 0 usable, 75 skipped, 1 where skipping is forbidden. */
+/** Exits with 0 if there is no problem, with 75 to skip the tests, or with 1 if they are required. */
 export function conclude(what, problem, required) {
   if (problem === undefined) process.exit(0);
   if (required) {

@@ -1,5 +1,5 @@
-// What is too slow for every commit: many seeds, storms, crash points, every mechanism on containers. `npm run test:night` runs it
-// all, `npm run test:night -- containers` only that.
+// Runs the tests that are too slow for every commit: many seeds, fault presets, crash points and all mechanisms on containers.
+// `npm run test:night` runs all stages, and `npm run test:night -- containers` runs one.
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { node, runStages, vitest } from './stages.mjs';
@@ -16,43 +16,43 @@ const everyPoint = ['--variant', 'fixed', '--duration', '1s', '--points', '10000
 
 runStages({
   build: () => node('scripts/build.mjs'),
-  /** Every pattern in the simulator: each flaw convicted, the reference acquitted of all seeds. */
+  /** Every pattern in the simulator. Each flaw must be detected, and the reference must pass on all seeds. */
   patterns: () => pitchpole('run', '--world', 'sim', '--seeds', '200'),
-  /** Every reference under faults that are not aimed at it. */
+  /** Every reference under the generic fault presets. */
   presets: () =>
     first(
-      ...['breeze', 'gale', 'hurricane'].map((plan) =>
+      ...['light', 'moderate', 'severe'].map((plan) =>
         pitchpole('run', '--world', 'sim', '--fault-plan', plan, '--variant', 'fixed', '--seeds', '200'),
       ),
     ),
-  /** The same on more seeds, of which each goes to one scenario of a mechanism. */
-  storms: () => tsx('bench/storms.ts'),
-  /** Consensus under everything at once, and whether it serves in the end. */
-  hurricane: () => tsx('bench/hurricane.ts'),
-  /** The power fails at operations of the disks, all over a long run and at each of a short one; and bits are flipped in what stores have written. */
+  /** Like `presets`, with more seeds and one scenario per seed. */
+  storms: () => tsx('bench/presets.ts'),
+  /** Consensus under the `severe` preset, with a liveness check at the end. */
+  hurricane: () => tsx('bench/consensus-stress.ts'),
+  /** Power loss at a sample of the disk operations of a long run and at all those of a short run, and bit flips in stored data. */
   crash: () =>
     first(
       ...[...writers, 'consensus/unsynced-log', 'lock/double-grant'].map((pattern) => pitchpole('crash', pattern)),
       ...writers.map((pattern) => pitchpole('crash', pattern, ...everyPoint)),
       ...stores.map((pattern) => pitchpole('crash', pattern, '--flip-bits')),
     ),
-  /** Bugs that others have reported, in our references: nearly all must be convicted. */
+  /** Published bugs injected into the references. Nearly all must be detected. */
   bugs: () => tsx('bench/published-bugs.ts'),
-  /** Small bugs all over each mechanism: its patterns have to find most of them. */
+  /** Mutation testing of each mechanism. */
   mutants: () =>
     first(
       ...readdirSync('targets/mechanisms', { withFileTypes: true })
         .filter((entry) => entry.isDirectory() && !['parts', 'testing'].includes(entry.name))
         .map(({ name }) => pitchpole('mutate', name, '--min-score', '85')),
     ),
-  /** The checkers against each other on random histories. */
+  /** Differential tests of the checkers on random histories. */
   differential: () => tsx('bench/differential.ts'),
   /** Every mechanism on containers, three runs of each flaw. */
   containers() {
     const needs = node('scripts/container-needs.mjs');
     return needs === 0 ? vitest('--config', 'vitest.night.config.ts') : needs;
   },
-  /** The page of the document's claims; those about real time are measured on containers first. */
+  /** The report on the specification's claims. Claims about real time are measured on containers first. */
   claims() {
     const timed = [
       'consensus/split-brain',
@@ -68,15 +68,15 @@ runStages({
       pitchpole('claims', '--with', results),
     );
   },
-  /** Every real system. `PITCHPOLE_SHARD=2/4` does a part, and `PITCHPOLE_SEEDS=3` asks for three acquittals. */
+  /** Every real system. `PITCHPOLE_SHARD=2/4` runs one shard, and `PITCHPOLE_SEEDS=3` requires three passing seeds. */
   systems: () =>
     node('scripts/container-needs.mjs') ||
     pitchpole('images', 'build') ||
     pitchpole('run', 'systems', '--world', 'docker', '--fail-on', 'unknown'),
-  /** The patterns of etcd on its newest release. */
+  /** The etcd patterns on its latest release. */
   'etcd-3.7': () =>
     node('scripts/container-needs.mjs') || pitchpole('run', 'etcd', '--world', 'docker', '--image', 'etcd-3.7'),
-  /** The patterns of Redis on its fork. */
+  /** The Redis patterns on Valkey. */
   valkey: () =>
     node('scripts/container-needs.mjs') || pitchpole('run', 'redis', '--world', 'docker', '--image', 'valkey'),
 });

@@ -1,5 +1,5 @@
-// Makes the README's picture of a report, docs/report.png, from a real run: always the same one, so only the report's look changes it.
-// Needs a `chromium`.
+// Creates docs/report.png, the README's screenshot of a report. The seed is fixed, so the image changes only with the report's
+// design. Requires `chromium`.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -24,7 +24,7 @@ try {
   const { status } = spawnSync(process.execPath, ['--import', 'tsx', 'cli/main.ts', ...run], {
     stdio: 'inherit',
   });
-  if (status !== 0) throw new Error(`the run ended with ${status}`);
+  if (status !== 0) throw new Error(`the run exited with code ${status}`);
   const browser = await chromium.launch({ executablePath: chromiumPath(), args: ['--no-sandbox'] });
   const page = await browser.newPage({ viewport: { width: 1200, height: 900 }, colorScheme: 'light' });
   await page.goto(pathToFileURL(join(results, 'run', 'consensus-quorum-loss.html')).href);
@@ -40,6 +40,6 @@ try {
 function chromiumPath() {
   const { stdout } = spawnSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' });
   if (stdout.trim() === '')
-    throw new Error('there is no `chromium`: `node scripts/browser-needs.mjs` installs it on Debian');
+    throw new Error('`chromium` is not installed. On Debian, run `node scripts/browser-needs.mjs`.');
   return stdout.trim();
 }

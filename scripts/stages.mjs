@@ -1,25 +1,25 @@
-// Runs named stages one after the other, and says what each took. All run even where one fails, so that one look shows all that is
-// broken. Words on the command line choose some of them.
+// Runs named stages in order and prints the result and duration of each. A failure does not stop later stages, so one run shows
+// everything that is broken. Command-line arguments select stages.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 
-/** A stage's exit code that says it was skipped, with its reason already told. */
+/** The exit code of a stage that was skipped and has printed the reason. */
 const SKIPPED = 75;
 
-/** Failed tests are named once more at the end, since a CI system may keep only the last lines of a long log. */
+/** Failed tests are listed again at the end, because CI may keep only the tail of a long log. */
 const failedTests = [];
 
-export function runStages(stages, asked = process.argv.slice(2)) {
-  const unknown = asked.find((name) => !Object.hasOwn(stages, name));
+export function runStages(stages, selected = process.argv.slice(2)) {
+  const unknown = selected.find((name) => !Object.hasOwn(stages, name));
   if (unknown !== undefined) {
-    console.error(`There is no stage \`${unknown}\`. There are ${Object.keys(stages).join(', ')}.`);
+    console.error(`Unknown stage \`${unknown}\`. Choose from: ${Object.keys(stages).join(', ')}.`);
     process.exit(64);
   }
   const outcomes = [];
   for (const [name, stage] of Object.entries(stages)) {
-    if (asked.length > 0 && !asked.includes(name)) continue;
+    if (selected.length > 0 && !selected.includes(name)) continue;
     console.log(`\n▸ ${name}`);
     const began = performance.now();
     const status = stage();
@@ -40,7 +40,7 @@ export function node(script, ...args) {
   return status ?? 1;
 }
 
-/** Runs tests with Vitest, and keeps the names of those that fail. */
+/** Runs Vitest and records the names of the failed tests. */
 export function vitest(...args) {
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-tests-'));
   const report = join(folder, 'report.json');
@@ -59,7 +59,7 @@ function failuresIn(report) {
   try {
     files = JSON.parse(readFileSync(report, 'utf8')).testResults;
   } catch {
-    return ['the tests ended before they could say which of them failed'];
+    return ['Vitest exited without writing its report'];
   }
   return files.flatMap(({ name, message, assertionResults }) => {
     const file = relative(process.cwd(), name);

@@ -1,4 +1,4 @@
-// Every test that a commit has to pass, one stage after the other. `npm test` runs them all; `npm test -- unit lint` only those.
+// Runs all checks that a commit must pass. `npm test` runs every stage, and `npm test -- unit lint` runs only those two.
 import { fileURLToPath } from 'node:url';
 import { node, runStages, vitest } from './stages.mjs';
 

@@ -1,4 +1,4 @@
-/** Crash points of a run: each is where it was counted, the reference survives them, and who acknowledges too early does not. */
+/** Crash points fire at the recorded disk operation. The reference survives them, and acknowledging before a sync does not. */
 import { describe, expect, it } from 'vitest';
 import { seconds } from '../harness/core/model/define.ts';
 import type { FaultPlan } from '../harness/core/model/target.ts';
@@ -6,88 +6,102 @@ import { runOnce, type WorldFactory } from '../harness/run/run.ts';
 import { type CrashPointOfRun, crashPointsOf, evenly, tryPoints } from '../harness/suite/crash/crash-points.ts';
 import { type CrashTrials, tryCrashes } from '../harness/suite/crash/crash-trials.ts';
 import { createPool } from '../harness/suite/workers/pool.ts';
-import { nemeses, targets, twins, type VariantRun, workloads } from './testing/registries.ts';
+import { nemeses, targets, type VariantRun, variantRuns, workloads } from './testing/registries.ts';
 
 const seed = 1;
 const duration = seconds(1.5);
 const registry = { targets, nemeses, workloads };
-const [flawed, fixed] = twins.filter(({ flaw }) => flaw.name === 'unsynced-ack') as [VariantRun, VariantRun];
+const [flawed, fixed] = variantRuns.filter(({ flaw }) => flaw.name === 'unsynced-ack') as [VariantRun, VariantRun];
 
 const run = ({ target, flaw, twin, variant }: VariantRun, faults: readonly FaultPlan[], createWorld?: WorldFactory) =>
   runOnce({
-    ...{ target, flaw, twin, variant, seed, world: 'sim', registries: registry },
+    target,
+    flaw,
+    twin,
+    variant,
+    seed,
+    world: 'sim',
+    registries: registry,
     scenario: { ...flaw.scenario, duration, faults },
     ...(createWorld === undefined ? {} : { createWorld }),
   });
 
-const pointsOf = (twin: VariantRun, alone = false): Promise<readonly CrashPointOfRun[]> =>
-  crashPointsOf((createWorld) => run(twin, [], createWorld), { duration, alone });
+const pointsOf = (variant: VariantRun, alone = false): Promise<readonly CrashPointOfRun[]> =>
+  crashPointsOf((createWorld) => run(variant, [], createWorld), { duration, alone });
 
-async function convictions(twin: VariantRun, most: number): Promise<(readonly string[])[]> {
-  const { target, pattern, flaw } = twin;
+async function failuresOf(variant: VariantRun, most: number): Promise<(readonly string[])[]> {
+  const { target, pattern, flaw } = variant;
   const pool = createPool({ workers: 0, registryUrl: '', registry });
   const base = { target: target.name, pattern: pattern.id, flaw: flaw.name, overrides: { duration } };
   const signal = new AbortController().signal;
-  const points = evenly(await pointsOf(twin), most);
-  let told = 0;
+  const points = evenly(await pointsOf(variant), most);
+  let reported = 0;
   const progress = (done: number): void => {
-    told = done;
+    reported = done;
   };
-  const tried = await tryPoints(pool, points, { base, twin: twin.twin, seed, signal, progress });
-  expect([told, tried.length]).toEqual([most, most]);
+  const tried = await tryPoints(pool, points, { base, twin: variant.twin, seed, signal, progress });
+  expect([reported, tried.length]).toEqual([most, most]);
   expect(tried.filter(({ valid }) => valid === 'unknown')).toEqual([]);
   return tried.filter(({ valid }) => valid === 'invalid').map(({ anomalies }) => anomalies);
 }
 
-describe('every crash point', () => {
-  it.each([false, true])('is hit at the very operation that was counted (alone: %s)', async (alone) => {
+describe('crash points', () => {
+  it.each([false, true])('fire at the recorded disk operation (alone: %s)', async (alone) => {
     const points = await pointsOf(fixed, alone);
     expect(points.length).toBeGreaterThan(500);
     for (const { node, at, moment, operation, fault } of evenly(points, 25)) {
       const { history } = await run(fixed, [fault]);
       const dead = history.events.filter(({ kind }) => kind === 'power-cut');
       expect(dead.map((event) => event.node)).toEqual(alone ? [node] : history.header.nodes);
-      // A sync takes its time, and the power fails as it is about to be done, or when it is.
+      // A sync takes time, and the power fails just before or just after it completes.
       const late = (dead[0]?.at ?? 0) - at;
       if (operation.startsWith('sync')) expect(late).toBeGreaterThan(moment === 'after' ? 100_000 : 99_999);
       else expect(late).toBe(0);
     }
   });
 
-  it('is survived by the consensus reference', async () => {
-    expect(await convictions(fixed, 40)).toEqual([]);
+  it('pass with the consensus reference', async () => {
+    expect(await failuresOf(fixed, 40)).toEqual([]);
   });
 
-  it('convicts somewhere who acknowledges what is not synced', async () => {
-    const found = await convictions(flawed, 12);
+  it('detect an acknowledgement before the sync', async () => {
+    const found = await failuresOf(flawed, 12);
     expect(found.length).toBeGreaterThan(0);
     expect(found.flat()).toContain('lost-write');
   });
 });
 
-it('a bound on their number is spread evenly over all', () => {
+it('a limited sample is spread evenly over all points', () => {
   const all = Array.from({ length: 1000 }, (_, index) => index);
   expect(evenly(all, 4)).toEqual([0, 250, 500, 750]);
   expect(evenly(all, 1000)).toEqual(all);
   expect(evenly(all, 5000)).toEqual(all);
 });
 
-it('a suite tries a few of each kind: they convict who acknowledges too early, and not the reference', async () => {
+it("a suite's crash trials fail an early acknowledgement and pass the reference", async () => {
   const trials = ({ target, flaw, variant }: VariantRun) =>
     tryCrashes({
-      ...{ seed, count: 12, duration },
+      seed,
+      count: 12,
+      duration,
       run: (change) =>
         runOnce({
-          ...{ target, flaw, variant, seed, world: 'sim', registries: registry, ...change },
+          target,
+          flaw,
+          variant,
+          seed,
+          world: 'sim',
+          registries: registry,
+          ...change,
           scenario: { ...flaw.scenario, duration, faults: [] },
         }),
     });
   expect(await trials(fixed)).toEqual({ kind: 'crash-trials', tried: 12, convicted: [] });
-  const { convicted } = (await trials(flawed)) as CrashTrials;
-  expect(convicted.length).toBeGreaterThan(0);
+  const { convicted: failures } = (await trials(flawed)) as CrashTrials;
+  expect(failures.length).toBeGreaterThan(0);
 });
 
-it('a sync that was under way when its trap was taken away leaves no node down', async () => {
+it('healing a crash loop during a sync leaves no node down', async () => {
   const loop = { nemesis: 'crash-loop', first: seconds(0.2), lasts: seconds(1), options: { everyMs: 10, downMs: 5 } };
   const slow = { nemesis: 'disk-slow', lasts: seconds(1.3), options: { target: 'all', byMs: 40 } };
   const { history } = await run(fixed, [loop, slow]);
@@ -97,9 +111,9 @@ it('a sync that was under way when its trap was taken away leaves no node down',
   }
 });
 
-describe('a loop of crashes', () => {
+describe('a crash loop', () => {
   it.each(['work', 'takeover'])(
-    'ends nodes again and again, for milliseconds each, and the reference survives (%s)',
+    'crashes nodes repeatedly for a few milliseconds, and the reference survives (%s)',
     async (during) => {
       const loop = {
         nemesis: 'crash-loop',
@@ -111,7 +125,7 @@ describe('a loop of crashes', () => {
       expect([valid, doubts]).toEqual(['valid', []]);
       const ends = history.events.filter(({ kind }) => kind === 'power-cut');
       expect(ends.length).toBeGreaterThan(4);
-      // Whoever leads stays down until another has died in taking over.
+      // The leader stays down until another node has crashed while taking over.
       const back = ends.filter(({ node, at }) =>
         history.events.some(
           (event) => event.node === node && event.kind === 'started' && event.at > at && event.at <= at + 21e6,

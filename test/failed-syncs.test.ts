@@ -1,7 +1,4 @@
-/**
- * Syncs that fail, and power that fails afterwards: who takes the next sync's success for the safety of what the failed one
- * was to carry over loses it.
- */
+/** A failed sync followed by power loss. Data from the failed sync is lost even if a later sync succeeds. */
 import { expect, test } from 'vitest';
 import { milliseconds, seconds } from '../harness/core/model/define.ts';
 import type { FaultRule, Scenario, Target } from '../harness/core/model/target.ts';
@@ -31,7 +28,7 @@ const keeper = { ...notebooks.scenario, faults: faultsOn('n1', 0.5) };
 const verdicts = async (sync: VariantSettings[string]) =>
   Promise.all(seeds.map(async (seed) => (await run(notebooks.notebook, { sync }, keeper, seed)).valid));
 
-test('a node that merely syncs again is convicted, and one that dies of it and writes again is not', async () => {
+test('a node that only retries the sync fails, and one that crashes and rewrites passes', async () => {
   expect((await verdicts('retried')).filter((valid) => valid === 'invalid').length).toBeGreaterThan(6);
   expect(await verdicts(true)).toEqual(seeds.map(() => 'valid'));
 });

@@ -1,4 +1,4 @@
-/** Every fault of containers, by what a node feels of it. The simulator's variant is `faults.test.ts`. */
+/** Verifies each container fault by its effect on a node. `faults.test.ts` does the same for the simulator. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -8,13 +8,13 @@ import { connectEngine } from '../harness/docker/engine/engine.ts';
 import { leavingsOf } from '../harness/docker/testing/leavings.ts';
 import { createDockerWorld, type DockerWorld } from '../harness/docker/world.ts';
 import { checks } from './faults/conformance.ts';
+import type { Testbed } from './faults/helpers.ts';
 import { probe } from './faults/probe.ts';
-import type { Bench } from './faults/senses.ts';
 
 let world: DockerWorld;
-let bench: Bench;
+let testbed: Testbed;
 
-/** Each has a test of its own, though the machine is asked only later whether it can. */
+/** Every fault gets a test, because the host's capabilities are known only after setup. */
 const all = Object.keys(checks) as Capability[];
 
 beforeAll(async () => {
@@ -32,10 +32,16 @@ beforeAll(async () => {
   });
   const entry = fileURLToPath(new URL('./faults/probe-entry.ts', import.meta.url));
   world = await createDockerWorld({
-    ...{ target: probe, variant: {}, roles, seed: 1, recorder, messages: false, entry },
+    target: probe,
+    variant: {},
+    roles,
+    seed: 1,
+    recorder,
+    messages: false,
+    entry,
     powerCuttable: true,
   });
-  bench = {
+  testbed = {
     cluster: world.cluster,
     pass: (milliseconds) => sleep(milliseconds),
     ask: (node, body, timeout) =>
@@ -48,13 +54,13 @@ afterAll(async () => {
   expect(await leavingsOf(connectEngine(), world.runId)).toEqual([]);
 });
 
-it.for(all)('%s is felt while it stands, and no more when it is healed', async (fault, { skip }) => {
+it.for(all)('%s affects the node until it is healed', async (fault, { skip }) => {
   const { can, cannot } = world.cluster;
   if (!can.has(fault)) {
-    expect(cannot.get(fault), `${fault} is neither possible nor impossible`).toBeTruthy();
+    expect(cannot.get(fault), `${fault} is unsupported without a reason`).toBeTruthy();
     skip(cannot.get(fault));
   }
   const check = checks[fault];
   expect(check, `no check for ${fault}`).toBeDefined();
-  await check?.(bench);
+  await check?.(testbed);
 });

@@ -1,13 +1,13 @@
-/** Every fault of the simulator, by what a node feels of it. The containers' variant is `faults.docker.test.ts`. */
+/** Verifies each simulator fault by its effect on a node. `faults.docker.test.ts` does the same for containers. */
 import { expect, it } from 'vitest';
 import type { Capability } from '../harness/core/faults/cluster.ts';
 import { createRecorder } from '../harness/core/history/history.ts';
 import { createSimWorld } from '../harness/sim/world.ts';
 import { checks } from './faults/conformance.ts';
+import type { Testbed } from './faults/helpers.ts';
 import { probe } from './faults/probe.ts';
-import type { Bench } from './faults/senses.ts';
 
-function createBench(seed = 1): Bench {
+function createTestbed(seed = 1): Testbed {
   const roles = probe.roles(3);
   const recorder = createRecorder({
     pitchpole: 1,
@@ -39,26 +39,26 @@ function createBench(seed = 1): Bench {
           done = true;
           resolve(reply);
         });
-        // `wait` is answered while the test lets time pass; everything else within its timeout.
+        // A `wait` request stays open while the test advances time. For other requests, run until the reply.
         if (body !== 'wait') void until(() => done);
       });
     },
   };
 }
 
-const { cluster } = createBench();
+const { cluster } = createTestbed();
 
-it.each([...cluster.can.keys()])('%s is felt while it stands, and no more when it is healed', async (fault) => {
+it.each([...cluster.can.keys()])('%s affects the node until it is healed', async (fault) => {
   const check = checks[fault];
   expect(check, `no check for ${fault}`).toBeDefined();
   for (const seed of [1, 2, 3]) {
-    const bench = createBench(seed);
-    await bench.pass(500);
-    await check?.(bench);
+    const testbed = createTestbed(seed);
+    await testbed.pass(500);
+    await check?.(testbed);
   }
 });
 
-it('what cannot be done here has a reason', () => {
+it('every unsupported fault has a reason', () => {
   for (const fault of Object.keys(checks) as Capability[]) {
     if (!cluster.can.has(fault)) expect(cluster.cannot.get(fault), fault).toBeTruthy();
   }

@@ -1,4 +1,4 @@
-/** Bits that flip in what a node has written: the log's reference tells of each, and who compares no checksums is convicted. */
+/** Bit flips in stored data: the reference log detects each one, and the variant without checksums fails. */
 import { expect, test } from 'vitest';
 import { seconds } from '../harness/core/model/define.ts';
 import type { FaultPlan, Flaw, Target } from '../harness/core/model/target.ts';
@@ -11,28 +11,34 @@ const target: Target = targets.log;
 const flaw = target.patterns.flatMap(({ flaws }) => flaws).find(({ name }) => name === 'no-checksum') as Flaw;
 const duration = seconds(1.5);
 
-function run(twin: 'flawed' | 'fixed', faults: readonly FaultPlan[], createWorld?: WorldFactory) {
+function run(variantName: 'flawed' | 'fixed', faults: readonly FaultPlan[], createWorld?: WorldFactory) {
   const scenario = { ...scenarioOf(flaw, 'sim'), duration, faults };
   return runOnce({
-    ...{ target, flaw, twin, scenario, seed: 1, world: 'sim', registries: { workloads, nemeses } },
-    variant: variantOf(target, flaw, scenario, twin),
+    target,
+    flaw,
+    twin: variantName,
+    scenario,
+    seed: 1,
+    world: 'sim',
+    registries: { workloads, nemeses },
+    variant: variantOf(target, flaw, scenario, variantName),
     ...(createWorld === undefined ? {} : { createWorld }),
   });
 }
 
-test('the first bytes of a record are tried one by one, and a flipped bit is where it was meant to be', async () => {
+test('flips the first bytes of a record one at a time, each at the planned offset', async () => {
   const { bytes, chosen } = await flipPointsOf((createWorld) => run('fixed', [], createWorld), { duration, most: 200 });
   expect(bytes).toBeGreaterThan(1000);
   expect(chosen.length).toBeGreaterThan(100);
   expect(new Set(chosen.map(({ moment }) => moment))).toEqual(new Set(['just written', 'written long before']));
 
   const records = chosen.filter(({ operation, moment }) => operation === 'append' && moment === 'written long before');
-  const convicted: boolean[] = [];
+  const detected: boolean[] = [];
   for (const { fault } of records.slice(0, 16)) {
     const { valid, history } = await run('fixed', [fault]);
     expect(valid).toBe('valid');
     expect(JSON.stringify(history.faults)).toContain(`byte ${fault.of.options?.byte} of`);
-    convicted.push((await run('flawed', [fault])).valid === 'invalid');
+    detected.push((await run('flawed', [fault])).valid === 'invalid');
   }
-  expect(convicted).toContain(true);
+  expect(detected).toContain(true);
 });

@@ -1,4 +1,4 @@
-/** The second phase of a run: a majority is healed, the others are gone for good, and whoever is left must serve. */
+/** The liveness phase of a run: a majority is healed and must make progress while the other nodes stay unavailable. */
 import { expect, test } from 'vitest';
 import { progress } from '../checkers/availability/progress.ts';
 import { milliseconds, seconds } from '../harness/core/model/define.ts';
@@ -12,53 +12,55 @@ import { workloads } from '../workloads/index.ts';
 
 const liveness = { within: seconds(3) };
 
-const ofConsensus = (seed: number, nemesis: string, options = {}, members = 0): Promise<FullRunResult> =>
+const runConsensus = (seed: number, nemesis: string, options = {}, members = 0): Promise<FullRunResult> =>
   runOnce({
-    ...{
-      target: consensus,
-      variant: { ...consensus.reference, members },
-      seed,
-      world: 'sim',
-      registries: { workloads, nemeses },
-    },
+    target: consensus,
+    variant: { ...consensus.reference, members },
+    seed,
+    world: 'sim',
+    registries: { workloads, nemeses },
     scenario: {
-      ...{ ...common, workload: 'register', duration: seconds(2), liveness },
+      ...common,
+      workload: 'register',
+      duration: seconds(2),
+      liveness,
       checkers: [...common.checkers, progress()],
-      // It would last for longer than the load: at its end it is standing.
+      // The fault outlasts the load, so it is still active when the liveness phase starts.
       faults: [{ nemesis, options, first: [seconds(1), seconds(1)], lasts: seconds(9) }],
     },
   });
 
-/** A notebook whose one keeper may be among those who are gone. */
-const ofNotebook = (seed: number): Promise<FullRunResult> =>
+/** The notebook depends on a single node, which may be among the unavailable ones. */
+const runNotebook = (seed: number): Promise<FullRunResult> =>
   runOnce({
-    ...{ target: notebooks.notebook, variant: { sync: true }, seed, world: 'sim', registries: notebooks },
+    target: notebooks.notebook,
+    variant: { sync: true },
+    seed,
+    world: 'sim',
+    registries: notebooks,
     scenario: { ...notebooks.scenario, duration: seconds(1), liveness: { within: seconds(1) }, checkers: [progress()] },
   });
 
 const verdictOf = ({ verdicts }: FullRunResult) => verdicts.find(({ checker }) => checker === 'progress');
 
 test.each([
-  ['everybody was down', 'kill', { target: 'all' }],
-  ['a majority was still', 'pause', { target: 'majority' }],
+  ['all nodes were down', 'kill', { target: 'all' }],
+  ['a majority was paused', 'pause', { target: 'majority' }],
   ['the primary was cut off', 'partition', { shape: 'isolate-primary' }],
-])(
-  'a majority of the reference serves again although %s and the others never come back',
-  async (_, nemesis, options) => {
-    const run = await ofConsensus(3, nemesis, options);
-    expect(run.valid).toBe('valid');
-    expect(verdictOf(run)?.summary).toMatch(/^n\d, n\d, n\d served again 0\.\d\d s after all else was given up$/);
-    const [gone] = run.history.faults.filter((fault) => fault.nemesis === 'quorum-core');
-    expect(gone?.nodes.length).toBe(2);
-    expect(gone?.what).toMatch(/^n\d is (down|cut off), n\d is (down|cut off) for good; n\d, n\d, n\d must serve$/);
-    expect((gone?.until ?? 0) - (gone?.from ?? 0)).toBe(liveness.within);
-    // The standing fault is over at once, the others at the end.
-    const standing = run.history.faults.find((fault) => fault.nemesis === nemesis);
-    expect(standing?.until).toBeLessThan(seconds(2) + milliseconds(10));
-  },
-);
+])('a majority of the reference recovers after %s, without the other nodes', async (_, nemesis, options) => {
+  const run = await runConsensus(3, nemesis, options);
+  expect(run.valid).toBe('valid');
+  expect(verdictOf(run)?.summary).toMatch(/^n\d, n\d, n\d served again 0\.\d\d s after all else was given up$/);
+  const [gone] = run.history.faults.filter((fault) => fault.nemesis === 'quorum-core');
+  expect(gone?.nodes.length).toBe(2);
+  expect(gone?.what).toMatch(/^n\d is (down|cut off), n\d is (down|cut off) for good; n\d, n\d, n\d must serve$/);
+  expect((gone?.until ?? 0) - (gone?.from ?? 0)).toBe(liveness.within);
+  // The active fault is healed immediately, and the quorum-core fault at the end.
+  const active = run.history.faults.find((fault) => fault.nemesis === nemesis);
+  expect(active?.until).toBeLessThan(seconds(2) + milliseconds(10));
+});
 
-test('who is away comes back in the midst of it, and at no time are those who are gone a majority of the members', async () => {
+test('a membership change is undone during the phase, and the unavailable nodes are never a majority of the members', async () => {
   for (const [move, members, gone] of [
     ['leave', 0, 1],
     ['leave', 4, 1],
@@ -66,7 +68,7 @@ test('who is away comes back in the midst of it, and at no time are those who ar
     ['replace', 3, 0],
   ] as const) {
     for (const seed of [1, 2]) {
-      const run = await ofConsensus(seed, 'membership', { move }, members);
+      const run = await runConsensus(seed, 'membership', { move }, members);
       expect([run.valid, run.doubts]).toEqual(['valid', []]);
       const [core] = run.history.faults.filter(({ nemesis }) => nemesis === 'quorum-core');
       const [moved] = run.history.faults.filter(({ nemesis }) => nemesis === 'membership');
@@ -77,8 +79,8 @@ test('who is away comes back in the midst of it, and at no time are those who ar
   }
 });
 
-test('those who are down stay down until the end: they do not come back in between', async () => {
-  const { history } = await ofConsensus(1, 'kill', { target: 'all' });
+test('nodes outside the majority stay down until the phase ends', async () => {
+  const { history } = await runConsensus(1, 'kill', { target: 'all' });
   const gone = history.faults.find(({ nemesis }) => nemesis === 'quorum-core');
   const dead = gone?.nodes.filter((node) => gone.what.includes(`${node} is down`)) ?? [];
   expect(dead.length).toBeGreaterThan(0);
@@ -88,8 +90,8 @@ test('those who are down stay down until the end: they do not come back in betwe
   expect(restarts).toEqual([]);
 });
 
-test('who cannot do without one node is convicted where that node is gone, with what the others say of themselves', async () => {
-  const runs = await Promise.all(Array.from({ length: 12 }, (_, seed) => ofNotebook(seed)));
+test('a system that depends on one node fails if that node is unavailable, and the verdict shows the state of the others', async () => {
+  const runs = await Promise.all(Array.from({ length: 12 }, (_, seed) => runNotebook(seed)));
   const keeperGone = (run: FullRunResult) =>
     run.history.faults.some(({ nemesis, nodes }) => nemesis === 'quorum-core' && nodes.includes('n1'));
   expect(runs.some(keeperGone) && !runs.every(keeperGone)).toBe(true);
@@ -103,11 +105,11 @@ test('who cannot do without one node is convicted where that node is gone, with 
 });
 
 test('the same seed gives the same run', async () => {
-  const [one, other] = [await ofConsensus(5, 'kill'), await ofConsensus(5, 'kill')];
+  const [one, other] = [await runConsensus(5, 'kill'), await runConsensus(5, 'kill')];
   expect(one.hash).toBe(other.hash);
 });
 
-test('without the phase nothing is demanded, and that is no pass', async () => {
+test('without a liveness phase, the progress check is inconclusive', async () => {
   const { liveness: _, ...scenario } = {
     ...notebooks.scenario,
     liveness,
@@ -115,7 +117,12 @@ test('without the phase nothing is demanded, and that is no pass', async () => {
     checkers: [progress()],
   };
   const run = await runOnce({
-    ...{ target: notebooks.notebook, variant: {}, seed: 1, world: 'sim', registries: notebooks, scenario },
+    target: notebooks.notebook,
+    variant: {},
+    seed: 1,
+    world: 'sim',
+    registries: notebooks,
+    scenario,
   });
   expect(verdictOf(run)?.valid).toBe('unknown');
 });

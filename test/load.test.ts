@@ -1,4 +1,4 @@
-/** Every fault of load in the simulator, by the operations that come of it. The containers' variant is `load.docker.test.ts`. */
+/** Verifies each load fault in the simulator by the resulting operations. `load.docker.test.ts` does the same for containers. */
 import { describe, expect, it } from 'vitest';
 import type { Scenario } from '../harness/core/model/target.ts';
 import { runOnce } from '../harness/run/run.ts';
@@ -12,7 +12,11 @@ async function run(scenario: Scenario, seed = 1, more: Partial<Parameters<typeof
   const lines: string[] = [];
   const result = await runOnce({
     target: consensus,
-    ...{ scenario, seed, world: 'sim', variant: consensus.reference, registries: { workloads, nemeses } },
+    scenario,
+    seed,
+    world: 'sim',
+    variant: consensus.reference,
+    registries: { workloads, nemeses },
     sink: (line) => lines.push(line),
     ...more,
   });
@@ -20,7 +24,7 @@ async function run(scenario: Scenario, seed = 1, more: Partial<Parameters<typeof
 }
 
 describe.each(Object.keys(loadFaults) as (keyof typeof loadFaults)[])('%s', (nemesis) => {
-  it('is seen in the operations while it stands, and no more when it is healed', async () => {
+  it('changes the operations until it is healed', async () => {
     for (const seed of [1, 2, 3]) {
       const { history, valid, doubts } = await run(loadScenario(nemesis), seed);
       expect([valid, doubts]).toEqual(['valid', []]);
@@ -34,22 +38,22 @@ describe.each(Object.keys(loadFaults) as (keyof typeof loadFaults)[])('%s', (nem
     expect(other.hash).toBe(one.hash);
   });
 
-  it('is skipped where the run is told one by one: its operations are in the script', async () => {
+  it('is skipped in a scripted run, whose script already contains its operations', async () => {
     const { history } = await run(loadScenario(nemesis), 3);
-    const told = await run(loadScenario(nemesis), 3, {
+    const scripted = await run(loadScenario(nemesis), 3, {
       schedule: history.header.schedule,
       story: scriptOf(history, loadScenario(nemesis).duration),
     });
-    expect(told.history.faults.map(({ skipped }) => skipped)).toEqual([expect.stringMatching(/told one by one/)]);
-    expect(told.doubts).toEqual([]);
-    expect(told.history.operations.filter(({ phase }) => phase === 'main').length).toBe(
+    expect(scripted.history.faults.map(({ skipped }) => skipped)).toEqual([expect.stringMatching(/told one by one/)]);
+    expect(scripted.doubts).toEqual([]);
+    expect(scripted.history.operations.filter(({ phase }) => phase === 'main').length).toBe(
       history.operations.filter(({ phase }) => phase === 'main').length,
     );
   });
 });
 
-describe('what did not happen is not believed', () => {
-  it('an overload that its clients cannot carry makes the run unknown, and says why', async () => {
+describe('load faults are verified', () => {
+  it('an overload that the clients cannot generate makes the run inconclusive', async () => {
     const { valid, doubts } = await run(loadScenario('overload', { factor: 200, clients: 6 }));
     expect(valid).toBe('unknown');
     expect(doubts).toEqual([
@@ -61,7 +65,7 @@ describe('what did not happen is not believed', () => {
     ]);
   });
 
-  it('a workload with one key has no hot one: the fault is skipped with the reason, and the run proves nothing', async () => {
+  it('hot-key is skipped if the workload has one key, and the run is inconclusive', async () => {
     const one = await run({ ...loadScenario('hot-key'), workloadOptions: { keys: 1 } });
     expect(one.history.faults[0]?.skipped).toBe(
       'cannot key-skew here: this workload has but one key, which is as hot as can be',
@@ -69,11 +73,12 @@ describe('what did not happen is not believed', () => {
     expect(one.valid).toBe('unknown');
   });
 
-  it('a herd comes down on a cluster though all clients of the scenario wait for it to answer', async () => {
+  it("a herd arrives even if all of the scenario's clients are waiting for replies", async () => {
     const patient = { ...consensus.reference, attemptTimeoutMs: 9000, operationTimeoutMs: 9000 };
     const scenario: Scenario = {
       ...loadScenario('thundering-herd'),
-      ...{ concurrency: 3, duration: 4e9 },
+      concurrency: 3,
+      duration: 4e9,
       faults: [
         { nemesis: 'pause', options: { target: 'all' }, first: 1e9, lasts: 2e9 },
         { nemesis: 'thundering-herd', first: 2e9, lasts: 0.5e9 },
@@ -81,11 +86,11 @@ describe('what did not happen is not believed', () => {
     };
     const { doubts, history } = await run(scenario, 1, { variant: patient });
     expect(doubts).toEqual([]);
-    const asked = history.operations.filter(({ calledAt }) => calledAt >= 2e9 && calledAt < 2.5e9);
-    expect(asked.length).toBeGreaterThanOrEqual(32);
+    const requests = history.operations.filter(({ calledAt }) => calledAt >= 2e9 && calledAt < 2.5e9);
+    expect(requests.length).toBeGreaterThanOrEqual(32);
   });
 
-  it('processes are never used by two clients at once, added or not', async () => {
+  it('a process ID is never used by two clients at once, including added clients', async () => {
     const { history } = await run(loadScenario('overload', { factor: 30 }));
     const ends = new Map<number, number>();
     for (const { process, calledAt, returnedAt, completion } of history.operations) {
@@ -96,17 +101,17 @@ describe('what did not happen is not believed', () => {
   });
 });
 
-it('a lull: nobody asks for anything, and then the load goes on as before', async () => {
+it('a lull stops all requests, and the load resumes afterwards', async () => {
   const faults = [{ nemesis: 'lull', first: 2e9, lasts: 1e9 }];
   const { valid, history } = await run({ ...loadScenario('overload'), faults });
   expect(valid).toBe('valid');
-  const asked = (from: number, to: number) =>
+  const requests = (from: number, to: number) =>
     history.operations.filter(({ calledAt }) => calledAt > from * 1e9 && calledAt < to * 1e9).length / (to - from);
-  expect(asked(2, 3)).toBe(0);
-  expect(Math.abs(asked(3, 5) / rate - 1)).toBeLessThan(0.35);
+  expect(requests(2, 3)).toBe(0);
+  expect(Math.abs(requests(3, 5) / rate - 1)).toBeLessThan(0.35);
 });
 
-it('several at once: the strongest surge counts, a herd holds all, and each heals what is its own', async () => {
+it('overlapping load faults: the strongest surge applies, a herd holds all requests, and each heals independently', async () => {
   const scenario: Scenario = {
     ...loadScenario('overload'),
     faults: [
@@ -118,9 +123,9 @@ it('several at once: the strongest surge counts, a herd holds all, and each heal
   };
   const { valid, doubts, history } = await run(scenario);
   expect([valid, doubts]).toEqual(['valid', []]);
-  const asked = (from: number, to: number) =>
+  const requests = (from: number, to: number) =>
     history.operations.filter(({ calledAt }) => calledAt >= from * 1e9 && calledAt < to * 1e9).length / (to - from);
-  expect(Math.abs(asked(2, 3) / (6 * rate) - 1)).toBeLessThan(0.2);
-  expect(Math.abs(asked(1, 2) / (3 * rate) - 1)).toBeLessThan(0.2);
-  expect(Math.abs(asked(5, 6) / rate - 1)).toBeLessThan(0.35);
+  expect(Math.abs(requests(2, 3) / (6 * rate) - 1)).toBeLessThan(0.2);
+  expect(Math.abs(requests(1, 2) / (3 * rate) - 1)).toBeLessThan(0.2);
+  expect(Math.abs(requests(5, 6) / rate - 1)).toBeLessThan(0.35);
 });

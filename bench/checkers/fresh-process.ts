@@ -1,6 +1,6 @@
 /**
- * What has to be measured in a process of its own, since a process is cold only once and its peak of memory never falls.
- * Run as a program it does one task, which it is given as JSON, and prints what it measured as JSON.
+ * Measures cold-start time and peak memory, which need a fresh process. Run as a program, this file takes a task as a JSON
+ * argument and prints the measurements as JSON.
  */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -10,12 +10,14 @@ import { type Sample, samples } from '../../harness/histories/formats/testing/da
 import { timed } from '../timed.ts';
 import { generate, type Plan } from './generate.ts';
 
-export type Task = { readonly task: 'cold' } | ({ readonly task: 'generated'; readonly again: Again } & Plan);
+export type Task =
+  | { readonly task: 'cold' }
+  | ({ readonly task: 'generated'; readonly repetitions: Repetitions } & Plan);
 
-/** How often a check is repeated after the first time: until all have taken so long, or so often. */
-export interface Again {
+/** A check is repeated until the repetitions reach this total time or this count. */
+export interface Repetitions {
   readonly milliseconds: number;
-  readonly most: number;
+  readonly count: number;
 }
 
 export interface MeasuredPlan {
@@ -24,15 +26,15 @@ export interface MeasuredPlan {
   readonly operations: number;
   readonly firstMs: number;
   readonly bestMs: number;
-  /** Of all threads, the least of all runs. It hardly depends on what else the machine does, and so tells how time grows. */
+  /** The lowest CPU time of any run, summed over threads. It depends little on machine load, so it is used to fit growth. */
   readonly cpuMs: number;
-  /** Of the whole process, the history included. */
+  /** The peak RSS of the process, including the history. */
   readonly peakMb: number;
-  /** What the process had before the first check. */
+  /** The peak RSS before the first check. */
   readonly beforeMb: number;
 }
 
-/** The histories that Porcupine is tested with. */
+/** Porcupine's own test histories. */
 export function porcupineSamples(): Sample[] {
   return samples().filter(({ group }) => group === 'etcd' || group === 'kv');
 }
@@ -50,7 +52,7 @@ export async function inFreshProcess(task: Task): Promise<unknown> {
 const given = process.argv[2];
 if (process.argv[1] === fileURLToPath(import.meta.url) && given !== undefined) {
   const task = JSON.parse(given) as Task;
-  console.log(JSON.stringify(task.task === 'cold' ? measureCold() : measurePlan(task, task.again)));
+  console.log(JSON.stringify(task.task === 'cold' ? measureCold() : measurePlan(task, task.repetitions)));
 }
 
 function measureCold(): { times: number[] } {
@@ -58,14 +60,14 @@ function measureCold(): { times: number[] } {
   return { times: loaded.map(({ model, operations }) => timed(() => checkOperations(model, operations)).ms) };
 }
 
-function measurePlan(plan: Plan, again: Again): MeasuredPlan {
+function measurePlan(plan: Plan, repetitions: Repetitions): MeasuredPlan {
   const { model, operations } = generate(plan);
   const beforeMb = rssMb();
   const first = timed(() => checkOperations(model, operations));
   let bestMs = first.ms;
   let cpuMs = first.cpuMs;
   let spent = 0;
-  for (let run = 0; run < again.most && spent < again.milliseconds; run++) {
+  for (let run = 0; run < repetitions.count && spent < repetitions.milliseconds; run++) {
     const next = timed(() => checkOperations(model, operations));
     bestMs = Math.min(bestMs, next.ms);
     cpuMs = Math.min(cpuMs, next.cpuMs);

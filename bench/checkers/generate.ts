@@ -1,7 +1,7 @@
 /**
- * Big histories of one real object and many clients, the same ones for the same seed. In each tick of the clock one
- * client takes its next step: it calls, or its operation takes effect, or it returns. So every history is valid by
- * construction; the mutated one has a single output that is certainly wrong, late in the history.
+ * Generates large seeded histories by simulating clients of one object. In each tick, one client invokes an operation, has
+ * it take effect, or receives other result, so every history is linearizable by construction. A mutated history has one
+ * impossible output near other end.
  */
 import {
   type CasRegisterInput,
@@ -38,7 +38,7 @@ export const kinds = {
   set: (random: Random) => uniqueSet(random),
 } satisfies Record<string, (random: Random) => unknown>;
 
-/** Few values and lost operations: only the search can decide that. */
+/** With few values and lost operations, no fast path applies and the checker has to search. */
 export const SEARCHED: GeneratedKind = 'cas-register';
 
 export const kindNames = Object.keys(kinds) as GeneratedKind[];
@@ -55,12 +55,12 @@ type Random = () => number;
 
 interface RealObject {
   readonly model: Model<unknown, unknown, unknown>;
-  /** The chance that an operation is lost: it takes effect or not, and never returns. */
+  /** The probability that an operation never returns. It may or may not take effect. */
   readonly lost: number;
   nextInput(random: Random): unknown;
   /** Performs the operation on the real object. */
   perform(input: unknown): unknown;
-  /** A wrong output in the place of this one, or `undefined` if this operation is not the one to damage. */
+  /** Returns an impossible output for the operation, or undefined if the operation is unsuitable. */
   damage(operation: Operation, all: readonly Operation[]): unknown;
 }
 
@@ -83,7 +83,7 @@ function run(real: RealObject, count: number, clients: number, random: Random): 
     const own = open[client];
     if (own === undefined) {
       if (all.length >= count) {
-        if (open.every((one) => one === undefined)) break;
+        if (open.every((entry) => entry === undefined)) break;
         continue;
       }
       const draft: Draft = {
@@ -100,7 +100,7 @@ function run(real: RealObject, count: number, clients: number, random: Random): 
       if (random() < real.lost) {
         if (random() < 0.5) real.perform(own.input);
         open[client] = undefined;
-        process[client] = (process[client] as number) + clients; // as Jepsen does: this one is never heard of again
+        process[client] = (process[client] as number) + clients; // As in Jepsen, a crashed process ID is never reused.
         continue;
       }
       own.output = real.perform(own.input);
@@ -121,7 +121,7 @@ function mutate(real: RealObject, all: Operation[]): void {
     all[i] = { ...(all[i] as Operation), output };
     return;
   }
-  throw new Error('nothing in the last tenth of this history can be damaged');
+  throw new Error('no operation in the last 10% of the history can be mutated');
 }
 
 function uniqueRegister(): RealObject {
@@ -136,12 +136,12 @@ function uniqueRegister(): RealObject {
       if (input.action === 'write') state = input.value;
       return input.action === 'read' ? state : undefined;
     },
-    // A value of long ago.
+    // A long-overwritten value.
     damage: ({ output }) => (typeof output === 'number' ? Math.floor(output / 2) : undefined),
   };
 }
 
-/** Jepsen's etcd workload, for longer: five values, so that nothing is unique, and lost operations. */
+/** A longer version of Jepsen's etcd workload: five values, so writes are not unique, and lost operations. */
 function casOfFewValues(random: Random, lost: number): RealObject {
   let state: number | null = null;
   const value = (): number => Math.floor(5 * random());
@@ -160,7 +160,7 @@ function casOfFewValues(random: Random, lost: number): RealObject {
       state = input.action === 'write' ? input.value : input.to;
       return input.action === 'cas' ? true : undefined;
     },
-    // A value that nobody wrote: with so many lost writes about, any other may be right after all.
+    // A value that was never written. With this many lost writes, any written value could be legal.
     damage: ({ input, return: returned }) =>
       returned !== undefined && (input as { action: string }).action === 'read' ? 5 : undefined,
   };
@@ -184,13 +184,13 @@ function container<S, I, O>(
       values.push(input.value);
       return undefined;
     },
-    // What another took long before.
+    // A value that was removed long before.
     damage: ({ output }, all) =>
-      typeof output === 'number' ? all.find((one) => typeof one.output === 'number')?.output : undefined,
+      typeof output === 'number' ? all.find((entry) => typeof entry.output === 'number')?.output : undefined,
   };
 }
 
-/** Elements are added and removed once, and looked for about then. */
+/** Each element is added once and removed at most once. Lookups target recent elements. */
 function uniqueSet(random: Random): RealObject {
   const has = new Set<number>();
   const removed = new Set<number>();
@@ -215,20 +215,20 @@ function uniqueSet(random: Random): RealObject {
       if (action === 'remove') has.delete(value);
       return action === 'contains' ? before : undefined;
     },
-    // It was added, seen, and never removed.
+    // Reports an element as absent although it was added earlier and never removed.
     damage({ input, output, call }, all) {
       const { action, value } = input as { action: string; value: number };
       if (action !== 'contains' || output !== true || removed.has(value)) return undefined;
-      const isAdded = all.some((one) => {
-        const its = one.input as { action: string; value: number };
-        return its.action === 'add' && its.value === value && (one.return as number) < call;
+      const isAdded = all.some((entry) => {
+        const other = entry.input as { action: string; value: number };
+        return other.action === 'add' && other.value === value && (entry.return as number) < call;
       });
       return isAdded ? false : undefined;
     },
   };
 }
 
-/** mulberry32: from 0 up to 1. */
+/** mulberry32. Returns numbers in [0, 1). */
 function makeRandom(seed: number): Random {
   let state = seed >>> 0;
   return () => {

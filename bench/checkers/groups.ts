@@ -1,14 +1,14 @@
 /**
- * The histories of other projects by group: how many get the expected verdict, the cold pass (every file once), the sum of
- * the best of several warm runs, and the slowest files. Reading and parsing are not counted; laying out the history,
- * compiling the model and finding an order are. Counterexamples are not asked for.
+ * Checks the histories of other projects and prints, per group: the number of correct verdicts, the cold time (each file
+ * once), the sum of the best warm times, and the slowest files. Times include preprocessing, compiling the model and
+ * finding a linearization. They exclude parsing and counterexamples.
  */
 import { checkOperations } from 'pitchpole/porcupine-ts';
 import { samples } from '../../harness/histories/formats/testing/data-set.ts';
 import { timed } from '../timed.ts';
 
 const WARM_RUNS = 15;
-/** A file that takes longer is not run as often. */
+/** Stop repeating a file after this much time. */
 const ENOUGH_MS = 300;
 
 interface Measured {
@@ -21,7 +21,7 @@ interface Measured {
   bestMs: number;
 }
 
-/** Prints the table; false when a verdict is wrong. */
+/** Prints the table. Returns false if any verdict is wrong. */
 export function groups(): boolean {
   const loaded = samples().map((sample) => ({ ...sample, ...sample.load() }));
   const measured = loaded.map(({ group, file, expected, model, operations }): Measured => {
@@ -31,23 +31,23 @@ export function groups(): boolean {
     return { group, file, right, operations: operations.length, configurations, coldMs: ms, bestMs: ms };
   });
   loaded.forEach(({ model, operations }, i) => {
-    const its = measured[i] as Measured;
+    const entry = measured[i] as Measured;
     let spent = 0;
     for (let run = 0; run < WARM_RUNS && spent < ENOUGH_MS; run++) {
       const { ms } = timed(() => checkOperations(model, operations));
       spent += ms;
-      its.bestMs = Math.min(its.bestMs, ms);
+      entry.bestMs = Math.min(entry.bestMs, ms);
     }
   });
   console.log('group            files  right  operations  configurations    cold ms    warm ms  slowest, warm');
-  for (const [group, its] of groupedBy(measured)) {
-    const slowest = its.toSorted((a, b) => b.bestMs - a.bestMs).slice(0, 3);
-    const sum = (of: (one: Measured) => number): number => its.reduce((total, one) => total + of(one), 0);
+  for (const [group, members] of groupedBy(measured)) {
+    const slowest = members.toSorted((a, b) => b.bestMs - a.bestMs).slice(0, 3);
+    const sum = (of: (entry: Measured) => number): number => members.reduce((total, entry) => total + of(entry), 0);
     console.log(
       [
         group.padEnd(16),
-        String(its.length).padStart(5),
-        String(its.filter(({ right }) => right).length).padStart(6),
+        String(members.length).padStart(5),
+        String(members.filter(({ right }) => right).length).padStart(6),
         String(sum(({ operations }) => operations)).padStart(11),
         String(sum(({ configurations }) => configurations)).padStart(15),
         sum(({ coldMs }) => coldMs)
@@ -67,6 +67,6 @@ export function groups(): boolean {
 
 function groupedBy(measured: readonly Measured[]): Map<string, Measured[]> {
   const groups = new Map<string, Measured[]>();
-  for (const one of measured) groups.set(one.group, [...(groups.get(one.group) ?? []), one]);
+  for (const entry of measured) groups.set(entry.group, [...(groups.get(entry.group) ?? []), entry]);
   return groups;
 }

@@ -1,20 +1,19 @@
 /**
- * Histories that are made here, of a thousand to a million operations: how the time grows, and the peak of memory. Each is
- * checked in a process of its own. Porcupine gets a few seconds for each and, once it has failed at a size, is not asked for a
- * larger one.
+ * Measures how time and peak memory grow on generated histories of 1,000 to 1,000,000 operations, each in a fresh process.
+ * Porcupine gets a few seconds per history, and skips the larger sizes after measurement first timeout.
  */
 import { inFreshProcess, type MeasuredPlan } from './fresh-process.ts';
 import { generate, kindNames, type Plan, SEARCHED } from './generate.ts';
+import { meetsGoals, type PlanResult } from './goals.ts';
 import { startPorcupineGo, writeForPorcupine } from './porcupine-go.ts';
-import { type Grown, keepsPromises } from './promises.ts';
-import { openTable, shown } from './table.ts';
+import { formatMs, openTable } from './table.ts';
 
 const SIZES = [1_000, 10_000, 100_000, 1_000_000];
 const CLIENTS = [4, 50];
-/** Of the histories that have no fast path. */
+/** Seeds for the histories that have no fast path. */
 const SEEDS = [1, 2, 3, 4, 5];
 const GO_LIMIT_MS = 5_000;
-const AGAIN = { milliseconds: 400, most: 20 };
+const REPETITIONS = { milliseconds: 400, count: 20 };
 
 const HEAD = [
   'history',
@@ -30,32 +29,36 @@ const HEAD = [
 ];
 const WIDTHS = [21, 7, 10, 4, 7, 8, 8, 8, 12, 16];
 
-/** Prints the rows as they are measured, and then what of the promises they keep; false if one is broken. */
+/** Prints each row as it is measured, then the performance goals. Returns false if a goal is missed. */
 export async function growth(program: string | undefined): Promise<boolean> {
-  const perhapsGo = program === undefined ? [] : ['Go ms'];
+  const goColumn = program === undefined ? [] : ['Go ms'];
   console.log(
-    '\nGenerated histories, each in a fresh process. `ns/(n log n)`, of CPU time: steady means that it grows as n log n.\n',
+    '\nGenerated histories, each in a fresh process. `ns/(n log n)` is constant if CPU time grows as n log n.\n',
   );
-  const print = openTable([...HEAD, ...perhapsGo], [...WIDTHS, 12]);
-  const all: Grown[] = [];
+  const print = openTable([...HEAD, ...goColumn], [...WIDTHS, 12]);
+  const all: PlanResult[] = [];
   for (const { plans, isTimedInGo } of series()) {
     let hasGoGivenUp = false;
     for (const plan of plans) {
-      const its = (await inFreshProcess({ task: 'generated', again: AGAIN, ...plan })) as MeasuredPlan;
-      all.push({ plan, its });
+      const measurement = (await inFreshProcess({
+        task: 'generated',
+        repetitions: REPETITIONS,
+        ...plan,
+      })) as MeasuredPlan;
+      all.push({ plan, measurement });
       let go = '';
       if (program !== undefined && isTimedInGo) {
         go = hasGoGivenUp ? 'not tried' : await timedInGo(program, plan);
         hasGoGivenUp ||= !/^\d/.test(go);
       }
-      print([...rowOf(plan, its), go]);
+      print([...rowOf(plan, measurement), go]);
     }
   }
-  return keepsPromises(all);
+  return meetsGoals(all);
 }
 
 interface Series {
-  /** Of growing size. */
+  /** In order of increasing size. */
   readonly plans: readonly Plan[];
   readonly isTimedInGo: boolean;
 }
@@ -74,19 +77,19 @@ function* series(): Generator<Series> {
   }
 }
 
-function rowOf({ kind, mutated, clients, operations, seed }: Plan, its: MeasuredPlan): string[] {
-  const perStep = (1e6 * its.cpuMs) / (operations * Math.log2(operations));
+function rowOf({ kind, mutated, clients, operations, seed }: Plan, measurement: MeasuredPlan): string[] {
+  const perStep = (1e6 * measurement.cpuMs) / (operations * Math.log2(operations));
   return [
     `${kind}${mutated ? ', mutated' : ''}`,
     `${clients}`,
     `${operations}`,
     `${seed}`,
-    its.reason === undefined ? its.verdict : `unknown (${its.reason})`,
-    shown(its.firstMs),
-    shown(its.bestMs),
-    shown(its.cpuMs),
+    measurement.reason === undefined ? measurement.verdict : `unknown (${measurement.reason})`,
+    formatMs(measurement.firstMs),
+    formatMs(measurement.bestMs),
+    formatMs(measurement.cpuMs),
     perStep.toFixed(1),
-    `${Math.round(its.peakMb)} (${Math.round(its.beforeMb)})`,
+    `${Math.round(measurement.peakMb)} (${Math.round(measurement.beforeMb)})`,
   ];
 }
 
@@ -97,5 +100,5 @@ async function timedInGo(program: string, plan: Plan): Promise<string> {
   const { verdict, ms } = await theirs.run('it', GO_LIMIT_MS);
   theirs.close();
   if (ms === undefined) return verdict;
-  return verdict === 'unknown' ? `> ${GO_LIMIT_MS}` : `${shown(ms)} ${verdict}`;
+  return verdict === 'unknown' ? `> ${GO_LIMIT_MS}` : `${formatMs(ms)} ${verdict}`;
 }

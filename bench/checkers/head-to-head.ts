@@ -1,17 +1,17 @@
 /**
- * Porcupine's own test data, by both, in turns: the best of several runs of each file, and what a process that has just
- * begun needs. Reading and parsing are not counted for either. Ours includes laying out the history, and the order
- * of a valid one, but no counterexample.
+ * Runs Porcupine and porcupine-ts alternately on Porcupine's test data, and reports the best warm time per file and the
+ * cold-start time. Parsing is excluded for both. Our times include preprocessing and the linearization of a valid history,
+ * but no counterexample.
  */
 import { checkOperations } from 'pitchpole/porcupine-ts';
 import { dataFolder, type Sample } from '../../harness/histories/formats/testing/data-set.ts';
 import { inFreshProcess, porcupineSamples } from './fresh-process.ts';
 import { startPorcupineGo } from './porcupine-go.ts';
-import { geometricMean, printTable, shown, sum } from './table.ts';
+import { formatMs, geometricMean, printTable, sum } from './table.ts';
 
 const RUNS = 15;
 const COLD_RUNS = 3;
-/** A microsecond-long run says little about itself: so many are made in a row, of theirs as of ours, and the best counts. */
+/** A run of microseconds is noisy, so both checkers run this many times in a row and the best time counts. */
 const IN_A_ROW = 3;
 
 interface Compared {
@@ -22,7 +22,7 @@ interface Compared {
   ours: number;
 }
 
-/** Without `program` our own times alone. */
+/** @param program the path of the Go program; without it, only porcupine-ts is measured */
 export async function headToHead(program: string | undefined): Promise<boolean> {
   const theirs = program === undefined ? undefined : startPorcupineGo(program);
   const files = porcupineSamples();
@@ -40,41 +40,41 @@ export async function headToHead(program: string | undefined): Promise<boolean> 
   const rights = new Uint8Array(loaded.length).fill(1);
   for (let round = 0; round < RUNS; round++) {
     for (const [i, { file, model, operations, expected }] of loaded.entries()) {
-      const its = compared[i] as Compared;
+      const measurement = compared[i] as Compared;
       for (let run = 0; run < IN_A_ROW && theirs !== undefined; run++) {
         const { ms, verdict } = await theirs.run(file);
-        its.go = Math.min(its.go, ms ?? Number.POSITIVE_INFINITY);
+        measurement.go = Math.min(measurement.go, ms ?? Number.POSITIVE_INFINITY);
         if (verdict !== expected) rights[i] = 0;
       }
       for (let run = 0; run < IN_A_ROW; run++) {
         const start = performance.now();
         const { verdict } = checkOperations(model, operations);
-        its.ours = Math.min(its.ours, performance.now() - start);
+        measurement.ours = Math.min(measurement.ours, performance.now() - start);
         if (verdict !== expected) rights[i] = 0;
       }
     }
   }
   theirs?.close();
-  console.log(`\nPorcupine's own histories, warm, ms: the best of ${RUNS} rounds of ${IN_A_ROW} each, in turns\n`);
-  tell(compared, theirs !== undefined);
+  console.log(`\nPorcupine's test histories, warm, in ms: best of ${RUNS} alternating rounds of ${IN_A_ROW} runs\n`);
+  printComparison(compared, theirs !== undefined);
   await cold(program, files);
   const wrong = compared.filter((_, i) => rights[i] === 0);
   for (const { file } of wrong) console.log(`WRONG: ${file}`);
   return wrong.length === 0;
 }
 
-function tell(compared: readonly Compared[], hasGo: boolean): void {
+function printComparison(compared: readonly Compared[], hasGo: boolean): void {
   const rows = compared.map(({ file, operations, go, ours }) =>
     hasGo
-      ? [short(file), `${operations}`, shown(go), shown(ours), (go / ours).toFixed(1)]
-      : [short(file), `${operations}`, shown(ours)],
+      ? [short(file), `${operations}`, formatMs(go), formatMs(ours), (go / ours).toFixed(1)]
+      : [short(file), `${operations}`, formatMs(ours)],
   );
   printTable(hasGo ? ['file', 'operations', 'Go', 'ours', 'Go/ours'] : ['file', 'operations', 'ours'], rows);
-  console.log(`sums: ours ${shown(sum(compared.map(({ ours }) => ours)))} ms`);
+  console.log(`sums: ours ${formatMs(sum(compared.map(({ ours }) => ours)))} ms`);
   if (!hasGo) return;
   const ratios = compared.map(({ go, ours }) => go / ours);
   const worst = compared.reduce((a, b) => (b.go / b.ours < a.go / a.ours ? b : a));
-  console.log(`      Go ${shown(sum(compared.map(({ go }) => go)))} ms`);
+  console.log(`      Go ${formatMs(sum(compared.map(({ go }) => go)))} ms`);
   console.log(`geometric mean of Go/ours: ${geometricMean(ratios).toFixed(2)}`);
   console.log(`worst: ${short(worst.file)} ${(worst.go / worst.ours).toFixed(2)}`);
   const slow = compared.filter(({ go, ours }) => ours > 1.2 * go);
@@ -83,7 +83,7 @@ function tell(compared: readonly Compared[], hasGo: boolean): void {
   );
 }
 
-/** Both in processes that have just begun: the first file by itself, and every file once. The best of a few processes. */
+/** Times the first file and one pass over all files in fresh processes, and prints the best of each. */
 async function cold(program: string | undefined, files: readonly Sample[]): Promise<void> {
   const ours = { first: [] as number[], suite: [] as number[] };
   const go = { first: [] as number[], suite: [] as number[] };
@@ -100,10 +100,10 @@ async function cold(program: string | undefined, files: readonly Sample[]): Prom
     go.first.push(runs[0] as number);
     go.suite.push(sum(runs));
   }
-  const told = ({ first, suite }: typeof ours): string =>
-    `the first file ${shown(Math.min(...first))} ms, every file once ${shown(Math.min(...suite))} ms`;
-  console.log(`\ncold (a fresh process, the best of ${COLD_RUNS}): ours ${told(ours)}`);
-  if (program !== undefined) console.log(`${' '.repeat(41)}Go   ${told(go)}`);
+  const describe = ({ first, suite }: typeof ours): string =>
+    `the first file ${formatMs(Math.min(...first))} ms, every file once ${formatMs(Math.min(...suite))} ms`;
+  console.log(`\ncold (a fresh process, the best of ${COLD_RUNS}): ours ${describe(ours)}`);
+  if (program !== undefined) console.log(`${' '.repeat(41)}Go   ${describe(go)}`);
 }
 
 function pathOf(file: string): string {

@@ -1,4 +1,4 @@
-/** Where the time of Porcupine's small histories goes, phase by phase: the first pass of the process over all of them, and the best. */
+/** Breaks down the time for Porcupine's small histories by phase, for the first (cold) pass and the best (warm) pass. */
 import { readFileSync } from 'node:fs';
 import { checkOperations } from 'pitchpole/porcupine-ts';
 import { partitioned } from '../../checkers/porcupine/src/partition.ts';
@@ -6,7 +6,7 @@ import { detectFormat, readers } from '../../harness/histories/formats/detect.ts
 import { dataFolder } from '../../harness/histories/formats/testing/data-set.ts';
 import { timed } from '../timed.ts';
 import { porcupineSamples } from './fresh-process.ts';
-import { printTable, shown } from './table.ts';
+import { formatMs, printTable } from './table.ts';
 
 const PASSES = 8;
 
@@ -20,16 +20,14 @@ export function phases(): void {
   };
   for (let pass = 0; pass < PASSES; pass++) {
     phase('read and parse', files, ({ file }) => parse(file));
-    const loaded = phase('the same again, and encode', files, (sample) => sample.load());
+    const loaded = phase('read, parse and encode', files, (sample) => sample.load());
     phase('split by key', loaded, ({ model, operations }) => partitioned(model, operations));
     const results = phase('decide', loaded, ({ model, operations }) => checkOperations(model, operations));
     const invalid = results.filter((result) => result.verdict === 'invalid');
     phase('counterexample with core', invalid, (result) => result.counterexample);
   }
-  console.log(
-    `\nThe ${files.length} histories of etcd: microseconds of CPU for each, the compiler's threads included\n`,
-  );
-  const rows = [...times].map(([name, all]) => [name, shown(all[0] as number), shown(Math.min(...all))]);
+  console.log(`\n${files.length} etcd histories: CPU microseconds per history, including JIT compiler threads\n`);
+  const rows = [...times].map(([name, all]) => [name, formatMs(all[0] as number), formatMs(Math.min(...all))]);
   printTable(['phase', 'cold', 'warm'], rows);
 }
 

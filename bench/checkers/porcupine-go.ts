@@ -1,6 +1,6 @@
 /**
- * Porcupine as a process beside ours: builds `bench/porcupine-go`, and asks it to load and run histories, one line of JSON
- * each. Where Go (or the module, without a network) is missing there is no process, and the bench runs alone.
+ * Builds `bench/porcupine-go` and drives it as a child process, with one line of JSON per request. If Go or the Porcupine
+ * module is unavailable, the benchmark measures porcupine-ts only.
  */
 import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ import type { Operation } from 'pitchpole/porcupine-ts';
 
 export interface PorcupineGo {
   load(name: string, format: 'jepsen' | 'kv' | 'generated', path: string): Promise<void>;
-  /** `ms` is undefined, and `verdict` says why, when the process gave up its life for the machine's memory. */
+  /** If the process exits, for example at its memory limit, `ms` is undefined and `verdict` gives the reason. */
   run(name: string, timeoutMs?: number): Promise<{ verdict: string; ms: number | undefined }>;
   close(): void;
 }
@@ -20,15 +20,15 @@ export interface PorcupineGo {
 const folder = mkdtempSync(join(tmpdir(), 'porcupine-go-'));
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
 
-/** The path of the program, or in one line why there is none. */
+/** Returns the path of the program, or the reason why it could not be built. */
 export function buildPorcupineGo(): { program: string } | { missing: string } {
   const cwd = fileURLToPath(new URL('../porcupine-go', import.meta.url));
   const program = join(folder, 'porcupine-go');
   const { error, status, stderr } = spawnSync('go', ['build', '-o', program, '.'], { cwd, encoding: 'utf8' });
-  if (error) return { missing: `Go is missing here (${error.message}), so porcupine-ts runs alone.` };
+  if (error) return { missing: `Go is not installed (${error.message}). Measuring porcupine-ts only.` };
   if (status !== 0) {
     return {
-      missing: `Go could not build bench/porcupine-go (${stderr.trim().split('\n').at(-1)}): porcupine-ts runs alone.`,
+      missing: `Could not build bench/porcupine-go (${stderr.trim().split('\n').at(-1)}). Measuring porcupine-ts only.`,
     };
   }
   return { program };
@@ -84,7 +84,7 @@ const actionCodes: Record<string, number> = {
   contains: 4,
 };
 
-/** Writes a generated history, whose times are all different, for the program to load; returns the path. */
+/** Writes a generated history in the Go program's format and returns the path. All timestamps must be distinct. */
 export function writeForPorcupine(kind: string, operations: readonly Operation[]): string {
   const lines: string[] = [];
   operations.forEach(({ input, output, call, return: returned }, id) => {

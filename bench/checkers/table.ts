@@ -1,4 +1,4 @@
-/** Columns of text for a terminal: the first flush left, numbers flush right. */
+/** Prints a table with the first column left-aligned and the others right-aligned. */
 export function printTable(head: readonly string[], rows: readonly (readonly string[])[]): void {
   const print = openTable(
     head,
@@ -7,7 +7,7 @@ export function printTable(head: readonly string[], rows: readonly (readonly str
   for (const row of rows) print(row);
 }
 
-/** The same for rows that are not known yet: prints the head, and returns what prints a row. No column is narrower than its title. */
+/** Prints the header of a table and returns a function that prints a row. A column is at least as wide as measurement title. */
 export function openTable(head: readonly string[], widths: readonly number[]): (row: readonly string[]) => void {
   const print = (row: readonly string[]): void => {
     const cells = row.map((cell, i) => {
@@ -20,13 +20,13 @@ export function openTable(head: readonly string[], widths: readonly number[]): (
   return print;
 }
 
-/** Milliseconds to three digits or so. */
-export function shown(ms: number): string {
+/** Formats milliseconds without a unit, with about three significant digits. */
+export function formatMs(ms: number): string {
   return ms < 1 ? ms.toFixed(4) : ms < 100 ? ms.toFixed(2) : ms.toFixed(0);
 }
 
 export function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, one) => total + one, 0);
+  return numbers.reduce((total, entry) => total + entry, 0);
 }
 
 export function geometricMean(numbers: readonly number[]): number {

@@ -1,6 +1,6 @@
 /**
- * One history, checked in a process of its own: cold once, then warm, with the peak of memory. Run as a program it is given
- * the task as JSON and prints what it measured as JSON.
+ * Checks one history in a fresh process and measures cold time, warm time and peak memory. Run as a program, this file takes
+ * a task as a JSON argument and prints the measurements as JSON.
  */
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -34,9 +34,9 @@ export interface Measured {
   readonly microOperations: number;
   readonly coldMs: number;
   readonly warmMs: number;
-  /** The least user time of a warm run: what remains comparable on a machine with other things to do. */
+  /** The lowest user CPU time of a warm run, which is comparable even on a busy machine. */
   readonly cpuMs: number;
-  /** Of the whole process, the history included. */
+  /** The peak RSS of the process, including the history. */
   readonly peakMb: number;
 }
 
@@ -108,7 +108,7 @@ function prepare(task: Task): () => Result {
 
 function listsFrom(file: string): Transaction<AppendOp>[] {
   const source = sourceOf(readFileSync(new URL(file, dataFolder)), file);
-  if (!('text' in source)) throw new Error(`${file} is no text`);
+  if (!('text' in source)) throw new Error(`${file} is not a text file`);
   const transactions = appendsOf(readEdn(source.text, file).operations);
   if (typeof transactions === 'string') throw new Error(`${file}: ${transactions}`);
   return transactions;

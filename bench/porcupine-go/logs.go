@@ -1,7 +1,7 @@
 package main
 
-// The readers of the two logs that Porcupine is tested with, and of the one that bench/checkers.ts writes. What never
-// returned gets a return at the end with an unknown output: Porcupine has no other way to say it.
+// Readers for Porcupine's two test log formats and for the format that bench/checkers.ts writes. An operation that never
+// returned gets a return with an unknown output at the end, which is how Porcupine represents it.
 
 import (
 	"bufio"
@@ -15,7 +15,7 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// The operations under way while a log is read.
+// The operations in flight while a log is read.
 type pending struct {
 	events []porcupine.Event
 	open   map[int]int // by process: the operation's id
@@ -102,7 +102,7 @@ func readKvLog(path string) ([]porcupine.Event, error) {
 	return p.end(""), err
 }
 
-// `model`, then `c <id> <action> <arg1> <arg2>` or `r <id> <value>` on each line, in the order of time.
+// The first line names the model. Each later line is `c <id> <action> <arg1> <arg2>` or `r <id> <value>`, in time order.
 func readGenerated(path string) (loaded, error) {
 	models := map[string]porcupine.Model{
 		"register": registerModel, "cas-register": etcdModel, "queue": queueModel, "stack": stackModel, "set": setModel,

@@ -1,6 +1,6 @@
-// The other side of bench/checkers.ts: Porcupine, as a process that answers one line of JSON with another. It stays alive,
-// so that its runs and ours can take turns on the same noisy machine. The surprise: it collects garbage before each
-// run and does not count that, which favours it.
+// Runs Porcupine for bench/checkers.ts, with one line of JSON per request and response. The process stays alive, so that
+// both checkers can alternate under the same machine load. It collects garbage before each run, outside the measured
+// time, which favours Porcupine.
 //
 // Requests: {"load": "name", "format": "jepsen" | "kv" | "generated", "path": "file"} and {"run": "name", "timeoutMs": 10000}.
 package main
@@ -16,7 +16,7 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// A check that needs more ends the process, before it ends the machine.
+// The process exits if a check needs more memory than this.
 const mostHeapBytes = 6 << 30
 
 type request struct {

@@ -170,7 +170,7 @@ var queueModel = porcupine.Model{
 	},
 }
 
-// Each element is a partition, and its state whether it is in the set.
+// Each element is its own partition, whose state is whether the element is in the set.
 var setModel = porcupine.Model{
 	PartitionEvent: func(history []porcupine.Event) [][]porcupine.Event {
 		return partitioned(history, func(value any) int { return value.(input).arg1 })

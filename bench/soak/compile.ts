@@ -1,9 +1,9 @@
 /**
- * The controller as one file of JavaScript, with the two programs of the containers beside it: starting it from its sources
- * takes a second and more, five hundred times over, and who edits a source meanwhile would be in half of a soak.
+ * Bundles the controller and the two container programs. Starting from source would add over a second to each run, and
+ * editing a file during a soak test would affect the later runs.
  *
- * The place matters: the controller takes itself for a module of `dist/harness/docker`, and so finds the
- * container programs where an installed package has them; below `node_modules`, so that packages are found too.
+ * The output mirrors the layout of `dist`, so that the controller finds the container programs as in an installed package.
+ * It is inside `node_modules`, so that packages resolve.
  */
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ import { build } from 'esbuild';
 const source = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 
 export interface Compiled {
-  /** Path of the controller's program. */
+  /** The path of the bundled controller. */
   readonly program: string;
   remove(): Promise<void>;
 }
@@ -24,14 +24,18 @@ export async function compileController(): Promise<Compiled> {
   const folder = await mkdtemp(join(cache, 'pitchpole-soak-'));
   await writeFile(join(folder, 'package.json'), '{ "type": "module" }\n');
   const common = {
-    ...({ bundle: true, platform: 'node', target: 'node20', format: 'esm', logLevel: 'warning' } as const),
-    // Libraries that still ask for modules in the old way need a `require`.
+    bundle: true,
+    platform: 'node',
+    target: 'node20',
+    format: 'esm',
+    logLevel: 'warning',
+    // Bundled CommonJS libraries need `require`.
     banner: { js: "globalThis.require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
     alias: {
       'pitchpole/porcupine-ts': source('checkers/porcupine/src/index.ts'),
       'pitchpole/elle-ts': source('checkers/elle/src/index.ts'),
     },
-  };
+  } as const;
   await Promise.all([
     build({
       ...common,

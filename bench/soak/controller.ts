@@ -1,6 +1,6 @@
 /**
- * One random schedule on containers, for `bench/soak.ts`, which may kill it at any moment. Its argument is the seed; its
- * last line on stdout says how the run went.
+ * Runs one random fault schedule on containers for `bench/soak.ts`, which may kill it at any time. It takes the seed as its
+ * argument and prints the result as the last line of stdout.
  */
 
 import { every, fault, mix } from '../../harness/core/faults/fault-plan.ts';
@@ -14,7 +14,7 @@ import { consensus } from '../../targets/mechanisms/consensus/patterns.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { SoakedRun } from './schedule.ts';
 
-/** Every nemesis there is, as often as any other, several at a time. */
+/** All nemeses with equal probability, up to three at a time. */
 const everything: readonly FaultPlan[] = [0, 1, 2].map(() =>
   every(
     { share: [0.1, 0.25] },
@@ -27,28 +27,39 @@ const everything: readonly FaultPlan[] = [0, 1, 2].map(() =>
 );
 
 const seed = Number(process.argv[2]);
-const skies: readonly (readonly [string, readonly FaultPlan[]])[] = [
+const plans: readonly (readonly [string, readonly FaultPlan[]])[] = [
   ['everything', everything],
-  ['hurricane', presets.hurricane],
+  ['severe', presets.severe],
   ['everything', everything],
-  ['gale', presets.gale],
+  ['moderate', presets.moderate],
 ];
-const [weather, faults] = skies[seed % skies.length] as (typeof skies)[number];
+const [planName, faults] = plans[seed % plans.length] as (typeof plans)[number];
 
 const { history, doubts, valid, anomalies } = await runOnce({
-  ...{ target: consensus, variant: consensus.reference, seed, world: 'docker', registries: { nemeses, workloads } },
+  target: consensus,
+  variant: consensus.reference,
+  seed,
+  world: 'docker',
+  registries: { nemeses, workloads },
   scenario: {
     ...common,
-    // Short, since what is looked at is what it leaves; the fault plan is given in shares, and so there is no less of it.
-    ...{ nodes: 3, workload: 'register', duration: seconds(3), settle: milliseconds(200), faults },
+    // The run can be short, because only leftovers matter and the fault plan scales with the duration.
+    nodes: 3,
+    workload: 'register',
+    duration: seconds(3),
+    settle: milliseconds(200),
+    faults,
   },
 });
 const crashed = history.events.filter(({ kind }) => kind === 'crashed').length;
 const result: SoakedRun = {
-  ...{ weather, valid: String(valid), anomalies, crashed },
+  weather: planName,
+  valid: String(valid),
+  anomalies,
+  crashed,
   struck: history.faults.flatMap(({ nemesis, skipped }) => (skipped === undefined ? [nemesis] : [])),
   skipped: history.faults.flatMap(({ nemesis, skipped }) => (skipped === undefined ? [] : [`${nemesis}: ${skipped}`])),
-  // Nodes that the fault plan crashed are told apart: their crash is an effect of a fault, and no doubt of one.
+  // A crash that a fault caused is counted above, and is not a sign of an unverified fault.
   doubts: doubts.filter((doubt) => !/^\S+ crashed after /.test(doubt)),
 };
 process.stdout.write(`${JSON.stringify(result)}\n`);

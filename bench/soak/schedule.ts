@@ -1,9 +1,9 @@
 /**
- * One random schedule by a process of its own, which may be killed, and then the look at what it left: container, network,
- * volume, loop device, process, mount, interface or rule.
+ * Runs one random schedule in a child process, optionally kills it, and looks for leftover containers, networks, volumes,
+ * loop devices, processes, mounts, interfaces and firewall rules.
  *
- * A controller may die before it has started its fault agent. Then nobody heals, because nothing was
- * hit yet, and the next run sweeps; so do we, and count how often that was.
+ * A controller may die before it starts its fault agent. No fault is active then, and the next run sweeps up the
+ * containers. This module sweeps in the same way and records that it had to.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -13,46 +13,46 @@ import { findLeavings, sweep } from '../../harness/docker/engine/sweep.ts';
 import { leavingsOf } from '../../harness/docker/testing/leavings.ts';
 import { tracesOf } from '../../harness/docker/testing/traces.ts';
 
-/** What `controller.ts` says of a run that it has brought to its end. */
+/** The output of `controller.ts` for a completed run. */
 export interface SoakedRun {
+  /** The name of the fault plan. */
   readonly weather: string;
   readonly valid: string;
-  /** Of what it was convicted. */
   readonly anomalies: readonly string[];
   readonly crashed: number;
-  /** Names of nemeses. */
+  /** The nemesis of each injected fault. */
   readonly struck: readonly string[];
   readonly skipped: readonly string[];
-  /** Of faults and heals: what could not be shown to have taken effect. */
+  /** The injections and heals that could not be verified. */
   readonly doubts: readonly string[];
 }
 
 export interface Soaked {
-  /** Its id; absent where it was killed before it had made anything. */
+  /** The run ID. Absent if the controller was killed before it created anything. */
   readonly run?: string;
   readonly killed: boolean;
-  /** Milliseconds from its start to its end. */
+  /** The duration in milliseconds. */
   readonly lasted: number;
-  /** Absent where it was killed, or broke. */
+  /** Absent if the controller was killed or crashed. */
   readonly result?: SoakedRun;
-  /** Why it ended by itself without a result. */
+  /** Why the controller exited without a result. */
   readonly broken?: string;
-  /** How much there was of it when it ended. */
+  /** The number of resources that existed when the controller exited. */
   readonly remained: number;
-  /** What was there when everything should have been gone. */
+  /** The resources that still existed after the cleanup deadline. */
   readonly left: readonly string[];
-  /** A sweep had to do it. */
+  /** The cleanup needed a sweep. */
   readonly swept: boolean;
-  /** Milliseconds from its end until nothing was left. */
+  /** Milliseconds from the controller's exit until the cleanup was complete. */
   readonly goneAfter: number;
 }
 
-/** How long a dead controller's agent may take: the silence that it waits for, the heals, the removal. */
+/** The time that an agent gets to notice its controller's death, heal all faults and remove the run. */
 const goneWithinMs = 30_000;
 
-/** @param kill milliseconds after its start */
+/** @param kill when to kill the controller, in milliseconds after its start */
 export async function soak(engine: Engine, program: string, seed: number, kill?: number): Promise<Soaked> {
-  // A group of its own: Ctrl-C is for us, and it comes to its end.
+  // In its own process group, the child does not receive Ctrl-C and can finish.
   const child = spawn(process.execPath, [program, String(seed)], { stdio: ['ignore', 'pipe', 'pipe'], detached: true });
   const [out, err] = [collect(child.stdout), collect(child.stderr)];
   let over = false;
@@ -63,14 +63,14 @@ export async function soak(engine: Engine, program: string, seed: number, kill?:
   const killer = kill === undefined ? undefined : setTimeout(() => child.kill('SIGKILL'), kill);
   let run: string | undefined;
   while (!over) {
-    // What it makes is found by its owner's label; what it leaves must be found by its own name.
+    // Find the run ID through the owner label now, because leftovers are looked up by run ID.
     run ??= await runOf(engine, child.pid);
     await Promise.race([ended, sleep(run === undefined ? 100 : 1000)]);
   }
   clearTimeout(killer);
   const died = performance.now();
   const killed = child.signalCode === 'SIGKILL';
-  // The engine may still be making what a dead one had asked for.
+  // Docker may still be creating resources that the killed controller requested.
   if (killed) await sleep(500);
   run ??= await runOf(engine, child.pid);
   let left = await remainsOf(engine, run);
@@ -87,7 +87,12 @@ export async function soak(engine: Engine, program: string, seed: number, kill?:
   const goneAfter = Math.round(performance.now() - died);
   const soaked: Soaked = {
     ...(run === undefined ? {} : { run }),
-    ...{ killed, lasted: Math.round(died - began), remained, left, swept, goneAfter },
+    killed,
+    lasted: Math.round(died - began),
+    remained,
+    left,
+    swept,
+    goneAfter,
   };
   if (killed) return soaked;
   const last = out().trim().split('\n').at(-1) ?? '';
@@ -95,14 +100,11 @@ export async function soak(engine: Engine, program: string, seed: number, kill?:
     ? { ...soaked, result: JSON.parse(last) as SoakedRun }
     : {
         ...soaked,
-        broken: `it ended by itself (${child.signalCode ?? `exit code ${child.exitCode}`}): ${wordsOf(err())}`,
+        broken: `exited without a result (${child.signalCode ?? `exit code ${child.exitCode}`}): ${err().trim() || 'no output'}`,
       };
 }
 
-/** The stack of an error names the error first, and Node puts its own version last. */
-const wordsOf = (text: string): string => text.trim() || 'without a word';
-
-/** What engine and machine still show of a run. */
+/** The resources of a run that still exist in Docker or on the host. */
 export const remainsOf = async (engine: Engine, run: string | undefined): Promise<string[]> =>
   run === undefined ? [] : [...(await leavingsOf(engine, run)), ...(await tracesOf(run))];
 

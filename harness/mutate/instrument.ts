@@ -147,9 +147,11 @@ async function loadInstrumenter(): Promise<Instrumenter> {
   }
 }
 
+const ignore = (): void => {};
+const isEnabled = (): boolean => false;
 const silentLogger = Object.fromEntries(
   ['Trace', 'Debug', 'Info', 'Warn', 'Error', 'Fatal'].flatMap((level) => [
-    [level.toLowerCase(), () => undefined],
-    [`is${level}Enabled`, () => false],
+    [level.toLowerCase(), ignore],
+    [`is${level}Enabled`, isEnabled],
   ]),
 );

@@ -1,20 +1,20 @@
 /**
- * Every fault, proven by what a node feels: before it, while it stands, and after it is healed. The same checks for both
- * worlds; a world runs those that it says it can.
+ * Conformance checks for faults, based on what a node observes before, during and after each one. The simulator and
+ * containers share them, and each world runs the checks for the faults that it supports.
  *
- * Bounds are loose on purpose. A container on a busy machine is late by itself, so a check asks for the
- * difference that only the fault can make, not for a figure.
+ * The bounds are deliberately loose. Containers on a busy machine are slow anyway, so a check requires a difference that
+ * only the fault can cause, not an exact figure.
  */
 import type { Capability } from '../../harness/core/faults/cluster.ts';
-import { ofDisks } from './disks.ts';
-import { ofMachines } from './machines.ts';
-import { ofNetwork } from './network.ts';
-import { ofProcesses } from './processes.ts';
-import type { Check } from './senses.ts';
+import { diskChecks } from './disks.ts';
+import type { Check } from './helpers.ts';
+import { machineChecks } from './machines.ts';
+import { networkChecks } from './network.ts';
+import { processChecks } from './processes.ts';
 
 export const checks: Readonly<Partial<Record<Capability, Check>>> = {
-  ...ofProcesses,
-  ...ofNetwork,
-  ...ofDisks,
-  ...ofMachines,
+  ...processChecks,
+  ...networkChecks,
+  ...diskChecks,
+  ...machineChecks,
 };

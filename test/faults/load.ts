@@ -1,6 +1,6 @@
 /**
- * Every fault of load, proven by the operations that the history shows, and not by what the fault says of itself. The same
- * checks for every world: one run of each, since the clients are the run's own.
+ * Conformance checks for load faults, based on the operations in the history instead of the fault's own evidence. All worlds
+ * share them. Each check needs a full run, because the load comes from the run's clients.
  */
 import { expect } from 'vitest';
 import { milliseconds, seconds } from '../../harness/core/model/define.ts';
@@ -13,7 +13,7 @@ type LoadNemesis = 'overload' | 'hot-key' | 'celebrity' | 'thundering-herd';
 export const rate = 60;
 const keys = 8;
 
-/** Each hits alone, for two seconds, with as much quiet before and after it. */
+/** One fault of 2 s, with 2 s of baseline before and after it. */
 export const loadScenario = (nemesis: keyof typeof nemeses, options: JsonObject = {}): Scenario => ({
   nodes: 3,
   workload: 'register',
@@ -42,7 +42,7 @@ export const loadFaults: Readonly<Record<LoadNemesis, (history: History) => void
   },
   celebrity(history) {
     const { before, during, after } = parts(history);
-    // By Zipf's law with exponent 1.5 the first of eight keys gets 52 %, and the last 2 %.
+    // With a Zipf exponent of 1.5, the first of eight keys gets 52% and the last gets 2%.
     expect(during.hottest).toBeGreaterThan(0.36);
     expect(during.hottest).toBeLessThan(0.68);
     expect(before.hottest).toBeLessThan(0.35);
@@ -50,47 +50,47 @@ export const loadFaults: Readonly<Record<LoadNemesis, (history: History) => void
   },
   'thundering-herd'(history) {
     const { before, during, after } = parts(history);
-    expect(during.together).toBeGreaterThan(20);
-    // Nobody goes between two stampedes.
-    expect(during.moments).toBeLessThan(12);
-    expect(before.together).toBeLessThan(14);
-    expect(after.together).toBeLessThan(14);
+    expect(during.largestBurst).toBeGreaterThan(20);
+    // No requests are sent between two bursts.
+    expect(during.bursts).toBeLessThan(12);
+    expect(before.largestBurst).toBeLessThan(14);
+    expect(after.largestBurst).toBeLessThan(14);
   },
 };
 
-/** So close together is one moment, in containers too. */
-const moment: Nanos = milliseconds(50);
+/** Requests within this interval count as one burst, in containers too. */
+const burstWindow: Nanos = milliseconds(50);
 
 function parts(history: History) {
   const fault = history.faults[0] as Fault & { until: Nanos };
   expect(fault.skipped).toBeUndefined();
   expect([...fault.struck, ...fault.healed].filter(({ took }) => !took)).toEqual([]);
   const main = history.operations.filter(({ phase }) => phase === 'main');
-  // A herd's last stampede is the moment of the heal.
+  // A herd's last burst happens at the heal.
   return {
-    before: seen(main, milliseconds(300), fault.from),
-    during: seen(main, fault.from, fault.until + 1),
-    after: seen(main, fault.until + moment, seconds(6)),
+    before: statsOf(main, milliseconds(300), fault.from),
+    during: statsOf(main, fault.from, fault.until + 1),
+    after: statsOf(main, fault.until + burstWindow, seconds(6)),
   };
 }
 
-function seen(operations: readonly Operation[], from: Nanos, to: Nanos) {
+function statsOf(operations: readonly Operation[], from: Nanos, to: Nanos) {
   const within = operations.filter(({ calledAt }) => calledAt >= from && calledAt < to);
   const counts = new Map<string, number>();
   for (const { key = '' } of within) counts.set(key, (counts.get(key) ?? 0) + 1);
-  const moments: number[] = [];
+  const bursts: number[] = [];
   let began = Number.NEGATIVE_INFINITY;
   for (const { calledAt } of within) {
-    if (calledAt < began + moment) moments.push((moments.pop() ?? 0) + 1);
+    if (calledAt < began + burstWindow) bursts.push((bursts.pop() ?? 0) + 1);
     else {
       began = calledAt;
-      moments.push(1);
+      bursts.push(1);
     }
   }
   return {
     perSecond: (within.length * 1e9) / (to - from),
     hottest: Math.max(0, ...counts.values()) / within.length,
-    together: Math.max(0, ...moments),
-    moments: moments.length,
+    largestBurst: Math.max(0, ...bursts),
+    bursts: bursts.length,
   };
 }

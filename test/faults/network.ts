@@ -1,136 +1,151 @@
-/** What befalls the packets between nodes, and those of clients. */
 import { expect } from 'vitest';
 import type { Capability } from '../../harness/core/faults/cluster.ts';
 import type { NodeId } from '../../harness/core/model/types.ts';
-import { type Check, feels, heal, hears, inContainers, isWell, look, ms, took } from './senses.ts';
+import {
+  type Check,
+  expectHealthyLink,
+  expectInjected,
+  heal,
+  inContainers,
+  inspect,
+  measure,
+  measureLink,
+  ms,
+} from './helpers.ts';
 
-export const ofNetwork: Readonly<Partial<Record<Capability, Check>>> = {
-  async cut(bench) {
-    const active = await took(bench.cluster.cut(fromFirst));
-    await bench.pass(200);
-    expect((await hears(bench, 'n1', 'n2')).count).toBe(0);
-    // In containers the other direction dies too: TCP hears no acknowledgement. Others go on.
-    const other = inContainers(bench) ? 'n3' : 'n1';
-    expect((await hears(bench, 'n2', other)).count).toBeGreaterThan(20);
-    expect((await bench.ask('n1', 'hello', 2000 * ms)).kind).toBe('answer');
+export const networkChecks: Readonly<Partial<Record<Capability, Check>>> = {
+  async cut(testbed) {
+    const active = await expectInjected(testbed.cluster.inject({ kind: 'cut', grudge: fromFirst }));
+    await testbed.pass(200);
+    expect((await measureLink(testbed, 'n1', 'n2')).count).toBe(0);
+    // In containers, the reverse direction stalls too, because TCP acknowledgements are dropped. Other links still work.
+    const other = inContainers(testbed) ? 'n3' : 'n1';
+    expect((await measureLink(testbed, 'n2', other)).count).toBeGreaterThan(20);
+    expect((await testbed.ask('n1', 'hello', 2000 * ms)).kind).toBe('answer');
     await heal(active);
-    await bench.pass(500);
-    await isWell(bench);
+    await testbed.pass(500);
+    await expectHealthyLink(testbed);
   },
 
-  async hold(bench) {
-    const before = await look(bench, 'n2');
-    const active = await took(bench.cluster.hold(fromFirst));
-    await bench.pass(200);
-    const held = await hears(bench, 'n1', 'n2');
+  async hold(testbed) {
+    const before = await inspect(testbed, 'n2');
+    const active = await expectInjected(testbed.cluster.inject({ kind: 'hold', grudge: fromFirst }));
+    await testbed.pass(200);
+    const held = await measureLink(testbed, 'n1', 'n2');
     expect(held.count).toBe(0);
-    const waiting = { of: 'n1', until: (await look(bench, 'n1')).sent };
-    const heard = await bench.ask('n2', waiting, 2000 * ms);
+    const waiting = { of: 'n1', until: (await inspect(testbed, 'n1')).sent };
+    const received = await testbed.ask('n2', waiting, 2000 * ms);
     const healed = await active.heal();
     expect(healed).toMatchObject({ took: true });
-    if (inContainers(bench)) {
-      // TCP has no more on its way than the first ten segments, and a node's link gives up after a second of silence and
-      // drops the rest; those ten come.
+    if (inContainers(testbed)) {
+      // TCP has at most ten segments in flight, and a link drops its queue after a second of silence. Only those ten
+      // segments arrive.
       expect(healed.how).toMatch(/^[1-9]\d* packets that had waited went on/);
-      await expect.poll(() => bench.ask('n2', waiting, 2000 * ms)).not.toEqual(heard);
-      await bench.pass(500);
-      await isWell(bench);
+      await expect.poll(() => testbed.ask('n2', waiting, 2000 * ms)).not.toEqual(received);
+      await testbed.pass(500);
+      await expectHealthyLink(testbed);
       return;
     }
-    await bench.pass(500);
-    const after = await look(bench, 'n2');
-    const sent = (await look(bench, 'n1')).sent;
-    // Nothing is lost: what waited comes too.
-    expect(after.heard.n1?.count ?? 0).toBeGreaterThan((before.heard.n1?.count ?? 0) + held.sent);
-    expect(after.heard.n1?.count ?? 0).toBeGreaterThan(sent * 0.9);
-    await isWell(bench);
+    await testbed.pass(500);
+    const after = await inspect(testbed, 'n2');
+    const sent = (await inspect(testbed, 'n1')).sent;
+    // Held messages are delivered, not lost.
+    expect(after.received.n1?.count ?? 0).toBeGreaterThan((before.received.n1?.count ?? 0) + held.sent);
+    expect(after.received.n1?.count ?? 0).toBeGreaterThan(sent * 0.9);
+    await expectHealthyLink(testbed);
   },
 
-  async reset(bench) {
-    const waiting = bench.ask('n1', 'wait', 20_000 * ms);
-    await bench.pass(200);
-    const active = await took(bench.cluster.reset(['n1']));
-    await bench.pass(200);
+  async reset(testbed) {
+    const waiting = testbed.ask('n1', 'wait', 20_000 * ms);
+    await testbed.pass(200);
+    const active = await expectInjected(testbed.cluster.inject({ kind: 'reset', nodes: ['n1'] }));
+    await testbed.pass(200);
     expect((await waiting).kind).toBe('lost');
     await heal(active);
-    expect((await bench.ask('n1', 'hello', 2000 * ms)).kind).toBe('answer');
-    await bench.pass(500);
-    await isWell(bench);
+    expect((await testbed.ask('n1', 'hello', 2000 * ms)).kind).toBe('answer');
+    await testbed.pass(500);
+    await expectHealthyLink(testbed);
   },
 
-  async slow(bench) {
-    await feels(bench, 'n1');
-    const active = await took(bench.cluster.disturb(['n1'], { kind: 'slow', mean: 100 * ms, jitter: 20 * ms }));
-    await bench.pass(300);
-    expect((await feels(bench, 'n1')).roundTripMs).toBeGreaterThan(75);
+  async slow(testbed) {
+    await measure(testbed, 'n1');
+    const active = await expectInjected(
+      testbed.cluster.inject({ kind: 'slow', nodes: ['n1'], mean: 100 * ms, jitter: 20 * ms }),
+    );
+    await testbed.pass(300);
+    expect((await measure(testbed, 'n1')).roundTripMs).toBeGreaterThan(75);
     await heal(active);
-    await bench.pass(500);
-    await look(bench, 'n1');
-    expect((await feels(bench, 'n1')).roundTripMs).toBeLessThan(75);
+    await testbed.pass(500);
+    await inspect(testbed, 'n1');
+    expect((await measure(testbed, 'n1')).roundTripMs).toBeLessThan(75);
   },
 
-  async loss(bench) {
-    const steady = await feels(bench, 'n1');
-    // In containers TCP repeats what was lost, and half of it in no time: it takes more loss for a node to feel it.
-    const share = inContainers(bench) ? 0.8 : 0.5;
-    const active = await took(bench.cluster.disturb(['n1'], { kind: 'loss', share }));
-    await bench.pass(100);
-    const lossy = await hears(bench, 'n1', 'n2');
-    const { roundTripMs } = await feels(bench, 'n1');
-    if (inContainers(bench)) expect(roundTripMs ?? 1000).toBeGreaterThan(2 * (steady.roundTripMs ?? 0) + 3);
+  async loss(testbed) {
+    const steady = await measure(testbed, 'n1');
+    // In containers, TCP retransmits quickly, so a node notices only a higher loss rate.
+    const share = inContainers(testbed) ? 0.8 : 0.5;
+    const active = await expectInjected(testbed.cluster.inject({ kind: 'loss', nodes: ['n1'], share }));
+    await testbed.pass(100);
+    const lossy = await measureLink(testbed, 'n1', 'n2');
+    const { roundTripMs } = await measure(testbed, 'n1');
+    if (inContainers(testbed)) expect(roundTripMs ?? 1000).toBeGreaterThan(2 * (steady.roundTripMs ?? 0) + 3);
     else expect(lossy.count).toBeLessThan(lossy.sent * 0.8);
-    expect((await hears(bench, 'n2', 'n3')).count).toBeGreaterThan(20);
+    expect((await measureLink(testbed, 'n2', 'n3')).count).toBeGreaterThan(20);
     await heal(active);
-    await bench.pass(3000);
-    await isWell(bench);
+    await testbed.pass(3000);
+    await expectHealthyLink(testbed);
   },
 
-  async duplication(bench) {
-    const active = await took(bench.cluster.disturb(['n1'], { kind: 'duplication', share: 0.5 }));
-    const doubled = await hears(bench, 'n1', 'n2');
-    // In containers packets come twice, and TCP hands each message out once: the evidence counts packets.
-    if (inContainers(bench)) expect(active.evidence.how).toMatch(/n1: [1-9]\d* of \d+ datagrams came twice/);
-    else expect(doubled.twice).toBeGreaterThan(doubled.count * 0.2);
+  async duplication(testbed) {
+    const active = await expectInjected(testbed.cluster.inject({ kind: 'duplication', nodes: ['n1'], share: 0.5 }));
+    const doubled = await measureLink(testbed, 'n1', 'n2');
+    // In containers, TCP removes duplicates, so check the packet counts in the evidence.
+    if (inContainers(testbed)) expect(active.evidence.how).toMatch(/n1: [1-9]\d* of \d+ datagrams came twice/);
+    else expect(doubled.duplicates).toBeGreaterThan(doubled.count * 0.2);
     expect(doubled.count).toBeGreaterThan(20);
     await heal(active);
-    await bench.pass(200);
-    await isWell(bench);
+    await testbed.pass(200);
+    await expectHealthyLink(testbed);
   },
 
-  async reordering(bench) {
-    const active = await took(bench.cluster.disturb(['n1'], { kind: 'reordering', share: 0.3, by: 50 * ms }));
-    const shuffled = await hears(bench, 'n1', 'n2');
-    // The same: packets overtake each other, and TCP puts the messages in order again.
-    if (inContainers(bench)) expect(active.evidence.how).toMatch(/n1: [1-9]\d* of \d+ datagrams were overtaken/);
+  async reordering(testbed) {
+    const active = await expectInjected(
+      testbed.cluster.inject({ kind: 'reordering', nodes: ['n1'], share: 0.3, by: 50 * ms }),
+    );
+    const shuffled = await measureLink(testbed, 'n1', 'n2');
+    // In containers, TCP restores the order, so check the packet counts in the evidence.
+    if (inContainers(testbed)) expect(active.evidence.how).toMatch(/n1: [1-9]\d* of \d+ datagrams were overtaken/);
     else expect(shuffled.late).toBeGreaterThan(shuffled.count * 0.1);
     expect(shuffled.count).toBeGreaterThan(20);
     await heal(active);
-    await bench.pass(500);
-    expect((await hears(bench, 'n1', 'n2')).late).toBe(0);
-    await isWell(bench);
+    await testbed.pass(500);
+    expect((await measureLink(testbed, 'n1', 'n2')).late).toBe(0);
+    await expectHealthyLink(testbed);
   },
 
-  async bandwidth(bench) {
-    const active = await took(bench.cluster.disturb(['n1'], { kind: 'bandwidth', bytesPerSecond: 5000 }));
-    await bench.pass(1000);
-    const narrow = await hears(bench, 'n1', 'n2');
+  async bandwidth(testbed) {
+    const active = await expectInjected(
+      testbed.cluster.inject({ kind: 'bandwidth', nodes: ['n1'], bytesPerSecond: 5000 }),
+    );
+    await testbed.pass(1000);
+    const narrow = await measureLink(testbed, 'n1', 'n2');
     expect(narrow.count).toBeLessThan(narrow.sent * 0.5);
     await heal(active);
-    // The simulator's pipe keeps all that it cannot carry; that of containers a second's worth.
-    await bench.pass(inContainers(bench) ? 2000 : 15_000);
-    await isWell(bench);
+    // The simulator queues all excess traffic, whereas containers queue one second's worth.
+    await testbed.pass(inContainers(testbed) ? 2000 : 15_000);
+    await expectHealthyLink(testbed);
   },
 
-  async corruption(bench) {
-    const active = await took(bench.cluster.disturb(['n1'], { kind: 'corruption', share: 0.5 }));
-    expect((await hears(bench, 'n1', 'n2')).altered).toBeGreaterThan(10);
+  async corruption(testbed) {
+    const active = await expectInjected(testbed.cluster.inject({ kind: 'corruption', nodes: ['n1'], share: 0.5 }));
+    expect((await measureLink(testbed, 'n1', 'n2')).altered).toBeGreaterThan(10);
     await heal(active);
-    await bench.pass(200);
-    expect((await hears(bench, 'n1', 'n2')).altered).toBe(0);
+    await testbed.pass(200);
+    expect((await measureLink(testbed, 'n1', 'n2')).altered).toBe(0);
   },
 };
 
-/** All that `n1` sends, as a grudge. */
+/** Blocks everything that `n1` sends. */
 const fromFirst = new Map<NodeId, readonly NodeId[]>([
   ['n2', ['n1']],
   ['n3', ['n1']],

@@ -1,4 +1,4 @@
-/** What runs in the containers of `faults.docker.test.ts`. */
+/** The container entry point for `faults.docker.test.ts`. */
 import { runNode } from '../../harness/docker/entry.ts';
 import { probeNode } from './probe.ts';
 

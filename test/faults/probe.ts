@@ -1,48 +1,46 @@
 /**
- * A node that notices everything: what it hears and in which order, how long an answer takes, what its disk refuses, what
- * its clocks say. The conformance of faults is measured with it, in both worlds, so that a fault is proven by what a node
- * feels and not by what the harness says it did.
+ * A node that records what it observes: message counts and order, round-trip times, disk errors and clock readings. The
+ * conformance checks use it to verify faults independently of the harness's own evidence.
  */
 import type { NodeFactory } from '../../harness/core/model/node.ts';
 import type { Membership, Target } from '../../harness/core/model/target.ts';
 import type { Json, NodeId } from '../../harness/core/model/types.ts';
 
-/** Of what one other node sends. */
-export interface Heard {
+/** Counts of the messages received from one peer. */
+export interface LinkStats {
   /** Distinct messages. */
   readonly count: number;
-  readonly twice: number;
+  readonly duplicates: number;
   /** Arrived after one that was sent later. */
   readonly late: number;
   readonly altered: number;
 }
 
-export interface Felt {
-  readonly heard: Readonly<Record<NodeId, Heard>>;
+export interface ProbeState {
+  readonly received: Readonly<Record<NodeId, LinkStats>>;
   /** Messages sent to each of the others. */
   readonly sent: number;
-  /** Of the answers since the last look, in milliseconds; null where there was none. */
+  /** The mean round-trip time since the last inspection, or null if there was no reply. */
   readonly roundTripMs: number | null;
   readonly syncs: number;
   readonly failedSyncs: number;
-  /** Of the syncs since the last look. */
+  /** The mean sync time since the last inspection. */
   readonly syncMs: number | null;
-  /** Writes that threw, and what the last one said. */
+  /** The number of writes that threw, and the last error. */
   readonly refusedWrites: number;
   readonly refusal: string | null;
-  /** Records that were on the disk at the start, and how many of them were not what they should be. */
+  /** The number of records on disk at startup, and the number of corrupted bytes. */
   readonly found: number;
   readonly damaged: number;
-  /** Bytes behind the last whole record: of one that was written in part. */
+  /** The length of a partially written record at the end of the log, in bytes. */
   readonly torn: number;
-  /** Both in milliseconds. */
   readonly wallMs: number;
   readonly monotonicMs: number;
   readonly current: Members;
   readonly leads: boolean;
 }
 
-/** To whom the probes speak; the first of them says who that is. */
+/** The nodes that the probes send to. The first probe decides the membership. */
 type Members = { readonly version: number; readonly members: readonly NodeId[] };
 
 /** Milliseconds between messages, and between writes. */
@@ -52,30 +50,31 @@ const pad = 'x'.repeat(200);
 
 interface Tick {
   readonly type: string;
-  readonly life: number;
+  readonly incarnation: number;
   readonly seq: number;
   readonly echo: number;
   readonly pad: string;
 }
 
-/** A question to a probe: how many of the messages that this one had sent until then has it heard? */
-interface Sent {
+/** A request for the number of messages received from a peer, up to a sequence number. */
+interface ReceivedQuery {
   readonly of: NodeId;
-  /** As that one counted them (`Felt.sent`). */
+  /** The peer's `ProbeState.sent`. */
   readonly until: number;
 }
 
 export const probeNode: NodeFactory = ({ self, nodes, timers, network, disk, clock }) => {
   let current: Members = { version: 0, members: nodes };
-  const heard: Record<NodeId, { count: number; twice: number; late: number; altered: number; last: number }> = {};
+  const received: Record<NodeId, { count: number; duplicates: number; late: number; altered: number; last: number }> =
+    {};
   const seen = new Map<NodeId, Set<number>>();
-  const lives = new Map<NodeId, number>();
-  /** Tells this process from the ones before it: they count from one too. */
-  const life = clock.monotonic();
-  const asked = new Map<number, number>();
+  const incarnations = new Map<NodeId, number>();
+  /** Distinguishes this process from earlier ones, whose sequence numbers also start at 1. */
+  const incarnation = clock.monotonic();
+  const sentAt = new Map<number, number>();
   let trips: number[] = [];
   let durations: number[] = [];
-  const felt = {
+  const counters = {
     sent: 0,
     syncs: 0,
     failedSyncs: 0,
@@ -88,10 +87,10 @@ export const probeNode: NodeFactory = ({ self, nodes, timers, network, disk, clo
   let writing = false;
 
   const tick = (): void => {
-    const seq = ++felt.sent;
-    asked.set(seq, clock.monotonic());
+    const seq = ++counters.sent;
+    sentAt.set(seq, clock.monotonic());
     for (const node of current.members) {
-      if (node !== self) network.send(node, { type: 'tick', life, seq, echo: seq, pad });
+      if (node !== self) network.send(node, { type: 'tick', incarnation, seq, echo: seq, pad });
     }
     if (!writing) write();
     timers.set('tick', tickMs * 1e6, tick);
@@ -102,8 +101,8 @@ export const probeNode: NodeFactory = ({ self, nodes, timers, network, disk, clo
     try {
       disk.append('log', bytes);
     } catch (error) {
-      felt.refusedWrites++;
-      felt.refusal = String(error);
+      counters.refusedWrites++;
+      counters.refusal = String(error);
       return;
     }
     writing = true;
@@ -111,45 +110,46 @@ export const probeNode: NodeFactory = ({ self, nodes, timers, network, disk, clo
     disk.sync('log', (error) => {
       writing = false;
       durations.push(clock.monotonic() - began);
-      if (error === undefined) felt.syncs++;
-      else felt.failedSyncs++;
+      if (error === undefined) counters.syncs++;
+      else counters.failedSyncs++;
     });
   };
 
-  const hear = (from: NodeId, message: Tick): void => {
+  const receive = (from: NodeId, message: Tick): void => {
     const { seq } = message;
-    heard[from] ??= { count: 0, twice: 0, late: 0, altered: 0, last: 0 };
-    const its = heard[from];
-    // Alterations may hit any field; `type` and `life` are told by their own checks.
-    if (seq !== message.echo || message.pad !== pad || !Number.isFinite(message.life)) {
-      its.altered++;
+    received[from] ??= { count: 0, duplicates: 0, late: 0, altered: 0, last: 0 };
+    const stats = received[from];
+    // Corruption may affect any field. `type` and `incarnation` have separate checks.
+    if (seq !== message.echo || message.pad !== pad || !Number.isFinite(message.incarnation)) {
+      stats.altered++;
       return;
     }
-    if (lives.get(from) !== message.life) {
-      lives.set(from, message.life);
+    if (incarnations.get(from) !== message.incarnation) {
+      incarnations.set(from, message.incarnation);
       seen.set(from, new Set());
-      its.last = 0;
+      stats.last = 0;
     }
     const known = seen.get(from) as Set<number>;
     if (known.has(seq)) {
-      its.twice++;
+      stats.duplicates++;
       return;
     }
     known.add(seq);
-    its.count++;
-    if (seq < its.last) its.late++;
-    else its.last = seq;
+    stats.count++;
+    if (seq < stats.last) stats.late++;
+    else stats.last = seq;
     network.send(from, { type: 'tock', seq });
   };
 
   const change = (move: string, node: NodeId): void => {
-    const members = nodes.filter((one) => (one === node ? move === 'join' : current.members.includes(one)));
+    const members = nodes.filter((other) => (other === node ? move === 'join' : current.members.includes(other)));
     if (members.length === current.members.length) return;
     current = { version: current.version + 1, members };
     for (const other of nodes) if (other !== self) network.send(other, { type: 'members', current });
   };
 
-  const heardAmong = ({ of, until }: Sent): number => [...(seen.get(of) ?? [])].filter((seq) => seq <= until).length;
+  const receivedUpTo = ({ of, until }: ReceivedQuery): number =>
+    [...(seen.get(of) ?? [])].filter((seq) => seq <= until).length;
 
   return {
     start() {
@@ -158,31 +158,34 @@ export const probeNode: NodeFactory = ({ self, nodes, timers, network, disk, clo
         disk.append('log', new Uint8Array(0));
         disk.syncDirectory(() => {});
       } else {
-        felt.found = Math.floor(log.length / record);
-        felt.torn = log.length % record;
-        if (felt.torn > 0) disk.truncate('log', log.length - felt.torn);
-        for (let at = 0; at < log.length; at++) if (log[at] !== 7) felt.damaged++;
+        counters.found = Math.floor(log.length / record);
+        counters.torn = log.length % record;
+        if (counters.torn > 0) disk.truncate('log', log.length - counters.torn);
+        for (let at = 0; at < log.length; at++) if (log[at] !== 7) counters.damaged++;
       }
       timers.set('tick', tickMs * 1e6, tick);
     },
     onMessage(from, body) {
       const message = body as unknown as Tick & { readonly current: Members };
       if (message.type === 'members') ({ current } = message);
-      else if (message.type !== 'tock') hear(from, message);
-      else trips.push(clock.monotonic() - (asked.get(message.seq) ?? clock.monotonic()));
+      else if (message.type !== 'tock') receive(from, message);
+      else trips.push(clock.monotonic() - (sentAt.get(message.seq) ?? clock.monotonic()));
     },
     onRequest(body, reply) {
       if (typeof body === 'object' && body !== null && 'move' in body) change(String(body.move), String(body.node));
-      // `wait` is never answered: its connection is what a reset breaks.
-      // What has grown is let go of at once; the machine has had to give it.
+      // `wait` gets no reply, so that a reset has an open connection to break.
+      // `grow` allocates and touches memory, which is freed immediately.
       if (body === 'grow') new Uint8Array(200 * 2 ** 20).fill(1);
-      if (typeof body === 'object' && body !== null && 'of' in body) reply(heardAmong(body as unknown as Sent));
+      if (typeof body === 'object' && body !== null && 'of' in body)
+        reply(receivedUpTo(body as unknown as ReceivedQuery));
       else if (body !== 'wait') reply(body);
     },
     inspect() {
-      const state: Felt = {
-        heard: Object.fromEntries(Object.entries(heard).map(([node, { last: _, ...its }]) => [node, { ...its }])),
-        ...felt,
+      const state: ProbeState = {
+        received: Object.fromEntries(
+          Object.entries(received).map(([node, { last: _, ...stats }]) => [node, { ...stats }]),
+        ),
+        ...counters,
         roundTripMs: meanMs(trips),
         syncMs: meanMs(durations),
         wallMs: clock.now() / 1e6,
@@ -204,8 +207,8 @@ const meanMs = (times: readonly number[]): number | null =>
 const membership: Membership = {
   first: (nodes) => nodes,
   request: (move, node) => ({ move, node }),
-  answer: () => ({ done: true, because: 'the first probe says so' }),
-  shown: (state) => (state as unknown as Felt).current,
+  answer: () => ({ done: true, because: 'the first probe accepted the change' }),
+  shown: (state) => (state as unknown as ProbeState).current,
 };
 
 export const probe: Target = {
@@ -217,7 +220,7 @@ export const probe: Target = {
   reference: {},
   node: probeNode,
   clients: {},
-  leads: (state) => ((state as unknown as Felt).leads ? { term: 1 } : undefined),
+  leads: (state) => ((state as unknown as ProbeState).leads ? { term: 1 } : undefined),
   membership,
   patterns: [],
 };

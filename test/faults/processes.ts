@@ -1,60 +1,62 @@
-/** What befalls processes: they die, stand still, are told something, or leave the cluster. */
+/** Checks for process faults: crashes, pauses, control commands and membership changes. */
 import { expect } from 'vitest';
-import type { ActiveFault, Capability, Cluster } from '../../harness/core/faults/cluster.ts';
-import { type Check, heal, hears, isWell, look, ms, took, window } from './senses.ts';
+import type { ActiveFault, Capability } from '../../harness/core/faults/cluster.ts';
+import { type Check, expectHealthyLink, expectInjected, heal, inspect, measureLink, ms, window } from './helpers.ts';
 
-export const ofProcesses: Readonly<Partial<Record<Capability, Check>>> = {
-  kill: comesBack((cluster) => cluster.kill(['n1']), 'kept'),
-  stop: comesBack((cluster) => cluster.stop(['n1']), 'kept'),
-  wipe: comesBack((cluster) => cluster.wipe(['n1']), 'gone'),
-  power: comesBack((cluster) => cluster.powerCut(['n1']), 'kept'),
+export const processChecks: Readonly<Partial<Record<Capability, Check>>> = {
+  kill: restarts('kill', 'kept'),
+  stop: restarts('stop', 'kept'),
+  wipe: restarts('wipe', 'gone'),
+  power: restarts('power', 'kept'),
 
-  async pause(bench) {
-    const active = await took(bench.cluster.pause(['n1']));
-    expect((await hears(bench, 'n2', 'n3')).count).toBeGreaterThan(20);
-    expect((await bench.ask('n1', 'hello', 200 * ms)).kind).toBe('lost');
+  async pause(testbed) {
+    const active = await expectInjected(testbed.cluster.inject({ kind: 'pause', nodes: ['n1'] }));
+    expect((await measureLink(testbed, 'n2', 'n3')).count).toBeGreaterThan(20);
+    expect((await testbed.ask('n1', 'hello', 200 * ms)).kind).toBe('lost');
     await heal(active);
-    expect(await bench.ask('n1', 'hello', 2000 * ms)).toEqual({ kind: 'answer', body: 'hello' });
-    await isWell(bench);
+    expect(await testbed.ask('n1', 'hello', 2000 * ms)).toEqual({ kind: 'answer', body: 'hello' });
+    await expectHealthyLink(testbed);
   },
 
-  async control(bench) {
-    const active = await took(bench.cluster.control('n1', { go: true }, { go: false }));
+  async control(testbed) {
+    const active = await expectInjected(
+      testbed.cluster.inject({ kind: 'control', node: 'n1', command: { go: true }, undo: { go: false } }),
+    );
     await heal(active);
   },
 
-  async membership(bench) {
-    const { administration } = bench.cluster;
-    // It takes the cluster's consent, and so time.
+  async membership(testbed) {
+    const { administration } = testbed.cluster;
+    // The cluster has to agree to the change, which takes time.
     const leaving = administration?.move('n3', 'leave', () => false);
-    await bench.pass(1000);
-    const active = await took(leaving as Promise<ActiveFault>);
+    await testbed.pass(1000);
+    const active = await expectInjected(leaving as Promise<ActiveFault>);
     expect(administration?.members()).toEqual(['n1', 'n2']);
-    expect((await hears(bench, 'n1', 'n3')).count).toBe(0);
-    await isWell(bench);
+    expect((await measureLink(testbed, 'n1', 'n3')).count).toBe(0);
+    await expectHealthyLink(testbed);
     const healing = heal(active);
-    await bench.pass(1000);
+    await testbed.pass(1000);
     await healing;
-    await isWell(bench, 'n1', 'n3');
+    await expectHealthyLink(testbed, 'n1', 'n3');
   },
 };
 
-/** A process that is gone and back: it answers, was started anew, and its records are as many as they should be. */
-function comesBack(context: (cluster: Cluster) => Promise<ActiveFault>, data: 'kept' | 'gone'): Check {
-  return async (bench) => {
-    await bench.pass(300);
-    const before = await look(bench, 'n1');
-    const active = await took(context(bench.cluster));
-    expect(await bench.cluster.inspect('n1')).toBeUndefined();
-    expect((await bench.ask('n1', 'hello', 300 * ms)).kind).not.toBe('answer');
-    const deaf = await look(bench, 'n2');
-    await bench.pass(window);
-    expect((await look(bench, 'n2')).heard.n1?.count ?? 0).toBe(deaf.heard.n1?.count ?? 0);
+/** Checks that the node is down during the fault, and restarts afterwards with the expected records. */
+function restarts(kind: 'kill' | 'stop' | 'wipe' | 'power', data: 'kept' | 'gone'): Check {
+  return async (testbed) => {
+    await testbed.pass(300);
+    const before = await inspect(testbed, 'n1');
+    const active = await expectInjected(testbed.cluster.inject({ kind, nodes: ['n1'] }));
+    expect(await testbed.cluster.inspect('n1')).toBeUndefined();
+    expect((await testbed.ask('n1', 'hello', 300 * ms)).kind).not.toBe('answer');
+    const during = await inspect(testbed, 'n2');
+    await testbed.pass(window);
+    expect((await inspect(testbed, 'n2')).received.n1?.count ?? 0).toBe(during.received.n1?.count ?? 0);
     await heal(active);
-    const after = await look(bench, 'n1');
+    const after = await inspect(testbed, 'n1');
     if (data === 'gone') expect(after.found).toBe(0);
     else expect(after.found).toBeGreaterThanOrEqual(before.found + before.syncs);
     expect(after.damaged).toBe(0);
-    await isWell(bench);
+    await expectHealthyLink(testbed);
   };
 }

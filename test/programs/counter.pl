@@ -1,7 +1,6 @@
 #!/usr/bin/perl
-# A grow-only counter over seq-kv, one key for each node, as a person writes it who knows the challenge: numbers have been texts on the way,
-# the log goes to standard error, and messages have fields of their own. With the word `flawed` all nodes share one key, and write
-# the sum that they remember.
+# A grow-only counter on seq-kv with one key per node, written as a typical user would: numbers may pass through strings, logs go to
+# stderr, and messages have extra fields. With the argument `flawed`, all nodes share one key and overwrite it with their cached sum.
 use strict;
 use warnings;
 use JSON::PP;
@@ -23,7 +22,7 @@ sub ask {
     say_to($dest, { %$body, msg_id => $last });
 }
 
-# Reads every key again and again: what others wrote becomes known in the end.
+# Reads a key into the cache, so that other nodes' writes eventually become visible.
 sub refresh {
     my ($key) = @_;
     ask("seq-kv", { type => "read", key => $key }, sub {
@@ -52,7 +51,7 @@ while (my $line = <STDIN>) {
         $known{$key} = $mine;
         ask("seq-kv", { type => "write", key => $key, value => $mine + 0 }, sub { $reply->({ type => "add_ok" }) });
     } elsif ($type eq "read") {
-        # A write of a value that was never there makes the service show what is new.
+        # Writing a unique value forces seq-kv to serve this node recent state.
         ask("seq-kv", { type => "write", key => "now-$me", value => "$me $last" }, sub {
             refresh($_) for $flawed ? "sum" : grep { $_ ne $me } @all;
             my $sum = 0;

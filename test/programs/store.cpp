@@ -1,5 +1,5 @@
-// The workload lin-kv with all data on the first node, as a person writes it who wants it quick: output is collected, and flushed when no more
-// input waits. With the word `flawed` every node answers reads from a copy, which is told of writes a little later.
+// A lin-kv store that keeps all data on the first node. Like a typical fast solution, it buffers output and flushes when no input is
+// pending. With the argument `flawed`, every node serves reads from an asynchronously updated copy.
 #include <iostream>
 #include <map>
 #include <regex>
@@ -31,7 +31,7 @@ int main(int count, char **words) {
         } else if (type == "\"copy\"") {
             values[key] = value;
         } else if (me != "\"n0\"" && !(flawed && type == "\"read\"")) {
-            // Handed on in the client's name, who is answered by the first node itself.
+            // Forward with the client as the source, so that the first node replies to it directly.
             std::cout << std::regex_replace(line, std::regex("\"dest\"\\s*:\\s*\"[^\"]*\""), "\"dest\":\"n0\"") << "\n";
         } else if (type == "\"read\"") {
             if (values.count(key)) reply("\"type\":\"read_ok\",\"value\":" + values[key]);

@@ -1,6 +1,6 @@
 /**
- * The Chromium of the machine, for tests of what runs in a page. Where there is none the tests are skipped with one line,
- * unless `PITCHPOLE_REQUIRE_BROWSER` says that there must be one: then they fail when they want it.
+ * Launches the system's Chromium for browser tests. If it is missing, the tests are skipped, or fail if
+ * `PITCHPOLE_REQUIRE_BROWSER=1`.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -12,15 +12,15 @@ const executablePath = (process.env.PATH ?? '')
   .map((folder) => join(folder, 'chromium'))
   .find((file) => existsSync(file));
 
-/** Whether tests of `what` have to be skipped; says so. */
+/** Returns true and prints a notice if the tests of `what` must be skipped. */
 export function lacksChromium(what: string): boolean {
   if (executablePath !== undefined || process.env.PITCHPOLE_REQUIRE_BROWSER === '1') return false;
-  console.log(`skipped: ${what} in a browser (there is no \`chromium\`)`);
+  console.log(`skipped: ${what} in a browser (\`chromium\` is not installed)`);
   return true;
 }
 
 export async function launchChromium(): Promise<Browser> {
-  if (executablePath === undefined) throw new Error('PITCHPOLE_REQUIRE_BROWSER=1, and there is no `chromium`');
+  if (executablePath === undefined) throw new Error('PITCHPOLE_REQUIRE_BROWSER=1, but `chromium` is not installed');
   return chromium.launch({
     executablePath,
     args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking'],
@@ -29,11 +29,11 @@ export async function launchChromium(): Promise<Browser> {
 
 export interface OpenedPage {
   readonly page: Page;
-  /** Errors, warnings, and requests to anywhere but where the page came from. */
+  /** Console errors, warnings and cross-origin requests. */
   readonly complaints: readonly string[];
 }
 
-/** In a context of its own, as a person with these preferences sees it. */
+/** Opens a page in a new browser context. */
 export async function openPage(
   browser: Browser,
   address: string,
@@ -48,9 +48,9 @@ export async function openPage(
   });
   page.on('pageerror', (error) => complaints.push(error.message));
   page.on('request', (request) => {
-    const asked = new URL(request.url());
-    if (asked.protocol !== 'data:' && (asked.protocol !== protocol || asked.host !== host))
-      complaints.push(`asked for ${request.url()}`);
+    const url = new URL(request.url());
+    if (url.protocol !== 'data:' && (url.protocol !== protocol || url.host !== host))
+      complaints.push(`requested ${request.url()}`);
   });
   await page.goto(address);
   return { page, complaints };
@@ -58,7 +58,7 @@ export async function openPage(
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
-/** What keeps people from reading or reaching something. The page has to be opened with `bypassCSP`. */
+/** Returns the WCAG A and AA violations that axe finds. The page must be opened with `bypassCSP`. */
 export async function violationsIn(page: Page): Promise<string[]> {
   await page.evaluate(axe);
   return await page.evaluate(

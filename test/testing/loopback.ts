@@ -1,4 +1,4 @@
-/** Runs of client programs against a small store with an HTTP API on loopback. */
+/** Runs client programs against a small HTTP store on the loopback interface. */
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Cluster } from '../../harness/core/faults/cluster.ts';
@@ -14,23 +14,40 @@ import { nemeses, workloads } from '../../targets/catalogue.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 
-/** The workload `register` for two seconds, after one swap of what is not there; `stale` makes the store answer reads with old values. */
+/** Sends one CAS to a missing key, then runs the `register` workload for 2 s. With `stale`, reads return old values. */
 export async function runRegister(register: ClientFactory, { stale = false } = {}) {
   const store = await startStore(stale);
   const createWorld = loopbackWorld(() => store.address);
   const roles = Object.fromEntries(nodes.map((node) => [node, 'node']));
   const target: Target = {
-    ...{ name: 'store', kind: 'system', worlds: ['docker'], defaultNodes: 3, reference: {}, patterns: [] },
-    ...{ roles: () => roles, clients: { register } },
+    name: 'store',
+    kind: 'system',
+    worlds: ['docker'],
+    defaultNodes: 3,
+    reference: {},
+    patterns: [],
+    roles: () => roles,
+    clients: { register },
   };
   try {
     const world = await createWorld({ roles, seed: 1 });
     const swap = await once(register, world.connection(0, 'n1'), { action: 'cas', key: 'other', input: [1, 2] });
     const run = await runOnce({
-      ...{ target, variant: {}, seed: 1, world: 'docker', createWorld, registries: { workloads, nemeses } },
+      target,
+      variant: {},
+      seed: 1,
+      world: 'docker',
+      createWorld,
+      registries: { workloads, nemeses },
       scenario: {
-        ...{ workload: 'register', concurrency: 6, rate: 100, duration: seconds(2), settle: 0 },
-        ...{ observeEvery: seconds(1), faults: [], checkers: [] },
+        workload: 'register',
+        concurrency: 6,
+        rate: 100,
+        duration: seconds(2),
+        settle: 0,
+        observeEvery: seconds(1),
+        faults: [],
+        checkers: [],
       },
     });
     const outcomes = new Set(run.history.operations.map(({ action, completion }) => `${action} ${completion.type}`));
@@ -56,7 +73,7 @@ interface Store {
   close(): void;
 }
 
-/** GET, PUT, and PUT with `If-Match`. A stale one answers every read with the value before the last. */
+/** Supports GET, PUT and PUT with `If-Match`. A stale store returns the previous value for every read. */
 async function startStore(stale: boolean): Promise<Store> {
   const values = new Map<string, readonly string[]>();
   const server = createServer((request, answer) => {
@@ -87,7 +104,7 @@ async function startStore(stale: boolean): Promise<Store> {
   };
 }
 
-/** Nothing can be done to the nodes, which are there before the run and after it. */
+/** A world without faults, whose nodes exist independently of the run. */
 const loopbackWorld =
   (address: (node: NodeId) => string) =>
   async ({ roles, seed }: Pick<WorldOptions, 'roles' | 'seed'>): Promise<World> => {
@@ -96,20 +113,37 @@ const loopbackWorld =
     const now = (): number => timers.now - start;
     const at = (time: number, action: () => void): void => timers.at(start + time, action, undefined);
     const after = (delay: number, action: () => void): void => at(now() + delay, action);
-    const refuse = (): Promise<never> => Promise.reject(new Error('nothing can be done to these nodes'));
+    const refuse = (): Promise<never> => Promise.reject(new Error('the loopback world supports no faults'));
     const cluster: Cluster = {
       ...methodsOf(refuse),
-      ...({ world: 'docker', nodes, roles, can: new Map(), cannot: new Map(), now } as const),
+      world: 'docker',
+      nodes,
+      roles,
+      can: new Map(),
+      cannot: new Map(),
+      now,
       sleep: (duration) => new Promise((resolve) => after(duration, resolve)),
       inspect: async () => ({ state: {}, metrics: {} }),
-      ...{ inject: refuse, restart: async () => undefined, trap: refuse, tearWrite: refuse },
+      inject: refuse,
+      restart: async () => undefined,
+      trap: refuse,
+      tearWrite: refuse,
     };
     return {
-      ...{ kind: 'docker', cluster, now, at },
+      kind: 'docker',
+      cluster,
+      now,
+      at,
       connection: (process, node) => ({
-        ...{ process, node, nodes, random: createRandom(seed + process), now, after, address },
+        process,
+        node,
+        nodes,
+        random: createRandom(seed + process),
+        now,
+        after,
+        address,
         request: () => {
-          throw new Error('these nodes have addresses');
+          throw new Error('use connection.address() to reach these nodes');
         },
       }),
       async run(finished) {

@@ -1,15 +1,15 @@
-/** One run of a real system on containers, for tests. */
+/** Runs one variant of a pattern on containers. */
 import type { Target } from '../../harness/core/model/target.ts';
 import { type FullRunResult, runOnce } from '../../harness/run/run.ts';
 import { circumstancesOf, flawsOf, type VariantName } from '../../harness/run/run-config.ts';
 import { nemeses, targets, workloads } from '../../targets/catalogue.ts';
 
-export function run(patternId: string, flawName: string, twin: VariantName, seed: number): Promise<FullRunResult> {
+export function run(patternId: string, flawName: string, variant: VariantName, seed: number): Promise<FullRunResult> {
   const named = Object.values<Target>(targets)
     .flatMap((target) =>
       target.patterns.flatMap((pattern) => flawsOf(pattern).map((flaw) => ({ target, pattern, flaw }))),
     )
     .find(({ pattern, flaw }) => pattern.id === patternId && flaw.name === flawName);
   if (named === undefined) throw new Error(`there is no ${patternId} ${flawName}`);
-  return runOnce({ ...circumstancesOf(named, twin, 'docker'), seed, registries: { workloads, nemeses } });
+  return runOnce({ ...circumstancesOf(named, variant, 'docker'), seed, registries: { workloads, nemeses } });
 }

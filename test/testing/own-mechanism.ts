@@ -1,4 +1,4 @@
-/** The mechanism of `docs/add-a-mechanism.md` as whoever has installed the package writes it, beside a config file. */
+/** Writes the mechanism from `docs/add-a-mechanism.md` and a config file, importing from the installed package as a user would. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { stepsOf } from './page.ts';

@@ -1,6 +1,6 @@
 /**
- * The steps of a page of the docs that can be followed: "Create `path`:" before a block of code, "Change `path`:" before a
- * diff, "Add to `path`:" before an import and an entry of an index, and blocks of `sh`, of which each line is a command.
+ * Extracts the steps of a tutorial in docs/: "Create `path`:" before a code block, "Change `path`:" before a diff,
+ * "Add to `path`:" before an import and an index entry, and `sh` blocks with one command per line.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

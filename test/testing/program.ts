@@ -1,4 +1,4 @@
-/** The built program as a process of its own, as a person starts it. */
+/** Runs the built CLI as a child process. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 export const root = fileURLToPath(new URL('../..', import.meta.url));
 export const program = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 
-/** Without it each run draws its own, and a test that fails cannot be repeated. `--seed` goes before it. */
+/** Fixes the seed so that failures are reproducible. `--seed` takes precedence. */
 export const sameSeed = { PITCHPOLE_SEED: '1' } as const;
 
 export interface Ended {
@@ -18,13 +18,13 @@ export interface Ended {
 export interface Started {
   readonly child: ChildProcess;
   readonly ended: Promise<Ended>;
-  /** Resolves when standard output or standard error has said it, rejects when the program ends without. */
+  /** Resolves when the text appears on stdout or stderr. Rejects if the program exits first. */
   said(text: string): Promise<void>;
 }
 
-/** Starts `pitchpole …words` in `folder`. The caller's own PITCHPOLE_ and colour variables do not reach it. */
+/** Starts `pitchpole …words` in `folder`, without inheriting PITCHPOLE_, CI and colour variables. */
 export function start(words: readonly string[], folder: string, variables: Record<string, string> = {}): Started {
-  if (!existsSync(program)) throw new Error('There is no dist: run `npm run build` first.');
+  if (!existsSync(program)) throw new Error('dist is missing. Run `npm run build` first.');
   const inherited = Object.entries(process.env).filter(
     ([name]) => !/^(PITCHPOLE_|GITHUB_|NO_COLOR|FORCE_COLOR|CI$)/.test(name),
   );
@@ -36,16 +36,16 @@ export function start(words: readonly string[], folder: string, variables: Recor
   let out = '';
   let err = '';
   const listeners = new Set<() => void>();
-  const heard = (): void => {
+  const notify = (): void => {
     for (const listener of listeners) listener();
   };
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     out += text;
-    heard();
+    notify();
   });
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     err += text;
-    heard();
+    notify();
   });
   const ended = new Promise<Ended>((resolve, reject) => {
     child.on('error', reject);
@@ -62,7 +62,7 @@ export function start(words: readonly string[], folder: string, variables: Recor
           resolve();
         };
         listeners.add(listen);
-        void ended.then(() => reject(new Error(`it ended without saying "${text}":\n${out}\n${err}`)));
+        void ended.then(() => reject(new Error(`the program exited without printing "${text}":\n${out}\n${err}`)));
         listen();
       }),
   };

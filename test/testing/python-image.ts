@@ -1,4 +1,4 @@
-/** The image that pages of the docs build upon: pulled where there is a registry, else made of this Debian's packages. */
+/** Provides the tutorials' base image. It is pulled if a registry is reachable, or else built from the host's Debian packages. */
 import { connectEngine } from '../../harness/docker/engine/engine.ts';
 import { targetImage } from '../../harness/docker/images/images.ts';
 import { foreignImage } from '../../harness/docker/images/pull.ts';

@@ -1,4 +1,4 @@
-/** What the suites of this folder go through: every target, every variant of every flaw, every nemesis. */
+/** The targets, variants and nemeses that the tests in test/ iterate over. */
 
 import type { Nemesis } from '../../harness/core/faults/cluster.ts';
 import { seconds } from '../../harness/core/model/define.ts';
@@ -7,7 +7,7 @@ import type { VariantSettings } from '../../harness/core/model/types.ts';
 import { type FullRunResult, runOnce } from '../../harness/run/run.ts';
 import * as shipped from '../../targets/catalogue.ts';
 
-/** Libraries of npm are among them where they are installed. */
+/** Includes the npm libraries that are installed. */
 export const targets: Readonly<Record<string, Target>> = Object.fromEntries(
   Object.entries(shipped.targets).filter(([, target]: [string, Target]) => target.install?.() === undefined),
 );
@@ -22,8 +22,8 @@ export interface VariantRun {
   readonly variant: VariantSettings;
 }
 
-/** Every variant that runs in the simulator; of a library those of its first flaw, since its nodes are alike. */
-export const twins: readonly VariantRun[] = Object.values(targets).flatMap((target) =>
+/** Every variant that runs in the simulator. A library contributes only its first flaw, because its variants are similar. */
+export const variantRuns: readonly VariantRun[] = Object.values(targets).flatMap((target) =>
   target.patterns
     .filter(({ worlds }) => worlds.includes('sim'))
     .flatMap((pattern) =>
@@ -37,7 +37,7 @@ export const twins: readonly VariantRun[] = Object.values(targets).flatMap((targ
     ),
 );
 
-/** The lines as they went to the file, and what was made of them. */
+/** Runs a variant and returns the history's lines along with the result. */
 export async function runVariant(
   { target, pattern, flaw, twin, variant }: VariantRun,
   seed: number,
@@ -60,7 +60,7 @@ export async function runVariant(
   return { lines, result };
 }
 
-/** One fault of a nemesis that needs no options, early in a short run. */
+/** A single fault with default options, early in a short run. */
 export const oneFault = (nemesis: string): FaultRule => ({
   nemesis,
   first: [seconds(1), seconds(1.5)],

@@ -1,19 +1,20 @@
 /**
- * What the search of the simulator is worth: the consensus reference is driven through thousands of seeds of `hurricane`
- * and must be acquitted of all, and each of its flaws must be found within a thousand seeds of its own scenario.
- * `npm run bench:hurricane -- [--seeds 10000] [--from 0] [--tries 1000] [--workers 2] [--only reference|flaws]`.
+ * Stress-tests consensus in the simulator. The reference must pass thousands of seeds under the `severe` preset, and each
+ * flaw must be detected within 1,000 seeds of its own scenario. Exits with code 1 otherwise.
  *
- * Seeds are counted and not drawn, so that two people who ran 10 000 ran the same. Whoever stops it
- * (Ctrl-C) is told with which `--from` it goes on; the exit code is 1 where something was convicted or not found.
+ * Usage: `npm run bench:hurricane -- [--seeds 10000] [--from 0] [--tries 1000] [--workers 2] [--only reference|flaws]`
+ *
+ * Seeds are consecutive, so results are reproducible. After Ctrl-C, it prints the `--from` value with which to resume.
  */
 import { parseArgs } from 'node:util';
 import Table from 'cli-table3';
+import { formatCount } from '../harness/core/measure/format.ts';
 import type { RunResult } from '../harness/core/model/finding.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { addMarks } from '../harness/suite/search/coverage.ts';
 import { createPool, defaultWorkers, type Pool } from '../harness/suite/workers/pool.ts';
 import type { AcquitResult, SearchResult } from '../harness/suite/workers/task.ts';
-import * as registry from './hurricane-registry.ts';
+import * as registry from './consensus-registry.ts';
 
 const { values } = parseArgs({
   options: {
@@ -31,8 +32,8 @@ const [seeds, from, tries, workers] = [values.seeds, values.from, values.tries, 
   number,
 ];
 
-const { hurricane, targets } = registry;
-const pool = createPool({ workers, registryUrl: new URL('./hurricane-registry.ts', import.meta.url).href, registry });
+const { stressPattern, targets } = registry;
+const pool = createPool({ workers, registryUrl: new URL('./consensus-registry.ts', import.meta.url).href, registry });
 const stop = new AbortController();
 process.once('SIGINT', () => stop.abort());
 
@@ -45,12 +46,12 @@ try {
 }
 process.exitCode = stop.signal.aborted ? 130 : failed ? 1 : 0;
 
-/** Seeds from `from` to `seeds`, under each control in turn. */
+/** Runs the seeds from `from` to `seeds`, rotating through the controls. */
 async function driveReference(pool: Pool): Promise<boolean> {
   const began = performance.now();
   const size = 20;
-  const told: string[] = [];
-  const unsure = new Set<string>();
+  const failures: string[] = [];
+  const inconclusive = new Set<string>();
   const batches = new Set<number>();
   let marks: Readonly<Record<string, number>> = {};
   let [next, done, operations, faults, shown] = [from, 0, 0, 0, began];
@@ -60,9 +61,10 @@ async function driveReference(pool: Pool): Promise<boolean> {
     operations += result.operations;
     faults += result.faults;
     marks = addMarks(marks, result.marks);
-    for (const run of result.convicted) told.push(`convicted  ${workload} ${seedText(run.seed)}: ${because(run)}`);
+    for (const run of result.convicted)
+      failures.push(`FAIL          ${workload} ${seedText(run.seed)}: ${because(run)}`);
     for (const run of result.unknown) {
-      unsure.add(`${workload} ${seedText(run.seed)}: ${run.doubts[0] ?? because(run)}`);
+      inconclusive.add(`${workload} ${seedText(run.seed)}: ${run.doubts[0] ?? because(run)}`);
     }
   };
   const pull = async (): Promise<void> => {
@@ -71,31 +73,33 @@ async function driveReference(pool: Pool): Promise<boolean> {
       next = Math.min(seeds, first + size);
       batches.add(first);
       const batch = Array.from({ length: next - first }, (_, index) => first + index);
-      for (const [turn, { name }] of hurricane.controls.entries()) {
-        const own = batch.filter((seed) => seed % hurricane.controls.length === turn);
-        if (own.length > 0) take(name, await acquit(pool, name, own));
+      for (const [turn, { name }] of stressPattern.controls.entries()) {
+        const own = batch.filter((seed) => seed % stressPattern.controls.length === turn);
+        if (own.length > 0) take(name, await verify(pool, name, own));
       }
       batches.delete(first);
       if (performance.now() - shown < 10_000) continue;
       shown = performance.now();
-      console.error(` … ${progress(done, seeds - from, shown - began)}; ${told.length} convicted`);
+      console.error(` … ${progress(done, seeds - from, shown - began)}; ${failures.length} failed`);
     }
   };
   await Promise.all(Array.from({ length: pool.width }, pull));
 
   const time = performance.now() - began;
-  console.log(`reference under hurricane: ${progress(done, done, time)}, ${operations} operations, ${faults} faults`);
-  for (const line of told) console.log(line);
-  for (const line of unsure) console.log(`unknown    ${line}`);
+  console.log(
+    `reference under severe faults: ${progress(done, done, time)}, ${formatCount(operations)} operations, ${formatCount(faults)} faults`,
+  );
+  for (const line of failures) console.log(line);
+  for (const line of inconclusive) console.log(`INCONCLUSIVE  ${line}`);
   const wanted = Object.keys(targets.consensus.marks ?? {});
   for (const name of wanted) console.log(`${String(marks[name] ?? 0).padStart(8)} runs: ${name}`);
-  console.log(`${told.length} convicted, ${unsure.size} unknown`);
-  if (stop.signal.aborted) console.log(`stopped; go on with --from ${Math.min(next, ...batches)}`);
-  return told.length === 0;
+  console.log(`${failures.length} failed, ${inconclusive.size} inconclusive`);
+  if (stop.signal.aborted) console.log(`Interrupted. Resume with --from ${Math.min(next, ...batches)}`);
+  return failures.length === 0;
 }
 
-async function acquit(pool: Pool, flaw: string, own: readonly number[]): Promise<AcquitResult> {
-  const base = { target: targets.consensus.name, pattern: hurricane.id, flaw, overrides: {} };
+async function verify(pool: Pool, flaw: string, own: readonly number[]): Promise<AcquitResult> {
+  const base = { target: targets.consensus.name, pattern: stressPattern.id, flaw, overrides: {} };
   const result = await pool.run({ kind: 'acquit', ...base, seeds: own });
   if (result.kind !== 'acquit') throw new Error(`seeds ${own[0]}…: ${JSON.stringify(result)}`);
   return result;
@@ -103,7 +107,7 @@ async function acquit(pool: Pool, flaw: string, own: readonly number[]): Promise
 
 async function findFlaws(pool: Pool): Promise<boolean> {
   const table = new Table({
-    head: ['flaw', 'seeds needed', 'seconds', 'convicted of'],
+    head: ['flaw', 'seeds needed', 'seconds', 'anomalies'],
     colAligns: ['left', 'right', 'right', 'left'],
     style: { head: [], border: [] },
   });
@@ -135,11 +139,11 @@ async function search(pool: Pool, pattern: string, flaw: string): Promise<Pick<S
 }
 
 function because({ anomalies, verdicts }: RunResult): string {
-  return `${anomalies.join(', ')} (${verdicts.find(({ valid }) => valid !== 'valid')?.summary ?? 'told no more of so many'})`;
+  return `${anomalies.join(', ')} (${verdicts.find(({ valid }) => valid !== 'valid')?.summary ?? 'details omitted'})`;
 }
 
 function progress(done: number, of: number, milliseconds: number): string {
   const rate = (1000 * done) / milliseconds;
   const left = done < of ? `, ${Math.round((of - done) / rate)} s left` : '';
-  return `${done} of ${of} seeds in ${Math.round(milliseconds / 1000)} s, ${rate.toFixed(1)} a second${left}`;
+  return `${formatCount(done)} of ${formatCount(of)} seeds in ${Math.round(milliseconds / 1000)} s, ${rate.toFixed(1)} per second${left}`;
 }

@@ -1,10 +1,14 @@
 /**
- * The references under `gale` and `hurricane`, and how much they serve there. `npm run bench:storms -- [mechanism …] [--seeds 500] [--from 1]`.
+ * Runs the reference mechanisms under the `moderate` and `severe` presets and prints their lowest success rate. Exits with
+ * code 1 if a run fails.
  *
- * `pitchpole run --fault-plan` gives every scenario of a mechanism the same seeds, and so the same faults. Here the scenarios take turns:
- * each run has other faults. The exit code is 1 where a run was convicted.
+ * Usage: `npm run bench:storms -- [mechanism …] [--seeds 500] [--from 1]`
+ *
+ * `pitchpole run --fault-plan` gives all scenarios of a mechanism the same seeds, and so the same faults. Here each seed goes
+ * to one scenario, so every run has different faults.
  */
 import { parseArgs } from 'node:util';
+import { percent } from '../harness/core/measure/format.ts';
 import type { Target } from '../harness/core/model/target.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { runOnce } from '../harness/run/run.ts';
@@ -20,35 +24,31 @@ const [seeds, from] = [Number(values.seeds), Number(values.from)];
 const mechanisms = Object.values<Target>(targets).filter(({ kind }) => kind === 'mechanism');
 
 for (const target of positionals.length === 0 ? mechanisms : positionals.map(named))
-  for (const preset of ['gale', 'hurricane'] as const) await drive(target, preset);
+  for (const preset of ['moderate', 'severe'] as const) await drive(target, preset);
 
 function named(name: string): Target {
   const found = mechanisms.find((target) => target.name === name);
-  if (found === undefined) throw new Error(`There is no mechanism ${name}: \`pitchpole list\` names them.`);
+  if (found === undefined) throw new Error(`Unknown mechanism: ${name}. See \`pitchpole list\`.`);
   return found;
 }
 
 async function drive(target: Target, preset: keyof typeof presets): Promise<void> {
   const tests = target.patterns.flatMap((pattern) => flawsOf(pattern).map((flaw) => ({ target, pattern, flaw })));
   const count = { valid: 0, unknown: 0, invalid: 0 };
-  let leastServed = 1;
+  let lowestSuccessRate = 1;
   for (let seed = from; seed < from + seeds; seed++) {
     const test = tests[seed % tests.length] as (typeof tests)[number];
-    const circumstances = circumstancesOf(test, 'fixed', 'sim', { weather: presets[preset] });
-    const {
-      valid,
-      anomalies,
-      served = 1,
-    } = await runOnce({ ...circumstances, seed, registries: { workloads, nemeses } });
+    const config = circumstancesOf(test, 'fixed', 'sim', { weather: presets[preset] });
+    const { valid, anomalies, served = 1 } = await runOnce({ ...config, seed, registries: { workloads, nemeses } });
     count[valid]++;
-    if (valid === 'valid') leastServed = Math.min(leastServed, served);
+    if (valid === 'valid') lowestSuccessRate = Math.min(lowestSuccessRate, served);
     if (valid !== 'invalid') continue;
     const replay = `${test.pattern.id} --flaw ${test.flaw.name} --variant fixed --seed ${seedText(seed)} --fault-plan ${preset}`;
     console.log(`  ${anomalies.join(', ')}: npx pitchpole replay ${replay}`);
     process.exitCode = 1;
   }
-  const share = count.valid === 0 ? '' : `, at least ${Math.floor(100 * leastServed)} % served`;
+  const share = count.valid === 0 ? '' : ` (lowest success rate: ${percent(lowestSuccessRate)})`;
   console.log(
-    `${target.name} under ${preset}: ${count.valid} acquitted${share}; ${count.unknown} unknown, ${count.invalid} convicted`,
+    `${target.name} under ${preset} faults: ${count.valid} passed${share}, ${count.unknown} inconclusive, ${count.invalid} failed`,
   );
 }
