@@ -44,7 +44,7 @@ async function tryAll(mechanism: string, bugs: readonly Bug[], kind: string, min
 async function isDetected(mechanism: string, bug: Bug): Promise<boolean> {
   const { tryReference } = await withBug(mechanism, bug);
   const baseSeed = 1;
-  const plans = [{}, { weather: presets.gale }, { weather: presets.hurricane }];
+  const plans = [{}, { weather: presets.moderate }, { weather: presets.severe }];
   let runs = 0;
   for (const plan of plans) {
     const { detected, runs: tried } = await tryReference(mechanism, baseSeed, seeds, plan);

@@ -6,12 +6,12 @@ import { runOnce, type WorldFactory } from '../harness/run/run.ts';
 import { type CrashPointOfRun, crashPointsOf, evenly, tryPoints } from '../harness/suite/crash/crash-points.ts';
 import { type CrashTrials, tryCrashes } from '../harness/suite/crash/crash-trials.ts';
 import { createPool } from '../harness/suite/workers/pool.ts';
-import { nemeses, targets, type VariantRun, variantRuns, workloads } from './testing/registries.ts';
+import { nemeses, targets, twins, type VariantRun, workloads } from './testing/registries.ts';
 
 const seed = 1;
 const duration = seconds(1.5);
 const registry = { targets, nemeses, workloads };
-const [flawed, fixed] = variantRuns.filter(({ flaw }) => flaw.name === 'unsynced-ack') as [VariantRun, VariantRun];
+const [flawed, fixed] = twins.filter(({ flaw }) => flaw.name === 'unsynced-ack') as [VariantRun, VariantRun];
 
 const run = ({ target, flaw, twin, variant }: VariantRun, faults: readonly FaultPlan[], createWorld?: WorldFactory) =>
   runOnce({

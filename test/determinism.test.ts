@@ -5,7 +5,7 @@
 import { describe, expect, it } from 'vitest';
 import { seconds } from '../harness/core/model/define.ts';
 import type { Scenario } from '../harness/core/model/target.ts';
-import { nemeses, oneFault, runVariant, short, type VariantRun, variantRuns } from './testing/registries.ts';
+import { nemeses, oneFault, runVariant, short, twins, type VariantRun } from './testing/registries.ts';
 
 const seed = 0x5eed1a7e;
 
@@ -31,11 +31,11 @@ function firstDifference(first: readonly string[], second: readonly string[]): s
   return `line ${at + 1}: ${first[at]} | ${second[at]}`;
 }
 
-/** Every buggy variant, and first fixed variant per target. The nemesis tests below cover the rest of the fixed code. */
-const different = variantRuns.filter(
+/** Every buggy variant, and one fixed variant per target. The nemesis tests below cover the rest of the fixed code. */
+const different = twins.filter(
   (variant) =>
     variant.twin === 'flawed' ||
-    variantRuns.find(({ target, twin: other }) => other === 'fixed' && target === variant.target) === variant,
+    twins.find(({ target, twin: other }) => other === 'fixed' && target === variant.target) === variant,
 );
 
 describe('the same seed twice gives the same bytes', () => {
@@ -44,7 +44,7 @@ describe('the same seed twice gives the same bytes', () => {
   )('%s', async (_name, variant) => expectRepeatable(variant));
 
   // A nemesis's randomness does not depend on the target, so the targets are assigned round-robin.
-  const fixed = variantRuns.filter(({ twin, target }) => twin === 'fixed' && target.kind !== 'library');
+  const fixed = twins.filter(({ twin, target }) => twin === 'fixed' && target.kind !== 'library');
   const targets = [...new Set(fixed.map(({ target }) => target))];
   it.each(Object.keys(nemeses).map((nemesis, turn) => [nemesis, turn] as const))(
     'under %s, on the next target that supports it',
@@ -61,7 +61,7 @@ describe('the same seed twice gives the same bytes', () => {
   );
 
   it('and another seed gives different bytes', async () => {
-    const [variant] = variantRuns as [VariantRun, ...VariantRun[]];
+    const [variant] = twins as [VariantRun, ...VariantRun[]];
     const [first, other] = [await runVariant(variant, seed), await runVariant(variant, seed + 1)];
     expect(other.result.hash).not.toBe(first.result.hash);
     expect(other.lines.slice(1)).not.toEqual(first.lines.slice(1));

@@ -1,7 +1,7 @@
 /**
  * Generates large seeded histories by simulating clients of one object. In each tick, one client invokes an operation, has
- * it take effect, or receives other result, so every history is linearizable by construction. A mutated history has one
- * impossible output near other end.
+ * it take effect, or receives its result, so every history is linearizable by construction. A mutated history has one
+ * impossible output near its end.
  */
 import {
   type CasRegisterInput,

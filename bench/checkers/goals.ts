@@ -55,7 +55,7 @@ function growthOfFastPaths(all: readonly PlanResult[]): boolean {
   return (
     report(
       slowest.ratio <= MAX_INVALID_RATIO,
-      `an invalid history takes at most ${MAX_INVALID_RATIO} times what measurement valid variant takes: the largest of ` +
+      `an invalid history takes at most ${MAX_INVALID_RATIO} times what its valid variant takes: the largest of ` +
         `${ratios.length} ratios is ${slowest.ratio.toFixed(2)} (${nameOf(slowest.entry)})`,
       ratios
         .filter(({ ratio }) => ratio > MAX_INVALID_RATIO)

@@ -1,6 +1,6 @@
 /**
  * Measures how time and peak memory grow on generated histories of 1,000 to 1,000,000 operations, each in a fresh process.
- * Porcupine gets a few seconds per history, and skips the larger sizes after measurement first timeout.
+ * Porcupine gets a few seconds per history, and skips the larger sizes after its first timeout.
  */
 import { inFreshProcess, type MeasuredPlan } from './fresh-process.ts';
 import { generate, kindNames, type Plan, SEARCHED } from './generate.ts';

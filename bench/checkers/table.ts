@@ -7,7 +7,7 @@ export function printTable(head: readonly string[], rows: readonly (readonly str
   for (const row of rows) print(row);
 }
 
-/** Prints the header of a table and returns a function that prints a row. A column is at least as wide as measurement title. */
+/** Prints the header of a table and returns a function that prints a row. A column is at least as wide as its title. */
 export function openTable(head: readonly string[], widths: readonly number[]): (row: readonly string[]) => void {
   const print = (row: readonly string[]): void => {
     const cells = row.map((cell, i) => {

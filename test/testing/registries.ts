@@ -23,7 +23,7 @@ export interface VariantRun {
 }
 
 /** Every variant that runs in the simulator. A library contributes only its first flaw, because its variants are similar. */
-export const variantRuns: readonly VariantRun[] = Object.values(targets).flatMap((target) =>
+export const twins: readonly VariantRun[] = Object.values(targets).flatMap((target) =>
   target.patterns
     .filter(({ worlds }) => worlds.includes('sim'))
     .flatMap((pattern) =>
