@@ -50,7 +50,7 @@ test.each([
 ])('a majority of the reference recovers after %s, without the other nodes', async (_, nemesis, options) => {
   const run = await runConsensus(3, nemesis, options);
   expect(run.valid).toBe('valid');
-  expect(verdictOf(run)?.summary).toMatch(/^n\d, n\d, n\d served again 0\.\d\d s after all else was given up$/);
+  expect(verdictOf(run)?.summary).toMatch(/^n\d, n\d, n\d made progress [\d.]+ ms into the liveness phase$/);
   const [gone] = run.history.faults.filter((fault) => fault.nemesis === 'quorum-core');
   expect(gone?.nodes.length).toBe(2);
   expect(gone?.what).toMatch(/^n\d is (down|cut off), n\d is (down|cut off) for good; n\d, n\d, n\d must serve$/);
@@ -99,7 +99,7 @@ test('a system that depends on one node fails if that node is unavailable, and t
     expect(run.anomalies).toEqual(keeperGone(run) ? ['no-progress'] : []);
     if (!keeperGone(run)) continue;
     expect(verdictOf(run)?.summary).toMatch(
-      /^n2, n3 could reach each other from 1\.00 s on, and served none of \d+ operations within 1\.00 s: nobody led; at last n2 /,
+      /^No progress: n2, n3 were connected from 1 s, but none of \d+ operations succeeded within 1 s\. Leader: none\. Last state: n2 /,
     );
   }
 });

@@ -44,7 +44,7 @@ describe.each(Object.keys(loadFaults) as (keyof typeof loadFaults)[])('%s', (nem
       schedule: history.header.schedule,
       story: scriptOf(history, loadScenario(nemesis).duration),
     });
-    expect(scripted.history.faults.map(({ skipped }) => skipped)).toEqual([expect.stringMatching(/told one by one/)]);
+    expect(scripted.history.faults.map(({ skipped }) => skipped)).toEqual([expect.stringMatching(/scripted/)]);
     expect(scripted.doubts).toEqual([]);
     expect(scripted.history.operations.filter(({ phase }) => phase === 'main').length).toBe(
       history.operations.filter(({ phase }) => phase === 'main').length,
@@ -57,19 +57,13 @@ describe('load faults are verified', () => {
     const { valid, doubts } = await run(loadScenario('overload', { factor: 200, clients: 6 }));
     expect(valid).toBe('unknown');
     expect(doubts).toEqual([
-      expect.stringMatching(
-        new RegExp(
-          `^overload .* did not take effect: \\d+ operations in 2.00 s, \\d+ a second of ${200 * rate} .* by 6 clients`,
-        ),
-      ),
+      expect.stringMatching(/^overload .* did not take effect: .* from 6 clients: .* \(requested: 12,?000\)/),
     ]);
   });
 
   it('hot-key is skipped if the workload has one key, and the run is inconclusive', async () => {
     const one = await run({ ...loadScenario('hot-key'), workloadOptions: { keys: 1 } });
-    expect(one.history.faults[0]?.skipped).toBe(
-      'cannot key-skew here: this workload has but one key, which is as hot as can be',
-    );
+    expect(one.history.faults[0]?.skipped).toBe('cannot key-skew here: this workload has only one key');
     expect(one.valid).toBe('unknown');
   });
 
