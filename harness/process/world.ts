@@ -59,7 +59,10 @@ export async function createProcessWorld(options: WorldOptions & ProcessOptions)
   const drawDelay = createDelay(networkDefaults.delay, random.split('clients'));
   const localDelay = (): Nanos => drawDelay(clientDelay);
   const rpc = createRpc(timers, localDelay, loop.guard);
-  const record = options.messages ? (message: Message) => loop.isClosed() || recorder.message(message) : undefined;
+  const recordMessage = (message: Message): void => {
+    if (!loop.isClosed()) recorder.message(message);
+  };
+  const record = options.messages ? recordMessage : undefined;
   const { network } = options;
   const router = createRouter({
     ids,
@@ -96,7 +99,9 @@ export async function createProcessWorld(options: WorldOptions & ProcessOptions)
         setup: options.greetings?.(id, ids) ?? [],
         isKnown: (name) => machines.has(name) || serviceNames.includes(name) || isClient(name),
         onMessage: (envelope) => loop.guard(() => router.route(machine, envelope)),
-        onEvent: (kind, name) => loop.isClosed() || recorder.event({ at: now(), node: id, kind, ...defined({ name }) }),
+        onEvent(kind, name) {
+          if (!loop.isClosed()) recorder.event({ at: now(), node: id, kind, ...defined({ name }) });
+        },
         onError: loop.fail,
         request: (body) => rpc.requestAsHarness(machine, body),
         resetRequests: () => rpc.reset(id),
