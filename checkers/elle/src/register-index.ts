@@ -41,14 +41,8 @@ export interface RegisterIndex {
   readonly committedCount: number;
 }
 
-/**
- * Returns the index, or the reason why the history cannot be checked: a duplicate write or an unknown micro-operation.
- */
-export function indexRegisters(
-  transactions: readonly Transaction<RegisterOp>[],
-  initialValue: Value | null,
-): RegisterIndex | string {
-  const total = transactions.reduce((sum, { ops }) => sum + ops.length, 0);
+/** Numbers the keys and the written versions, or returns the reason why the history cannot be checked. */
+function indexWrites(transactions: readonly Transaction<RegisterOp>[], initialValue: Value | null, total: number) {
   const keys: Key[] = [];
   const numbers = keyNumbers();
   const table = valueTable(2 * total);
@@ -72,7 +66,6 @@ export function indexRegisters(
     return k;
   };
 
-  // Index the writes first, because a read may be listed before the write that it observes.
   for (let t = 0; t < transactions.length; t++) {
     const { type, ops } = transactions[t]!;
     outcome[t] = type === 'ok' ? ok : type === 'fail' ? failed : unknownOutcome;
@@ -93,7 +86,21 @@ export function indexRegisters(
       writes[t] = 1;
     }
   }
+  return { keys, table, key, value, writer, initial, outcome, writes, addVersion, keyOf };
+}
 
+/**
+ * Returns the index, or the reason why the history cannot be checked: a duplicate write or an unknown micro-operation.
+ */
+export function indexRegisters(
+  transactions: readonly Transaction<RegisterOp>[],
+  initialValue: Value | null,
+): RegisterIndex | string {
+  const total = transactions.reduce((sum, { ops }) => sum + ops.length, 0);
+  // Index the writes first, because a read may be listed before the write that it observes.
+  const written = indexWrites(transactions, initialValue, total);
+  if (typeof written === 'string') return written;
+  const { keys, table, key, value, writer, initial, outcome, writes, addVersion, keyOf } = written;
   const committed = outcome.map((status) => (status === ok ? 1 : 0));
   const intermediate = new Uint8Array(writer.length + total);
   const accesses = {

@@ -2,7 +2,7 @@
 // Memory stays bounded: returns are kept only back to the oldest in-flight call, tables are compacted, and only a
 // window of operations is kept for the counterexample.
 
-import { idOfClass, idOfState, makeTransitions } from '../search/transitions.ts';
+import { idOfClass, idOfState, makeTransitions, type Transitions } from '../search/transitions.ts';
 import type { Model, Operation } from '../types.ts';
 import {
   assumedClass,
@@ -143,24 +143,27 @@ export function makePart<S, I, O>(
   function compactTables(): void {
     const old = tables;
     tables = makeTransitions(model);
-    const remap = (configurations: readonly Configuration[]): readonly Configuration[] =>
-      configurations.map((configuration) => ({
-        ...configuration,
-        state: idOfState(tables, old.states[configuration.state] as S),
-      }));
-    const classOf = (classId: number): number => {
-      const opClass = old.classes[classId];
-      return opClass === undefined ? IRRELEVANT : idOfClass(tables, opClass.input, opClass.output);
-    };
+    const { remap, classOf, remapLost } = translator(old, tables);
     const pendings = new Set<Pending>(inFlight);
     for (const level of levels) for (const pending of level.inFlight) pendings.add(pending);
     for (const pending of pendings) pending.classId = classOf(pending.classId);
-    const remapLost = (counts: readonly LostCount[]): readonly LostCount[] =>
-      counts.map(({ classId, count }) => ({ classId: classOf(classId), count }));
     levels = levels.map((level) => ({ ...level, before: remap(level.before), lost: remapLost(level.lost) }));
     lost = remapLost(lost);
     frontier = remap(frontier);
     before = remap(before);
     compactAt = Math.max(MIN_COMPACTION_SIZE, 2 * (tables.states.length + tables.classes.length));
   }
+}
+
+/** Translates state and class ids from `old` to `tables`, adding them to `tables` as needed. */
+function translator<S, I, O>(old: Transitions<S, I, O>, tables: Transitions<S, I, O>) {
+  const remap = (configurations: readonly Configuration[]): readonly Configuration[] =>
+    configurations.map((item) => ({ ...item, state: idOfState(tables, old.states[item.state] as S) }));
+  const classOf = (classId: number): number => {
+    const opClass = old.classes[classId];
+    return opClass === undefined ? IRRELEVANT : idOfClass(tables, opClass.input, opClass.output);
+  };
+  const remapLost = (counts: readonly LostCount[]): readonly LostCount[] =>
+    counts.map(({ classId, count }) => ({ classId: classOf(classId), count }));
+  return { remap, classOf, remapLost };
 }
