@@ -6,21 +6,21 @@ describe('the faults that doctor lists without an engine', () => {
   const namesIn = (world: string): string[] =>
     faultsKnown().flatMap((fault) => (fault.world === world ? [fault.name] : []));
 
-  it('are the same in each world, each once: whatever one cannot do is listed with the reason', () => {
+  it('are the same in every world, without duplicates, and cover all nemeses', () => {
     const needed = new Set(Object.values(nemeses).flatMap(({ needs }) => needs));
     expect(namesIn('sim').toSorted()).toEqual([...new Set(namesIn('sim'))].toSorted());
     expect(namesIn('process').toSorted()).toEqual(namesIn('sim').toSorted());
     expect(namesIn('sim')).toEqual(expect.arrayContaining([...needed]));
   });
 
-  it('have words: by which means, or why not, which no machine could change', () => {
+  it('have a description, and unsupported ones do not count against the machine', () => {
     for (const { ok, never, means } of faultsKnown()) {
       expect(means).toMatch(/\w+ \w+/);
       expect(never ?? false).toBe(!ok);
     }
   });
 
-  it('are signals and the network for processes, and nothing of their machine', () => {
+  it('include signals and the network for processes, but not clocks', () => {
     const process = new Map(
       faultsKnown()
         .filter(({ world }) => world === 'process')
@@ -28,6 +28,6 @@ describe('the faults that doctor lists without an engine', () => {
     );
     expect(process.get('pause')).toMatchObject({ ok: true, means: expect.stringContaining('SIGSTOP') });
     expect(process.get('cut')).toMatchObject({ ok: true, means: expect.stringContaining('simulated network') });
-    expect(process.get('clock')).toMatchObject({ ok: false, means: expect.stringContaining('share one machine') });
+    expect(process.get('clock')).toMatchObject({ ok: false, means: expect.stringContaining('share one host') });
   });
 });

@@ -1,6 +1,6 @@
 /**
- * Which faults the simulator and the world of processes can do, by which means, or why not: neither needs anything of the
- * machine, so this is known without trying. What containers can do has to be found out (`harness/docker/doctor.ts`).
+ * The faults that the simulator and the process world support, and how, or why not. This does not depend on the host.
+ * Container faults have to be probed (`harness/docker/doctor.ts`).
  */
 import type { Capability } from '../harness/core/faults/cluster.ts';
 import type { LoadAbility } from '../harness/core/faults/load.ts';
@@ -26,12 +26,12 @@ export const faultsKnown = (): Diagnosis[] => [
   ...faultsOfLoad('process'),
 ];
 
-/** The clients are the run's own, so these can be done wherever a run can. */
+/** Load faults act on the run's own clients, so every world supports them. */
 export const faultsOfLoad = (world: WorldKind): Diagnosis[] => rows(world, loadMeans, []);
 
-type Told = Iterable<readonly [name: Capability | LoadAbility, text: string]>;
+type Descriptions = Iterable<readonly [name: Capability | LoadAbility, text: string]>;
 
-const rows = (world: WorldKind, means: Told, lacking: Told): Diagnosis[] => [
+const rows = (world: WorldKind, means: Descriptions, lacking: Descriptions): Diagnosis[] => [
   ...[...means].map(([name, how]): Diagnosis => ({ name, ok: true, means: how, world })),
   ...[...lacking].map(([name, why]): Diagnosis => ({ name, ok: false, means: why, world, never: true })),
 ];

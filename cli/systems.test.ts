@@ -12,14 +12,14 @@ const chosen = (...filters: string[]) => [
   ...new Set(choosePatterns(registry, filters, undefined).map(({ target }) => target)),
 ];
 
-it('`systems` are all real systems that were tested; the others run by name alone', () => {
+it('`systems` selects all tested systems; untested ones run only by name', () => {
   expect(chosen('systems').length).toBeGreaterThanOrEqual(16);
   expect(chosen('systems').filter(({ kind, untested }) => kind !== 'system' || untested !== undefined)).toEqual([]);
   expect(chosen()).not.toContain(targets.vitess);
   expect(chosen('vitess')).toEqual([targets.vitess]);
 });
 
-it('doctor tells what is untested, and takes it for no lack of the machine', () => {
+it('doctor lists untested targets without failing', () => {
   expect(untestedAmong(registry, 'vitess')).toMatchObject([
     { never: true, means: expect.stringMatching(/^untested here/) },
   ]);
@@ -40,7 +40,7 @@ it('an image of Debian packages needs no other package manager', () => {
   ]);
 });
 
-it('an image is made anew when its programs change, or the image below it', () => {
+it('an image is rebuilt when its programs or its parent image change', () => {
   const plain = { name: 'a', packages: [] };
   const changes = [
     {},

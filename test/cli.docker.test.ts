@@ -1,4 +1,4 @@
-/** The built program with containers: the same findings as in the simulator, and nothing left however it ends. */
+/** The built CLI with containers: it finds what the simulator finds, and cleans up however it exits. */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,20 +12,20 @@ const engine = connectEngine();
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-docker-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Everything on this machine that the process made. */
-async function thingsOf(pid: number | undefined): Promise<string[]> {
+/** The names of all Docker resources that the process created. */
+async function resourcesOf(pid: number | undefined): Promise<string[]> {
   const filters = { label: [runLabel] };
   const [containers, networks, volumes] = await Promise.all([
     engine.listContainers({ all: true, filters }),
     engine.listNetworks({ filters }),
     engine.listVolumes({ filters }),
   ]);
-  const things = [
+  const resources = [
     ...containers.map(({ Names, Labels }) => ({ name: Names[0] ?? '', labels: Labels })),
     ...networks.map(({ Name, Labels }) => ({ name: Name, labels: Labels ?? {} })),
     ...(volumes.Volumes ?? []).map(({ Name, Labels }) => ({ name: Name, labels: Labels ?? {} })),
   ];
-  return things.filter(({ labels }) => splitOwner(labels[ownerLabel] ?? '')[1] === pid).map(({ name }) => name);
+  return resources.filter(({ labels }) => splitOwner(labels[ownerLabel] ?? '')[1] === pid).map(({ name }) => name);
 }
 
 const histories = (out: string): string[] =>
@@ -35,19 +35,19 @@ const histories = (out: string): string[] =>
         .map((name) => join(out, name))
     : [];
 
-/** A long run of etcd whose first fault stands: its process, and the file in which its history grows. */
+/** Starts a long etcd run and waits until a fault is active. Returns the process and its history file. */
 async function inMidFault(out: string) {
-  const words = ['run', 'etcd/split-brain', '-w', 'docker', '--workload', 'register', '--seed', '5', '--out', out];
-  const started = start(words, folder);
-  const standing = (): string | undefined =>
+  const args = ['run', 'etcd/split-brain', '-w', 'docker', '--workload', 'register', '--seed', '5', '--out', out];
+  const started = start(args, folder);
+  const historyInFault = (): string | undefined =>
     histories(out).find((file) => {
       const lines = readFileSync(file, 'utf8').split('\n');
       const count = (kind: string): number => lines.filter((line) => line.startsWith(`{"t":"${kind}"`)).length;
       return count('strike') > count('heal');
     });
-  await expect.poll(standing, { timeout: 90_000, interval: 50 }).toBeDefined();
-  expect((await thingsOf(started.child.pid)).length).toBeGreaterThan(4);
-  return { ...started, file: standing() ?? histories(out)[0] ?? '' };
+  await expect.poll(historyInFault, { timeout: 90_000, interval: 50 }).toBeDefined();
+  expect((await resourcesOf(started.child.pid)).length).toBeGreaterThan(4);
+  return { ...started, file: historyInFault() ?? histories(out)[0] ?? '' };
 }
 
 test('finds on containers what it finds in the simulator, and leaves nothing behind', async () => {
@@ -57,7 +57,7 @@ test('finds on containers what it finds in the simulator, and leaves nothing beh
   expect(code).toBe(0);
 });
 
-test("a mechanism of the user's own runs in containers as ours do", async () => {
+test("a user's mechanism runs in containers like a built-in one", async () => {
   const project = join(folder, 'own');
   mkdirSync(project);
   writeOwnMechanism(project);
@@ -71,7 +71,7 @@ describe('in mid-fault', () => {
     const { child, ended } = await inMidFault(join(folder, 'interrupted'));
     child.kill('SIGINT');
     const { code, out } = await ended;
-    expect(await thingsOf(child.pid)).toEqual([]);
+    expect(await resourcesOf(child.pid)).toEqual([]);
     expect(out.trimEnd().split('\n').at(-1)).toMatch(/^report {2}.+index\.html$/);
     expect(code).toBe(130);
   });
@@ -80,8 +80,8 @@ describe('in mid-fault', () => {
     const { child, ended, file } = await inMidFault(join(folder, 'killed'));
     child.kill('SIGKILL');
     await ended;
-    await expect.poll(() => thingsOf(child.pid), { timeout: 30_000, interval: 250 }).toEqual([]);
-    // Whether it recovered in time cannot be said of a history that ends in mid-fault; whether it is linearizable can.
+    await expect.poll(() => resourcesOf(child.pid), { timeout: 30_000, interval: 250 }).toEqual([]);
+    // A history that ends during a fault cannot be checked for recovery, but it can be checked for linearizability.
     const { code, out } = await run(['check', '--model', 'cas-register', file], folder);
     expect(out).toMatch(/^valid {2,}.+ operations on \d+ keys: linearizable as cas-register$/m);
     expect(code).toBe(0);

@@ -1,4 +1,4 @@
-/** From the simulator to containers: what convicts a flaw in virtual time convicts it in real time too. */
+/** Replays a simulator failure in containers, where the same schedule must expose the same bug in real time. */
 import { expect, test } from 'vitest';
 import type { History } from '../harness/core/model/types.ts';
 import { injectedOf, judgeElsewhere } from '../harness/run/cross-backend-replay.ts';
@@ -15,12 +15,12 @@ const target = targets.consensus;
 const [flaw] = unsyncedLogPattern.flaws;
 if (flaw === undefined) throw new Error('consensus/unsynced-log has no flaw');
 
-/** A run of the flawed variant in the simulator: the schedule cuts the power of all nodes. */
-async function convictedInSimulator() {
-  const one = { target, pattern: unsyncedLogPattern, flaw, twin: 'flawed', seed: 11, world: 'sim' } as const;
-  const { run } = await replay({ ...one, registries: registry });
+/** A failing simulator run of the buggy variant, whose schedule cuts the power of all nodes. */
+async function failInSimulator() {
+  const origin = { target, pattern: unsyncedLogPattern, flaw, twin: 'flawed', seed: 11, world: 'sim' } as const;
+  const { run } = await replay({ ...origin, registries: registry });
   expect(run.anomalies).toContain('lost-write');
-  return { ...one, history: run.history, variant: run.variant };
+  return { ...origin, history: run.history, variant: run.variant };
 }
 
 async function inContainers(history: History) {
@@ -29,8 +29,8 @@ async function inContainers(history: History) {
   return judgeElsewhere(run, history);
 }
 
-test('a flaw found in the simulator is convicted on containers by the schedule that found it', async () => {
-  const { history } = await convictedInSimulator();
+test('a flaw found in the simulator is detected in containers with the same schedule', async () => {
+  const { history } = await failInSimulator();
   const run = await inContainers(history);
   expect(run.history.header).toMatchObject({ world: 'docker', cameFrom: 'sim', schedule: history.header.schedule });
   expect(injectedOf(run.history)).toEqual(['power']);
@@ -38,13 +38,13 @@ test('a flaw found in the simulator is convicted on containers by the schedule t
   expect(run.anomalies).toContain('lost-write');
 });
 
-// What is left of it hangs on milliseconds, which real time does not give: so nothing is said of the verdict.
-test('its smallest run is told on containers operation by operation, with the same faults', async () => {
-  const { history, variant, seed: _, world: __, ...one } = await convictedInSimulator();
+// The shrunk run depends on millisecond timing, which containers cannot reproduce, so the verdict is not asserted.
+test('the shrunk run replays in containers with the same operations and faults', async () => {
+  const { history, variant, seed: _, world: __, ...origin } = await failInSimulator();
   const scenario = { ...flaw.scenario, nodes: history.header.nodes.length };
-  const options: ShrinkOptions = { ...one, scenario, variant, registries: registry, history, anomaly: 'lost-write' };
+  const options: ShrinkOptions = { ...origin, scenario, variant, registries: registry, history, anomaly: 'lost-write' };
   const shrunk = await shrink({ ...options, mostRuns: 150 });
-  if (shrunk === undefined) throw new Error('told operation by operation, nothing is lost');
+  if (shrunk === undefined) throw new Error('the scripted run lost no write');
   const small = (await runScript(options, shrunk.seeded)).history;
   expect(small.operations.length).toBeLessThan(history.operations.length / 4);
   const run = await inContainers(small);

@@ -1,4 +1,4 @@
-/** `pitchpole doctor`: what this machine can and cannot do, found out by doing it; and what dead runs left behind. */
+/** `pitchpole doctor`: checks what this machine supports by trying it, and lists the leftovers of dead runs. */
 import { Chalk } from 'chalk';
 import type { ImageRecipe, Target } from '../../harness/core/model/target.ts';
 import type { WorldKind } from '../../harness/core/model/types.ts';
@@ -35,7 +35,7 @@ export async function doctor(context: Context, name: string | undefined, flags: 
   return findings.every(({ ok, never }) => ok || never) ? 0 : exitCodes.missing;
 }
 
-/** Nothing is amiss with the machine for that. Exported for its test. */
+/** Lists untested targets, which do not count as a problem with this machine. Exported for its test. */
 export const untestedAmong = ({ targets }: Pick<Registry, 'targets'>, only: string | undefined): Diagnosis[] =>
   Object.values(targets).flatMap(({ name, untested }) =>
     untested === undefined || name !== (only ?? name)
@@ -43,7 +43,7 @@ export const untestedAmong = ({ targets }: Pick<Registry, 'targets'>, only: stri
       : [{ name, ok: false, never: true, means: `untested here: ${untested}` }],
   );
 
-/** Those that a cluster of this target needs, in its reference variant. */
+/** The images that the target's reference variant needs. */
 function imagesOf({ system, roles, defaultNodes, reference }: Target): (ImageRecipe | string)[] {
   if (system === undefined) return [];
   const nodes = Object.keys(roles(defaultNodes));
@@ -55,12 +55,12 @@ function imagesOf({ system, roles, defaultNodes, reference }: Target): (ImageRec
   return [...names].map((name) => recipesOf(system).find((recipe) => recipe.name === name) ?? name);
 }
 
-/** First what runs need, then the faults of each world. */
-const chapters: readonly (readonly [title: string, world: WorldKind | undefined])[] = [
+/** The requirements first, then the faults of each world. */
+const sections: readonly (readonly [title: string, world: WorldKind | undefined])[] = [
   ['', undefined],
   ['Faults in the simulator', 'sim'],
-  ['Faults on containers', 'docker'],
-  ['Faults of processes', 'process'],
+  ['Faults in containers', 'docker'],
+  ['Faults in processes', 'process'],
 ];
 
 /** Exported for its test. */
@@ -74,15 +74,16 @@ export function inWords({ stdout }: Pick<Context, 'stdout'>, findings: readonly 
       ...(remedy === undefined ? [] : [`   ${' '.repeat(width)}  ${chalk.dim(remedy)}`]),
     ];
   };
-  const told = chapters.flatMap(([title, world]) => {
+  const blocks = sections.flatMap(([title, world]) => {
     const rows = findings.filter((finding) => finding.world === world);
     if (rows.length === 0) return [];
     return [[...(title === '' ? [] : [title]), ...rows.flatMap(line)].join('\n')];
   });
   const missing = findings.filter(({ ok, never }) => !ok && !never);
-  // Said again at the end, which is what is on the screen.
-  const again = missing.length === 0 ? [] : [[chalk.bold('Missing here'), ...missing.flatMap(line)].join('\n')];
-  return `${[...told, ...again].join('\n\n')}\n`;
+  // Repeat the failures at the end, where they stay on screen.
+  const summary =
+    missing.length === 0 ? [] : [[chalk.bold('Missing on this machine'), ...missing.flatMap(line)].join('\n')];
+  return `${[...blocks, ...summary].join('\n\n')}\n`;
 }
 
 function targetNamed(name: string, { targets }: Registry) {

@@ -1,5 +1,6 @@
-/** `pitchpole images`: a run makes what it needs by itself; here it is made beforehand, looked at and removed. */
+/** `pitchpole images`: builds images in advance, lists them and prunes them. A run builds missing images itself. */
 import { Chalk } from 'chalk';
+import { formatDuration } from '../../harness/core/measure/format.ts';
 import type { ImageRecipe, Target } from '../../harness/core/model/target.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { connectEngine, type Engine, requireEngine } from '../../harness/docker/engine/engine.ts';
@@ -14,10 +15,10 @@ interface Flags {
   readonly config?: string;
 }
 
-type Action = (context: Context, engine: Engine, chosen: Chosen, json: boolean) => Promise<number>;
+type Action = (context: Context, engine: Engine, selection: Selection, json: boolean) => Promise<number>;
 
-interface Chosen {
-  /** Of the targets that were named, or of all. */
+interface Selection {
+  /** The recipes of the named targets, or of all targets if none is named. */
   readonly recipes: readonly ImageRecipe[];
   readonly all: readonly ImageRecipe[];
   readonly isNamed: boolean;
@@ -25,15 +26,15 @@ interface Chosen {
 
 export async function images(
   context: Context,
-  [word = '', ...names]: readonly string[],
+  [actionName = '', ...names]: readonly string[],
   { config, json = false }: Flags,
 ): Promise<number> {
-  const action = Object.hasOwn(actions, word) ? actions[word] : undefined;
+  const action = Object.hasOwn(actions, actionName) ? actions[actionName] : undefined;
   if (action === undefined) {
     throw new HarnessError({
       code: 'bad-usage',
-      message: `\`pitchpole images\` does not know \`${word}\`.`,
-      hint: `Say ${Object.keys(actions).join(', ')}.`,
+      message: `Unknown action \`${actionName}\` for \`pitchpole images\`.`,
+      hint: `Use one of: ${Object.keys(actions).join(', ')}.`,
     });
   }
   const { targets } = (await openProject(context.folder, config)).registry;
@@ -48,43 +49,43 @@ export async function images(
 }
 
 const build: Action = async ({ stdout, stderr }, engine, { recipes }, json) => {
-  const made: { readonly name: string; readonly reference: string }[] = [];
-  for (const [place, recipe] of recipes.entries()) {
+  const built: { readonly name: string; readonly reference: string }[] = [];
+  for (const [index, recipe] of recipes.entries()) {
     const began = performance.now();
-    const head = `[${place + 1}/${recipes.length}] ${recipe.name}`;
+    const head = `[${index + 1}/${recipes.length}] ${recipe.name}`;
     const reference = await targetImage(recipe, { engine, progress: (text) => stderr.write(`${head}: ${text}\n`) });
-    made.push({ name: recipe.name, reference });
-    if (!json) stdout.write(`${head}  ${reference}  ${((performance.now() - began) / 1000).toFixed(1)} s\n`);
+    built.push({ name: recipe.name, reference });
+    if (!json) stdout.write(`${head}  ${reference}  ${formatDuration((performance.now() - began) * 1e6)}\n`);
   }
-  if (json) stdout.write(`${JSON.stringify({ images: made }, null, 2)}\n`);
+  if (json) stdout.write(`${JSON.stringify({ images: built }, null, 2)}\n`);
   return 0;
 };
 
-const list: Action = async ({ stdout }, engine, chosen, json) => {
-  const found = await ofChosen(engine, chosen);
+const list: Action = async ({ stdout }, engine, selection, json) => {
+  const found = await selectedImages(engine, selection);
   const { dim } = new Chalk({ level: stdout.colors });
-  const rows = found.map((image) => `${lineOf(image)}${image.isCurrent ? '' : dim('  not needed any more')}\n`);
+  const rows = found.map((image) => `${lineOf(image)}${image.isCurrent ? '' : dim('  unused')}\n`);
   if (json) stdout.write(`${JSON.stringify({ images: found }, null, 2)}\n`);
-  else stdout.write(rows.length === 0 ? 'There are none: a run makes what it needs.\n' : rows.join(''));
+  else stdout.write(rows.length === 0 ? 'No images. A run builds the images that it needs.\n' : rows.join(''));
   return 0;
 };
 
-const prune: Action = async ({ stdout }, engine, chosen, json) => {
-  const outdated = (await ofChosen(engine, chosen)).filter(({ isCurrent }) => !isCurrent);
+const prune: Action = async ({ stdout }, engine, selection, json) => {
+  const outdated = (await selectedImages(engine, selection)).filter(({ isCurrent }) => !isCurrent);
   const results: (StoredImage & { readonly stays?: string })[] = [];
   for (const image of outdated) {
     const stays = await removeImage(engine, image);
     results.push(stays === undefined ? image : { ...image, stays });
-    if (!json) stdout.write(`${lineOf(image)}  ${stays === undefined ? 'removed' : `stays: ${stays}`}\n`);
+    if (!json) stdout.write(`${lineOf(image)}  ${stays === undefined ? 'removed' : `not removed: ${stays}`}\n`);
   }
   if (json) stdout.write(`${JSON.stringify({ images: results }, null, 2)}\n`);
-  else if (outdated.length === 0) stdout.write('Nothing to remove: every image is needed.\n');
+  else if (outdated.length === 0) stdout.write('Nothing to remove: every image is in use.\n');
   return results.some(({ stays }) => stays !== undefined) ? exitCodes.broken : 0;
 };
 
 const actions: Readonly<Record<string, Action>> = { build, list, prune };
 
-async function ofChosen(engine: Engine, { all, recipes, isNamed }: Chosen): Promise<readonly StoredImage[]> {
+async function selectedImages(engine: Engine, { all, recipes, isNamed }: Selection): Promise<readonly StoredImage[]> {
   const names = new Set(recipes.map(({ name }) => name));
   return (await storedImages(engine, all)).filter(({ name }) => !isNamed || names.has(name));
 }

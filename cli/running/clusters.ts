@@ -1,6 +1,6 @@
 /**
- * Worlds of containers, as the command line wants them: with the config file's own mechanisms on board, with disks whose
- * power can be cut where the schedule asks for it, and left standing where the person asked for that.
+ * Creates Docker worlds for the command line: bundles the config file's mechanisms, adds dedicated disks if the fault
+ * schedule needs them, and keeps the containers on request.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,14 +19,14 @@ export interface Clusters {
   readonly createWorld: WorldFactory;
   /** For the report. */
   readonly environment: Readonly<Record<string, string>>;
-  /** The run whose containers still stand; only with `keep`. */
+  /** The id of the run whose containers were kept. Set only with `keep`. */
   kept(): string | undefined;
-  /** Lets them stand when this process has ended. */
+  /** Leaves the kept containers running after this process exits. */
   leave(): void;
   close(): Promise<void>;
 }
 
-/** @throws HarnessError `missing` where no engine answers: before anything else is begun. */
+/** @throws HarnessError `missing` if the engine is unreachable, before any other work starts */
 export async function openClusters(
   project: Project,
   keep: boolean,
@@ -36,24 +36,25 @@ export async function openClusters(
   const engine = connectEngine();
   const { version, apiVersion } = await requireEngine(engine);
   const { nemeses } = project.registry;
-  const own = project.config.targets ?? [];
-  const entry = project.configFile === undefined || own.length === 0 ? undefined : writeEntry(project.configFile);
-  let standing: string | undefined;
-  /** What the config file says wrongly of a target's containers is as wrong the next time. */
-  const refused = new Map<string, HarnessError>();
-  const removeStanding = async (): Promise<void> => {
-    const run = standing;
-    standing = undefined;
+  const userTargets = project.config.targets ?? [];
+  const entry =
+    project.configFile === undefined || userTargets.length === 0 ? undefined : writeEntry(project.configFile);
+  let keptRun: string | undefined;
+  /** A misconfigured container fails the same way every time, so the error is cached. */
+  const configErrors = new Map<string, HarnessError>();
+  const removeKept = async (): Promise<void> => {
+    const run = keptRun;
+    keptRun = undefined;
     if (run !== undefined) await removeAll(engine, run);
   };
   return {
     environment: { docker: `${version} (API ${apiVersion})` },
     async createWorld(options) {
-      await removeStanding();
+      await removeKept();
       const { schedule } = options.recorder.header;
-      const wanted = portsOf(options);
-      const before = refused.get(wanted);
-      if (before !== undefined) throw before;
+      const key = portKeyOf(options);
+      const cached = configErrors.get(key);
+      if (cached !== undefined) throw cached;
       const world = await createDockerWorld({
         ...options,
         engine,
@@ -63,32 +64,34 @@ export async function openClusters(
         powerCuttable: schedule.some(({ nemesis }) =>
           ownDiskNeeded.some((need) => nemeses[nemesis]?.needs.includes(need)),
         ),
-        ...(entry !== undefined && own.some(({ name }) => name === options.target.name) ? { entry: entry.file } : {}),
+        ...(entry !== undefined && userTargets.some(({ name }) => name === options.target.name)
+          ? { entry: entry.file }
+          : {}),
       }).catch((error: unknown) => {
-        if (error instanceof HarnessError && error.code === 'bad-usage') refused.set(wanted, error);
+        if (error instanceof HarnessError && error.code === 'bad-usage') configErrors.set(key, error);
         throw error;
       });
-      if (keep) standing = world.runId;
+      if (keep) keptRun = world.runId;
       return world;
     },
-    kept: () => standing,
+    kept: () => keptRun,
     leave() {
-      standing = undefined;
+      keptRun = undefined;
     },
     async close() {
-      await removeStanding();
+      await removeKept();
       entry?.remove();
     },
   };
 }
 
-/** Runs that agree in it are refused for the same port. */
-const portsOf = ({ target, roles, variant }: WorldOptions): string => {
+/** Runs with the same key fail with the same port error. */
+const portKeyOf = ({ target, roles, variant }: WorldOptions): string => {
   const ids = Object.keys(roles);
   return JSON.stringify([target.name, ids.map((id) => target.system?.container(id, ids, variant).ports)]);
 };
 
-/** A program for containers that knows the config file's targets; the bundler takes it from there. */
+/** Writes the bundler's entry point for a node program that includes the config file's targets. */
 function writeEntry(configFile: string): { file: string; remove(): void } {
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-entry-'));
   const file = join(folder, 'entry.mjs');

@@ -1,40 +1,41 @@
 /**
- * The controller's end of the fault agent: starts its container, keeps its lease alive with a heartbeat, and asks it for
- * faults and cures over its attached stdin and stdout (a round trip, where `docker exec` costs 50 ms).
+ * The controller's connection to the fault agent. Starts the agent's container, sends heartbeats, and sends requests
+ * over the attached stdin and stdout, because `docker exec` would cost 50 ms per request.
  */
 import { createInterface } from 'node:readline';
 import { PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
+import { formatDuration } from '../core/measure/format.ts';
 import type { Evidence } from '../core/model/types.ts';
 import { HarnessError } from '../core/util/errors.ts';
-import { type AgentReply, type AgentRequest, mostSilentMs } from './agent/protocol.ts';
+import { type AgentReply, type AgentRequest, heartbeatTimeoutMs } from './agent/protocol.ts';
 import { agentProgram } from './bundle.ts';
 import {
   type Engine,
   engineSocket,
-  gone,
+  ignoreIfGone,
   ownerLabel,
   partLabel,
   reasonOf,
   runLabel,
   statusOf,
 } from './engine/engine.ts';
-import { fateOf, owner } from './engine/owner.ts';
+import { owner, ownerStatus } from './engine/owner.ts';
 import { tarball } from './images/tarball.ts';
 
 export interface AgentLink {
   ask(request: AgentRequest): Promise<AgentReply>;
-  /** The same for requests that are answered with evidence; a failure is evidence too: of not having taken effect. */
+  /** Sends a request that returns evidence. An error becomes evidence that the request had no effect. */
   prove(request: AgentRequest): Promise<Evidence>;
-  /** Why nothing can be said of the run any more: we were silent for so long that the agent has ended it. */
-  trouble(): HarnessError | undefined;
+  /** An error if the controller missed so much heartbeat time that the agent has torn down the run. */
+  failure(): HarnessError | undefined;
   /**
-   * Heals and removes everything of the run, then the agent itself. Idempotent. An agent that is dead, or fails at it, has
-   * certainly ended afterwards, and leaves the rest with its journal to `removeAll`.
+   * Heals and removes everything in the run, then the agent itself. Idempotent. If the agent is dead or fails, it is
+   * stopped, and its journal and the remaining resources are left for `removeAll`.
    */
   finish(): Promise<void>;
-  /** Ends the agent and leaves the rest as it is, with the journal for whoever cleans up later. */
+  /** Stops the agent and leaves everything else in place, including the journal for a later cleanup. */
   release(): Promise<void>;
 }
 
@@ -42,13 +43,13 @@ export interface AgentOptions {
   readonly engine: Engine;
   readonly run: string;
   readonly image: string;
-  /** Loop devices too: for cutting the power. */
+  /** Gives the agent access to loop devices, which power cuts need. */
   readonly disks: boolean;
 }
 
-const beatMs = 1000;
-/** An agent that is asked and says nothing for so many heartbeats is stuck, and is killed: everybody would wait for ever. */
-const mostSilentBeats = 60;
+const heartbeatMs = 1000;
+/** An agent that leaves requests unanswered for this many heartbeats is killed, so that callers do not hang. */
+const maxUnansweredBeats = 60;
 
 export async function startAgent({ engine, run, image, disks }: AgentOptions): Promise<AgentLink> {
   const container = await engine.createContainer(
@@ -59,29 +60,29 @@ export async function startAgent({ engine, run, image, disks }: AgentOptions): P
   const [out, err] = [new PassThrough(), new PassThrough()];
   engine.modem.demuxStream(stream, out, err);
 
-  const waiting = new Map<number, { resolve(reply: AgentReply): void; reject(error: Error): void }>();
-  let last = '';
+  const pending = new Map<number, { resolve(reply: AgentReply): void; reject(error: Error): void }>();
+  let lastError = '';
   let dead = false;
   let silentBeats = 0;
-  const death = (): Error => new Error(`the fault agent has ended: ${last || 'it said nothing'}`);
-  const die = (): void => {
+  const exitError = (): Error => new Error(`the fault agent exited: ${lastError || 'no output'}`);
+  const onExit = (): void => {
     dead = true;
-    clearInterval(beat);
-    for (const { reject } of waiting.values()) reject(death());
-    waiting.clear();
+    clearInterval(heartbeat);
+    for (const { reject } of pending.values()) reject(exitError());
+    pending.clear();
   };
   createInterface({ input: err }).on('line', (line) => {
-    last = line;
+    lastError = line;
   });
   createInterface({ input: out }).on('line', (line) => {
     const reply = JSON.parse(line) as AgentReply;
-    const asker = waiting.get(reply.id);
-    waiting.delete(reply.id);
+    const caller = pending.get(reply.id);
+    pending.delete(reply.id);
     silentBeats = 0;
-    if (reply.error === undefined) asker?.resolve(reply);
-    else asker?.reject(new Error(reply.error));
+    if (reply.error === undefined) caller?.resolve(reply);
+    else caller?.reject(new Error(reply.error));
   });
-  stream.on('end', die).on('close', die).on('error', die);
+  stream.on('end', onExit).on('close', onExit).on('error', onExit);
 
   let next = 1;
   const write = (request: AgentRequest): number => {
@@ -89,35 +90,35 @@ export async function startAgent({ engine, run, image, disks }: AgentOptions): P
     stream.write(`${JSON.stringify({ id, ...request })}\n`);
     return id;
   };
-  let beaten = performance.now();
-  let trouble: HarnessError | undefined;
-  const beat = setInterval(() => {
-    const silentMs = performance.now() - beaten;
-    beaten += silentMs;
-    // Before anything is heard of the nodes' end, which would look like crashes of theirs.
-    if (silentMs > mostSilentMs) trouble ??= tooBusy(silentMs);
+  let lastBeatAt = performance.now();
+  let failure: HarnessError | undefined;
+  const heartbeat = setInterval(() => {
+    const silentMs = performance.now() - lastBeatAt;
+    lastBeatAt += silentMs;
+    // Detect the stall before the nodes' exits are reported, because those would look like crashes.
+    if (silentMs > heartbeatTimeoutMs) failure ??= overloadError(silentMs);
     if (dead) return;
     write({ do: 'beat' });
-    silentBeats = waiting.size === 0 ? 0 : silentBeats + 1;
-    if (silentBeats !== mostSilentBeats) return;
-    last = `it had not answered for ${(mostSilentBeats * beatMs) / 1000} s`;
+    silentBeats = pending.size === 0 ? 0 : silentBeats + 1;
+    if (silentBeats !== maxUnansweredBeats) return;
+    lastError = `no response for ${(maxUnansweredBeats * heartbeatMs) / 1000} s`;
     container.kill().catch(() => {});
-  }, beatMs);
-  beat.unref();
+  }, heartbeatMs);
+  heartbeat.unref();
   await container.start();
 
   const ask = (request: AgentRequest): Promise<AgentReply> =>
     new Promise((resolve, reject) => {
-      if (dead) reject(death());
-      else waiting.set(write(request), { resolve, reject });
+      if (dead) reject(exitError());
+      else pending.set(write(request), { resolve, reject });
     });
   let finished: Promise<void> | undefined;
   return {
     ask,
-    trouble: () => trouble,
+    failure: () => failure,
     prove: (request) =>
       ask(request).then(
-        (reply) => reply.evidence ?? { took: false, how: 'the agent gave no evidence' },
+        (reply) => reply.evidence ?? { took: false, how: 'the agent returned no evidence' },
         (error: unknown) => ({ took: false, how: reasonOf(error) }),
       ),
     finish() {
@@ -126,40 +127,45 @@ export async function startAgent({ engine, run, image, disks }: AgentOptions): P
           () => true,
           () => false,
         );
-        clearInterval(beat);
+        clearInterval(heartbeat);
         stream.end();
         if (done) {
-          await gone(container.remove({ force: true, v: true }));
+          await ignoreIfGone(container.remove({ force: true, v: true }));
           return;
         }
-        // It may have ended already, which the engine refuses to repeat.
+        // The engine rejects the kill if the agent has already exited.
         await container.kill().catch(() => {});
-        await gone(container.wait());
+        await ignoreIfGone(container.wait());
       })();
       return finished;
     },
     async release() {
-      clearInterval(beat);
-      await gone(container.kill());
+      clearInterval(heartbeat);
+      await ignoreIfGone(container.kill());
     },
   };
 }
 
-const tooBusy = (silentMs: number): HarnessError =>
+const overloadError = (silentMs: number): HarnessError =>
   new HarnessError({
     code: 'broken',
-    message: `This machine was so busy that pitchpole itself stood still for ${Math.round(silentMs / 1000)} s, and its containers were removed.`,
-    hint: 'Run it again with less beside it, or at a lower `--rate`.',
+    message: `The host is overloaded: pitchpole stalled for ${formatDuration(silentMs * 1e6)}, and its containers were removed.`,
+    hint: 'Run it again with fewer other programs running, or at a lower `--rate`.',
   });
 
 /**
- * Puts a run in order whose agent has ended before it could: a new one with the old one's journal. There is one at a time,
- * which its name sees to: whoever comes second waits for it, and where its own controller has died it is set going again.
- * @returns once it is done
+ * Cleans up a run whose agent died, by running a replacement agent on the old journal, and resolves when it has
+ * finished. The container name allows one replacement at a time: a second caller waits for it, or restarts it if its
+ * controller has died.
  */
-export async function startReplacement(engine: Engine, run: string, image: string, heritage?: string): Promise<void> {
+export async function startReplacement(
+  engine: Engine,
+  run: string,
+  image: string,
+  journalFrom?: string,
+): Promise<void> {
   const socket = await engineSocket(engine);
-  const settings = agentContainer({ run, image, disks: true, socket, orphaned: true, heritage });
+  const settings = agentContainer({ run, image, disks: true, socket, orphaned: true, journalFrom });
   const other = engine.getContainer(settings.name);
   let container: typeof other | undefined;
   const deadline = performance.now() + 30_000;
@@ -168,22 +174,22 @@ export async function startReplacement(engine: Engine, run: string, image: strin
       container = await engine.createContainer(settings);
     } catch (error) {
       if (statusOf(error) !== 409 || performance.now() > deadline) throw error;
-      const { State, Config } = await inspected(other);
-      if (State.Running) return gone(other.wait());
-      // Its maker is about to start it, or to remove it; or its name is taken, and it is not made yet.
-      if (fateOf(Config.Labels[ownerLabel] ?? '') !== 'dead') await sleep(100);
+      const { State, Config } = await inspectOrStopped(other);
+      if (State.Running) return ignoreIfGone(other.wait());
+      // Its creator is about to start or remove it, or the name is reserved and the container does not exist yet.
+      if (ownerStatus(Config.Labels[ownerLabel] ?? '') !== 'dead') await sleep(100);
       else container = other;
     }
   }
   await container.putArchive(tarball([{ name: 'agent.mjs', bytes: await agentProgram() }]), { path: '/' });
   await container.start();
-  // It removes itself; there may be nothing left to wait for.
-  await gone(container.wait());
-  await gone(container.remove({ force: true, v: true }));
+  // The replacement removes itself, so it may already be gone.
+  await ignoreIfGone(container.wait());
+  await ignoreIfGone(container.remove({ force: true, v: true }));
 }
 
-/** What there is not is as one that does not run. */
-async function inspected(container: Docker.Container) {
+/** Treats a missing container as one that is not running. */
+async function inspectOrStopped(container: Docker.Container) {
   try {
     return await container.inspect();
   } catch (error) {
@@ -198,8 +204,8 @@ function agentContainer({
   disks,
   socket,
   orphaned = false,
-  heritage,
-}: Omit<AgentOptions, 'engine'> & { socket: string; orphaned?: boolean; heritage?: string | undefined }) {
+  journalFrom,
+}: Omit<AgentOptions, 'engine'> & { socket: string; orphaned?: boolean; journalFrom?: string | undefined }) {
   return {
     Image: image,
     name: `pitchpole-${run}-${orphaned ? 'replacement' : 'agent'}`,
@@ -207,7 +213,7 @@ function agentContainer({
     Labels: { [runLabel]: run, [partLabel]: 'agent', [ownerLabel]: owner() },
     Env: [`PITCHPOLE_RUN=${run}`, `PITCHPOLE_LABEL=${runLabel}=${run}`, ...(orphaned ? ['PITCHPOLE_ORPHANED=1'] : [])],
     OpenStdin: true,
-    // When our connection breaks, its stdin closes: so it learns of our death at once.
+    // Closes the agent's stdin when the connection breaks, so that it notices a dead controller immediately.
     StdinOnce: true,
     AttachStdin: true,
     Volumes: { '/journal': {} },
@@ -215,14 +221,14 @@ function agentContainer({
       PidMode: 'host',
       NetworkMode: 'none',
       CapDrop: ['ALL'],
-      // Namespaces and loop devices; packet filters; other processes' memory; signals; files of whoever a node runs as, and
-      // limits in its name. Never SYS_TIME.
+      // For namespaces and loop devices, packet filters, process memory, signals, and the files and limits of the
+      // node's user. SYS_TIME is never granted.
       CapAdd: ['SYS_ADMIN', 'NET_ADMIN', 'SYS_PTRACE', 'KILL', 'DAC_OVERRIDE', 'SETUID', 'SETGID'],
       SecurityOpt: ['seccomp=unconfined', 'apparmor=unconfined', 'label=disable'],
       Memory: 256 * 1024 * 1024,
       PidsLimit: 256,
       Binds: [`${socket}:/var/run/docker.sock`, ...(disks ? ['/dev:/dev'] : [])],
-      ...(heritage === undefined ? {} : { VolumesFrom: [heritage] }),
+      ...(journalFrom === undefined ? {} : { VolumesFrom: [journalFrom] }),
       ...(disks
         ? {
             DeviceCgroupRules: ['b 7:* rwm', 'c 10:237 rwm'],

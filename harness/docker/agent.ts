@@ -1,71 +1,71 @@
 /**
- * The fault agent: the one privileged container of a run. It hits the nodes' processes, packets, clocks and disks on
- * the controller's word, proves each time that it did, and holds a lease on every fault.
+ * The fault agent, the only privileged container of a run. On request it injects faults into the nodes' processes,
+ * packets, clocks and disks, verifies that each took effect, and records each as a lease.
  *
- * It also acts unasked: when the controller falls silent (its heartbeat stops, or its end of our stdin
- * closes), the agent heals everything, removes all that bears the run's label, and then itself.
+ * If the controller's heartbeat stops or stdin closes, the agent heals everything, removes all resources with the run's
+ * label, and then removes itself.
  */
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { surveyAbilities } from './agent/abilities.ts';
-import { callOver } from './agent/engine-call.ts';
+import { probeAbilities } from './agent/abilities.ts';
+import { socketCaller } from './agent/engine-call.ts';
 import { createFaults } from './agent/faults.ts';
 import { openJournal } from './agent/journal.ts';
 import { createLane } from './agent/lane.ts';
-import { type AgentReply, type AgentRequest, mostSilentMs } from './agent/protocol.ts';
+import { type AgentReply, type AgentRequest, heartbeatTimeoutMs } from './agent/protocol.ts';
 import { removeRun } from './agent/removal.ts';
 import { reason } from './agent/tool-errors.ts';
 
-/** How long the engine may still be at work for a controller that is dead. */
-const latecomersMs = 1_500;
+/** How long the engine may keep processing the requests of a dead controller. */
+const lateResourcesMs = 1_500;
 
 const run = process.env.PITCHPOLE_RUN ?? '';
 const label = process.env.PITCHPOLE_LABEL ?? '';
 const self = process.env.HOSTNAME ?? '';
-if (run === '' || !label.endsWith(`=${run}`)) throw new Error('the agent was started without the name of its run');
+if (run === '' || !label.endsWith(`=${run}`)) throw new Error('the agent was started without a run id');
 
-const call = callOver('/var/run/docker.sock');
+const call = socketCaller('/var/run/docker.sock');
 const faults = createFaults({ run, call, journal: openJournal('/journal/leases.jsonl') });
 
-// What shares the nodes' packet filters is done one at a time, and so is what shares their processes and disks. Only
-// heartbeats wait for nobody.
+// Requests that change packet filters run one at a time, as do requests on processes and disks. Heartbeats are not
+// queued.
 const packets = createLane();
 const machines = createLane();
-let heard = performance.now();
-let looked = performance.now();
-let ending = false;
+let lastMessageAt = performance.now();
+let lastCheckAt = performance.now();
+let shuttingDown = false;
 
 if (process.env.PITCHPOLE_ORPHANED === '1') void abandon('the controller of this run is gone');
 else {
   createInterface({ input: process.stdin })
     .on('line', (line) => {
-      heard = performance.now();
+      lastMessageAt = performance.now();
       const { id, ...request } = JSON.parse(line) as AgentRequest & { id: number };
       if (request.do === 'beat') return;
-      const work = (): Promise<void> => answer(id, request);
+      const work = (): Promise<void> => handle(id, request);
       const urgent = request.do !== 'inject';
       const lane = faults.laneOf(request);
       if (lane === 'both') void packets.add(() => machines.add(work, urgent), urgent);
       else void (lane === 'packets' ? packets : machines).add(work, urgent);
     })
-    .on('close', () => void abandon('the controller closed its end'));
-  setInterval(watch, 500);
+    .on('close', () => void abandon('the controller closed the connection'));
+  setInterval(checkHeartbeat, 500);
 }
 
-function watch(): void {
+function checkHeartbeat(): void {
   const now = performance.now();
-  // When we ourselves were stopped (a suspended machine), the silence proves nothing: give the controller time again.
-  if (now - looked > 2_000) heard = now;
-  looked = now;
-  if (now - heard > mostSilentMs) void abandon(`no heartbeat for ${mostSilentMs / 1000} s`);
+  // If the agent itself was stalled (a suspended host), the silence means nothing, so restart the timeout.
+  if (now - lastCheckAt > 2_000) lastMessageAt = now;
+  lastCheckAt = now;
+  if (now - lastMessageAt > heartbeatTimeoutMs) void abandon(`no heartbeat for ${heartbeatTimeoutMs / 1000} s`);
 }
 
-async function answer(id: number, request: AgentRequest): Promise<void> {
-  if (ending) return;
+async function handle(id: number, request: AgentRequest): Promise<void> {
+  if (shuttingDown) return;
   try {
-    say({ id, ...(await perform(request)) });
+    reply({ id, ...(await perform(request)) });
   } catch (error) {
-    say({ id, error: reason(error) });
+    reply({ id, error: reason(error) });
   }
   if (request.do === 'finish') process.exit(0);
 }
@@ -75,7 +75,7 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
     case 'beat':
       return {};
     case 'examine':
-      return { abilities: await surveyAbilities() };
+      return { abilities: await probeAbilities() };
     case 'adopt':
       await faults.adopt(request.nodes);
       return {};
@@ -111,7 +111,7 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
     case 'power-restored':
       return { evidence: await faults.powerRestored(request.node, request.folder) };
     case 'finish':
-      ending = true;
+      shuttingDown = true;
       return { removed: await healAndRemove() };
   }
 }
@@ -123,24 +123,24 @@ async function healAndRemove(): Promise<number> {
   return removed;
 }
 
-/** Nobody will ask us any more: put everything right and go. */
+/** Cleans up and exits after the controller has gone. */
 async function abandon(reason: string): Promise<void> {
-  if (ending) return;
-  ending = true;
+  if (shuttingDown) return;
+  shuttingDown = true;
   process.stderr.write(`${reason}: healing and removing run ${run}\n`);
   try {
     await healAndRemove();
-    // What the controller had asked the engine for just before it died may come up only now.
-    await sleep(latecomersMs);
+    // Resources that the controller requested just before it died may appear only now.
+    await sleep(lateResourcesMs);
     await healAndRemove();
   } catch (error) {
     process.stderr.write(`${String(error)}\n`);
-    process.exit(1); // What is left bears the label; the next sweep takes it.
+    process.exit(1); // The remaining resources are labelled, so the next sweep removes them.
   }
-  // The engine kills us while it carries this out, so there is no answer to wait for.
+  // The engine kills this process while it handles the call, so no response arrives.
   await call('DELETE', `/containers/${self}?force=1&v=1`).catch(() => {});
 }
 
-function say(reply: AgentReply): void {
-  process.stdout.write(`${JSON.stringify(reply)}\n`);
+function reply(message: AgentReply): void {
+  process.stdout.write(`${JSON.stringify(message)}\n`);
 }

@@ -16,8 +16,8 @@ afterEach(() => {
   controller?.kill('SIGKILL');
 });
 
-/** A controller in mid-fault: cut, pause, bent clock and kill all stand. */
-async function doomed(): Promise<{ child: ChildProcess; run: string }> {
+/** Starts a controller with active network, process, clock and disk faults. */
+async function startController(): Promise<{ child: ChildProcess; run: string }> {
   const child = spawn(process.execPath, ['--import', 'tsx', program], { stdio: ['ignore', 'pipe', 'inherit'] });
   controller = child;
   const [line] = (await once(createInterface({ input: child.stdout }), 'line')) as [string];
@@ -28,48 +28,48 @@ async function doomed(): Promise<{ child: ChildProcess; run: string }> {
   return { child, run };
 }
 
-const nothingLeftOf = async (run: string, withinMs: number): Promise<void> => {
+const expectCleanedUp = async (run: string, withinMs: number): Promise<void> => {
   await expect.poll(() => leavingsOf(engine, run), { timeout: withinMs, interval: 250 }).toEqual([]);
 };
 
 describe('within 30 s everything of a run is healed and removed', () => {
   test('when its controller is killed in mid-fault', async () => {
-    const { child, run } = await doomed();
+    const { child, run } = await startController();
     child.kill('SIGKILL');
-    await nothingLeftOf(run, 30_000);
+    await expectCleanedUp(run, 30_000);
   });
 
-  test('when its controller only falls silent, with its end of the line still open', async () => {
-    const { child, run } = await doomed();
+  test('when its controller stops sending heartbeats but keeps the connection open', async () => {
+    const { child, run } = await startController();
     child.kill('SIGSTOP');
-    await nothingLeftOf(run, 30_000);
+    await expectCleanedUp(run, 30_000);
   });
 });
 
 describe('a sweep', () => {
-  test('leaves a living run alone, and what a dead one left when its agent died too, it removes', async () => {
-    const { child, run } = await doomed();
-    expect((await findLeavings(engine)).find((leaving) => leaving.run === run)?.state).toBe('alive');
+  test('skips a run in progress, and removes one whose controller and agent have died', async () => {
+    const { child, run } = await startController();
+    expect((await findLeavings(engine)).find((resources) => resources.run === run)?.state).toBe('alive');
     await sweep(engine);
     expect(await leavingsOf(engine, run)).toHaveLength(14);
 
-    await bothDie(run, child);
-    expect((await findLeavings(engine)).find((leaving) => leaving.run === run)?.state).toBe('dead');
+    await killBoth(run, child);
+    expect((await findLeavings(engine)).find((resources) => resources.run === run)?.state).toBe('dead');
     await sweep(engine);
     expect(await leavingsOf(engine, run)).toEqual([]);
   });
 
-  test('does not get in the way of another one that removes the same', async () => {
-    const { child, run } = await doomed();
-    await bothDie(run, child);
+  test('can run concurrently with other sweeps', async () => {
+    const { child, run } = await startController();
+    await killBoth(run, child);
     await Promise.all([sweep(engine), sweep(engine), sweep(engine)]);
     expect(await leavingsOf(engine, run)).toEqual([]);
   });
 });
 
-test('a world whose agent dies over the clearing up is closed all the same, and leaves nothing', async () => {
+test('a world whose agent dies during cleanup still closes and leaves nothing behind', async () => {
   const world = await createToyWorld(2, { powerCuttable: true });
-  await world.cluster.spoilDisk(['n1'], { kind: 'disk-full' });
+  await world.cluster.inject({ kind: 'disk-full', nodes: ['n1'] });
   const agent = await agentOf(world.runId);
   await agent.kill({ signal: 'SIGSTOP' });
   const closing = world.close();
@@ -84,8 +84,8 @@ async function agentOf(run: string) {
   return engine.getContainer(agent?.Id ?? '');
 }
 
-/** First the agent, so that nobody heals; then its controller. */
-async function bothDie(run: string, controller: ChildProcess): Promise<void> {
+/** Kills the agent first, so that it cannot clean up, and then the controller. */
+async function killBoth(run: string, controller: ChildProcess): Promise<void> {
   await (await agentOf(run)).kill();
   controller.kill('SIGKILL');
   await once(controller, 'exit');

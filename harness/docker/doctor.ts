@@ -1,6 +1,6 @@
 /**
- * What this machine can and cannot do for container runs, found out by doing it, and what dead runs have left on it.
- * Told as a list of findings; a missing thing comes with its remedy.
+ * The container checks of `pitchpole doctor`: which faults this host supports, found by trying them, and what dead runs
+ * have left behind. A failed check comes with a remedy if there is one.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -13,36 +13,36 @@ import { type Abilities, type Ability, type AbilityName, impossible } from './ag
 import { startAgent } from './agent-link.ts';
 import { connectEngine, type Engine, reasonOf, requireEngine } from './engine/engine.ts';
 import { noCpuController, resourcesOf } from './engine/resources.ts';
-import { findLeavings, type Leaving, sweep } from './engine/sweep.ts';
-import { byEngine } from './faults/capabilities.ts';
+import { findLeavings, type RunResources, sweep } from './engine/sweep.ts';
+import { engineFaults } from './faults/capabilities.ts';
 import { baseImage, targetImage } from './images/images.ts';
 import { foreignImage } from './images/pull.ts';
 
 export interface Diagnosis {
   readonly name: string;
   readonly ok: boolean;
-  /** By which means it can be done, or why it cannot. */
+  /** How it works, or why it does not. */
   readonly means: string;
-  /** What to do, where something can be done. */
+  /** How to fix a failed check. */
   readonly remedy?: string;
-  /** It is a fault of this world. */
+  /** Set if the finding is about a fault in this world. */
   readonly world?: WorldKind;
-  /** No machine could do better: nothing is amiss. */
+  /** Unsupported on every host, so not a problem with this one. */
   readonly never?: true;
 }
 
 export interface ExamineOptions {
   readonly engine?: Engine;
-  /** What else is to be made, such as the image of `etcd`, or found, such as one of the user's own. */
+  /** Additional images to check: recipes to build, or references to find or pull. */
   readonly images?: readonly (ImageRecipe | string)[];
-  /** Remove what dead runs left. */
+  /** Remove the leftovers of dead runs. */
   readonly clean?: boolean;
   /** Never contact an image registry. Default: the value of `PITCHPOLE_OFFLINE`. */
   readonly offline?: boolean | undefined;
   readonly progress?: (text: string) => void;
 }
 
-/** @returns one finding for each thing that container runs need, in the order in which they need them */
+/** @returns one finding per requirement of a container run, in the order in which a run needs them */
 export async function examineEngine(options: ExamineOptions = {}): Promise<Diagnosis[]> {
   const { images = [], clean = false, progress, offline } = options;
   const findings: Diagnosis[] = [];
@@ -79,10 +79,10 @@ export async function examineEngine(options: ExamineOptions = {}): Promise<Diagn
     (reference) => reference,
   );
   for (const image of images) {
-    const isForeign = typeof image === 'string';
+    const isReference = typeof image === 'string';
     await attempt(
-      isForeign ? 'image' : `image of ${image.name}`,
-      () => (isForeign ? foreignImage(image, imageOptions) : targetImage(image, imageOptions)),
+      isReference ? 'image' : `image of ${image.name}`,
+      () => (isReference ? foreignImage(image, imageOptions) : targetImage(image, imageOptions)),
       (reference) => reference,
     );
   }
@@ -91,26 +91,35 @@ export async function examineEngine(options: ExamineOptions = {}): Promise<Diagn
   return findings;
 }
 
-const disks = 'Give the engine loop devices and ext4; without them, nemeses that need a disk of their own are skipped.';
+const disks =
+  'Enable loop devices and ext4 on the Docker host; without them, nemeses that need a dedicated disk are skipped.';
 const cpuController = 'Delegate the `cpu` cgroup controller to your user; without it, this nemesis is skipped.';
 const queue =
-  'Load the kernel modules `nfnetlink_queue` and `xt_NFQUEUE`; without them, nemeses that hold up packets are skipped.';
+  'Load the kernel modules `nfnetlink_queue` and `xt_NFQUEUE`; without them, nemeses that delay packets are skipped.';
 const filters =
   'Load the kernel modules of nf_tables, `xt_statistic` and `xt_TEE`; without them, this nemesis is skipped.';
-const x64 = 'This is done on x86-64 only; elsewhere, this nemesis is skipped.';
+const x64 = 'This fault needs x86-64; on other architectures, this nemesis is skipped.';
 const clocks =
-  "Give the engine's machine another kernel: the code that bends clocks needs room in this one's vDSO. Without it, this nemesis is skipped.";
-const tracing = 'The engine must allow SYS_PTRACE to a container; without it, this nemesis is skipped.';
+  "Use another kernel on the Docker host: this kernel's vDSO has no room for the clock patch, so this nemesis is skipped.";
+const tracing = 'The engine must allow containers to use SYS_PTRACE; without it, this nemesis is skipped.';
 
 const remedies: Partial<Record<AbilityName, string>> = {
-  ...{ hold: queue, slow: queue, reordering: queue, bandwidth: queue },
-  ...{ power: disks, 'torn-write': disks, clock: tracing, drift: tracing },
+  hold: queue,
+  slow: queue,
+  reordering: queue,
+  bandwidth: queue,
+  power: disks,
+  'torn-write': disks,
+  clock: tracing,
+  drift: tracing,
   ...Object.fromEntries(diskFaultKinds.map((kind) => [kind, diskFaults[kind].needs === 'disk' ? disks : tracing])),
-  ...{ cut: filters, loss: filters, duplication: filters },
+  cut: filters,
+  loss: filters,
+  duplication: filters,
   reset: 'The kernel needs INET_DIAG_DESTROY; without it, resets are skipped.',
 };
 
-/** What can be done about it, which depends on why it cannot be done. Exported for its test. */
+/** The remedy for an unsupported fault, which depends on the reason. Exported for its test. */
 export function remedyFor(name: AbilityName, reason: string): string | undefined {
   const usual = remedies[name];
   if (usual !== tracing) return usual;
@@ -127,8 +136,8 @@ async function examineAgent(engine: Engine, image: string): Promise<Diagnosis[]>
       const rows = Object.entries(abilities) as [AbilityName, Ability][];
       const { canLimitCpu } = await resourcesOf(engine);
       return [
-        { name: 'fault agent', ok: true, means: 'starts and answers' },
-        ...byEngine.map(
+        { name: 'fault agent', ok: true, means: 'starts and responds' },
+        ...engineFaults.map(
           ([name, means]): Diagnosis =>
             name === 'cpu' && !canLimitCpu
               ? { name, ok: false, means: noCpuController, remedy: cpuController, world: 'docker' }
@@ -136,15 +145,15 @@ async function examineAgent(engine: Engine, image: string): Promise<Diagnosis[]>
         ),
         ...rows.map(([name, ability]): Diagnosis => {
           if ('means' in ability) return { name, ok: true, means: ability.means, world: 'docker' };
-          const lacking: Diagnosis = { name, ok: false, means: ability.reason, world: 'docker' };
+          const unsupported: Diagnosis = { name, ok: false, means: ability.reason, world: 'docker' };
           const remedy = remedyFor(name, ability.reason);
-          if (name in impossible) return { ...lacking, never: true };
-          return remedy === undefined ? lacking : { ...lacking, remedy };
+          if (name in impossible) return { ...unsupported, never: true };
+          return remedy === undefined ? unsupported : { ...unsupported, remedy };
         }),
         {
           name: 'control',
           ok: true,
-          means: 'a request to the node, where it is a mechanism: a slow or failing dependency',
+          means: 'a request to a mechanism’s node, which simulates a slow or failing dependency',
           world: 'docker',
         },
         { name: 'membership', ok: true, means: membershipMeans, world: 'docker' },
@@ -153,30 +162,31 @@ async function examineAgent(engine: Engine, image: string): Promise<Diagnosis[]>
       await agent.finish();
     }
   } catch (error) {
-    const remedy = 'The engine must allow SYS_ADMIN, NET_ADMIN, SYS_PTRACE and the host’s process ids to a container.';
+    const remedy =
+      'The engine must allow containers to use SYS_ADMIN, NET_ADMIN, SYS_PTRACE and the host’s PID namespace.';
     return [{ name: 'fault agent', ok: false, means: reasonOf(error), remedy }];
   }
 }
 
 /** Exported for its test. */
-export function leftovers(leavings: readonly Leaving[], cleaned: boolean): Diagnosis[] {
-  const dead = leavings.filter(({ state }) => state === 'dead');
-  const living = leavings.length - dead.length;
-  const others = living === 0 ? '' : `; ${living} ${living === 1 ? 'run' : 'runs'} at work`;
-  if (dead.length === 0) return [{ name: 'leftovers', ok: true, means: `nothing of dead runs${others}` }];
-  const what = dead.map(({ run, parts }) => `${run} (${parts.length} things)`).join(', ');
-  const stuck = dead.flatMap((leaving) => leaving.stuck ?? []);
+export function leftovers(runs: readonly RunResources[], cleaned: boolean): Diagnosis[] {
+  const dead = runs.filter(({ state }) => state === 'dead');
+  const activeCount = runs.length - dead.length;
+  const others = activeCount === 0 ? '' : `; ${activeCount} ${activeCount === 1 ? 'run' : 'runs'} in progress`;
+  if (dead.length === 0) return [{ name: 'leftovers', ok: true, means: `none from dead runs${others}` }];
+  const summary = dead.map(({ run, parts }) => `${run} (${parts.length} resources)`).join(', ');
+  const stuck = dead.flatMap((run) => run.stuck ?? []);
   if (stuck.length > 0) {
-    const remedy = 'Restart the engine: it holds on to things that no container uses any more.';
-    return [{ name: 'leftovers', ok: false, means: `of ${what} something stays: ${stuck.join('; ')}`, remedy }];
+    const remedy = 'Restart the engine: it is holding resources that no container uses.';
+    return [{ name: 'leftovers', ok: false, means: `could not remove all of ${summary}: ${stuck.join('; ')}`, remedy }];
   }
   return [
     cleaned
-      ? { name: 'leftovers', ok: true, means: `removed what was left of ${what}${others}` }
+      ? { name: 'leftovers', ok: true, means: `removed the leftovers of ${summary}${others}` }
       : {
           name: 'leftovers',
           ok: false,
-          means: `left of dead runs: ${what}${others}`,
+          means: `left by dead runs: ${summary}${others}`,
           remedy: 'Run `pitchpole doctor --clean`.',
         },
   ];

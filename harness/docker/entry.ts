@@ -1,10 +1,9 @@
 /**
- * What runs inside a node's container: the same node factory as in the simulator, over real sockets, files, clocks and
- * timers. Clients and the harness speak to it over one HTTP port; what it notes goes out on stdout, a line of JSON each,
- * stamped with the machine's monotonic clock, which all containers share.
+ * The program in a node's container. It runs the same node factory as the simulator, on real sockets, files, clocks and
+ * timers. Clients and the harness use one HTTP port. Notes go to stdout as JSON lines, stamped with the host's
+ * monotonic clock, which all containers share.
  *
- * A handler that throws ends the process, as a crash would, after saying why on its last line. The
- * harness reads that line into the history.
+ * If a handler throws, the process logs the error and exits. The harness records that line in the history as a crash.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { type Environment, mostConnections, type Node, type NodeFactory } from '../core/model/node.ts';
@@ -18,13 +17,13 @@ import { createTimers } from './entry/timers.ts';
 
 export { type NodeSettings, readSettings } from './entry/settings.ts';
 
-/** What `GET /inspect` answers. */
+/** The response to `GET /inspect`. */
 export interface NodeReport {
   readonly state: Json;
   readonly metrics: Readonly<Record<string, number>>;
   /** The node's wall clock, in milliseconds since 1970. */
   readonly wall: number;
-  /** How many lines it has noted: so that the harness knows when it has read them all. */
+  /** The number of notes written, so that the harness knows when it has read them all. */
   readonly notes: number;
 }
 
@@ -38,8 +37,8 @@ export function runNode(factory: NodeFactory, settings: NodeSettings = readSetti
   let notes = 0;
   let node: Node | undefined;
 
-  /** Every handler of the node runs in here: to its end, and not after a crash. */
-  const take = (handler: () => void): void => {
+  /** Runs one of the node's handlers and turns an exception into a crash. */
+  const runHandler = (handler: () => void): void => {
     try {
       handler();
     } catch (error) {
@@ -51,7 +50,7 @@ export function runNode(factory: NodeFactory, settings: NodeSettings = readSetti
     self,
     addresses,
     port: ports.peers,
-    deliver: (from, body) => take(() => node?.onMessage(from, body)),
+    deliver: (from, body) => runHandler(() => node?.onMessage(from, body)),
   });
   const environment: Environment = {
     self,
@@ -61,10 +60,10 @@ export function runNode(factory: NodeFactory, settings: NodeSettings = readSetti
       now: () => (Date.now() - wallEpoch) * 1e6,
       monotonic: () => Number(process.hrtime.bigint() - began),
     },
-    timers: createTimers(take),
+    timers: createTimers(runHandler),
     network: { send: links.send },
-    disk: createFiles(folder, take),
-    // A restarted process must not draw the same numbers again: two that do so in step never break a tie.
+    disk: createFiles(folder, runHandler),
+    // A restarted process must not repeat its random numbers: two nodes that did so in step would never break a tie.
     random: createRandom(seed).split(`node:${self}@${began}`),
     metrics: {
       add: (name, by = 1) => metrics.set(name, (metrics.get(name) ?? 0) + by),
@@ -78,60 +77,60 @@ export function runNode(factory: NodeFactory, settings: NodeSettings = readSetti
   };
 
   process.on('uncaughtException', crash);
-  // The first process of a container is asked in vain to end unless it says what it does then.
+  // PID 1 ignores SIGTERM unless it has a handler.
   process.on('SIGTERM', () => process.exit(0));
-  take(() => {
+  runHandler(() => {
     node = factory(environment, variant);
     node.start();
   });
 
-  const routes: Record<string, (body: Json, answer: Answer) => void> = {
-    'POST /request': (body, answer) => take(() => node?.onRequest(freeze(body), answer.json)),
-    'GET /inspect': (_, answer) =>
-      take(() => {
+  const routes: Record<string, (body: Json, respond: Responder) => void> = {
+    'POST /request': (body, respond) => runHandler(() => node?.onRequest(freeze(body), respond.json)),
+    'GET /inspect': (_, respond) =>
+      runHandler(() => {
         const report: NodeReport = {
           state: node?.inspect() ?? null,
           metrics: Object.fromEntries(metrics),
           wall: Date.now(),
           notes,
         };
-        answer.json(report as unknown as Json);
+        respond.json(report as unknown as Json);
       }),
-    'POST /control': (body, answer) =>
-      take(() => {
-        if (node?.control === undefined) answer.status(404);
-        else answer.json(node.control(freeze(body)));
+    'POST /control': (body, respond) =>
+      runHandler(() => {
+        if (node?.control === undefined) respond.status(404);
+        else respond.json(node.control(freeze(body)));
       }),
-    'GET /unreached': (_, answer) => answer.json(links.unreached()),
-    'GET /metrics': (_, answer) => answer.text(exposition(metrics)),
+    'GET /unreached': (_, respond) => respond.json(links.unreached()),
+    'GET /metrics': (_, respond) => respond.text(exposition(metrics)),
   };
   const server = createServer((request, response) => {
     const route = routes[`${request.method} ${request.url}`];
-    if (route === undefined) answerTo(response).status(404);
-    else readBody(request, (body) => route(body, answerTo(response)));
+    if (route === undefined) responderFor(response).status(404);
+    else readBody(request, (body) => route(body, responderFor(response)));
   });
-  // A server that closes idle connections resets requests that are on their way to it.
+  // Closing idle connections would reset requests that are in flight.
   server.keepAliveTimeout = 0;
   server.requestTimeout = 0;
   server.maxConnections = mostConnections;
   server.listen(ports.clients);
 }
 
-/** Metrics in Prometheus' text format. Counters and gauges look alike there without a type, and so they are untyped. */
+/** Formats metrics as Prometheus text. They are untyped, because counters and gauges are not distinguished here. */
 export function exposition(metrics: ReadonlyMap<string, number>): string {
   const lines = [...metrics].map(([name, value]) => `${name.replace(/[^a-zA-Z0-9_:]/g, '_')} ${value}`);
   return [...lines, ''].join('\n');
 }
 
-interface Answer {
+interface Responder {
   json(body: Json): void;
   text(text: string): void;
   status(code: number): void;
 }
 
-function answerTo(response: ServerResponse): Answer {
+function responderFor(response: ServerResponse): Responder {
   const send = (code: number, type: string, text: string): void => {
-    // The client may have given up, and a node that replies twice has said all it can the first time.
+    // The client may have disconnected. If a node replies twice, the first reply counts.
     if (response.writableEnded || response.destroyed) return;
     response.writeHead(code, { 'content-type': type, 'content-length': Buffer.byteLength(text) }).end(text);
   };

@@ -25,7 +25,7 @@ async function engineWith(answers: Parameters<typeof mockEngine>[0]): Promise<Do
   mock = await mockEngine(answers);
   return new Docker({ socketPath: mock.socketPath });
 }
-const pulls = () => mock?.asked.filter(({ path }) => path.startsWith('/images/create')).map(({ path }) => path);
+const pulls = () => mock?.requests.filter(({ path }) => path.startsWith('/images/create')).map(({ path }) => path);
 
 test('an engine without a CPU controller gets no CPU limit, and the `cpu` fault is skipped', async () => {
   const resources = await resourcesOf(

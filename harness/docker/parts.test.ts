@@ -8,14 +8,14 @@ import { reasonOf } from './engine/engine.ts';
 import { createFiles } from './entry/files.ts';
 import { createTimers } from './entry/timers.ts';
 import { exposition } from './entry.ts';
-import { isEnding, isTooLow } from './faults/limit-faults.ts';
+import { isMemoryTooLowError, isStoppingError } from './faults/limit-faults.ts';
 import { tarball } from './images/tarball.ts';
 import { lastOutputOf } from './nodes/last-output.ts';
 import { isTaken } from './nodes/network.ts';
 import { untilReady } from './nodes/readiness.ts';
 
 describe('an archive', () => {
-  test('is what tar itself unpacks, bytes and modes', () => {
+  test('is extracted by tar with the same contents and modes', () => {
     const folder = mkdtempSync(join(tmpdir(), 'pitchpole-tar-'));
     try {
       const long = 'x'.repeat(1025);
@@ -39,48 +39,48 @@ describe('an archive', () => {
   });
 });
 
-describe('the engine', () => {
-  test('is quoted without its library’s decoration', () => {
+describe('an engine error', () => {
+  test('is quoted without the client library’s prefix', () => {
     const error = Object.assign(new Error('(HTTP code 404) no such container - No such image: x:1 '), {
       statusCode: 404,
     });
-    expect(reasonOf(error)).toBe('docker said 404: No such image: x:1');
+    expect(reasonOf(error)).toBe('Docker returned 404: No such image: x:1');
     expect(reasonOf(new Error('connect ENOENT\nat somewhere'))).toBe('connect ENOENT');
   });
 });
 
-describe('a refusal of the engine', () => {
+describe('a rejection by the engine', () => {
   test.each([
     ['runc 1.0 and later', 'unable to set memory limit to 6291456 (current usage: 51802112, peak usage: 52330496)'],
     ['runc on cgroup v2', 'rejecting memory limit 6291456 <= usage 51802112'],
     ['runc on cgroup v2, of swap', 'rejecting memory+swap limit 6291456 <= usage 51802112'],
     ['older ones and crun', 'write /sys/fs/cgroup/memory/x/memory.limit_in_bytes: device or resource busy'],
-  ])('of a memory limit below what is in use is known in the words of %s', (_, words) => {
-    expect(isTooLow(words)).toBe(true);
-    expect(isTaken(words)).toBe(false);
+  ])('of a memory limit below current usage is recognised from %s', (_, message) => {
+    expect(isMemoryTooLowError(message)).toBe(true);
+    expect(isTaken(message)).toBe(false);
   });
 
   test.each([
     ['Docker', 'Pool overlaps with other one on this address space'],
     ['Podman', 'subnet 198.19.7.0/24 is already used on the host or by another config'],
     ['Podman with CNI', 'subnet 198.19.7.0/24 is being used by a network interface'],
-  ])('of a subnet that is in use is known in the words of %s', (_, words) => {
-    expect(isTaken(words)).toBe(true);
-    expect(isTooLow(words)).toBe(false);
+  ])('of a subnet that is in use is recognised from %s', (_, message) => {
+    expect(isTaken(message)).toBe(true);
+    expect(isMemoryTooLowError(message)).toBe(false);
   });
 
   test.each(['cannot update a stopped container', 'Cannot update container f3e5853b: ttrpc: closed: unknown'])(
-    'to limit a container that is just ending is known in the words `%s`',
-    (words) => expect([isEnding(words), isTooLow(words)]).toEqual([true, false]),
+    'of an update to a stopping container is recognised from `%s`',
+    (message) => expect([isStoppingError(message), isMemoryTooLowError(message)]).toEqual([true, false]),
   );
 
-  test('for another reason is taken for none of these', () => {
-    for (const words of [
+  test('for another reason matches none of these', () => {
+    for (const message of [
       'permission denied',
       'network name pitchpole-1 already used',
       'Minimum memory limit allowed is 6MB',
     ]) {
-      expect([isTooLow(words), isTaken(words), isEnding(words)]).toEqual([false, false, false]);
+      expect([isMemoryTooLowError(message), isTaken(message), isStoppingError(message)]).toEqual([false, false, false]);
     }
   });
 });
@@ -88,12 +88,12 @@ describe('a refusal of the engine', () => {
 describe('the last output of a process', () => {
   test.each([
     [
-      'of our own nodes are what they crashed of',
+      'is the crash message of a built-in node',
       ['{"crashed":"Error: EIO: i/o error, fsync","stack":"…"}'],
       'Error: EIO: i/o error, fsync',
     ],
     [
-      'of Node are above what it was holding',
+      'is the error line above Node’s stack trace',
       [
         'node:fs:573',
         '  return binding.open(',
@@ -107,15 +107,15 @@ describe('the last output of a process', () => {
       ],
       "Error: EMFILE: too many open files, open '/node.mjs'",
     ],
-    ['are the last ones where none tells', ['so long', 'and thanks', ''], 'and thanks'],
-    ['may be none', [''], ''],
-  ])('%s', (_title, lines, words) => {
-    expect(lastOutputOf(lines)).toBe(words);
+    ['is the last line if none is an error', ['so long', 'and thanks', ''], 'and thanks'],
+    ['may be empty', [''], ''],
+  ])('%s', (_title, lines, message) => {
+    expect(lastOutputOf(lines)).toBe(message);
   });
 });
 
 describe('inside a node’s container', () => {
-  test('metrics are Prometheus text, and other names are made to fit', () => {
+  test('metrics are Prometheus text, and invalid names are sanitised', () => {
     const metrics = new Map([
       ['consensus_leader_elections_total', 3],
       ['p99 (ms)', 1.5],
@@ -145,7 +145,7 @@ describe('inside a node’s container', () => {
     }
   });
 
-  test('what is not there cannot be truncated, renamed or removed, as in the simulator', () => {
+  test('a missing file cannot be truncated, renamed or removed, as in the simulator', () => {
     const folder = mkdtempSync(join(tmpdir(), 'pitchpole-files-'));
     try {
       const disk = createFiles(folder, (handler) => handler());
@@ -159,25 +159,25 @@ describe('inside a node’s container', () => {
     }
   });
 
-  test('a timer that is set again rings once, and not before its time', async () => {
+  test('a timer that is set again fires once, and not early', async () => {
     const timers = createTimers((handler) => handler());
     const began = performance.now();
-    const rang: number[] = [];
-    timers.set('gone', 1_000_000, () => rang.push(-1));
+    const fired: number[] = [];
+    timers.set('gone', 1_000_000, () => fired.push(-1));
     timers.cancel('gone');
-    timers.set('again', 1_000_000, () => rang.push(-2));
+    timers.set('again', 1_000_000, () => fired.push(-2));
     await new Promise<void>((resolve) => {
       timers.set('again', 30_000_000, () => {
-        rang.push(performance.now() - began);
+        fired.push(performance.now() - began);
         resolve();
       });
     });
-    expect(rang).toHaveLength(1);
-    expect(rang[0]).toBeGreaterThanOrEqual(30);
+    expect(fired).toHaveLength(1);
+    expect(fired[0]).toBeGreaterThanOrEqual(30);
   });
 });
 
-test('who interrupts a run does not wait for a node that never serves', async () => {
+test('an interrupt ends the wait for a node that never becomes ready', async () => {
   const silent = { lastOutput: () => '', lines: () => 0, health: async () => undefined };
   const node = {
     id: 'n1',
@@ -189,9 +189,12 @@ test('who interrupts a run does not wait for a node that never serves', async ()
   };
   const interruption = new AbortController();
   const waiting = untilReady(node, {
-    ...{ target: { name: 'toy' }, http: new Agent(), mainPort: 80, listeners: async () => [] },
+    target: { name: 'toy' },
+    http: new Agent(),
+    mainPort: 80,
+    listeners: async () => [],
     signal: interruption.signal,
   });
   interruption.abort();
-  await expect(waiting).rejects.toThrow('The run was interrupted before n1 served.');
+  await expect(waiting).rejects.toThrow('The run was interrupted before n1 was ready.');
 });

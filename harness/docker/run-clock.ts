@@ -1,4 +1,4 @@
-/** The time of one run on containers: it begins when all nodes serve, and whoever waits for something looks up when anything happens. */
+/** The clock of a container run. It starts when all nodes are ready, and wakes the run whenever something happens. */
 import type { Nanos } from '../core/model/types.ts';
 import { createTimerQueue } from './timer-queue.ts';
 
@@ -6,19 +6,19 @@ export interface RunClock {
   /** 0 until the run begins. */
   now(): Nanos;
   begin(): void;
-  /** What happened while the cluster came up happened at the beginning. */
+  /** Converts the host's monotonic time to run time. Times during startup become 0. */
   sinceBegin(monotonic: bigint): Nanos;
   at(time: Nanos, action: () => void): void;
-  /** Something happened that the run may wait for. */
+  /** Wakes `until` so that it rechecks its condition. */
   act(): void;
-  /** Resolves when it holds, or when the run is over. */
+  /** Resolves when `finished` returns true or the run is over. */
   until(finished: () => boolean): Promise<void>;
   isOver(): boolean;
   end(): void;
 }
 
-/** What clients of real systems do happens behind our back, hence the regular look. */
-const lookEveryMs = 5;
+/** Clients of real systems do not call `act`, so the condition is also polled. */
+const pollIntervalMs = 5;
 
 export function createRunClock(): RunClock {
   let zero: bigint | undefined;
@@ -41,10 +41,10 @@ export function createRunClock(): RunClock {
       }),
     until: (finished) =>
       new Promise((resolve) => {
-        const look = setInterval(act, lookEveryMs);
+        const poll = setInterval(act, pollIntervalMs);
         wake = () => {
           if (!isOver && !finished()) return;
-          clearInterval(look);
+          clearInterval(poll);
           wake = undefined;
           resolve();
         };

@@ -1,19 +1,19 @@
-/** Time in containers: it passes by itself, and what is to happen is done when its moment has come. */
+/** Schedules actions in real time. */
 import type { Nanos } from '../core/model/types.ts';
 
 /**
- * Actions at their times; never early, which a timer of Node may be, by a millisecond. What has not come by the end does
- * not come, nor does it keep the process waiting.
+ * Actions never run early, although a Node timer can fire a millisecond early. `clear` cancels all pending actions, so
+ * that they do not keep the process alive.
  */
 export function createTimerQueue(now: () => Nanos): { at(time: Nanos, action: () => void): void; clear(): void } {
   const timers = new Set<NodeJS.Timeout>();
-  let over = false;
+  let isCleared = false;
   const at = (time: Nanos, action: () => void): void => {
     const left = time - now();
-    if (over) return;
+    if (isCleared) return;
     if (left <= 0) {
       setImmediate(() => {
-        if (!over) action();
+        if (!isCleared) action();
       });
       return;
     }
@@ -29,7 +29,7 @@ export function createTimerQueue(now: () => Nanos): { at(time: Nanos, action: ()
   return {
     at,
     clear() {
-      over = true;
+      isCleared = true;
       for (const timer of timers) clearTimeout(timer);
     },
   };

@@ -7,13 +7,13 @@ import { baseImage } from './images/images.ts';
 import { leavingsOf } from './testing/leavings.ts';
 
 const program = fileURLToPath(new URL('./testing/short-run.ts', import.meta.url));
-const unserved = 65534;
+const unprivilegedId = 65534;
 
 const wallAgainstMonotonic = (): number => Date.now() - Number(process.hrtime.bigint() / 1_000_000n);
 
-/** Only root can become somebody else; whoever is somebody else runs the whole suite as such anyway. */
+/** Only root can switch users. A non-root user covers this case by running the rest of the suite. */
 test.skipIf(process.getuid?.() !== 0)(
-  'a user who is not root but may use the engine can hit and heal everything',
+  'a non-root user with access to the engine can inject and heal faults',
   async () => {
     const engine = connectEngine();
     await baseImage({ engine });
@@ -22,8 +22,8 @@ test.skipIf(process.getuid?.() !== 0)(
     const { stdout } = await execa(
       'setpriv',
       [
-        `--reuid=${unserved}`,
-        `--regid=${unserved}`,
+        `--reuid=${unprivilegedId}`,
+        `--regid=${unprivilegedId}`,
         `--groups=${gid}`,
         '--bounding-set=-all',
         '--inh-caps=-all',
@@ -37,17 +37,17 @@ test.skipIf(process.getuid?.() !== 0)(
     type Report = {
       uid: number;
       run: string;
-      evidence: Record<string, { struck: { took: boolean }; healed: { took: boolean } }>;
+      evidence: Record<string, { injected: { took: boolean }; healed: { took: boolean } }>;
     };
     const { uid, run, evidence } = JSON.parse(stdout.split('\n').at(-1) ?? '') as Report;
-    expect(uid).toBe(unserved);
+    expect(uid).toBe(unprivilegedId);
     expect(Object.keys(evidence)).toEqual(['cut', 'pause', 'clock', 'kill', 'power']);
-    for (const [name, { struck, healed }] of Object.entries(evidence)) {
-      expect(struck, name).toMatchObject({ took: true });
+    for (const [name, { injected, healed }] of Object.entries(evidence)) {
+      expect(injected, name).toMatchObject({ took: true });
       expect(healed, name).toMatchObject({ took: true });
     }
     expect(await leavingsOf(engine, run)).toEqual([]);
-    // The clock that was bent for a minute was one process's, never the machine's.
+    // The clock fault affected one process, not the host.
     expect(Math.abs(wallAgainstMonotonic() - before)).toBeLessThan(5000);
   },
 );

@@ -25,7 +25,7 @@ afterAll(async () => {
 });
 
 describe('a node in a container', () => {
-  test('finds its disk as the simulator’s disk is', async () => {
+  test('has a disk that behaves like the simulator’s', async () => {
     expect(await world.answer('n1', { verb: 'disk' })).toEqual({
       missing: null,
       appended: 'hello world',
@@ -41,19 +41,19 @@ describe('a node in a container', () => {
     });
   });
 
-  test('has timers that ring once, in time, and not when they were cancelled', async () => {
+  test('has timers that fire once, on time, and not after being cancelled', async () => {
     expect(await world.answer('n1', { verb: 'timers' })).toEqual(['in time']);
   });
 
-  test('hears itself and its peer, and believes itself primary as the target reads it', async () => {
+  test('receives messages from itself and its peer, and reports whether it leads', async () => {
     await expect
       .poll(async () => (await world.cluster.inspect('n1'))?.state)
-      .toMatchObject({ self: 'n1', heard: { n1: expect.any(Number), n2: expect.any(Number) } });
+      .toMatchObject({ self: 'n1', received: { n1: expect.any(Number), n2: expect.any(Number) } });
     expect((await world.cluster.inspect('n1'))?.leads).toEqual({ term: 1 });
     expect((await world.cluster.inspect('n2'))?.leads).toBe(undefined);
   });
 
-  test('counts in metrics that are read from it in Prometheus’ format too', async () => {
+  test('exposes its metrics, also in Prometheus format', async () => {
     await world.answer('n2', { verb: 'echo' });
     expect((await world.cluster.inspect('n2'))?.metrics.requests_total).toBeGreaterThan(0);
     const text = await (await fetch(`http://${world.connection(0, 'n2').address('n2', ports.clients)}/metrics`)).text();
@@ -89,17 +89,17 @@ describe('a node in a container', () => {
 
 describe('time', () => {
   test('is never early for what is scheduled, and ends when the run has finished', async () => {
-    const times: [asked: number, came: number][] = [];
+    const times: [readyCalls: number, came: number][] = [];
     for (const after of [30, 5, 0, 12.3]) {
-      const asked = world.now() + after * 1e6;
-      world.at(asked, () => times.push([asked, world.now()]));
+      const readyCalls = world.now() + after * 1e6;
+      world.at(readyCalls, () => times.push([readyCalls, world.now()]));
     }
     await world.run(() => times.length === 4);
-    expect(times.every(([asked, came]) => came >= asked)).toBe(true);
+    expect(times.every(([readyCalls, came]) => came >= readyCalls)).toBe(true);
   });
 });
 
-test('a handler that throws ends the process, and the history says of what', async () => {
+test('a handler that throws ends the process, and the history records the error', async () => {
   expect(await world.ask('n2', { verb: 'explode' })).toMatchObject({ kind: 'lost' });
   await expect
     .poll(() => world.events('crashed'))
@@ -107,7 +107,7 @@ test('a handler that throws ends the process, and the history says of what', asy
   expect(await world.ask('n2', { verb: 'echo' })).toEqual({ kind: 'refused', reason: 'n2 is down' });
 });
 
-test('a cluster that is kept stands when its run is over, until it is removed', async () => {
+test('a kept cluster stays up after its run until it is removed', async () => {
   const kept = await createToyWorld(1, { keep: true, powerCuttable: true });
   await kept.close();
   // The node, its network, its disk (a volume and a loop device), and the agent's journal.
@@ -118,44 +118,53 @@ test('a cluster that is kept stands when its run is over, until it is removed', 
   expect(await leavingsOf(engine, kept.runId)).toEqual([]);
 });
 
-test('nodes that do not come up are told with their last output, and nothing of them stays', async () => {
+test('a node that fails to start is reported with its last output and cleaned up', async () => {
   const roles = { n1: 'replica' };
   const header = { pitchpole: 1, target: 'toy', world: 'docker', nodes: ['n1'] } as unknown as HistoryHeader;
   const broken = createDockerWorld({
-    ...{ target: toy, variant: {}, roles, seed: 1, recorder: createRecorder(header), messages: false },
+    target: toy,
+    variant: {},
+    roles,
+    seed: 1,
+    recorder: createRecorder(header),
+    messages: false,
     entry: new URL('./testing/no-entry.ts', import.meta.url).pathname,
   });
   const error = await broken.catch((reason: unknown) => reason);
   expect(error).toBeInstanceOf(HarnessError);
   expect((error as HarnessError).message).toMatch(
-    /^The containers of `toy` did not come up \(n1 ended while it started; its last output: .*on purpose/,
+    /^The containers of `toy` did not come up \(n1 exited during startup; its last output: .*on purpose/,
   );
-  // Others' runs on this machine are not ours to count.
+  // Ignore runs of other processes on this host.
   const filters = { label: [`${ownerLabel}=${owner()}`] };
-  const ours = await engine.listContainers({ all: true, filters });
-  expect(ours.filter(({ Labels }) => Labels[runLabel] !== world.runId)).toEqual([]);
+  const owned = await engine.listContainers({ all: true, filters });
+  expect(owned.filter(({ Labels }) => Labels[runLabel] !== world.runId)).toEqual([]);
 });
 
 describe('a system without a recipe', () => {
   const server = `require('node:http').createServer((_, answer) => answer.end('"served"')).listen(80)`;
-  let asked = 0;
-  const comeUp = (image: string) => {
+  let readyCalls = 0;
+  const start = (image: string) => {
     const container = () => ({ image, command: ['node', '-e', server], ports: [80] });
     const ask = async (address: string) => (await fetch(`http://${address}`)).json() as Promise<string>;
-    // Who asks too early, and without a limit of their own, may never hear.
+    // A check without a timeout can hang if it is made too early.
     const ready = async (address: string) =>
-      asked++ === 0 ? new Promise<boolean>(() => {}) : (await ask(address)) === 'served';
+      readyCalls++ === 0 ? new Promise<boolean>(() => {}) : (await ask(address)) === 'served';
     const system = { container, inspect: ask, ready };
     const { node: _, ...others } = toy;
     const header = { pitchpole: 1, target: 'own', world: 'docker', nodes: ['n1'] } as unknown as HistoryHeader;
     return createDockerWorld({
-      ...{ target: { ...others, name: 'own', kind: 'system', system }, variant: {}, roles: { n1: 'server' }, seed: 1 },
-      ...{ recorder: createRecorder(header), messages: false },
+      target: { ...others, name: 'own', kind: 'system', system },
+      variant: {},
+      roles: { n1: 'server' },
+      seed: 1,
+      recorder: createRecorder(header),
+      messages: false,
     });
   };
 
-  test('runs in whichever image the engine has, and is asked again where its `ready` hangs', async () => {
-    const own = await comeUp(await baseImage({ engine }));
+  test('runs in any image that the engine has, and `ready` is retried if it hangs', async () => {
+    const own = await start(await baseImage({ engine }));
     try {
       expect((await own.cluster.inspect('n1'))?.state).toBe('served');
     } finally {
@@ -163,10 +172,10 @@ describe('a system without a recipe', () => {
     }
   });
 
-  test('is refused where there is no such image, with the name and the remedy', async () => {
-    await expect(comeUp('pitchpole/nobody-has-made:this')).rejects.toMatchObject({
+  test('is rejected with the image’s name if the image does not exist', async () => {
+    await expect(start('pitchpole/does-not-exist:this')).rejects.toMatchObject({
       code: 'missing',
-      message: expect.stringContaining('no image `pitchpole/nobody-has-made:this`'),
+      message: expect.stringContaining('no image `pitchpole/does-not-exist:this`'),
     });
   });
 });

@@ -1,9 +1,9 @@
 /**
- * The real world: every node a container on a private network, real sockets, real files, real kills, and the machine's
+ * The Docker world: each node is a container on a private network, with real sockets, files and signals, and the host's
  * monotonic clock.
  *
- * Nothing here touches the machine itself. The controller speaks to the engine's API and to loopback; what
- * needs privileges is done by the run's fault agent, which also removes everything when the controller dies.
+ * The controller uses only the engine's API and loopback. Everything that needs privileges is done by the run's fault
+ * agent, which also cleans up if the controller dies.
  */
 import { randomBytes } from 'node:crypto';
 import { Agent } from 'node:http';
@@ -29,26 +29,26 @@ import { prepare } from './images/preparation.ts';
 import { untilAssembled, untilLinked } from './nodes/assembly.ts';
 import type { ContainerNode } from './nodes/container-node.ts';
 import { ask } from './nodes/http.ts';
-import { createHearing } from './nodes/log-collector.ts';
+import { createLogCollector } from './nodes/log-collector.ts';
 import { type Started, startUp } from './nodes/start-up.ts';
 import { createRunClock, type RunClock } from './run-clock.ts';
 
 export interface DockerOptions {
   readonly engine?: Engine;
-  /** Give each node a disk of its own whose power can be cut: costs a tenth of a second a node, and loop devices. */
+  /** Give each node a dedicated disk that supports power cuts. Needs loop devices and takes about 0.1 s per node. */
   readonly powerCuttable?: boolean;
-  /** Source of the program that runs nodes, when it is not the one that knows all targets that ship with pitchpole. */
+  /** The source file of the program that runs nodes. Default: the program for the built-in targets. */
   readonly entry?: string;
-  /** Told what takes long: images that are made. */
+  /** Receives progress messages for slow steps, such as image builds. */
   readonly progress?: (text: string) => void;
   /** Never contact an image registry. Default: the value of `PITCHPOLE_OFFLINE`. */
   readonly offline?: boolean | undefined;
-  /** Leave containers and network in place after the run; the next sweep takes them when this process has ended. */
+  /** Keep the containers and network after the run. The first sweep after this process has exited removes them. */
   readonly keep?: boolean;
 }
 
 export interface DockerWorld extends World {
-  /** The run's id, under which the engine lists its parts: label `pitchpole.run`. */
+  /** The value of the `pitchpole.run` label on the run's resources. */
   readonly runId: string;
 }
 
@@ -62,22 +62,22 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
   const http = new Agent({ keepAlive: true });
   const clock = createRunClock();
   const logOf = options.logs === undefined ? undefined : (node: NodeId): string => `${options.logs}.${node}.log`;
-  const hearing = createHearing(options, prepared, clock, logOf);
+  const logs = createLogCollector(options, prepared, clock, logOf);
 
   let agent: AgentLink | undefined;
-  let standing: readonly ContainerNode[] = [];
+  let containers: readonly ContainerNode[] = [];
   const close = async (): Promise<void> => {
     if (clock.isOver()) return;
     clock.end();
     http.destroy();
     try {
       if (keep) {
-        for (const node of standing) node.detach();
+        for (const node of containers) node.detach();
         await agent?.release();
       } else await agent?.finish();
     } finally {
       if (!keep) await removeAll(engine, run);
-      hearing.close();
+      logs.close();
     }
   };
 
@@ -93,7 +93,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
       entry,
       progress,
       logOf,
-      listener: hearing.listener,
+      listener: logs.listener,
       isOver: clock.isOver,
       onAgent(link) {
         agent = link;
@@ -101,7 +101,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     });
     const { nodes } = started;
     const byId = new Map(nodes.map((node) => [node.id, node]));
-    standing = [...nodes, ...started.helpers];
+    containers = [...nodes, ...started.helpers];
     const mainPort = (id: NodeId): number | undefined => byId.get(id)?.setting.ports[0];
     const proof = await untilAssembled({ ...options, nodes, mainPort });
     await untilLinked({ ...options, nodes }, http);
@@ -111,8 +111,18 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
       recorder.event({ at: 0, node: nodes[0].id, kind: 'note', name: assembledNote, data: proof });
     }
     const cluster = createCluster({
-      ...{ target, variant, roles, recorder, http, disks, now: clock.now, acted: clock.act, closed: clock.isOver },
-      ...{ agent: started.agent, abilities: started.abilities, isBehind: prepared.isBehind },
+      target,
+      variant,
+      roles,
+      recorder,
+      http,
+      disks,
+      now: clock.now,
+      acted: clock.act,
+      closed: clock.isOver,
+      agent: started.agent,
+      abilities: started.abilities,
+      isBehind: prepared.isBehind,
       nodes: byId,
       resources: prepared.resources,
       portOf: mainPort,
@@ -126,17 +136,17 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
       at: clock.at,
       connection: connectionsTo(options, started, clock, http),
       async run(finished) {
-        const trouble = (): HarnessError | undefined => started.agent.trouble() ?? hearing.trouble();
-        await clock.until(() => finished() || trouble() !== undefined);
-        const found = trouble();
-        if (found !== undefined) throw found;
-        if (!clock.isOver()) await hearing.hearAll(nodes, http);
+        const failure = (): HarnessError | undefined => started.agent.failure() ?? logs.failure();
+        await clock.until(() => finished() || failure() !== undefined);
+        const error = failure();
+        if (error !== undefined) throw error;
+        if (!clock.isOver()) await logs.flushNotes(nodes, http);
       },
       close,
     };
   } catch (error) {
     await close().catch(() => {});
-    throw error instanceof HarnessError ? error : brokenWorld(target.name, error);
+    throw error instanceof HarnessError ? error : startupError(target.name, error);
   }
 }
 
@@ -158,7 +168,10 @@ function connectionsTo(
       : [exact];
   };
   return (process, node) => ({
-    ...{ process, node, nodes: ids, now },
+    process,
+    node,
+    nodes: ids,
+    now,
     random: random.split(`client:${process}`),
     after: (delay, action) => at(now() + delay, action),
     request(to, body, timeout, done) {
@@ -168,11 +181,11 @@ function connectionsTo(
         act();
       };
       const port = reachable.get(to)?.port(ports.clients);
-      // A port that a dead node had may belong to another by now, so it is not even tried.
+      // The old port of a stopped node may now belong to another node, so do not try it.
       if (port === undefined) setImmediate(finish, { kind: 'refused', reason: `${to} is down` });
       else ask({ agent: http, port, method: 'POST', path: '/request', body, timeoutMs: timeout / 1e6 }, finish);
     },
-    // While a node is down this is a port on which nothing listens, and which fetch does not forbid, as it does 1.
+    // While a node is down, return port 2: nothing listens there, and unlike port 1, fetch does not block it.
     address(to, port) {
       const named = containersNamed(to);
       const running = named.filter((container) => container.running());
@@ -182,10 +195,10 @@ function connectionsTo(
   });
 }
 
-const brokenWorld = (target: string, cause: unknown): HarnessError =>
+const startupError = (target: string, cause: unknown): HarnessError =>
   new HarnessError({
     code: statusOf(cause) === 404 ? 'missing' : 'broken',
     message: `The containers of \`${target}\` did not come up (${reasonOf(cause)}).`,
-    hint: `Run \`pitchpole doctor\` to see what this machine can do.`,
+    hint: `Run \`pitchpole doctor\` to see what this machine supports.`,
     cause,
   });

@@ -1,29 +1,26 @@
-/**
- * The engine's API over its unix socket, with nothing but Node: the agent has no network, and needs only to look up a
- * process id and to remove things.
- */
+/** A minimal client for the engine's unix socket. The agent only looks up process ids and removes resources. */
 import { request } from 'node:http';
 import type { EngineCall } from './removal.ts';
 
-export const callOver =
+export const socketCaller =
   (socketPath: string): EngineCall =>
   (method, path) =>
     new Promise((resolve, reject) => {
-      const asked = request({ socketPath, method, path, timeout: 15_000 }, (answer) => {
+      const outgoing = request({ socketPath, method, path, timeout: 15_000 }, (response) => {
         const chunks: Buffer[] = [];
-        answer.on('data', (chunk: Buffer) => chunks.push(chunk));
-        answer.on('error', reject);
-        answer.on('end', () => {
+        response.on('data', (chunk: Buffer) => chunks.push(chunk));
+        response.on('error', reject);
+        response.on('end', () => {
           const text = Buffer.concat(chunks).toString();
-          resolve({ status: answer.statusCode ?? 0, body: text === '' ? undefined : parsed(text) });
+          resolve({ status: response.statusCode ?? 0, body: text === '' ? undefined : parseBody(text) });
         });
       });
-      asked.on('timeout', () => asked.destroy(new Error(`the engine did not answer ${method} ${path}`)));
-      asked.on('error', reject);
-      asked.end();
+      outgoing.on('timeout', () => outgoing.destroy(new Error(`the engine did not answer ${method} ${path}`)));
+      outgoing.on('error', reject);
+      outgoing.end();
     });
 
-function parsed(text: string): unknown {
+function parseBody(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

@@ -1,31 +1,31 @@
 /**
- * Work that must not overlap, one piece after the other.
+ * A queue that runs one task at a time.
  *
- * What is urgent overtakes what is not. Where faults come faster than they can be proven, healing goes first;
- * otherwise they would stand long after their time, and pile up.
+ * Urgent tasks go first. Heals are urgent: if faults arrive faster than they can be verified, they would otherwise
+ * outlast their duration and pile up.
  */
 type Work = () => Promise<unknown>;
 
 export interface Lane {
-  /** Resolves when it was done. It never rejects for the work of others. */
+  /** Resolves when the task has finished. The failure of another task does not affect it. */
   add(work: Work, urgent?: boolean): Promise<void>;
 }
 
 export function createLane(): Lane {
   const urgent: Work[] = [];
-  const others: Work[] = [];
+  const normal: Work[] = [];
   let busy = false;
-  const goOn = async (): Promise<void> => {
+  const drain = async (): Promise<void> => {
     if (busy) return;
     busy = true;
-    for (let work = urgent.shift() ?? others.shift(); work; work = urgent.shift() ?? others.shift()) await work();
+    for (let work = urgent.shift() ?? normal.shift(); work; work = urgent.shift() ?? normal.shift()) await work();
     busy = false;
   };
   return {
     add: (work, isUrgent = false) =>
       new Promise((resolve, reject) => {
-        (isUrgent ? urgent : others).push(() => work().then(() => resolve(), reject));
-        void goOn();
+        (isUrgent ? urgent : normal).push(() => work().then(() => resolve(), reject));
+        void drain();
       }),
   };
 }

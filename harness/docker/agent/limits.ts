@@ -1,26 +1,26 @@
 /**
- * File descriptors: the soft limit of each process of a node, as prlimit(2) sets it from outside. The hard one stays, so
- * that what was can be put back without a privilege.
+ * Limits the file descriptors of a node's processes with prlimit(2). Only the soft limit changes, so that it can be
+ * restored without privileges.
  */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import type { Evidence, NodeId } from '../../core/model/types.ts';
 import type { AgentContext } from './context.ts';
-import { family, unlessGone } from './processes.ts';
+import { containerPids, unlessGone } from './processes.ts';
 import { reason } from './tool-errors.ts';
 
 export interface Limits {
-  /** Brings the node's processes to what stands. */
+  /** Sets the limits of the nodes' processes according to the active leases. */
   apply(nodes: readonly NodeId[]): Promise<Evidence>;
   restarted(node: NodeId): Promise<void>;
 }
 
-const patience = 10;
+const maxAttempts = 10;
 
 export function createLimits({ leases, pidOf }: AgentContext): Limits {
-  /** What the limit of a process was, by its id and node. */
-  const before = new Map<number, number>();
+  /** The original soft limit of each process, by pid. */
+  const originalLimits = new Map<number, number>();
   const countOf = (node: NodeId): number | undefined => {
     const counts = leases('files')
       .filter(({ nodes }) => nodes.includes(node))
@@ -30,31 +30,34 @@ export function createLimits({ leases, pidOf }: AgentContext): Limits {
 
   const apply = async (node: NodeId): Promise<Evidence> => {
     const pid = await pidOf(node);
-    const waiting: Evidence = { took: true, how: `${node} does not run; it is limited when it does` };
-    return pid === undefined ? waiting : ((await unlessGone(pid, () => applyTo(node, pid))) ?? waiting);
+    const deferred: Evidence = { took: true, how: `${node} is not running; the limit will be applied when it starts` };
+    return pid === undefined ? deferred : ((await unlessGone(pid, () => applyTo(node, pid))) ?? deferred);
   };
 
   const applyTo = async (node: NodeId, pid: number): Promise<Evidence> => {
     const wanted = countOf(node);
-    const processes = family(pid);
+    const processes = containerPids(pid);
     let took = true;
-    const told = new Set<string>();
+    const observed = new Set<string>();
     for (const each of processes) {
       const { soft, hard, uid } = limitOf(each);
-      const next = wanted === undefined ? (before.get(each) ?? soft) : Math.min(wanted, hard);
-      if (wanted === undefined) before.delete(each);
-      else if (!before.has(each)) before.set(each, soft);
+      const next = wanted === undefined ? (originalLimits.get(each) ?? soft) : Math.min(wanted, hard);
+      if (wanted === undefined) originalLimits.delete(each);
+      else if (!originalLimits.has(each)) originalLimits.set(each, soft);
       let now = soft;
-      // Whoever starts a process sets its limits as well, perhaps just after us.
-      for (let attempt = 0; attempt === 0 || (now !== next && attempt < patience); attempt++) {
+      // The process that starts the node also sets limits, possibly just after this call.
+      for (let attempt = 0; attempt === 0 || (now !== next && attempt < maxAttempts); attempt++) {
         if (attempt > 0) await sleep(20);
         await setLimit(each, next, hard, uid);
         now = limitOf(each).soft;
       }
       took &&= now === next;
-      told.add(String(now));
+      observed.add(String(now));
     }
-    return { took, how: `${node}: ${processes.length} processes may open ${[...told].join(' or ')} files, read back` };
+    return {
+      took,
+      how: `${node}: ${processes.length} processes may open ${[...observed].join(' or ')} files (verified)`,
+    };
   };
 
   return {
@@ -76,12 +79,18 @@ function limitOf(pid: number): { soft: number; hard: number; uid: number } {
   return { soft: number(soft), hard: number(hard), uid: Number(uid) };
 }
 
-/** As the user whose process it is: only SYS_RESOURCE could do it for others, and many engines have it not to give. */
+/** Runs as the process's user. Changing another user's limits needs SYS_RESOURCE, which many engines cannot grant. */
 async function setLimit(pid: number, soft: number, hard: number, uid: number): Promise<void> {
-  const spell = (value: number): string => (Number.isFinite(value) ? String(value) : 'unlimited');
+  const format = (value: number): string => (Number.isFinite(value) ? String(value) : 'unlimited');
   const [, gid] = /^Gid:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? [];
-  const as = uid === 0 ? [] : ['setpriv', `--reuid=${uid}`, `--regid=${gid}`, '--clear-groups'];
-  const [program = '', ...args] = [...as, 'prlimit', '--pid', String(pid), `--nofile=${spell(soft)}:${spell(hard)}`];
+  const asUser = uid === 0 ? [] : ['setpriv', `--reuid=${uid}`, `--regid=${gid}`, '--clear-groups'];
+  const [program = '', ...args] = [
+    ...asUser,
+    'prlimit',
+    '--pid',
+    String(pid),
+    `--nofile=${format(soft)}:${format(hard)}`,
+  ];
   try {
     await execa(program, args);
   } catch (error) {

@@ -1,18 +1,15 @@
-/**
- * Processes of a container as the machine sees them: found by their process-id namespace, hit by signals, and looked
- * at again to see whether the signal did what it should.
- */
+/** Finds a container's processes on the host by their PID namespace, signals them, and checks their state. */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** All processes that live in the same container as `first`, which is among them. */
-export function family(first: number): number[] {
-  const home = namespaceOf(first);
-  if (home === undefined) return [];
+/** All processes in the same container as `first`, including `first`. */
+export function containerPids(first: number): number[] {
+  const namespace = namespaceOf(first);
+  if (namespace === undefined) return [];
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
     .map(Number)
-    .filter((pid) => namespaceOf(pid) === home);
+    .filter((pid) => namespaceOf(pid) === namespace);
 }
 
 function namespaceOf(pid: number): string | undefined {
@@ -23,7 +20,7 @@ function namespaceOf(pid: number): string | undefined {
   }
 }
 
-/** `R`, `S`, `T` …, as in proc(5); undefined when there is no such process. */
+/** The state as in proc(5), such as `R`, `S` or `T`, or undefined if the process does not exist. */
 export function stateOf(pid: number): string | undefined {
   try {
     return parseState(readFileSync(`/proc/${pid}/status`, 'utf8'));
@@ -34,7 +31,7 @@ export function stateOf(pid: number): string | undefined {
 
 export const parseState = (status: string): string | undefined => /^State:\s*(\S)/m.exec(status)?.[1];
 
-/** Sends a signal; a process that is gone already needs none. */
+/** Sends a signal, unless the process has already exited. */
 export function signal(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name);
@@ -43,30 +40,30 @@ export function signal(pid: number, name: NodeJS.Signals): void {
   }
 }
 
-/** Waits until all of them look right, and returns those that do not in time. */
-export async function settled(
+/** Waits until every process is in the expected state. Returns those that do not reach it in time. */
+export async function waitForState(
   pids: readonly number[],
-  right: (state: string | undefined) => boolean,
+  isExpected: (state: string | undefined) => boolean,
   limitMs = 2000,
 ): Promise<number[]> {
   const deadline = performance.now() + limitMs;
   for (;;) {
-    const wrong = pids.filter((pid) => !right(stateOf(pid)));
-    if (wrong.length === 0 || performance.now() > deadline) return wrong;
+    const pending = pids.filter((pid) => !isExpected(stateOf(pid)));
+    if (pending.length === 0 || performance.now() > deadline) return pending;
     await sleep(2);
   }
 }
 
-/** `t`: stopped in the hands of a tracer, which ours leaves a stopped process in. */
+/** A stopped process that is being traced is in state `t`. */
 export const isStopped = (state: string | undefined): boolean => state === 'T' || state === 't';
 export const isAwake = (state: string | undefined): boolean => state !== undefined && !isStopped(state);
-/** A zombie counts as gone: nothing of it runs, and its parent may take its time. */
+/** A zombie counts as gone: it no longer runs, and its parent may be slow to reap it. */
 export const isGone = (state: string | undefined): boolean => state === undefined || state === 'Z' || state === 'X';
 
-/** Who is dying has lost its memory and its network a moment before it counts as gone. */
-export const isDying = async (pid: number): Promise<boolean> => (await settled([pid], isGone, 200)).length === 0;
+/** An exiting process loses its memory and network shortly before it counts as gone. */
+export const isDying = async (pid: number): Promise<boolean> => (await waitForState([pid], isGone, 200)).length === 0;
 
-/** What cannot be done to a node because its first process has just died need not be done. */
+/** Runs `action`. Returns undefined if it fails because the node's main process has just exited. */
 export async function unlessGone<T>(pid: number | undefined, action: () => Promise<T>): Promise<T | undefined> {
   try {
     return await action();

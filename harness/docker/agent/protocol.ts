@@ -1,15 +1,15 @@
 /**
- * What the controller and the fault agent say to each other: one JSON object a line, over the agent's stdin and stdout.
- * Every request but the heartbeat is answered, in the order asked.
+ * The protocol between the controller and the fault agent: one JSON object per line over the agent's stdin and stdout.
+ * Every request except the heartbeat gets a reply with the same id.
  */
 import type { Capability, Corruption, DiskFault, Disturbance } from '../../core/faults/cluster.ts';
 import type { Evidence, Nanos, NodeId } from '../../core/model/types.ts';
 
-/** Milliseconds for which the controller may be silent: then the agent takes it for dead, and removes all of the run. */
-export const mostSilentMs = 10_000;
+/** If the controller is silent for this long, the agent considers it dead and removes the run. */
+export const heartbeatTimeoutMs = 10_000;
 
-/** A node as the agent knows it: its container, and its fixed address on the run's private network. */
-export interface NodePlace {
+/** A node's container and its fixed address on the run's private network. */
+export interface NodeLocation {
   readonly container: string;
   readonly address: string;
 }
@@ -17,14 +17,14 @@ export interface NodePlace {
 /** One-way: what `from` sends never reaches `to`. */
 export type Drop = readonly [from: NodeId, to: NodeId];
 
-/** A fault that stands until it is healed. */
+/** A fault that stays active until it is healed. */
 export type Fault =
   | { readonly kind: 'cut'; readonly drops: readonly Drop[] }
-  /** What it names waits, and goes on in its order when this is healed. */
+  /** Packets on these links are held, and released in order when the fault is healed. */
   | { readonly kind: 'hold'; readonly drops: readonly Drop[] }
   | { readonly kind: 'disturb'; readonly nodes: readonly NodeId[]; readonly disturbance: Disturbance }
   | { readonly kind: 'pause'; readonly nodes: readonly NodeId[] }
-  /** `watched`: nobody can ask the node what time it is, so its processes are seen to read the clock, or not. */
+  /** `watched`: the node cannot be asked for its time, so the agent traces whether it reads the skewed clock. */
   | { readonly kind: 'clock'; readonly node: NodeId; readonly offset: Nanos; readonly watched: boolean }
   | { readonly kind: 'drift'; readonly node: NodeId; readonly ppm: number; readonly watched: boolean }
   | {
@@ -33,74 +33,74 @@ export type Fault =
       readonly folder: string;
       readonly disk: DiskFault;
     }
-  /** So many file descriptors. */
+  /** Limits each process to `count` file descriptors. */
   | { readonly kind: 'files'; readonly nodes: readonly NodeId[]; readonly count: number };
 
-/** A fault as the journal keeps it, from before it hits until after it is healed. */
+/** A fault as recorded in the journal, from before it is injected until it is healed. */
 export type Lease =
   | Exclude<Fault, { kind: 'drift' }>
-  /** `since`: on the monotonic clock of the agent's machine. */
+  /** `since` is on the host's monotonic clock. */
   | (Extract<Fault, { kind: 'drift' }> & { readonly since: Nanos })
   | { readonly kind: 'disk'; readonly node: NodeId; readonly image: string; readonly device: string };
 
 export type AgentRequest =
-  /** The controller lives; also what keeps the agent from cleaning up. Never answered. */
+  /** The heartbeat, which keeps the agent from cleaning up. It gets no reply. */
   | { readonly do: 'beat' }
-  /** What can be done on this machine. Answers with `Abilities`. */
+  /** Returns the host's `Abilities`. */
   | { readonly do: 'examine' }
-  /** These are the nodes from now on. */
-  | { readonly do: 'adopt'; readonly nodes: Readonly<Record<NodeId, NodePlace>> }
-  /** Puts the fault in force, also for processes that start later. Answers with evidence. */
+  /** Replaces the set of nodes. */
+  | { readonly do: 'adopt'; readonly nodes: Readonly<Record<NodeId, NodeLocation>> }
+  /** Injects a fault, which also applies to processes that start later. Returns evidence. */
   | { readonly do: 'inject'; readonly lease: number; readonly fault: Fault }
-  /** Undoes what was done under the lease. Answers with evidence. */
+  /** Heals the fault of a lease. Returns evidence. */
   | { readonly do: 'heal'; readonly lease: number }
-  /** kill -9 of everything in the node's container; answers when it is gone. */
+  /** Sends SIGKILL to every process in the node's container and waits for them to exit. */
   | { readonly do: 'kill'; readonly node: NodeId }
-  /** The same, and the folder is empty afterwards. */
+  /** Kills the node and empties the folder. */
   | { readonly do: 'wipe'; readonly node: NodeId; readonly folder: string }
-  /** The same, and something in the folder is damaged. */
+  /** Kills the node and corrupts a file in the folder. */
   | { readonly do: 'corrupt'; readonly node: NodeId; readonly folder: string; readonly corruption: Corruption }
-  /** How many TCP connections are established at the node's port. */
+  /** Counts the established TCP connections on the node's port. */
   | { readonly do: 'connections'; readonly node: NodeId; readonly port: number }
-  /** Where processes in the node's network listen. */
+  /** Lists the node's listening ports. */
   | { readonly do: 'listeners'; readonly node: NodeId }
-  /** Breaks all of the nodes' TCP connections. */
+  /** Resets all of the nodes' TCP connections. */
   | { readonly do: 'reset'; readonly nodes: readonly NodeId[] }
-  /** Makes a disk whose power can be cut; answers with its device's path. */
+  /** Creates a disk that supports power cuts. Returns its device path. */
   | { readonly do: 'disk'; readonly node: NodeId; readonly megabytes: number; readonly files?: number }
-  /** The file system stops where it is, then the processes die. */
+  /** Shuts down the file system without flushing, then kills the node. */
   | { readonly do: 'power-cut'; readonly node: NodeId; readonly folder: string }
-  /** Waits until the node writes to a file, for two seconds at most. */
+  /** Waits up to 2 s for the node to write to a file. */
   | { readonly do: 'await-write'; readonly node: NodeId; readonly folder: string }
-  /** As a power cut, but just after a write and before its sync. */
+  /** Cuts the power between a write and its sync. */
   | { readonly do: 'tear-write'; readonly node: NodeId; readonly folder: string }
-  /** After that, and when the container has ended: a part of what was written last is put back. */
+  /** Restores part of the last write. Send after `tear-write`, once the container has exited. */
   | { readonly do: 'torn-write'; readonly node: NodeId; readonly folder: string }
-  /** The node's container runs again: what stands is put upon its new processes. */
+  /** Applies the active faults to the new processes of a restarted node. */
   | { readonly do: 'restarted'; readonly node: NodeId }
-  /** After a power cut: did the unsynced canary stay away? */
+  /** Reports whether the unsynced canary file was lost in the power cut. */
   | { readonly do: 'power-restored'; readonly node: NodeId; readonly folder: string }
-  /** Heal everything, remove everything of the run, end. */
+  /** Heals everything, removes the run's resources and exits. */
   | { readonly do: 'finish' };
 
-/** Means by which a thing can be done, or the reason why it cannot. */
+/** How a fault is injected, or why it cannot be. */
 export type Ability = { readonly means: string } | { readonly reason: string };
-/** All but what the controller does by itself, through the engine or the node. */
+/** Excludes the faults that the controller injects itself, through the engine or the node. */
 export type AbilityName = Exclude<
   Capability,
   'stop' | 'control' | 'membership' | 'cpu' | 'memory' | 'connections' | 'upgrade'
 >;
 export type Abilities = Readonly<Record<AbilityName, Ability>>;
 
-/** What containers cannot do anywhere. */
+/** Faults that containers do not support on any host. */
 export const impossible = {
-  corruption: 'TCP would notice by its checksums, and repeat: only the simulator alters what arrives',
-  'crash-point': 'only the simulator sees each operation of a disk before it is done',
+  corruption: 'simulator only: TCP checksums would detect the corruption and retransmit',
+  'crash-point': 'simulator only: individual disk operations cannot be intercepted in a container',
 } as const satisfies Partial<Record<AbilityName, string>>;
 
 export interface Listener {
   readonly port: number;
-  /** At a loopback address: nobody outside reaches it. */
+  /** Bound to a loopback address, and so unreachable from outside the container. */
   readonly local: boolean;
 }
 
@@ -111,7 +111,7 @@ export interface AgentReply {
   readonly device?: string;
   readonly connections?: number;
   readonly listeners?: readonly Listener[];
-  /** What was removed, by `finish`. */
+  /** The number of resources that `finish` removed. */
   readonly removed?: number;
   readonly error?: string;
 }

@@ -1,16 +1,17 @@
 /**
- * ptrace(2) by hand for the small tracers of the agent, in perl and with the numbers of x86-64. Threads are seized, not attached to, so
- * that a process that a nemesis stops stays stopped (LISTEN). When a tracer ends the kernel lets its threads go.
+ * Perl helpers around ptrace(2) for the agent's tracers, with x86-64 system call numbers. Threads are seized instead of
+ * attached, so that a process that a nemesis pauses stays paused (PTRACE_LISTEN). When a tracer exits, the kernel
+ * detaches its threads.
  *
- * It offers: `seize` a thread, `go` on to its next system call, `next_stop` (thread, signal, event; nothing where none has
- * stopped), `passed` for stops that are no system call, and `call_of` a thread at one: 1 before it and 2 behind it, where it was
- * made, its number, its arguments.
+ * `seize` traces a thread. `go` continues it to the next system call. `next_stop` returns thread, signal and event, or
+ * nothing if no thread has stopped. `passed` handles stops that are not system calls. `call_of` returns the phase (1
+ * entry, 2 exit), the caller's address, the call number and the arguments.
  */
 export const tracing = String.raw`
 use strict; use Errno qw(ESRCH ECHILD); use Time::HiRes qw(clock_gettime CLOCK_MONOTONIC);
 my ($SYSCALL, $SEIZE, $INTERRUPT, $LISTEN, $INFO, $POKE) = (24, 0x4206, 0x4207, 0x4208, 0x420e, 6);
 my %traced; $| = 1; $SIG{CHLD} = sub {};
-sub ptrace { syscall(101, $_[0] + 0, $_[1] + 0, $_[2] + 0, $_[3]) }    # the last may be written to
+sub ptrace { syscall(101, $_[0] + 0, $_[1] + 0, $_[2] + 0, $_[3]) }    # the last argument may be an output
 sub go { ptrace($SYSCALL, $_[0], 0, ($_[1] // 0) + 0) }
 sub seize { my ($tid) = @_; return if $traced{$tid};
   if (ptrace($SEIZE, $tid, 0, 1 | 2 | 4 | 8 | 16) < 0) { return if $! == ESRCH; die "ptrace: $!\n" }
@@ -19,7 +20,7 @@ sub seize_all { for my $pid (@_) { for (1 .. 3) { seize($_) for map { m{(\d+)$} 
 sub next_stop { my $status = pack('i', 0);
   my $tid = syscall(61, -1, $status, 0x40000001, 0);        # wait4, WNOHANG and __WALL
   return if $tid <= 0; my $word = unpack('i', $status);
-  if (($word & 0x7f) != 0x7f) { delete $traced{$tid}; return ($tid) }  # it has ended
+  if (($word & 0x7f) != 0x7f) { delete $traced{$tid}; return ($tid) }  # the thread has exited
   $traced{$tid} = 1; ($tid, ($word >> 8) & 0xff, $word >> 16) }
 sub passed { my ($tid, $signal, $event) = @_;
   if ($event == 128 && $signal >= 19 && $signal <= 22) { ptrace($LISTEN, $tid, 0, 0) }

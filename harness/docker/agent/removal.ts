@@ -1,7 +1,6 @@
 /**
- * Removes all that bears a run's label: containers, volumes, networks. The same lines run in the fault agent, which has
- * nothing but the engine's socket, and in the controller, which has the engine's library; so they ask for no more than
- * a way to make a call.
+ * Removes all containers, volumes and networks with a run's label. Both the agent (raw socket) and the controller
+ * (client library) use this code, so it depends only on a function that makes an API call.
  */
 
 /** One call of the engine's API. */
@@ -19,19 +18,18 @@ interface LabelledContainer {
 
 const labelFilter = (label: string): string => encodeURIComponent(JSON.stringify({ label: [label] }));
 
-/** How long the engine may go on refusing. */
-const patienceMs = 15_000;
+/** How long to retry removals that the engine rejects. */
+const removalTimeoutMs = 15_000;
 
 /**
- * Looks again until there is nothing left: what a controller had asked for when it was killed may come up only after a
- * first look.
- * @param spare a container that must stay: the agent cannot remove the ground it stands on; it goes when it exits
- * @returns how many things were removed
+ * Repeats until nothing is left, because resources that a killed controller requested may appear late.
+ * @param spare a container to keep: the agent's own, which is removed after it exits
+ * @returns the number of resources removed
  */
 export async function removeRun(
   call: EngineCall,
   label: string,
-  { spare, limitMs = patienceMs }: { spare?: string; limitMs?: number } = {},
+  { spare, limitMs = removalTimeoutMs }: { spare?: string; limitMs?: number } = {},
 ): Promise<number> {
   const filter = labelFilter(label);
   const removed = new Set<string>();
@@ -40,41 +38,41 @@ export async function removeRun(
     const containers = (await list<LabelledContainer[]>(call, `/containers/json?all=1&filters=${filter}`))
       .filter(({ Id }) => spare === undefined || !Id.startsWith(spare))
       .map(({ Id }) => `/containers/${Id}?force=1&v=1`);
-    const refused = await removeAll(call, containers, removed);
+    const errors = await removeAll(call, containers, removed);
     const { Volumes } = await list<{ Volumes: { Name: string }[] | null }>(call, `/volumes?filters=${filter}`);
     const networks = await list<{ Id: string }[]>(call, `/networks?filters=${filter}`);
     const rest = [
       ...(Volumes ?? []).map(({ Name }) => `/volumes/${Name}?force=1`),
       ...networks.map(({ Id }) => `/networks/${Id}`),
     ];
-    refused.push(...(await removeAll(call, rest, removed)));
+    errors.push(...(await removeAll(call, rest, removed)));
     if (containers.length + rest.length === 0) return removed.size;
-    if (refused.length === 0) continue;
-    if (performance.now() > deadline) throw new Error(refused.join('; '));
+    if (errors.length === 0) continue;
+    if (performance.now() > deadline) throw new Error(errors.join('; '));
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
 }
 
 /**
- * What is gone already is as good as removed; what is in use still, or being removed by somebody else, is refused.
- * @returns the engine's refusals
+ * A missing resource counts as removed. The engine rejects one that is in use or already being removed.
+ * @returns the engine's error messages
  */
 async function removeAll(call: EngineCall, paths: readonly string[], removed: Set<string>): Promise<string[]> {
-  const answers = await Promise.all(
+  const results = await Promise.all(
     paths.map(async (path) => {
       const { status, body } = await call('DELETE', path);
       if (status >= 300 && status !== 404) {
-        return [`the engine said ${status} to the removal of ${path}: ${JSON.stringify(body)}`];
+        return [`the engine returned ${status} when removing ${path}: ${JSON.stringify(body)}`];
       }
       removed.add(path);
       return [];
     }),
   );
-  return answers.flat();
+  return results.flat();
 }
 
 async function list<T>(call: EngineCall, path: string): Promise<T> {
   const { status, body } = await call('GET', path);
-  if (status !== 200) throw new Error(`the engine said ${status} to ${path.split('?')[0]}`);
+  if (status !== 200) throw new Error(`the engine returned ${status} for ${path.split('?')[0]}`);
   return body as T;
 }

@@ -24,7 +24,7 @@ afterEach(() => {
   vi.unstubAllEnvs();
   mock.close();
 });
-const keep = (config: object): void => writeFileSync(join(mock.folder, 'config.json'), JSON.stringify(config));
+const writeConfig = (config: object): void => writeFileSync(join(mock.folder, 'config.json'), JSON.stringify(config));
 
 test.each([
   ['redis', 'https://index.docker.io/v1/'],
@@ -33,13 +33,13 @@ test.each([
   ['ghcr.io/me/mine@sha256:00', 'ghcr.io'],
   ['localhost/mine', 'localhost'],
   ['registry:5000/mine', 'registry:5000'],
-])('the image %s is of the registry %s', (reference, registry) => {
+])('the image %s belongs to the registry %s', (reference, registry) => {
   expect(registryOf(reference)).toBe(registry);
 });
 
 describe('the credentials of a registry are found', () => {
-  test('in the file that `docker login` writes, also under an address of the old kind', async () => {
-    keep({
+  test('in the file that `docker login` writes, including under a legacy URL key', async () => {
+    writeConfig({
       auths: {
         'ghcr.io': { auth: base64('me:pass:word') },
         'https://old.example/v1/': { auth: base64('old:one') },
@@ -75,40 +75,42 @@ esac
     );
     chmodSync(helper, 0o755);
     vi.stubEnv('PATH', `${mock.folder}:${process.env.PATH}`);
-    keep({ credsStore: 'test' });
+    writeConfig({ credsStore: 'test' });
     expect(await credentialsFor('ghcr.io/a')).toEqual({ username: 'me', password: 's', serveraddress: 'ghcr.io' });
     expect(await credentialsFor('token.example/a')).toEqual({ identitytoken: 't', serveraddress: 'token.example' });
     expect(await credentialsFor('redis')).toBeUndefined();
     await expect(credentialsFor('broken.example/a')).rejects.toThrow('the keychain is locked');
-    keep({ credHelpers: { 'ghcr.io': 'test' }, auths: { 'b.example': { auth: base64('b:c') } } });
+    writeConfig({ credHelpers: { 'ghcr.io': 'test' }, auths: { 'b.example': { auth: base64('b:c') } } });
     expect(await credentialsFor('ghcr.io/a')).toMatchObject({ username: 'me' });
     expect(await credentialsFor('b.example/a')).toMatchObject({ username: 'b' });
   });
 
-  test('in the variable by which CI systems hand them over', async () => {
-    keep({ auths: { 'ghcr.io': { auth: base64('file:f') } } });
+  test('in DOCKER_AUTH_CONFIG, which CI systems set', async () => {
+    writeConfig({ auths: { 'ghcr.io': { auth: base64('file:f') } } });
     vi.stubEnv('DOCKER_AUTH_CONFIG', JSON.stringify({ auths: { 'ghcr.io': { auth: base64('ci:c') } } }));
     expect(await credentialsFor('ghcr.io/a')).toMatchObject({ username: 'ci' });
   });
 });
 
-describe('an image that the engine has not', () => {
+describe('a missing image', () => {
   const find = (image: string): Promise<string> =>
     foreignImage(image, { engine: new Docker({ socketPath: mock.socketPath }) });
 
   test('is pulled with the credentials of its registry', async () => {
-    keep({ auths: { 'ghcr.io': { auth: base64('me:secret') } } });
+    writeConfig({ auths: { 'ghcr.io': { auth: base64('me:secret') } } });
     expect(await find('ghcr.io/me/mine:1')).toBe('ghcr.io/me/mine:1');
-    const shown = mock.asked.find(({ path }) => path.startsWith('/images/create'))?.headers['x-registry-auth'];
-    expect(JSON.parse(Buffer.from(String(shown), 'base64url').toString())).toEqual({
-      ...{ username: 'me', password: 'secret', serveraddress: 'ghcr.io' },
+    const header = mock.requests.find(({ path }) => path.startsWith('/images/create'))?.headers['x-registry-auth'];
+    expect(JSON.parse(Buffer.from(String(header), 'base64url').toString())).toEqual({
+      username: 'me',
+      password: 'secret',
+      serveraddress: 'ghcr.io',
     });
   });
 
-  test('and that no registry gives is told with the words of the registry, and what to do', async () => {
+  test('that cannot be pulled fails with the registry’s message and a hint', async () => {
     answer = [404, { message: "pull access denied for mine, repository does not exist or may require 'docker login'" }];
     await expect(find('mine')).rejects.toMatchObject({
-      message: expect.stringContaining('(docker said 404: pull access denied for mine,'),
+      message: expect.stringContaining('(Docker returned 404: pull access denied for mine,'),
       hint: expect.stringContaining('docker build -t mine .'),
     });
     answer = [200, { error: 'toomanyrequests: You have reached your pull rate limit.' }];
@@ -118,12 +120,12 @@ describe('an image that the engine has not', () => {
     });
   });
 
-  test('is pulled without credentials where their helper is missing, and that is told where it fails', async () => {
-    keep({ credsStore: 'missing-here' });
+  test('is pulled without credentials if the helper is missing, and a failed pull mentions the helper', async () => {
+    writeConfig({ credsStore: 'missing-here' });
     expect(await find('redis')).toBe('redis');
     answer = [500, { message: 'unauthorized: authentication required' }];
     await expect(find('redis')).rejects.toThrow(
-      /unauthorized: authentication required; docker-credential-missing-here gives no/,
+      /unauthorized: authentication required; docker-credential-missing-here returned no/,
     );
   });
 });

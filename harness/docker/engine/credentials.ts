@@ -1,11 +1,11 @@
 /**
- * What a registry has to be shown before it gives a private image: as `docker login` has kept it, in the file of the `docker`
- * command or with a helper program. The engine has none of it; each pull brings it along.
+ * Finds registry credentials where `docker login` stores them: in the Docker config file or a credential helper. The
+ * engine stores none, so each pull must send them.
  */
 import { execa } from 'execa';
 import { type DockerConfig, dockerConfig } from './endpoint.ts';
 
-/** As the engine takes it. */
+/** In the format of the engine's API. */
 export interface Credentials {
   readonly username?: string;
   readonly password?: string;
@@ -13,10 +13,10 @@ export interface Credentials {
   readonly serveraddress: string;
 }
 
-/** The key of Docker's own registry, which is older than its name. */
+/** The legacy key under which Docker Hub credentials are stored. */
 const hub = 'https://index.docker.io/v1/';
 
-/** The registry of an image: what stands before the first slash, where that can be a host. */
+/** The registry of an image: the part before the first slash if that looks like a host, otherwise Docker Hub. */
 export function registryOf(reference: string): string {
   const [first = '', ...rest] = reference.split('/');
   const isHost = rest.length > 0 && (/[.:]/.test(first) || first === 'localhost');
@@ -24,8 +24,8 @@ export function registryOf(reference: string): string {
 }
 
 /**
- * Undefined where nothing is kept for the registry.
- * @throws where a helper program cannot be run, or fails
+ * Returns undefined if no credentials are stored for the image's registry.
+ * @throws if a credential helper cannot be run or fails
  */
 export async function credentialsFor(
   reference: string,
@@ -33,20 +33,20 @@ export async function credentialsFor(
 ): Promise<Credentials | undefined> {
   const registry = registryOf(reference);
   const config = dockerConfig(environment);
-  // GitLab and others hand them over in a variable, of the same form as the file.
+  // GitLab and other CI systems pass credentials in a variable, in the format of the config file.
   const given = environment.DOCKER_AUTH_CONFIG;
-  const fromVariable = given ? keptIn(JSON.parse(given) as DockerConfig, registry) : undefined;
+  const fromVariable = given ? storedIn(JSON.parse(given) as DockerConfig, registry) : undefined;
   if (fromVariable !== undefined) return fromVariable;
   const helper = config.credHelpers?.[registry] ?? config.credsStore;
-  return helper ? askHelper(helper, registry, environment) : keptIn(config, registry);
+  return helper ? runHelper(helper, registry, environment) : storedIn(config, registry);
 }
 
-function keptIn({ auths = {} }: DockerConfig, registry: string): Credentials | undefined {
-  // Older files have whole addresses for keys.
+function storedIn({ auths = {} }: DockerConfig, registry: string): Credentials | undefined {
+  // Older config files use full URLs as keys.
   const key = registry in auths ? registry : Object.keys(auths).find((address) => hostOf(address) === hostOf(registry));
-  const kept = key === undefined ? undefined : auths[key];
-  if (kept === undefined) return undefined;
-  const { auth = '', username, password, identitytoken } = kept;
+  const stored = key === undefined ? undefined : auths[key];
+  if (stored === undefined) return undefined;
+  const { auth = '', username, password, identitytoken } = stored;
   const [, name = username, secret = password] = /^([^:]*):(.*)$/s.exec(Buffer.from(auth, 'base64').toString()) ?? [];
   if (identitytoken) return { identitytoken, serveraddress: registry };
   if (!name) return undefined;
@@ -55,12 +55,12 @@ function keptIn({ auths = {} }: DockerConfig, registry: string): Credentials | u
 
 const hostOf = (address: string): string => address.replace(/^https?:\/\//, '').split('/')[0] as string;
 
-async function askHelper(helper: string, registry: string, env: NodeJS.ProcessEnv): Promise<Credentials | undefined> {
+async function runHelper(helper: string, registry: string, env: NodeJS.ProcessEnv): Promise<Credentials | undefined> {
   const name = `docker-credential-${helper}`;
   const { failed, stdout, stderr, shortMessage } = await execa(name, ['get'], { input: registry, env, reject: false });
-  // It says so on stdout, with a failure's exit code.
+  // Helpers report this on stdout, with a non-zero exit code.
   if (/credentials not found/i.test(stdout ?? '')) return undefined;
-  if (failed) throw new Error(`${name} gives no credentials for ${registry}: ${stdout || stderr || shortMessage}`);
+  if (failed) throw new Error(`${name} returned no credentials for ${registry}: ${stdout || stderr || shortMessage}`);
   const { Username, Secret } = JSON.parse(stdout) as { Username: string; Secret: string };
   return Username === '<token>'
     ? { identitytoken: Secret, serveraddress: registry }

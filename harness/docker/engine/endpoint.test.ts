@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import Docker from 'dockerode';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type MockEngine, mockEngine } from '../testing/mock-engine.ts';
-import { engineOptions, isItsContainer, isThisMachine } from './endpoint.ts';
+import { engineOptions, isBridgedContainer, isThisMachine } from './endpoint.ts';
 import { type Engine, engineSocket, requireEngine } from './engine.ts';
 
 const inside = '0123456789ab';
@@ -22,21 +22,21 @@ beforeEach(async () => {
 });
 afterEach(() => mock.close());
 
-/** Keeps a context as `docker context create` does. */
-function keep(name: string, endpoint: object, fields = ['Endpoints', 'Host'] as const): string {
+/** Stores a context as `docker context create` does. */
+function createContext(name: string, endpoint: object, fields = ['Endpoints', 'Host'] as const): string {
   const id = createHash('sha256').update(name).digest('hex');
   const folder = join(mock.folder, 'contexts', 'meta', id);
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, 'meta.json'), JSON.stringify({ Name: name, [fields[0]]: { docker: endpoint } }));
   return id;
 }
-const use = (currentContext: string): void =>
+const useContext = (currentContext: string): void =>
   writeFileSync(join(mock.folder, 'config.json'), JSON.stringify({ currentContext }));
 
 describe('the engine is found', () => {
   test('by the context that was chosen, as the `docker` command does', async () => {
-    keep('rootless', { Host: `unix://${mock.socketPath}`, SkipTLSVerify: false });
-    use('rootless');
+    createContext('rootless', { Host: `unix://${mock.socketPath}`, SkipTLSVerify: false });
+    useContext('rootless');
     const options = engineOptions({ DOCKER_CONFIG: mock.folder });
     expect(options).toEqual({ socketPath: mock.socketPath });
     expect(await new Docker(options).version()).toMatchObject({ Version: '29.0.0' });
@@ -44,9 +44,9 @@ describe('the engine is found', () => {
   });
 
   test('by DOCKER_HOST before DOCKER_CONTEXT, and by that before the chosen context', () => {
-    keep('colima', { Host: 'unix:///colima.sock' });
-    keep('other', { host: 'unix:///other.sock' });
-    use('colima');
+    createContext('colima', { Host: 'unix:///colima.sock' });
+    createContext('other', { host: 'unix:///other.sock' });
+    useContext('colima');
     const DOCKER_CONFIG = mock.folder;
     expect(engineOptions({ DOCKER_CONFIG, DOCKER_CONTEXT: 'other' })).toEqual({ socketPath: '/other.sock' });
     expect(engineOptions({ DOCKER_CONFIG, DOCKER_CONTEXT: 'default' })).toEqual({});
@@ -56,48 +56,57 @@ describe('the engine is found', () => {
     });
   });
 
-  test('with the keys that the context keeps for it', () => {
-    const id = keep('secure', { Host: 'tcp://127.0.0.1:2376' });
+  test('with the context’s TLS keys', () => {
+    const id = createContext('secure', { Host: 'tcp://127.0.0.1:2376' });
     const folder = join(mock.folder, 'contexts', 'tls', id, 'docker');
     mkdirSync(folder, { recursive: true });
     for (const part of ['ca', 'cert', 'key']) writeFileSync(join(folder, `${part}.pem`), part);
     expect(engineOptions({ DOCKER_CONFIG: mock.folder, DOCKER_CONTEXT: 'secure' })).toEqual({
-      ...{ host: '127.0.0.1', port: '2376', protocol: 'https' },
-      ...{ ca: Buffer.from('ca'), cert: Buffer.from('cert'), key: Buffer.from('key') },
+      host: '127.0.0.1',
+      port: '2376',
+      protocol: 'https',
+      ca: Buffer.from('ca'),
+      cert: Buffer.from('cert'),
+      key: Buffer.from('key'),
     });
   });
 
-  test('or else one sentence says what is wrong', () => {
+  test('or the error says what is wrong', () => {
     expect(() => engineOptions({ DOCKER_CONFIG: mock.folder, DOCKER_CONTEXT: 'gone' })).toThrow(
-      'The Docker context `gone` names no engine.',
+      'The Docker context `gone` does not exist or has no endpoint.',
     );
     writeFileSync(join(mock.folder, 'config.json'), '{ "currentContext": ');
-    expect(() => engineOptions({ DOCKER_CONFIG: mock.folder })).toThrow(/config\.json is no JSON\.$/);
+    expect(() => engineOptions({ DOCKER_CONFIG: mock.folder })).toThrow(/config\.json is not valid JSON\.$/);
   });
 });
 
-describe('an engine whose nodes could not be reached', () => {
-  test.each(['192.0.2.1', '[2001:db8::1]'])('is refused before it is asked anything: %s', async (host) => {
+describe('the check for a local engine', () => {
+  test.each(['192.0.2.1', '[2001:db8::1]'])('rejects a remote host before contacting it: %s', async (host) => {
     const version = () => expect.unreachable();
     const engine = { modem: { host }, version } as unknown as Engine;
     await expect(requireEngine(engine)).rejects.toThrow(`The Docker engine is on another machine (${host})`);
   });
 
-  test('is none on this machine, by whatever name', async () => {
+  test('accepts any name of this machine', async () => {
     for (const host of ['localhost', '127.0.0.1', '127.1.2.3', '::1', '[::1]'])
       expect(await isThisMachine(host)).toBe(true);
     const { version } = await requireEngine(new Docker({ socketPath: mock.socketPath }));
     expect(version).toBe('29.0.0');
   });
 
-  test('is one that this very process is a container of, unless that shares its network', async () => {
+  test('detects a container of the engine, unless it uses the host network', async () => {
     const engine = new Docker({ socketPath: mock.socketPath });
     const names = [inside, 'ba9876543210', 'aaaaaaaaaaaa', 'my-laptop'];
-    expect(await Promise.all(names.map((name) => isItsContainer(engine, name)))).toEqual([true, false, false, false]);
+    expect(await Promise.all(names.map((name) => isBridgedContainer(engine, name)))).toEqual([
+      true,
+      false,
+      false,
+      false,
+    ]);
   });
 });
 
-test('containers get the socket from where the engine has it: in a machine of its own that is the usual place', async () => {
+test('containers mount the socket path of the engine’s host, which is the default path in a VM', async () => {
   const engine = new Docker({ socketPath: mock.socketPath });
   expect(await engineSocket(engine, '6.1.0')).toBe(mock.socketPath);
   expect(await engineSocket(engine, '24.6.0')).toBe('/var/run/docker.sock');

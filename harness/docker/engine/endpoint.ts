@@ -1,9 +1,8 @@
 /**
- * Where the engine is: there, where the `docker` command finds it. `DOCKER_HOST` comes first, then `DOCKER_CONTEXT`, then the
- * context that was chosen with `docker context use`, as rootless Docker, Colima and Docker Desktop do.
+ * Locates the engine as the `docker` command does: `DOCKER_HOST`, then `DOCKER_CONTEXT`, then the context chosen with
+ * `docker context use` (as set by rootless Docker, Colima and Docker Desktop).
  *
- * An engine that answers may still be of no use. Nodes publish their ports on the loopback of the engine's
- * machine, so that has to be this one.
+ * The engine must be local, because nodes publish their ports on its host's loopback interface.
  */
 import { createHash } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
@@ -16,7 +15,7 @@ import { HarnessError } from '../../core/util/errors.ts';
 
 type Environment = NodeJS.ProcessEnv;
 
-/** What the `docker` command keeps in its `config.json`, as far as we read it. */
+/** The fields of Docker's `config.json` that pitchpole reads. */
 export interface DockerConfig {
   readonly currentContext?: string;
   readonly auths?: Readonly<Record<string, Readonly<Record<string, string>>>>;
@@ -31,8 +30,8 @@ export const dockerConfig = (environment: Environment): DockerConfig =>
   (readJson(join(configFolder(environment), 'config.json')) ?? {}) as DockerConfig;
 
 /**
- * What the library has to be told; nothing where it finds the way itself, by `DOCKER_HOST` or to the usual socket.
- * @throws HarnessError where the chosen context is not there, or names no engine
+ * The options for the client library. Empty if it finds the engine itself, through `DOCKER_HOST` or the default socket.
+ * @throws HarnessError if the chosen context does not exist or has no endpoint
  */
 export function engineOptions(environment: Environment): Docker.DockerOptions {
   if (environment.DOCKER_HOST) return {};
@@ -44,8 +43,8 @@ export function engineOptions(environment: Environment): Docker.DockerOptions {
   if (typeof host !== 'string' || host === '') {
     throw new HarnessError({
       code: 'missing',
-      message: `The Docker context \`${name}\` names no engine.`,
-      hint: 'Choose another one with `docker context use`, or name the engine in DOCKER_HOST.',
+      message: `The Docker context \`${name}\` does not exist or has no endpoint.`,
+      hint: 'Choose another context with `docker context use`, or set DOCKER_HOST.',
     });
   }
   const [, scheme, rest = ''] = /^(\w+):\/\/(.*)$/.exec(host) ?? [];
@@ -59,13 +58,15 @@ export function engineOptions(environment: Environment): Docker.DockerOptions {
   );
   const isSecure = skiptlsverify === true || Object.keys(keys).length > 0;
   return {
-    ...{ host: url.hostname.replace(/^\[|\]$/g, ''), port: url.port, ...keys },
+    host: url.hostname.replace(/^\[|\]$/g, ''),
+    port: url.port,
+    ...keys,
     protocol: scheme === 'ssh' ? 'ssh' : isSecure || scheme === 'https' ? 'https' : 'http',
     ...(skiptlsverify === true ? { agent: new Agent({ ...keys, rejectUnauthorized: false }) } : {}),
   };
 }
 
-/** Go reads names of fields in any case, and so has written them in more than one. */
+/** Go matches field names case-insensitively, and context files use more than one spelling. */
 function endpointIn(meta: unknown): Readonly<Record<string, unknown>> {
   const lower = (value: unknown): Record<string, unknown> =>
     Object.fromEntries(Object.entries(value ?? {}).map(([name, inner]) => [name.toLowerCase(), inner]));
@@ -82,26 +83,26 @@ function readJson(file: string): unknown {
   try {
     return JSON.parse(text);
   } catch (cause) {
-    const hint = 'Correct it, or name another folder in DOCKER_CONFIG.';
-    throw new HarnessError({ code: 'bad-input', message: `${file} is no JSON.`, hint, cause });
+    const hint = 'Fix the file, or set DOCKER_CONFIG to another folder.';
+    throw new HarnessError({ code: 'bad-input', message: `${file} is not valid JSON.`, hint, cause });
   }
 }
 
-/** @throws HarnessError where ports that the engine publishes on its loopback cannot be reached from here */
-export async function refuseElsewhere(engine: Docker): Promise<void> {
+/** @throws HarnessError if ports that the engine publishes on its loopback interface are unreachable from here */
+export async function requireLocalEngine(engine: Docker): Promise<void> {
   const { host } = engine.modem as { host?: string };
   if (host !== undefined && !(await isThisMachine(host))) {
     throw new HarnessError({
       code: 'missing',
-      message: `The Docker engine is on another machine (${host}), and nodes are reached by loopback only.`,
+      message: `The Docker engine is on another machine (${host}), but nodes are reachable only over loopback.`,
       hint: "Run pitchpole on the engine's machine, or choose a local engine (DOCKER_HOST, `docker context use`).",
     });
   }
-  if (await isItsContainer(engine, hostname())) {
+  if (await isBridgedContainer(engine, hostname())) {
     throw new HarnessError({
       code: 'missing',
       message:
-        'pitchpole runs in a container of this engine, where the loopback that nodes are reached by is another one.',
+        'pitchpole is running in a container of this engine, so it cannot reach nodes on the host’s loopback interface.',
       hint: 'Start that container with `--network host`.',
     });
   }
@@ -109,12 +110,15 @@ export async function refuseElsewhere(engine: Docker): Promise<void> {
 
 export async function isThisMachine(host: string): Promise<boolean> {
   const { address } = await lookup(host.replace(/^\[|\]$/g, '')).catch(() => ({ address: '' }));
-  const own = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
-  return address.startsWith('127.') || address === '::1' || own.some((one) => one.address === address);
+  const localAddresses = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
+  return address.startsWith('127.') || address === '::1' || localAddresses.some((entry) => entry.address === address);
 }
 
-/** A container is named by the beginning of its id, unless it shares the machine's network, and then it has no such name. */
-export async function isItsContainer(engine: Docker, name: string): Promise<boolean> {
+/**
+ * Whether `name` is the hostname of one of the engine's containers that does not use the host network. Such a hostname
+ * is a prefix of the container's id.
+ */
+export async function isBridgedContainer(engine: Docker, name: string): Promise<boolean> {
   if (!/^[0-9a-f]{12}$/.test(name)) return false;
   try {
     const { Id, HostConfig } = await engine.getContainer(name).inspect();

@@ -1,58 +1,60 @@
 /**
- * The one place that knows the engine's client library: how to reach it, the labels that mark what is ours, and what to
- * tell a user when it does not answer.
+ * Connects to the Docker engine, defines the labels of pitchpole's resources, and formats the engine's errors.
  *
- * The socket has two paths. One is where this process finds the engine; the other is where the engine's
- * own machine has it, which is what the fault agent's container mounts. They differ on Docker Desktop.
+ * The socket has two paths: the one that this process connects to, and the one on the engine's host, which the fault
+ * agent mounts. They differ on Docker Desktop.
  */
 import { once } from 'node:events';
 import { release } from 'node:os';
 import Docker from 'dockerode';
 import { HarnessError } from '../../core/util/errors.ts';
 import { reason } from '../agent/tool-errors.ts';
-import { engineOptions, refuseElsewhere } from './endpoint.ts';
+import { engineOptions, requireLocalEngine } from './endpoint.ts';
 
 export type Engine = Docker;
 
-/** Everything that a run makes bears its id under this label; all cleaning goes by it. */
+/** Holds the run id on every resource that a run creates. All cleanup uses this label. */
 export const runLabel = 'pitchpole.run';
-/** Which process started the run, as `host:pid:start time`, so that the living are left alone. */
+/** The process that started the run, as `host:pid:start time`, so that cleanup skips runs in progress. */
 export const ownerLabel = 'pitchpole.owner';
-/** `agent`, or the id of the node that lives in the container. */
+/** `agent`, or the id of the container's node. */
 export const partLabel = 'pitchpole.part';
 /** Marks images; its value is the recipe's name. */
 export const imageLabel = 'pitchpole.image';
 
-/** @throws HarnessError where the user's Docker context names no engine */
+/** @throws HarnessError if the user's Docker context has no endpoint */
 export const connectEngine = (): Engine => new Docker(engineOptions(process.env));
 
-/** The engine's version, or an error that says what to do: also where it is one that nodes cannot be reached of. */
+/**
+ * Returns the engine's version.
+ * @throws HarnessError if the engine is unreachable or not local
+ */
 export async function requireEngine(engine: Engine): Promise<{ version: string; apiVersion: string }> {
-  await refuseElsewhere(engine);
+  await requireLocalEngine(engine);
   try {
     const { Version, ApiVersion } = await engine.version();
     return { version: Version, apiVersion: ApiVersion };
   } catch (cause) {
     throw new HarnessError({
       code: 'missing',
-      message: `No Docker engine answers (${reasonOf(cause)}).`,
-      hint: 'Start Docker, and let this user speak to it (`sudo usermod -aG docker $USER`), then run `pitchpole doctor`.',
+      message: `Cannot connect to the Docker engine (${reasonOf(cause)}).`,
+      hint: 'Start Docker and give this user access to it (`sudo usermod -aG docker $USER`), then run `pitchpole doctor`.',
       cause,
     });
   }
 }
 
-/** Where the engine's machine has its socket: given to containers that speak to the engine. */
+/** The socket's path on the engine's host, for containers that mount it. */
 export async function engineSocket(engine: Engine, kernel = release()): Promise<string> {
-  const usual = '/var/run/docker.sock';
+  const defaultPath = '/var/run/docker.sock';
   const { socketPath } = engine.modem as { socketPath?: unknown };
-  if (typeof socketPath !== 'string' || socketPath === usual) return usual;
-  // Docker Desktop, Colima and their like have a machine of their own, where it is always in the usual place.
+  if (typeof socketPath !== 'string' || socketPath === defaultPath) return defaultPath;
+  // Docker Desktop, Colima and similar tools run a VM, in which the socket is always at the default path.
   const { OperatingSystem, KernelVersion } = (await engine.info()) as Readonly<Record<string, unknown>>;
-  return OperatingSystem === 'Docker Desktop' || KernelVersion !== kernel ? usual : socketPath;
+  return OperatingSystem === 'Docker Desktop' || KernelVersion !== kernel ? defaultPath : socketPath;
 }
 
-/** One line of an error's text, without the library's decoration; of a program that failed, its own words. */
+/** A one-line error message without the client library's prefix. For a failed program, its stderr. */
 export function reasonOf(error: unknown): string {
   const message = reason(error);
   const code = statusOf(error);
@@ -61,7 +63,7 @@ export function reasonOf(error: unknown): string {
       .replace(/^\(HTTP code \d+\) [^-]*- /, '')
       .split('\n')[0]
       ?.trim() ?? '';
-  return code === undefined ? text : `docker said ${code}: ${text}`;
+  return code === undefined ? text : `Docker returned ${code}: ${text}`;
 }
 
 export const statusOf = (error: unknown): number | undefined =>
@@ -69,8 +71,8 @@ export const statusOf = (error: unknown): number | undefined =>
     ? error.statusCode
     : undefined;
 
-/** Swallows "there is no such thing" and "its removal is already under way": what should be gone is gone. */
-export async function gone(removal: Promise<unknown>): Promise<void> {
+/** Awaits a call and ignores "not found" and "removal already in progress" errors. */
+export async function ignoreIfGone(removal: Promise<unknown>): Promise<void> {
   try {
     await removal;
   } catch (error) {
@@ -87,7 +89,7 @@ interface ProgressMessage {
   readonly status?: string;
 }
 
-/** Reads the engine's stream of progress messages to its end; rejects with the error among them. */
+/** Reads the engine's progress stream to its end. Rejects if it contains an error. */
 export async function drain(stream: NodeJS.ReadableStream, progress?: (text: string) => void): Promise<void> {
   let failure: string | undefined;
   let rest = '';

@@ -1,14 +1,14 @@
 /**
- * Who made a thing: written into its label, so that a later process can tell the leavings of the dead from the work of
- * the living. A process id alone would not do, since ids are used again; with its start time it names one process.
+ * Identifies the process that created a resource, so that a later process can distinguish leftovers from runs in
+ * progress. Process ids are reused, so the label includes the start time.
  */
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 
 export const owner = (): string => `${hostname()}:${process.pid}:${startOf(process.pid) ?? 0}`;
 
-/** `unknown` where the owner ran on another machine, or the label is not ours. */
-export function fateOf(label: string): 'alive' | 'dead' | 'unknown' {
+/** `unknown` if the owner ran on another host or the label is malformed. */
+export function ownerStatus(label: string): 'alive' | 'dead' | 'unknown' {
   const [host, pid, start] = splitOwner(label);
   if (host !== hostname() || pid === undefined) return 'unknown';
   try {
@@ -25,11 +25,11 @@ export function splitOwner(label: string): [host: string | undefined, pid: numbe
   return match === null ? [undefined, undefined, 0] : [match[1], Number(match[2]), Number(match[3])];
 }
 
-/** Clock ticks after boot, from proc(5); undefined on systems without it. */
+/** The start time in clock ticks after boot, from proc(5). Undefined on systems without /proc. */
 function startOf(pid: number): number | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The name before it may hold spaces and brackets: count from the last bracket.
+    // The process name may contain spaces and parentheses, so count fields from the last parenthesis.
     return Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19]);
   } catch {
     return undefined;

@@ -2,31 +2,31 @@ import { hostname } from 'node:os';
 import { describe, expect, test } from 'vitest';
 import { leftovers } from '../doctor.ts';
 import type { Engine } from './engine.ts';
-import { fateOf, owner, splitOwner } from './owner.ts';
+import { owner, ownerStatus, splitOwner } from './owner.ts';
 import { stateOf, sweep } from './sweep.ts';
 
 describe('an owner', () => {
   test('is alive while its process is', () => {
-    expect(fateOf(owner())).toBe('alive');
+    expect(ownerStatus(owner())).toBe('alive');
   });
 
-  test('is dead when another process has its number now', () => {
+  test('is dead when another process has reused its pid', () => {
     const [host, pid, start] = splitOwner(owner());
-    expect(fateOf(`${host}:${pid}:${start + 1}`)).toBe('dead');
+    expect(ownerStatus(`${host}:${pid}:${start + 1}`)).toBe('dead');
   });
 
-  test('is dead when nobody has its number', () => {
-    // Beyond what the kernel gives out.
-    expect(fateOf(`${hostname()}:${2 ** 22 + 1}:7`)).toBe('dead');
+  test('is dead when no process has its pid', () => {
+    // Above the kernel's maximum pid.
+    expect(ownerStatus(`${hostname()}:${2 ** 22 + 1}:7`)).toBe('dead');
   });
 
-  test('cannot be judged from another machine, nor from a label that is not ours', () => {
-    expect(fateOf('elsewhere:1:1')).toBe('unknown');
-    expect(fateOf('')).toBe('unknown');
+  test('is unknown for another host or a malformed label', () => {
+    expect(ownerStatus('elsewhere:1:1')).toBe('unknown');
+    expect(ownerStatus('')).toBe('unknown');
   });
 });
 
-describe('what a run left', () => {
+describe('a leftover run', () => {
   const part = (agent: boolean, running: boolean, created = 1000) =>
     ({ kind: 'container', name: 'x', agent, running, created }) as const;
   const dead = `${hostname()}:${2 ** 22 + 1}:7`;
@@ -35,7 +35,7 @@ describe('what a run left', () => {
     expect(stateOf(owner(), [part(false, true)])).toBe('alive');
   });
 
-  test('is left to its agent while that is at work', () => {
+  test('is left to its agent while the agent is running', () => {
     expect(stateOf(dead, [part(true, true), part(false, true)])).toBe('healing');
   });
 
@@ -49,7 +49,7 @@ describe('what a run left', () => {
   });
 });
 
-test('a network that the engine does not let go of stops nobody, and the doctor says what to do', async () => {
+test('a network that the engine cannot remove does not fail the sweep, and doctor gives a remedy', async () => {
   const labels = { 'pitchpole.run': 'ab12', 'pitchpole.owner': `${hostname()}:${2 ** 22 + 1}:7` };
   const network = { Id: 'f00', Name: 'pitchpole-ab12', Labels: labels };
   const dial = (

@@ -1,21 +1,20 @@
 /**
- * Finds by label what dead controllers left, and removes it. What belongs to a living controller is never touched, and
- * what a fault agent is at work on is left to it.
+ * Finds and removes the leftovers of dead controllers by label. Skips runs whose controller is alive or whose agent is
+ * still cleaning up.
  */
 import { type EngineCall, removeRun } from '../agent/removal.ts';
 import { startReplacement } from '../agent-link.ts';
 import { baseReference } from '../images/images.ts';
 import { type Engine, ownerLabel, partLabel, reasonOf, runLabel, statusOf } from './engine.ts';
-import { fateOf } from './owner.ts';
+import { ownerStatus } from './owner.ts';
 
-export interface Leaving {
+export interface RunResources {
   readonly run: string;
   readonly owner: string;
-  /** What there is of it, such as `5 containers, 1 network`. */
   readonly parts: readonly Part[];
-  /** `alive`: its controller lives. `healing`: its agent is still at work. `dead`: to be removed. */
+  /** `alive`: the controller is running. `healing`: the agent is cleaning up. `dead`: ready to be removed. */
   readonly state: 'alive' | 'healing' | 'dead';
-  /** Why it could not be removed; only a sweep says so. */
+  /** Why removal failed. Set only by `sweep`. */
   readonly stuck?: string;
 }
 
@@ -28,11 +27,11 @@ interface Part {
   readonly created: number;
 }
 
-/** When nothing tells whether the owner lives, a run without an agent is given up after this. */
-const patienceSeconds = 60;
+/** If the owner's status is unknown, a run without an agent counts as dead after this time. */
+const graceSeconds = 60;
 
-/** All that bears the label of any run. */
-export async function findLeavings(engine: Engine): Promise<Leaving[]> {
+/** Lists the resources of all runs on the engine. */
+export async function findLeavings(engine: Engine): Promise<RunResources[]> {
   const filters = { label: [runLabel] };
   const [containers, networks, volumes] = await Promise.all([
     engine.listContainers({ all: true, filters }),
@@ -69,55 +68,55 @@ export async function findLeavings(engine: Engine): Promise<Leaving[]> {
 }
 
 /** Exported for its test. */
-export function stateOf(owner: string, parts: readonly Part[], nowSeconds = Date.now() / 1000): Leaving['state'] {
-  const fate = fateOf(owner);
-  if (fate === 'alive') return 'alive';
+export function stateOf(owner: string, parts: readonly Part[], nowSeconds = Date.now() / 1000): RunResources['state'] {
+  const status = ownerStatus(owner);
+  if (status === 'alive') return 'alive';
   if (parts.some(({ agent, running }) => agent && running)) return 'healing';
-  const youngest = Math.max(...parts.map(({ created }) => created));
-  return fate === 'dead' || nowSeconds - youngest > patienceSeconds ? 'dead' : 'alive';
+  const newest = Math.max(...parts.map(({ created }) => created));
+  return status === 'dead' || nowSeconds - newest > graceSeconds ? 'dead' : 'alive';
 }
 
 /**
- * Removes what the dead left; returns what it found. An engine may hold on to something until it is restarted, such as a
- * network with an endpoint of no container: that is told, and is no reason for others not to run.
- * @param limitMs how long it may go on refusing, for each run
+ * Removes the leftovers of dead runs and returns all runs found. The engine may hold a resource until it is restarted,
+ * such as a network with a stale endpoint. That is reported in `stuck` and does not block other runs.
+ * @param limitMs how long to retry rejected removals, per run
  */
-export async function sweep(engine: Engine, limitMs?: number): Promise<Leaving[]> {
-  const swept: Leaving[] = [];
-  for (const leaving of await findLeavings(engine)) {
-    if (leaving.state === 'dead') {
-      const stuck = await removeLeaving(engine, leaving, limitMs).then(() => undefined, reasonOf);
-      swept.push(stuck === undefined ? leaving : { ...leaving, stuck });
+export async function sweep(engine: Engine, limitMs?: number): Promise<RunResources[]> {
+  const swept: RunResources[] = [];
+  for (const resources of await findLeavings(engine)) {
+    if (resources.state === 'dead') {
+      const stuck = await removeResources(engine, resources, limitMs).then(() => undefined, reasonOf);
+      swept.push(stuck === undefined ? resources : { ...resources, stuck });
     } else {
-      swept.push(leaving);
+      swept.push(resources);
     }
   }
   return swept;
 }
 
-/** Removes all that there is of one run, whoever owns it. */
+/** Removes all resources of one run, regardless of its owner. */
 export async function removeAll(engine: Engine, run: string): Promise<void> {
-  const leaving = (await findLeavings(engine)).find((other) => other.run === run);
-  if (leaving !== undefined) await removeLeaving(engine, leaving);
+  const resources = (await findLeavings(engine)).find((other) => other.run === run);
+  if (resources !== undefined) await removeResources(engine, resources);
 }
 
-async function removeLeaving(engine: Engine, { run, parts }: Leaving, limitMs?: number): Promise<void> {
+async function removeResources(engine: Engine, { run, parts }: RunResources, limitMs?: number): Promise<void> {
   const agent = parts.find((part) => part.agent);
-  // Disks need privileges to be let go, and the journal of an agent that died names them.
+  // Releasing disks needs privileges, and the dead agent's journal lists them.
   if (agent !== undefined && !agent.running)
     await startReplacement(engine, run, baseReference(), agent.name).catch(() => {});
-  // Without privileges: all that the engine itself can remove.
+  // The engine can remove everything else.
   await removeRun(callThrough(engine), `${runLabel}=${run}`, limitMs === undefined ? {} : { limitMs });
 }
 
-/** The engine's library as a plain caller. */
+/** Adapts the client library to `EngineCall`. */
 const callThrough =
   (engine: Engine): EngineCall =>
   (method, path) =>
     new Promise((resolve, reject) => {
       const options = {
         method,
-        // The library cuts the last character off a path with a query of its own.
+        // The library drops the last character of a path that already has a query.
         path: path.includes('?') ? `${path}&` : path,
         statusCodes: { 200: true, 201: true, 204: true },
       };

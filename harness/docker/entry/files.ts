@@ -1,6 +1,6 @@
 /**
- * The node's disk: plain files in one folder, with real fsync. Nothing is cached here, so that what the node reads is
- * what the operating system has, also after kill -9.
+ * The node's disk: plain files in one folder, with real fsync. Nothing is cached, so the node reads what the operating
+ * system has, even after kill -9.
  */
 import {
   closeSync,
@@ -20,11 +20,11 @@ import { join } from 'node:path';
 import type { Disk } from '../../core/model/node.ts';
 import { nodesName, storedName } from '../../core/util/file-names.ts';
 
-/** @param take runs a handler of the node; a completion must not slip in between the lines of another one */
-export function createFiles(folder: string, take: (handler: () => void) => void): Disk {
+/** @param runHandler runs a completion callback as a handler of the node */
+export function createFiles(folder: string, runHandler: (handler: () => void) => void): Disk {
   mkdirSync(folder, { recursive: true });
   const path = (file: string): string => join(folder, storedName(file));
-  const opened = <T>(file: string, flags: string | number, use: (handle: number) => T): T => {
+  const withFile = <T>(file: string, flags: string | number, use: (handle: number) => T): T => {
     const handle = openSync(path(file), flags);
     try {
       return use(handle);
@@ -32,31 +32,31 @@ export function createFiles(folder: string, take: (handler: () => void) => void)
       closeSync(handle);
     }
   };
-  const put = (handle: number, offset: number | null, bytes: Uint8Array): void => {
+  const writeAll = (handle: number, offset: number | null, bytes: Uint8Array): void => {
     for (let done = 0; done < bytes.length; ) {
       done += writeSync(handle, bytes, done, bytes.length - done, offset === null ? null : offset + done);
     }
   };
-  /** Syncs of one place complete in their order; those that arrive while one is under way share the next. */
+  /** Syncs of one path complete in order. Requests that arrive during an fsync share the next one. */
   const waiting = new Map<string, ((error?: Error) => void)[]>();
-  const synced = (place: string, done: (error?: Error) => void): void => {
-    const queue = waiting.get(place);
+  const requestSync = (fullPath: string, done: (error?: Error) => void): void => {
+    const queue = waiting.get(fullPath);
     if (queue !== undefined) queue.push(done);
     else {
-      waiting.set(place, [done]);
-      // Whatever is written until the end of this handler belongs to a later sync, so begin at once.
-      flush(place);
+      waiting.set(fullPath, [done]);
+      // Start immediately: anything that this handler writes afterwards belongs to a later sync.
+      flush(fullPath);
     }
   };
-  const flush = (place: string): void => {
-    const served = waiting.get(place)?.splice(0) ?? [];
-    if (served.length === 0) {
-      waiting.delete(place);
+  const flush = (fullPath: string): void => {
+    const batch = waiting.get(fullPath)?.splice(0) ?? [];
+    if (batch.length === 0) {
+      waiting.delete(fullPath);
       return;
     }
-    syncPlace(place, (error) => {
-      for (const done of served) take(() => (error === null ? done() : done(error)));
-      flush(place);
+    syncPath(fullPath, (error) => {
+      for (const done of batch) runHandler(() => (error === null ? done() : done(error)));
+      flush(fullPath);
     });
   };
   return {
@@ -68,14 +68,14 @@ export function createFiles(folder: string, take: (handler: () => void) => void)
         throw error;
       }
     },
-    append: (file, bytes) => opened(file, 'a', (handle) => put(handle, null, bytes)),
+    append: (file, bytes) => withFile(file, 'a', (handle) => writeAll(handle, null, bytes)),
     write(file, offset, bytes) {
-      // `r+` refuses to create and `a` ignores the position, so a new file is made first.
-      opened(file, 'a', () => {});
-      opened(file, 'r+', (handle) => put(handle, offset, bytes));
+      // `r+` does not create the file and `a` ignores the position, so create the file first.
+      withFile(file, 'a', () => {});
+      withFile(file, 'r+', (handle) => writeAll(handle, offset, bytes));
     },
     truncate: (file, length) =>
-      opened(file, 'r+', (handle) => {
+      withFile(file, 'r+', (handle) => {
         if (fstatSync(handle).size > length) ftruncateSync(handle, length);
       }),
     rename: (from, to) => renameSync(path(from), path(to)),
@@ -84,13 +84,13 @@ export function createFiles(folder: string, take: (handler: () => void) => void)
       readdirSync(folder)
         .flatMap((name) => nodesName(name) ?? [])
         .sort(),
-    sync: (file, done) => synced(path(file), done),
-    syncDirectory: (done) => synced(folder, done),
+    sync: (file, done) => requestSync(path(file), done),
+    syncDirectory: (done) => requestSync(folder, done),
   };
 }
 
-function syncPlace(place: string, done: (error: Error | null) => void): void {
-  open(place, 'r', (error, handle) => {
+function syncPath(fullPath: string, done: (error: Error | null) => void): void {
+  open(fullPath, 'r', (error, handle) => {
     if (error !== null) done(error);
     else {
       fsync(handle, (failure) => {

@@ -1,6 +1,6 @@
 import type { Json } from '../../core/model/types.ts';
 
-/** A message is one value for both sides: as in the simulator, whoever tries to change it learns so at once. */
+/** Deep-freezes a message, so that changing it throws, as in the simulator. */
 export function freeze(value: Json): Json {
   if (typeof value === 'object' && value !== null && !Object.isFrozen(value)) {
     for (const part of Object.values(value)) freeze(part as Json);

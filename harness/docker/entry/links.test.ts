@@ -3,18 +3,20 @@ import { expect, test } from 'vitest';
 import type { Json } from '../../core/model/types.ts';
 import { createLinks } from './links.ts';
 
-/** Loopback has 16 million addresses, so that nodes with one port can live in one process. */
+/** Each node gets its own loopback address, so that all can use the same port in one process. */
 const addresses = { n1: '127.7.0.1', n2: '127.7.0.2', n3: '127.7.0.3' };
 
 test.skipIf(process.platform !== 'linux')(
-  'messages arrive frozen and in order, and what is sent to nobody is dropped',
+  'messages arrive frozen and in order, and are dropped if the peer is not connected',
   async () => {
     const port = await freePort();
     const got: { at: string; from: string; body: Json }[] = [];
     let wake = (): void => {};
     const node = (self: 'n1' | 'n2' | 'n3') =>
       createLinks({
-        ...{ self, addresses, port },
+        self,
+        addresses,
+        port,
         deliver(from, body) {
           got.push({ at: self, from, body });
           wake();
@@ -30,7 +32,7 @@ test.skipIf(process.platform !== 'linux')(
 
     const first = node('n1');
     const second = node('n2');
-    // n3 does not exist yet: this is lost, and not kept for later.
+    // n3 does not exist yet, so this message is dropped instead of queued.
     first.send('n3', { lost: true });
     let greeting = setInterval(() => first.send('n2', { hello: true }), 10);
     await until(() => got.length > 0);
@@ -48,7 +50,7 @@ test.skipIf(process.platform !== 'linux')(
 
     expect(first.unreached()).toEqual(['n3']);
 
-    // Once it is there, its peers find it by themselves.
+    // Once n3 starts, its peers connect to it.
     node('n3');
     greeting = setInterval(() => first.send('n3', { hello: true }), 10);
     await until(() => got.some(({ at }) => at === 'n3'));

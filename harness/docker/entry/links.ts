@@ -1,11 +1,11 @@
 /**
- * Messages between nodes over TCP: each node dials every other one and sends on the connection that it dialled, a line of
- * JSON a message. While a connection is down, or the other side has stopped to read, messages are dropped: the network
- * that nodes are promised loses things, and a queue would turn a cut into a delay.
+ * Messages between nodes over TCP. Each node dials every peer and sends one JSON line per message on that connection.
+ * While a connection is down or the peer is not reading, messages are dropped, because queueing would turn a partition
+ * into a delay.
  *
- * TCP itself would do just that. During a cut it goes on to repeat what was sent before, ever more
- * seldom, and delivers it long after the heal. So each connection carries a pulse, and one that gets no echo is broken
- * off, buffers and all; the next dial after the heal gets through at once.
+ * TCP itself would do that: it retransmits with backoff during a partition and delivers long after the heal. Each
+ * connection therefore carries a heartbeat and is reset, buffers included, if no echo arrives. After the heal, the next
+ * dial succeeds immediately.
  */
 import { connect, createServer, type Socket } from 'node:net';
 import type { Json, NodeId } from '../../core/model/types.ts';
@@ -15,20 +15,20 @@ export interface LinkOptions {
   readonly self: NodeId;
   readonly addresses: Readonly<Record<NodeId, string>>;
   readonly port: number;
-  /** Runs in a turn of its own for each message. */
+  /** Called once per message. */
   deliver(from: NodeId, body: Json): void;
 }
 
 export interface Links {
   send(to: NodeId, body: Json): void;
-  /** Peers to which there has never been a connection. */
+  /** The peers that have never been connected. */
   unreached(): readonly NodeId[];
 }
 
-/** Milliseconds: how often a pulse is sent, how long its echo may take, how long a dial, and the rest between two. */
+/** In milliseconds: the heartbeat interval, the echo timeout, the dial timeout and the delay between dials. */
 const times = { pulse: 200, silence: 1000, dial: 250, rest: 50 };
 /** Unsent bytes that a connection may hold before messages are dropped. */
-const roomiest = 1 << 20;
+const maxBufferedBytes = 1 << 20;
 const [pulse, echo] = ['.', ','];
 
 export function createLinks({ self, addresses, port, deliver }: LinkOptions): Links {
@@ -41,7 +41,7 @@ export function createLinks({ self, addresses, port, deliver }: LinkOptions): Li
         dial(self, address, port, () => unreached.delete(node)),
       );
   }
-  // Only on the private network's own address.
+  // Listen only on the private network.
   createServer({ noDelay: true }, (socket) => receive(socket, deliver)).listen(port, addresses[self]);
   return {
     unreached: () => [...unreached],
@@ -58,20 +58,20 @@ export function createLinks({ self, addresses, port, deliver }: LinkOptions): Li
   };
 }
 
-/** Keeps one connection to a peer for ever, and returns how to send on it. */
+/** Keeps a connection to a peer, redialling as needed, and returns a function that sends on it. */
 function dial(self: NodeId, host: string, port: number, connected: () => void): (line: string) => void {
   let live: Socket | undefined;
   const attempt = (): void => {
     const socket = connect({ host, port, noDelay: true });
-    let heard = performance.now();
-    let looked = heard;
+    let lastEchoAt = performance.now();
+    let lastCheckAt = lastEchoAt;
     const deadline = setTimeout(() => socket.destroy(), times.dial);
-    const heart = setInterval(() => {
+    const heartbeat = setInterval(() => {
       const now = performance.now();
-      // We were stopped ourselves: the silence was ours.
-      if (now - looked > 2 * times.pulse) heard = now;
-      looked = now;
-      if (now - heard > times.silence) socket.resetAndDestroy();
+      // This process was paused, so the silence says nothing about the peer.
+      if (now - lastCheckAt > 2 * times.pulse) lastEchoAt = now;
+      lastCheckAt = now;
+      if (now - lastEchoAt > times.silence) socket.resetAndDestroy();
       else if (live === socket) socket.write(`${pulse}\n`);
     }, times.pulse);
     socket
@@ -82,19 +82,19 @@ function dial(self: NodeId, host: string, port: number, connected: () => void): 
         socket.write(`${self}\n`);
       })
       .on('data', () => {
-        heard = performance.now();
+        lastEchoAt = performance.now();
       })
       .on('error', () => {})
       .on('close', () => {
         clearTimeout(deadline);
-        clearInterval(heart);
+        clearInterval(heartbeat);
         if (live === socket) live = undefined;
         setTimeout(attempt, times.rest);
       });
   };
   attempt();
   return (line) => {
-    if (live === undefined || live.writableLength > roomiest) return;
+    if (live === undefined || live.writableLength > maxBufferedBytes) return;
     live.write(`${line}\n`);
   };
 }

@@ -1,4 +1,4 @@
-/** What a node's container is told at its start: one JSON text in its environment. */
+/** The settings of a node's container, passed as JSON in an environment variable. */
 import type { NodeId, VariantSettings } from '../../core/model/types.ts';
 
 export interface NodeSettings {
@@ -11,12 +11,12 @@ export interface NodeSettings {
   readonly seed: number;
   /** Wall time that counts as 0, in milliseconds since 1970. */
   readonly wallEpoch: number;
-  /** Where durable files are. */
+  /** The folder for durable files. */
   readonly folder: string;
 }
 
 export const settingsVariable = 'PITCHPOLE_NODE';
-/** Where clients and the harness ask, and where the other nodes send to. */
+/** The port for clients and the harness, and the port for other nodes. */
 export const ports = { clients: 7400, peers: 7401 } as const;
 
 export function readSettings(environment: NodeJS.ProcessEnv = process.env): NodeSettings {

@@ -1,7 +1,7 @@
-/** Named timers on the monotonic clock; never early, which `setTimeout` alone does not promise. */
+/** Named timers on the monotonic clock. Unlike `setTimeout`, they never fire early. */
 import type { Timers } from '../../core/model/node.ts';
 
-export function createTimers(take: (handler: () => void) => void): Timers {
+export function createTimers(runHandler: (handler: () => void) => void): Timers {
   const armed = new Map<string, NodeJS.Timeout>();
   const cancel = (name: string): void => {
     clearTimeout(armed.get(name));
@@ -16,7 +16,7 @@ export function createTimers(take: (handler: () => void) => void): Timers {
           return;
         }
         armed.delete(name);
-        take(handler);
+        runHandler(handler);
       },
       Math.max(0, Math.ceil(left)),
     );

@@ -1,4 +1,4 @@
-/** What can be done to this cluster, by which means, and why not where it cannot: of the machine, of the run, and of the target. */
+/** Which faults a cluster supports and how, or why not, given the host, the run and the target. */
 import type { Capability } from '../../core/faults/cluster.ts';
 import { membershipMeans } from '../../core/faults/membership.ts';
 import { diskFaultKinds, diskFaults } from '../agent/disk/disk-faults.ts';
@@ -6,17 +6,17 @@ import type { Abilities, Ability } from '../agent/protocol.ts';
 import { noCpuController } from '../engine/resources.ts';
 import type { ClusterParts } from './injector.ts';
 
-/** What a run has to be given disks of its own for: see `DockerOptions.powerCuttable`. */
+/** The faults that need dedicated disks. See `DockerOptions.powerCuttable`. */
 export const ownDiskNeeded: readonly Capability[] = [
   'power',
   'torn-write',
   ...diskFaultKinds.filter((kind) => diskFaults[kind].needs === 'disk'),
 ];
 
-/** What needs no fault agent. */
-export const byEngine = [
+/** The faults that do not need the fault agent. */
+export const engineFaults = [
   ['stop', 'the engine sends the stop signal, and SIGKILL after the stop timeout (default: SIGTERM, 10 s)'],
-  ['upgrade', 'the engine makes the container anew from the other image, with its volume and its address'],
+  ['upgrade', 'the engine recreates the container from the other image, keeping its volume and address'],
   ['cpu', 'the engine updates the container (cgroup)'],
   ['memory', 'the engine updates the container (cgroup)'],
   ['connections', 'idle connections from the controller to the published port on loopback'],
@@ -24,11 +24,11 @@ export const byEngine = [
 
 export function capabilitiesOf(parts: ClusterParts) {
   const { target, abilities } = parts;
-  const can = new Map<Capability, string>(byEngine);
+  const can = new Map<Capability, string>(engineFaults);
   const cannot = new Map<Capability, string>();
   for (const [name, ability] of Object.entries(abilities) as [keyof Abilities, Ability][]) {
-    const lacking = lackingHere(parts, name);
-    if (lacking !== undefined) cannot.set(name, lacking);
+    const reason = whyUnsupported(parts, name);
+    if (reason !== undefined) cannot.set(name, reason);
     else if ('means' in ability) can.set(name, ability.means);
     else cannot.set(name, ability.reason);
   }
@@ -37,24 +37,24 @@ export function capabilitiesOf(parts: ClusterParts) {
     cannot.set('cpu', noCpuController);
   }
   if (target.node === undefined && target.system?.control === undefined) {
-    cannot.set('control', `${target.name} takes no commands of ours`);
+    cannot.set('control', `${target.name} has no control handler`);
   } else can.set('control', 'a request to the node');
   if (target.system === undefined) {
     can.delete('upgrade');
-    cannot.set('upgrade', `${target.name} runs from no image of its own`);
+    cannot.set('upgrade', `${target.name} has no image of its own to upgrade`);
   }
-  if (target.membership === undefined) cannot.set('membership', `the members of ${target.name} stay the same`);
+  if (target.membership === undefined) cannot.set('membership', `${target.name} has a fixed membership`);
   else can.set('membership', membershipMeans);
   return { can, cannot };
 }
 
-/** What the machine could do, but not to this cluster. */
-function lackingHere({ target, disks }: ClusterParts, name: Capability): string | undefined {
+/** Why this cluster does not support a fault that the host may support. */
+function whyUnsupported({ target, disks }: ClusterParts, name: Capability): string | undefined {
   const needsDisk = ownDiskNeeded.includes(name);
-  if (needsDisk && !disks) return 'this run was started without disks of its own';
+  if (needsDisk && !disks) return 'this run was started without dedicated disks';
   // The kernel refuses while a file is open for writing, and every real system keeps one open.
   if (name === 'disk-read-only' && target.system !== undefined) {
-    return `${target.name} keeps files open for writing, and so its file system cannot be made read-only`;
+    return `${target.name} keeps files open for writing, so its file system cannot be made read-only`;
   }
   return undefined;
 }

@@ -1,49 +1,50 @@
-/** Clocks of containers that jump or drift, proven by asking the node for the time. */
+/** Clock jumps and drift, verified by asking the node for its time. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { FaultTable } from '../../core/faults/faults.ts';
+import { formatCount } from '../../core/measure/format.ts';
 import type { Evidence, Nanos } from '../../core/model/types.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';
 import { type ClusterParts, type Injector, join } from './injector.ts';
 
 export function clockFaults(
   { target }: ClusterParts,
-  { nodeOf, activeFault, lease, report, stir }: Injector,
+  { nodeOf, activeFault, lease, report, trackClockChange }: Injector,
 ): Pick<FaultTable, 'clock' | 'drift'> {
   const watched = target.system !== undefined;
 
   /**
-   * How far the node's clock is from ours, in nanoseconds, and how wrong that may be: it was read at some time between the
-   * question and the answer, which on a busy machine are far apart. Only differences of two such readings mean anything.
+   * Measures the node's clock offset in nanoseconds. The uncertainty is half the round trip, which can be long on a
+   * busy host. Only the difference between two readings is meaningful.
    */
-  const clockError = async (node: ContainerNode): Promise<Reading | undefined> => {
+  const readClock = async (node: ContainerNode): Promise<Reading | undefined> => {
     if (target.system !== undefined) return undefined;
     const before = performance.now();
-    const seen = await report(node, 1000);
+    const response = await report(node, 1000);
     const after = performance.now();
-    return seen === undefined
+    return response === undefined
       ? undefined
       : {
           at: ((before + after) / 2) * 1e6,
-          off: (seen.wall - (before + after) / 2) * 1e6,
-          doubt: ((after - before) / 2) * 1e6,
+          offset: (response.wall - (before + after) / 2) * 1e6,
+          uncertainty: ((after - before) / 2) * 1e6,
         };
   };
 
-  /** The action's own evidence, and that the node, asked for the time, is off by so much more. */
-  const moving = async (
+  /** Runs `action` and verifies that the node's clock moved by the expected amount. */
+  const withVerifiedShift = async (
     node: ContainerNode,
     action: () => Promise<Evidence>,
     wanted: (before: Reading, after: Reading) => Nanos,
   ): Promise<Evidence> => {
-    const { done, alone } = await stir(node.id, async () => ({
-      before: await clockError(node),
+    const { done, alone } = await trackClockChange(node.id, async () => ({
+      before: await readClock(node),
       set: await action(),
-      after: await clockError(node),
+      after: await readClock(node),
     }));
     const { before, set, after } = done;
-    // What something else came between proves nothing.
+    // If something else changed the clock meanwhile, the readings prove nothing.
     if (before === undefined || after === undefined || !set.took || !alone) return set;
-    return join([set, judgeMove(before, after, wanted(before, after))]);
+    return join([set, verifyShift(before, after, wanted(before, after))]);
   };
 
   return {
@@ -51,20 +52,20 @@ export function clockFaults(
       const node = nodeOf(id);
       let heal: (() => Promise<Evidence>) | undefined;
       const injectNow = async (): Promise<Evidence> => {
-        const standing = await lease({ kind: 'clock', node: id, offset, watched });
-        heal = standing.heal;
-        return standing.evidence;
+        const active = await lease({ kind: 'clock', node: id, offset, watched });
+        heal = active.heal;
+        return active.evidence;
       };
-      const evidence = await moving(node, injectNow, () => offset);
-      return activeFault(evidence, () => moving(node, heal as () => Promise<Evidence>, () => -offset));
+      const evidence = await withVerifiedShift(node, injectNow, () => offset);
+      return activeFault(evidence, () => withVerifiedShift(node, heal as () => Promise<Evidence>, () => -offset));
     },
     async drift({ node: id, ppm }) {
       const node = nodeOf(id);
-      const { done: drift } = await stir(id, () => lease({ kind: 'drift', node: id, ppm, watched }));
+      const { done: drift } = await trackClockChange(id, () => lease({ kind: 'drift', node: id, ppm, watched }));
       const { evidence } = drift;
-      const heal = async (): Promise<Evidence> => (await stir(id, drift.heal)).done;
+      const heal = async (): Promise<Evidence> => (await trackClockChange(id, drift.heal)).done;
       if (!evidence.took) return activeFault(evidence, heal);
-      const gained = await moving(
+      const gained = await withVerifiedShift(
         node,
         async () => {
           await pause(300);
@@ -78,19 +79,19 @@ export function clockFaults(
 }
 
 interface Reading {
-  /** When, on the harness's own monotonic clock. */
+  /** On the harness's monotonic clock. */
   readonly at: Nanos;
-  readonly off: Nanos;
-  readonly doubt: Nanos;
+  readonly offset: Nanos;
+  readonly uncertainty: Nanos;
 }
 
-function judgeMove(before: Reading, after: Reading, wanted: Nanos): Evidence {
-  const moved = after.off - before.off;
-  const doubt = before.doubt + after.doubt;
-  const how = `asked for the time, it moved by ${(moved / 1e6).toFixed(0)} ms`;
-  // Slewing and rounding, and the doubt of both readings; but never so much that no movement would pass for one.
-  const tolerance = Math.min(50_000_000 + doubt, Math.abs(wanted) / 2 + 5_000_000);
-  // What is smaller than the doubt cannot be seen from here: then the agent's own reading has to do.
-  if (Math.abs(wanted) < 2 * doubt + 5_000_000) return { took: true, how };
+function verifyShift(before: Reading, after: Reading, wanted: Nanos): Evidence {
+  const moved = after.offset - before.offset;
+  const uncertainty = before.uncertainty + after.uncertainty;
+  const how = `the node’s reported time moved by ${formatCount(Math.round(moved / 1e6))} ms`;
+  // Allow for slewing, rounding and both uncertainties, but never enough for an unchanged clock to pass.
+  const tolerance = Math.min(50_000_000 + uncertainty, Math.abs(wanted) / 2 + 5_000_000);
+  // A change below the uncertainty cannot be measured here, so rely on the agent's verification.
+  if (Math.abs(wanted) < 2 * uncertainty + 5_000_000) return { took: true, how };
   return { took: Math.abs(moved - wanted) < tolerance, how };
 }

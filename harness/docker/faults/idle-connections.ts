@@ -1,65 +1,65 @@
 /**
- * Connections that are opened to a node and never used: they take the places that clients would need.
+ * Idle connections that use up a node's connection slots.
  *
- * Whoever is thrown out comes back. A server closes idle connections after a while and all of them when
- * it restarts, so the group is filled up again until it is told to go.
+ * A server closes idle connections after a while, and all of them when it restarts, so closed connections are reopened
+ * until `close` is called.
  */
 import { connect, type Socket } from 'node:net';
 
 export interface IdleConnections {
-  /** Connections that stand, as seen from our end: behind a forwarder some may lead nowhere. */
-  standing(): number;
-  /** Resolves when so many stand as are to be had: no more have come for a moment. */
+  /** The number of open connections on this side. Behind a proxy, some may not reach the node. */
+  openCount(): number;
+  /** Resolves when the number of connections has stopped growing. */
   filled(): Promise<void>;
-  /** Resolves when all of our ends are closed. */
-  leave(): Promise<void>;
+  /** Closes all connections. */
+  close(): Promise<void>;
 }
 
 const refillMs = 250;
-/** No more than that at a time: a listening socket has a short queue of those it has not yet taken. */
+/** The maximum number of connections opened at once, because a listening socket has a short backlog. */
 const batch = 100;
 const quietMs = 200;
-const patienceMs = 5000;
+const timeoutMs = 5000;
 
-/** @param port on loopback, of the run's own container; undefined while it is down */
+/** @param port returns the node's published loopback port, or undefined while the node is down */
 export function openIdleConnections(port: () => number | undefined, count: number): IdleConnections {
   const sockets = new Set<Socket>();
-  let standing = 0;
+  let openCount = 0;
   let changed = performance.now();
 
-  const join = (to: number): void => {
+  const open = (to: number): void => {
     const socket = connect({ host: '127.0.0.1', port: to });
     let counted = false;
     sockets.add(socket);
-    // What the server says first is taken, and not answered.
+    // Discard any greeting from the server.
     socket.unref().resume();
     socket.once('connect', () => {
       counted = true;
-      standing++;
+      openCount++;
       changed = performance.now();
     });
     socket.on('error', () => {});
     socket.once('close', () => {
       sockets.delete(socket);
-      if (counted) standing--;
+      if (counted) openCount--;
     });
   };
   const fill = (): void => {
     const to = port();
     if (to === undefined) return;
-    for (let missing = Math.min(batch, count - sockets.size); missing > 0; missing--) join(to);
+    for (let missing = Math.min(batch, count - sockets.size); missing > 0; missing--) open(to);
   };
   fill();
   const filling = setInterval(fill, refillMs).unref();
   const until = async (done: () => boolean): Promise<void> => {
-    const deadline = performance.now() + patienceMs;
+    const deadline = performance.now() + timeoutMs;
     while (!done() && performance.now() < deadline) await new Promise((resolve) => setTimeout(resolve, 10));
   };
 
   return {
-    standing: () => standing,
+    openCount: () => openCount,
     async filled() {
-      // At first in haste, then as it goes on.
+      // Open the first connections as fast as possible. The interval keeps them topped up.
       while (sockets.size < count && port() !== undefined) {
         const before = sockets.size;
         fill();
@@ -69,7 +69,7 @@ export function openIdleConnections(port: () => number | undefined, count: numbe
       changed = performance.now();
       await until(() => performance.now() - changed > quietMs);
     },
-    async leave() {
+    async close() {
       clearInterval(filling);
       for (const socket of sockets) socket.destroy();
       await until(() => sockets.size === 0);
@@ -77,23 +77,23 @@ export function openIdleConnections(port: () => number | undefined, count: numbe
   };
 }
 
-/**
- * Whether a new connection is served: by an answer to what is said, or, where nothing is said, by not being closed for a
- * moment.
- */
-export function isServed(port: number, says?: string): Promise<boolean> {
+/** Whether the port accepts a new connection: it must respond to `probeRequest` or, without one, stay open briefly. */
+export function isServed(port: number, probeRequest?: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host: '127.0.0.1', port });
-    const finish = (served: boolean): void => {
+    const finish = (accepted: boolean): void => {
       clearTimeout(timer);
       socket.destroy();
-      resolve(served);
+      resolve(accepted);
     };
-    const timer = setTimeout(() => finish(says === undefined && !socket.connecting), says === undefined ? 300 : 1000);
+    const timer = setTimeout(
+      () => finish(probeRequest === undefined && !socket.connecting),
+      probeRequest === undefined ? 300 : 1000,
+    );
     socket.once('connect', () => {
-      if (says !== undefined) socket.write(says);
+      if (probeRequest !== undefined) socket.write(probeRequest);
     });
     socket.once('error', () => finish(false)).once('close', () => finish(false));
-    if (says !== undefined) socket.once('data', () => finish(true));
+    if (probeRequest !== undefined) socket.once('data', () => finish(true));
   });
 }

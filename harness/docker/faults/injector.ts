@@ -1,6 +1,4 @@
-/**
- * What all faults at containers share: the run's parts, faults that the agent holds as leases, and cures that work once.
- */
+/** Helpers shared by all container faults: node lookup, agent leases and idempotent heals. */
 import type { Agent } from 'node:http';
 import type { ActiveFault } from '../../core/faults/cluster.ts';
 import { allOf } from '../../core/faults/evidence.ts';
@@ -13,7 +11,7 @@ import type { EngineResources } from '../engine/resources.ts';
 import { ports } from '../entry/settings.ts';
 import type { NodeReport } from '../entry.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';
-import { asking } from '../nodes/http.ts';
+import { requestNode } from '../nodes/http.ts';
 
 export interface ClusterParts {
   readonly target: Target;
@@ -25,34 +23,34 @@ export interface ClusterParts {
   readonly resources: EngineResources;
   /** The node's data folder. `onNodesWithData` keeps faults that need one away from nodes without one. */
   folderOf(id: NodeId): string;
-  /** Each node has a disk of its own there. */
+  /** Whether each node has a dedicated disk. */
   readonly disks: boolean;
   readonly recorder: Recorder;
   readonly http: Agent;
-  /** The container port at which the node is asked; undefined where it publishes none. */
+  /** The node's client port in its container, or undefined if it publishes none. */
   portOf(id: NodeId): number | undefined;
-  /** Whether no client asks this node, but others do. */
+  /** Whether the node is a backend that only other nodes call. */
   isBehind(id: NodeId): boolean;
   now(): Nanos;
-  /** Something happened that the run may wait for. */
+  /** Wakes the run so that it rechecks its end condition. */
   acted(): void;
-  /** Everything is being removed. */
+  /** Whether the run is being torn down. */
   closed(): boolean;
 }
 
 export interface Injector {
   nodeOf(id: NodeId): ContainerNode;
-  /** Where the node is asked, on loopback; undefined while it is down. */
+  /** The node's client port on loopback, or undefined while it is down. */
   publishedPort(node: ContainerNode): number | undefined;
   record(node: NodeId, kind: NodeEvent['kind'], at?: Nanos): void;
-  /** A cure works once, and says the same when asked again. */
-  activeFault(evidence: Evidence, cure: () => Promise<Evidence>): ActiveFault;
-  /** A fault that the agent keeps in force until it is told to heal it. */
+  /** `undo` runs at most once. Later heals return the same evidence. */
+  activeFault(evidence: Evidence, undo: () => Promise<Evidence>): ActiveFault;
+  /** Injects a fault that the agent keeps active until it is healed. */
   lease(fault: Fault): Promise<Lease>;
   leased(fault: Fault): Promise<ActiveFault>;
-  /** Does what moves the node's clock, or may; says whether nothing else did at the same time. */
-  stir<T>(id: NodeId, action: () => Promise<T>): Promise<{ readonly done: T; readonly alone: boolean }>;
-  /** What one of our own nodes reports; undefined where it does not answer in time. */
+  /** Runs an action that may change the node's clock. `alone` is true if no other such action overlapped it. */
+  trackClockChange<T>(id: NodeId, action: () => Promise<T>): Promise<{ readonly done: T; readonly alone: boolean }>;
+  /** The report of a built-in node, or undefined if it does not respond in time. */
   report(node: ContainerNode, timeoutMs: number): Promise<NodeReport | undefined>;
 }
 
@@ -64,15 +62,15 @@ interface Lease {
 export function createInjector(parts: ClusterParts): Injector {
   const { nodes, agent, recorder, http, portOf, now, acted } = parts;
   let leases = 0;
-  const stirs = new Map<NodeId, { begun: number; underWay: number }>();
+  const clockChanges = new Map<NodeId, { started: number; inProgress: number }>();
 
-  const activeFault: Injector['activeFault'] = (evidence, cure) => {
+  const activeFault: Injector['activeFault'] = (evidence, undo) => {
     acted();
     let healed: Promise<Evidence> | undefined;
     return {
       evidence,
       heal() {
-        healed ??= cure().finally(acted);
+        healed ??= undo().finally(acted);
         return healed;
       },
     };
@@ -100,27 +98,27 @@ export function createInjector(parts: ClusterParts): Injector {
       const { evidence, heal } = await lease(fault);
       return activeFault(evidence, heal);
     },
-    async stir(id, action) {
-      const stirring = stirs.get(id) ?? { begun: 0, underWay: 0 };
-      stirs.set(id, stirring);
-      const quiet = stirring.underWay === 0;
-      const mine = ++stirring.begun;
-      stirring.underWay++;
+    async trackClockChange(id, action) {
+      const changes = clockChanges.get(id) ?? { started: 0, inProgress: 0 };
+      clockChanges.set(id, changes);
+      const wasIdle = changes.inProgress === 0;
+      const sequence = ++changes.started;
+      changes.inProgress++;
       try {
         const done = await action();
-        return { done, alone: quiet && stirring.begun === mine };
+        return { done, alone: wasIdle && changes.started === sequence };
       } finally {
-        stirring.underWay--;
+        changes.inProgress--;
       }
     },
     async report(node, timeoutMs) {
       const port = node.port(ports.clients);
       if (port === undefined) return undefined;
-      const reply = await asking({ agent: http, port, method: 'GET', path: '/inspect', timeoutMs });
+      const reply = await requestNode({ agent: http, port, method: 'GET', path: '/inspect', timeoutMs });
       return reply.kind === 'answer' ? (reply.body as unknown as NodeReport) : undefined;
     },
   };
 }
 
-/** All must have taken effect. */
+/** Combines evidence. Every part must have taken effect. */
 export const join = (parts: readonly Evidence[]): Evidence => allOf(parts, ', ');

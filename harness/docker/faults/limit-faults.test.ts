@@ -3,29 +3,29 @@ import type { ContainerNode } from '../nodes/container-node.ts';
 import type { Injector } from './injector.ts';
 import { createLimits } from './limit-faults.ts';
 
-/** What the engine knows of a container's share. */
+/** A fake container that records its limits. */
 function container() {
   let HostConfig = { NanoCpus: 1e9, Memory: 512 };
-  let gone = false;
+  let isRemoved = false;
   return {
     share: () => HostConfig.NanoCpus / 1e9,
     remove() {
-      gone = true;
+      isRemoved = true;
     },
     async update(settings: typeof HostConfig) {
-      if (gone) throw new Error('No such container: 1');
+      if (isRemoved) throw new Error('No such container: 1');
       HostConfig = settings;
     },
     inspect: async () => ({ HostConfig }),
   };
 }
 
-test('a container that an upgrade puts in the place of another has the same limits', async () => {
+test('a container that an upgrade recreates keeps the active limits', async () => {
   const old = container();
   const node = { container: old, limits: { Memory: 512, NanoCpus: 1e9 } };
   const activeFault: Injector['activeFault'] = (evidence, heal) => ({ evidence, heal });
-  const { faults, putAgain } = createLimits({ nodeOf: () => node as unknown as ContainerNode, activeFault });
-  expect(await putAgain('n1')).toEqual([]);
+  const { faults, reapply } = createLimits({ nodeOf: () => node as unknown as ContainerNode, activeFault });
+  expect(await reapply('n1')).toEqual([]);
   const first = await faults.cpu({ kind: 'cpu', nodes: ['n1'], share: 0.5 });
   expect(old.share()).toBe(0.5);
 
@@ -33,7 +33,7 @@ test('a container that an upgrade puts in the place of another has the same limi
   const second = await faults.cpu({ kind: 'cpu', nodes: ['n1'], share: 0.25 });
   expect(second.evidence.took).toBe(true);
   node.container = container();
-  expect(await putAgain('n1')).toMatchObject([{ took: true }]);
+  expect(await reapply('n1')).toMatchObject([{ took: true }]);
   expect(node.container.share()).toBe(0.25);
   await second.heal();
   expect(node.container.share()).toBe(0.5);

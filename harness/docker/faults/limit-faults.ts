@@ -1,4 +1,4 @@
-/** A container's share of processor and memory, as the engine grants it. */
+/** CPU and memory limits, applied through the engine. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ActiveFault } from '../../core/faults/cluster.ts';
 import type { FaultOf, FaultTable, Limit } from '../../core/faults/faults.ts';
@@ -11,34 +11,34 @@ type EngineLimit = Extract<Limit, { kind: 'cpu' | 'memory' }>;
 
 export interface Limits {
   readonly faults: Required<Pick<FaultTable, 'cpu' | 'memory'>>;
-  /** Puts upon a node's new container what stands of limits. */
-  putAgain(id: NodeId): Promise<readonly Evidence[]>;
+  /** Applies the active limits to a node's new container. */
+  reapply(id: NodeId): Promise<readonly Evidence[]>;
 }
 
 export function createLimits({ nodeOf, activeFault }: Pick<Injector, 'nodeOf' | 'activeFault'>): Limits {
   const limited = new Map<NodeId, EngineLimit[]>();
 
-  /** Gives each container the least that stands, and reads it back. */
+  /** Applies the lowest active limits to each container and reads them back. */
   const applyLimits = async (ids: readonly NodeId[]): Promise<Evidence> =>
     join(
       await Promise.all(
         [...new Set(ids)].map(async (id): Promise<Evidence> => {
-          const { container, limits: ample } = nodeOf(id);
-          const most = ample.Memory;
-          const least = (kind: EngineLimit['kind'], usual: number): number =>
-            Math.min(usual, ...(limited.get(id) ?? []).filter((each) => each.kind === kind).map(amountOf));
-          const wanted = { NanoCpus: least('cpu', ample.NanoCpus), Memory: least('memory', most) };
+          const { container, limits: defaults } = nodeOf(id);
+          const maxMemory = defaults.Memory;
+          const lowest = (kind: EngineLimit['kind'], fallback: number): number =>
+            Math.min(fallback, ...(limited.get(id) ?? []).filter((each) => each.kind === kind).map(amountOf));
+          const wanted = { NanoCpus: lowest('cpu', defaults.NanoCpus), Memory: lowest('memory', maxMemory) };
           try {
-            const memory = await squeeze(container, wanted, most);
+            const memory = await updateLimits(container, wanted, maxMemory);
             const { HostConfig } = await container.inspect();
             const took = HostConfig.NanoCpus === wanted.NanoCpus && HostConfig.Memory === memory;
-            const more =
-              memory === wanted.Memory ? '' : ` (it holds more than the ${mib(wanted.Memory)} that were asked for)`;
-            const how = `${id}: ${(HostConfig.NanoCpus ?? 0) / 1e9} of a core and ${mib(HostConfig.Memory ?? 0)}${more}, read back from the engine`;
+            const note =
+              memory === wanted.Memory ? '' : ` (it already uses more than the requested ${mib(wanted.Memory)})`;
+            const how = `${id}: ${(HostConfig.NanoCpus ?? 0) / 1e9} CPUs and ${mib(HostConfig.Memory ?? 0)}${note} (verified)`;
             return { took, how };
           } catch (error) {
             if (isReplaced(reasonOf(error)))
-              return { took: true, how: `${id} is given another container, which gets it` };
+              return { took: true, how: `${id} is being recreated; the new container will get the limit` };
             return { took: false, how: `${id}: ${reasonOf(error)}` };
           }
         }),
@@ -47,7 +47,7 @@ export function createLimits({ nodeOf, activeFault }: Pick<Injector, 'nodeOf' | 
 
   return {
     faults: { cpu: limitTo, memory: limitTo },
-    putAgain: async (id) => ((limited.get(id) ?? []).length === 0 ? [] : [await applyLimits([id])]),
+    reapply: async (id) => ((limited.get(id) ?? []).length === 0 ? [] : [await applyLimits([id])]),
   };
 
   async function limitTo({ nodes, ...limit }: FaultOf<'cpu' | 'memory'>): Promise<ActiveFault> {
@@ -56,11 +56,11 @@ export function createLimits({ nodeOf, activeFault }: Pick<Injector, 'nodeOf' | 
     const evidence = await applyLimits(ids);
     return activeFault(evidence, () => {
       for (const id of ids) {
-        const standing = limited.get(id) ?? [];
-        const at = standing.indexOf(limit);
+        const active = limited.get(id) ?? [];
+        const at = active.indexOf(limit);
         limited.set(
           id,
-          standing.filter((_, index) => index !== at),
+          active.filter((_, index) => index !== at),
         );
       }
       return applyLimits(ids);
@@ -69,13 +69,13 @@ export function createLimits({ nodeOf, activeFault }: Pick<Injector, 'nodeOf' | 
 }
 
 /**
- * Limits the container, to the least memory above what was wanted that the kernel grants: an old cgroup refuses a limit
- * below what its processes hold, where a new one would kill them.
+ * Applies the limits, raising the memory limit until the kernel accepts it. cgroup v1 rejects a limit below current
+ * usage, whereas cgroup v2 kills the processes.
  */
-async function squeeze(
+async function updateLimits(
   container: ContainerNode['container'],
   { NanoCpus, Memory }: { readonly NanoCpus: number; readonly Memory: number },
-  most: number,
+  maxMemory: number,
 ): Promise<number> {
   let bytes = Memory;
   for (let attempt = 0; ; attempt++) {
@@ -83,28 +83,28 @@ async function squeeze(
       await container.update({ NanoCpus, Memory: bytes, MemorySwap: bytes });
       return bytes;
     } catch (error) {
-      if (isEnding(reasonOf(error)) && attempt < 40) await pause(50);
-      else if (bytes >= most || !isTooLow(reasonOf(error))) throw error;
-      else bytes = Math.min(most, Math.ceil(bytes * 1.2));
+      if (isStoppingError(reasonOf(error)) && attempt < 40) await pause(50);
+      else if (bytes >= maxMemory || !isMemoryTooLowError(reasonOf(error))) throw error;
+      else bytes = Math.min(maxMemory, Math.ceil(bytes * 1.2));
     }
   }
 }
 
 /**
- * The words for a limit below what is in use: the kernel's (cgroup v1, which crun passes on), runc's since 1.0 for the same, and
- * runc's where it looks before it sets one (cgroup v2). Exported for its test.
+ * Matches the errors for a memory limit below current usage: from the kernel (cgroup v1, passed on by crun), from runc
+ * 1.0 and later, and from runc's own check on cgroup v2. Exported for its test.
  */
-export const isTooLow = (refusal: string): boolean =>
-  /busy|unable to set memory limit|rejecting memory(\+swap)? limit/i.test(refusal);
+export const isMemoryTooLowError = (message: string): boolean =>
+  /busy|unable to set memory limit|rejecting memory(\+swap)? limit/i.test(message);
 
 /**
- * A container that is just ending is neither running nor stopped to the engine, or its shim has closed the connection already; a moment
- * later its settings can be changed. Exported for its test.
+ * Matches the errors for a container that is stopping, or whose shim has disconnected. The update succeeds a moment
+ * later. Exported for its test.
  */
-export const isEnding = (refusal: string): boolean => /stopped container|ttrpc: closed/i.test(refusal);
+export const isStoppingError = (message: string): boolean => /stopped container|ttrpc: closed/i.test(message);
 
-/** Only an upgrade removes a container while its run goes on. */
-const isReplaced = (refusal: string): boolean => /no such container|marked for removal/i.test(refusal);
+/** During a run, only an upgrade removes a container. */
+const isReplaced = (message: string): boolean => /no such container|marked for removal/i.test(message);
 
 const mib = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;
 

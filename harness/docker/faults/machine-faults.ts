@@ -1,4 +1,4 @@
-/** Faults of the machine that a container believes it runs on: its clock, its disk, its share of processor and memory. */
+/** Faults of a node's machine: clock, disk, CPU, memory and file descriptors. */
 import type { DiskFault, FaultTable } from '../../core/faults/faults.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import { diskFaultKinds } from '../agent/disk/disk-faults.ts';

@@ -1,4 +1,4 @@
-/** Faults of the network between containers, all carried by the fault agent. */
+/** Network faults between containers. The fault agent injects all of them. */
 import type { Grudge } from '../../core/faults/cluster.ts';
 import type { Disturbance, FaultTable } from '../../core/faults/faults.ts';
 import type { Evidence, NodeId } from '../../core/model/types.ts';
@@ -8,14 +8,14 @@ import type { Injector } from './injector.ts';
 
 type NetworkFault = 'cut' | 'hold' | 'reset' | Disturbance['kind'];
 
-/** @param standing told how many cuts stand: whoever starts a node while one does must not hurry */
+/** @param active counts the active cuts, during which nodes must be started one at a time */
 export function networkFaults(
   { activeFault, lease, leased }: Injector,
   agent: AgentLink,
-  standing: { cuts: number },
+  active: { cuts: number },
 ): Pick<FaultTable, NetworkFault> {
   const disturb = ({ nodes, ...disturbance }: Disturbance & { readonly nodes: readonly NodeId[] }) =>
-    leased({ kind: 'disturb', nodes: each(nodes), disturbance });
+    leased({ kind: 'disturb', nodes: unique(nodes), disturbance });
   return {
     slow: disturb,
     loss: disturb,
@@ -24,11 +24,11 @@ export function networkFaults(
     bandwidth: disturb,
     async cut({ grudge }) {
       if (dropsOf(grudge).length === 0) return activeFault(noLink, async () => noLink);
-      standing.cuts++;
+      active.cuts++;
       const { evidence, heal } = await lease({ kind: 'cut', drops: dropsOf(grudge) });
       return activeFault(evidence, () =>
         heal().finally(() => {
-          standing.cuts--;
+          active.cuts--;
         }),
       );
     },
@@ -37,19 +37,19 @@ export function networkFaults(
       return drops.length === 0 ? activeFault(noLink, async () => noLink) : leased({ kind: 'hold', drops });
     },
     async reset({ nodes }) {
-      const evidence = await agent.prove({ do: 'reset', nodes: each(nodes) });
+      const evidence = await agent.prove({ do: 'reset', nodes: unique(nodes) });
       return activeFault(evidence, async () => ({
         took: true,
-        how: 'there is nothing to heal: new connections are open',
+        how: 'nothing to heal: new connections are unaffected',
       }));
     },
   };
 }
 
-/** A cluster of one has nobody to be cut off from. */
+/** A single-node cluster has no links to cut. */
 const noLink: Evidence = { took: false, how: 'there is no link between nodes', nothingToDo: true };
 
-const each = (nodes: readonly NodeId[]): NodeId[] => [...new Set(nodes)];
+const unique = (nodes: readonly NodeId[]): NodeId[] => [...new Set(nodes)];
 
 function dropsOf(grudge: Grudge): Drop[] {
   const drops: Drop[] = [];

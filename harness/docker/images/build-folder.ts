@@ -1,12 +1,15 @@
-/** The folder in which an image is put together. It holds hundreds of megabytes, so its name says whose it is: a killed process leaves it. */
+/**
+ * A temporary folder for building an image. It holds hundreds of megabytes, so its name identifies the owner, and a
+ * later build removes it if that process was killed.
+ */
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fateOf, owner } from '../engine/owner.ts';
+import { owner, ownerStatus } from '../engine/owner.ts';
 
-export async function inFolder(work: (folder: string) => Promise<void>): Promise<void> {
+export async function withBuildFolder(work: (folder: string) => Promise<void>): Promise<void> {
   await removeDeadFolders();
-  // A colon would split the paths that tools are given.
+  // A colon would split the path in some tools' arguments.
   const folder = await mkdtemp(join(tmpdir(), `pitchpole-image-${owner().replaceAll(':', '+')}-`));
   try {
     await work(folder);
@@ -18,8 +21,8 @@ export async function inFolder(work: (folder: string) => Promise<void>): Promise
 async function removeDeadFolders(): Promise<void> {
   for (const name of await readdir(tmpdir())) {
     const label = /^pitchpole-image-(.+)-\w+$/.exec(name)?.[1];
-    if (label === undefined || fateOf(label.replaceAll('+', ':')) !== 'dead') continue;
-    // Another user's stays.
+    if (label === undefined || ownerStatus(label.replaceAll('+', ':')) !== 'dead') continue;
+    // Another user's folder cannot be removed.
     await rm(join(tmpdir(), name), { recursive: true, force: true }).catch(() => {});
   }
 }

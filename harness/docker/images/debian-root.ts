@@ -1,6 +1,6 @@
 /**
- * A Debian root made by hand: packages fetched by the machine's own apt and unpacked side by side, the few files that
- * their scripts would have written, and the Node that runs this process. Needs no root and no debootstrap.
+ * Builds a Debian root file system without root or debootstrap: packages downloaded by the host's apt and unpacked, the
+ * few files that their scripts would create, and the running Node binary.
  */
 import { access, copyFile, cp, mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -8,8 +8,8 @@ import { execa } from 'execa';
 import type { ImageRecipe } from '../../core/model/target.ts';
 
 /**
- * Fetches packages and all that they depend on, as if nothing were installed, with the machine's own apt and its own
- * sources and keys. Needs no root: its state, cache and lock are in our folder.
+ * Downloads packages and all their dependencies with the host's apt, sources and keys. Needs no root, because apt's
+ * state, cache and lock are kept in `folder`.
  */
 export async function download(
   folder: string,
@@ -27,7 +27,7 @@ export async function download(
     'APT::Install-Recommends=false',
     'Acquire::Languages=none',
     'Debug::NoLocking=1',
-    // Root's apt gives its rights away for downloads, and that user may not write into a private folder.
+    // As root, apt drops privileges for downloads, and its sandbox user cannot write to a private folder.
     'APT::Sandbox::User=root',
     ...(backports === true ? [`Dir::Etc::sourcelist=${await withBackports(folder)}`] : []),
   ];
@@ -36,11 +36,11 @@ export async function download(
       env: { DEBIAN_FRONTEND: 'noninteractive', LC_ALL: 'C' },
     });
   const install = ['install', '-y', '--download-only', ...packages];
-  progress?.(`fetching ${packages.length} packages and what they depend on`);
+  progress?.(`fetching ${packages.length} packages and their dependencies`);
   try {
     await apt([], ...install);
   } catch {
-    // The machine's lists are empty or stale: fetch fresh ones into our folder.
+    // The host's package lists are empty or stale, so fetch new ones into the folder.
     const own = [`Dir::State::lists=${join(folder, 'lists')}`];
     await apt(own, 'update');
     await apt(own, ...install);
@@ -49,10 +49,10 @@ export async function download(
   return files.map((name) => join(archives, name));
 }
 
-/** For a shell: prints the source of the backports, at the place from which apt has the release itself. */
+/** A shell command that prints the backports source, on the mirror that apt uses for the release. */
 export const backportsSource = `. /etc/os-release && apt-get indextargets --no-release-info --format 'deb $(REPO_URI) $(RELEASE)-backports main' "Release: $VERSION_CODENAME" 'Component: main' | head -n 1`;
 
-/** A list of sources that takes the place of the machine's main one, which not every machine has. */
+/** Writes a replacement for the host's main source list (which may not exist) that includes backports. */
 async function withBackports(folder: string): Promise<string> {
   const list = join(folder, 'sources.list');
   const usual = await readFile('/etc/apt/sources.list', 'utf8').catch(() => '');
@@ -61,10 +61,10 @@ async function withBackports(folder: string): Promise<string> {
   return list;
 }
 
-/** Folders of the root that are links into /usr. */
+/** Top-level folders that are symlinks into /usr. */
 export const mergedFolders = ['bin', 'sbin', 'lib', 'lib64'];
 
-/** Files only: nothing is configured, no script is run. Folders that Debian merged into /usr are links from the start. */
+/** Extracts the packages' files without running their scripts. The symlinks into /usr are created first. */
 export async function unpack(packages: readonly string[], root: string): Promise<void> {
   for (const name of mergedFolders) {
     await mkdir(join(root, 'usr', name), { recursive: true });
@@ -86,8 +86,8 @@ export async function unpack(packages: readonly string[], root: string): Promise
   }
 }
 
-/** What maintainer scripts would have made and we need: a shell's name, users, the chosen iptables. */
-export async function furnish(root: string): Promise<void> {
+/** Creates what maintainer scripts would have: `sh`, users and the iptables alternatives. */
+export async function addSystemFiles(root: string): Promise<void> {
   for (const name of ['tmp', 'run', 'data', 'root', 'proc', 'sys', 'dev', 'etc', 'var/tmp']) {
     await mkdir(join(root, name), { recursive: true });
   }
@@ -97,24 +97,24 @@ export async function furnish(root: string): Promise<void> {
   );
   await writeFile(join(root, 'etc/group'), 'root:x:0:\nnogroup:x:65534:\n');
   await writeFile(join(root, 'etc/nsswitch.conf'), 'passwd: files\ngroup: files\nhosts: files dns\n');
-  await symlink('dash', join(root, 'usr/bin/sh')).catch(ifPresent);
+  await symlink('dash', join(root, 'usr/bin/sh')).catch(ignoreIfExists);
   for (const name of ['iptables', 'iptables-save', 'iptables-restore']) {
-    await symlink(`xtables-nft-multi`, join(root, 'usr/sbin', name)).catch(ifPresent);
+    await symlink(`xtables-nft-multi`, join(root, 'usr/sbin', name)).catch(ignoreIfExists);
   }
 }
 
-function ifPresent(error: NodeJS.ErrnoException): void {
+function ignoreIfExists(error: NodeJS.ErrnoException): void {
   if (error.code !== 'EEXIST') throw error;
 }
 
-/** The running Node, and those of its libraries that the packages did not bring. */
+/** Copies the running Node binary and any of its libraries that the packages do not provide. */
 export async function copyNode(root: string): Promise<void> {
   if (process.platform !== 'linux')
     throw new Error(`this machine's Node is built for ${process.platform}, not for Linux`);
   await mkdir(join(root, 'usr/local/bin'), { recursive: true });
-  const place = join(root, 'usr/local/bin/node');
-  await copyFile(process.execPath, place);
-  await execa('chmod', ['755', place]);
+  const destination = join(root, 'usr/local/bin/node');
+  await copyFile(process.execPath, destination);
+  await execa('chmod', ['755', destination]);
   const { stdout } = await execa('ldd', [process.execPath], { reject: false });
   for (const [library] of stdout.matchAll(/\/[^ )]+/g)) {
     if (

@@ -4,10 +4,13 @@ import { mockEngine } from '../testing/mock-engine.ts';
 import { removeImage, storedImages } from './image-store.ts';
 import { referenceOf } from './images.ts';
 
-test('images that no target needs any more are told from the others, and one that is in use stays', async () => {
+test('unused images are identified, and one that a container uses is not removed', async () => {
   const recipe = { name: 'store', packages: ['store-server'] };
   const image = (Id: string, tag: string) => ({
-    ...{ Id, RepoTags: [tag], Size: 1, Labels: { 'pitchpole.image': 'store' } },
+    Id,
+    RepoTags: [tag],
+    Size: 1,
+    Labels: { 'pitchpole.image': 'store' },
   });
   const mock = await mockEngine({
     '/images/json': [
@@ -38,7 +41,7 @@ test('images that no target needs any more are told from the others, and one tha
   }
 });
 
-test('whatever goes into an image changes its tag', () => {
+test('every input of an image changes its tag', () => {
   const recipe = { name: 'store', packages: ['store-server'] };
   const tags = [
     recipe,

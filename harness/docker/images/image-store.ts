@@ -1,16 +1,16 @@
-/** The images that pitchpole has made on an engine: which there are, and which no target needs any more. */
+/** Lists and removes the images that pitchpole has built on an engine. */
 import type { ImageRecipe } from '../../core/model/target.ts';
 import { type Engine, imageLabel, reasonOf } from '../engine/engine.ts';
 import { baseReference, referenceOf } from './images.ts';
 
 export interface StoredImage {
   readonly id: string;
-  /** Of the recipe, or `base`. */
+  /** The recipe's name, or `base`. */
   readonly name: string;
-  /** Undefined where another image has taken its name. */
+  /** Undefined if the tag has moved to another image. */
   readonly reference: string | undefined;
   readonly bytes: number;
-  /** A target would be run from it now. */
+  /** Whether a target currently uses it. */
   readonly isCurrent: boolean;
 }
 
@@ -19,11 +19,11 @@ const layersOf = (recipe: ImageRecipe): readonly ImageRecipe[] => [
   ...(recipe.upon === undefined ? [] : layersOf(recipe.upon)),
 ];
 
-/** @param recipes those of all targets that there are */
+/** @param recipes the recipes of all known targets */
 export async function storedImages(engine: Engine, recipes: readonly ImageRecipe[]): Promise<StoredImage[]> {
   const wanted = new Set([baseReference(), ...recipes.flatMap(layersOf).map(referenceOf)]);
   const all = await engine.listImages({ filters: { label: [imageLabel] } });
-  // Whoever builds upon one of ours inherits its label.
+  // A user's image that is built on one of these inherits the label.
   const own = all.filter(({ RepoTags }) => (RepoTags ?? []).every((tag) => /^(pitchpole\/|<none>)/.test(tag)));
   const images = own.map(({ Id, RepoTags, Labels, Size }): StoredImage => {
     const references = (RepoTags ?? []).filter((tag) => tag !== '<none>:<none>');
@@ -34,7 +34,7 @@ export async function storedImages(engine: Engine, recipes: readonly ImageRecipe
   return images.sort((a, b) => a.name.localeCompare(b.name) || Number(b.isCurrent) - Number(a.isCurrent));
 }
 
-/** Undefined once it is gone; else why the engine keeps it, such as that a container uses it. */
+/** Returns undefined on success, or the engine's reason for keeping the image, such as a container that uses it. */
 export async function removeImage(engine: Engine, { id, reference = id }: StoredImage): Promise<string | undefined> {
   try {
     await engine.getImage(reference).remove();

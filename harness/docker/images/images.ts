@@ -1,9 +1,9 @@
 /**
- * Where images come from. With a registry: upon the official Node image of Debian. Without one: from the packages of the
- * machine's own Debian, unpacked side by side (no root, no debootstrap, no maintainer scripts) and imported.
+ * Builds images. If a registry is reachable, the base is the official Debian Node image. Otherwise it is assembled from
+ * the host's Debian packages and imported, with the running Node binary, so that containers use the same Node as the
+ * harness.
  *
- * The second way ships the very Node binary that runs this process, so that nodes in containers run on
- * what the tests ran on. An image is made once; its tag is a hash of all that went into it.
+ * Each image is built once. Its tag is a hash of all its inputs.
  */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
@@ -13,45 +13,45 @@ import type { ImageRecipe, System } from '../../core/model/target.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import { drain, type Engine, imageLabel, reasonOf } from '../engine/engine.ts';
 import { packAsRoot } from './archive.ts';
-import { inFolder } from './build-folder.ts';
-import { backportsSource, copyNode, download, furnish, mergedFolders, unpack } from './debian-root.ts';
+import { withBuildFolder } from './build-folder.ts';
+import { addSystemFiles, backportsSource, copyNode, download, mergedFolders, unpack } from './debian-root.ts';
 import { fetchPrograms, programsOf } from './programs.ts';
 import { type ImageOptions, imageExists, pull } from './pull.ts';
 import { tarball } from './tarball.ts';
 
-/** Changes when the way of making images changes, so that old ones are not mistaken for new. */
+/** Increment when the build process changes, so that old images are not reused. */
 const generation = 1;
 
-/** What the fault agent calls: namespaces and loop devices, packet filters, file systems, and perl for one ioctl. */
+/** The fault agent's tools: namespaces, loop devices, packet filters, file systems and Perl. */
 const basePackages = [
   ...['bash', 'dash', 'coreutils', 'libc-bin', 'grep', 'sed', 'findutils', 'hostname', 'procps', 'tar', 'perl-base'],
   ...['util-linux', 'mount', 'iptables', 'iproute2', 'e2fsprogs'],
 ];
-/** What the Node binary is linked against; the official image has them already. */
+/** The libraries that the Node binary needs. The official image already has them. */
 const nodeLibraries = ['libc6', 'libstdc++6', 'libgcc-s1'];
 
-/** Reference of the base image, made where it is missing. Nodes of mechanisms and the fault agent run on it. */
+/** Returns the base image's reference, building it if needed. Mechanism nodes and the fault agent run on it. */
 export async function baseImage(options: ImageOptions): Promise<string> {
   const { engine, progress } = options;
   const reference = baseReference();
   if (await imageExists(engine, reference)) return reference;
   const from = `node:${process.versions.node.split('.')[0]}-bookworm-slim`;
-  const refusal = await pull(from, options);
+  const pullError = await pull(from, options);
   try {
-    if (refusal === undefined) {
+    if (pullError === undefined) {
       const run = `RUN ${installLine(basePackages)}`;
-      await buildUpon(engine, reference, 'base', [`FROM ${from}`, run], progress);
+      await buildFromLines(engine, reference, 'base', [`FROM ${from}`, run], progress);
     } else {
-      progress?.(`no registry gives ${from} (${refusal}): making the base image from the packages of this Debian`);
+      progress?.(`cannot pull ${from} (${pullError}): building the base image from this host's Debian packages`);
       await bootstrapBase(engine, reference, progress);
     }
   } catch (cause) {
-    throw imageError('base', cause, refusal);
+    throw imageError('base', cause, pullError);
   }
   return reference;
 }
 
-/** Whatever has to be made for a system; what else its containers name is an image that the engine has or can pull. */
+/** The recipes to build for a system. Any other image that its containers use must be present or pullable. */
 export const recipesOf = (system: Pick<System, 'image' | 'images'> | undefined): readonly ImageRecipe[] => [
   ...(system?.image === undefined ? [] : [system.image]),
   ...(system?.images ?? []),
@@ -60,18 +60,18 @@ export const recipesOf = (system: Pick<System, 'image' | 'images'> | undefined):
 const preparation = ({ prepare }: ImageRecipe): readonly string[] =>
   prepare === undefined ? [] : [`RUN ${JSON.stringify(['bash', '-c', prepare])}`];
 
-/** All that goes into it, and so into its tag. */
-const ingredients = (recipe: ImageRecipe): readonly string[] => [
+/** The inputs that determine the image's tag. */
+const inputsOf = (recipe: ImageRecipe): readonly string[] => [
   ...recipe.packages,
   ...(recipe.backports === true ? ['backports'] : []),
   ...programsOf(recipe),
   ...preparation(recipe),
 ];
 
-/** Runs that begin together wait for one build. */
+/** Concurrent runs share one build. */
 const building = new Map<string, Promise<string>>();
 
-/** Reference of a target's image: Debian packages upon the base. */
+/** Returns the reference of a target's image, building it on the base image if needed. */
 export function targetImage(recipe: ImageRecipe, options: ImageOptions): Promise<string> {
   const reference = referenceOf(recipe);
   const build = building.get(reference) ?? findOrBuild(recipe, options).finally(() => building.delete(reference));
@@ -86,22 +86,22 @@ async function findOrBuild(recipe: ImageRecipe, options: ImageOptions): Promise<
   if (await imageExists(engine, reference)) return reference;
   const { published } = recipe;
   if (published !== undefined && (await pull(published, options)) === undefined) return published;
-  const below = recipe.upon === undefined ? base : await targetImage(recipe.upon, options);
+  const parent = recipe.upon === undefined ? base : await targetImage(recipe.upon, options);
   const contents = [...recipe.packages, ...programsOf(recipe)];
-  progress?.(`making the image of ${recipe.name}${contents.length === 0 ? '' : ` (${contents.join(', ')})`}`);
+  progress?.(`building the image of ${recipe.name}${contents.length === 0 ? '' : ` (${contents.join(', ')})`}`);
   try {
-    await layerUpon(engine, reference, recipe, below, progress);
+    await buildLayer(engine, reference, recipe, parent, progress);
   } catch (cause) {
     throw imageError(recipe.name, cause);
   }
   return reference;
 }
 
-/** The tag that a target's image has on this machine, whether or not it is there. */
+/** The tag of a target's image on this host, whether or not it has been built. */
 export const referenceOf = (recipe: ImageRecipe): string =>
-  `pitchpole/${recipe.name}:${hashOf(recipe.upon === undefined ? baseReference() : referenceOf(recipe.upon), ...ingredients(recipe))}`;
+  `pitchpole/${recipe.name}:${hashOf(recipe.upon === undefined ? baseReference() : referenceOf(recipe.upon), ...inputsOf(recipe))}`;
 
-/** The same of the base image. */
+/** The tag of the base image. */
 export const baseReference = (): string =>
   `pitchpole/base:${hashOf(process.version, process.arch, ...basePackages, ...nodeLibraries)}`;
 
@@ -114,15 +114,15 @@ const hashOf = (...parts: readonly string[]): string =>
 const installLine = (packages: readonly string[]): string =>
   `apt-get update && apt-get install -y --no-install-recommends ${packages.join(' ')} && rm -rf /var/lib/apt/lists/*`;
 
-/** An image bootstrapped by us has no package manager of its own, and says so in this label. */
+/** Marks a bootstrapped image, which has no package manager, and lists its packages. */
 const bootstrapLabel = 'pitchpole.bootstrapped';
 
 async function bootstrapBase(engine: Engine, reference: string, progress?: (text: string) => void): Promise<void> {
-  await inFolder(async (folder) => {
+  await withBuildFolder(async (folder) => {
     const root = join(folder, 'root');
     const packages = await download(folder, { packages: [...basePackages, ...nodeLibraries] }, progress);
     await unpack(packages, root);
-    await furnish(root);
+    await addSystemFiles(root);
     await copyNode(root);
     const archive = join(folder, 'root.tar');
     await packAsRoot(archive, root, ['.']);
@@ -132,16 +132,16 @@ async function bootstrapBase(engine: Engine, reference: string, progress?: (text
       'ENV PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
       'ENV LANG=C.UTF-8',
       `LABEL ${imageLabel}=base`,
-      // So that an image upon this one unpacks only what is not here yet.
+      // Lets a derived image skip the packages that are already present.
       `LABEL ${bootstrapLabel}=${names.map((name) => name.split('_')[0]).join(',')}`,
     ];
-    // The library takes a stream as well as a name; `changes` is repeated in the query, which it does for arrays.
+    // The library accepts a stream, and repeats `changes` in the query for each array element.
     await drain(await engine.importImage(createReadStream(archive), { repo, tag, changes }));
-    progress?.(`${reference} is made of ${packages.length} packages`);
+    progress?.(`${reference} was built from ${packages.length} packages`);
   });
 }
 
-async function layerUpon(
+async function buildLayer(
   engine: Engine,
   reference: string,
   recipe: ImageRecipe,
@@ -150,7 +150,7 @@ async function layerUpon(
 ): Promise<void> {
   const { Config } = await engine.getImage(base).inspect();
   const present = Config.Labels?.[bootstrapLabel]?.split(',');
-  await inFolder(async (folder) => {
+  await withBuildFolder(async (folder) => {
     const src = ['Dockerfile'];
     const lines = [`FROM ${base}`];
     const hasPackages = recipe.packages.length > 0;
@@ -165,28 +165,28 @@ async function layerUpon(
       lines.push('ADD layer.tar /');
     }
     for (const fetched of await fetchPrograms(recipe, folder, progress)) {
-      // As an archive, which keeps links and modes.
+      // An archive preserves links and modes.
       await packAsRoot(join(folder, `${fetched}.tar`), folder, [fetched]);
       src.push(`${fetched}.tar`);
       lines.push(`ADD ${fetched}.tar /opt/${recipe.name}/`);
     }
     await writeFile(join(folder, 'Dockerfile'), dockerfile(recipe.name, [...lines, ...preparation(recipe)]));
-    // The engine repeats each step, and this one is a whole script.
-    const told = (text: string): void => progress?.(text.replace(/RUN \["bash".*/s, 'preparing it'));
-    await drain(await engine.buildImage({ context: folder, src }, { t: reference, forcerm: true }), told);
+    // The engine echoes each step, and this step is a whole script.
+    const report = (text: string): void => progress?.(text.replace(/RUN \["bash".*/s, 'running the prepare script'));
+    await drain(await engine.buildImage({ context: folder, src }, { t: reference, forcerm: true }), report);
   });
 }
 
 async function packLayer(packages: readonly string[], folder: string): Promise<void> {
   const root = join(folder, 'root');
   await unpack(packages, root);
-  // Only what lies below the merged folders: a layer that brought `/bin` as a link would replace the folder.
+  // Leave out the symlinks into /usr: a layer that contained `/bin` as a link would replace the folder.
   const folders = (await readdir(root)).filter((name) => !mergedFolders.includes(name));
   const archive = join(folder, 'layer.tar');
   await packAsRoot(archive, root, folders);
 }
 
-async function buildUpon(
+async function buildFromLines(
   engine: Engine,
   reference: string,
   name: string,
@@ -201,14 +201,14 @@ async function buildUpon(
 const dockerfile = (name: string, lines: readonly string[]): string =>
   [...lines, `LABEL ${imageLabel}=${name}`, ''].join('\n');
 
-function imageError(name: string, cause: unknown, refusal = 'no registry answers'): HarnessError {
+function imageError(name: string, cause: unknown, pullError = 'no registry is reachable'): HarnessError {
   if (cause instanceof HarnessError) return cause;
   const missingTool = cause instanceof Error && 'code' in cause && cause.code === 'ENOENT';
-  const reason = missingTool ? `${refusal}, and this is no Debian to make it from` : reasonOf(cause);
+  const reason = missingTool ? `${pullError}, and this host has no Debian tools to build it with` : reasonOf(cause);
   return new HarnessError({
     code: 'missing',
-    message: `No image for \`${name}\` (${reason}).`,
-    hint: 'Give the engine a registry, or run on Debian; `pitchpole doctor` says what is missing.',
+    message: `Cannot build the image for \`${name}\` (${reason}).`,
+    hint: 'Give the engine access to a registry, or run on Debian. `pitchpole doctor` shows what is missing.',
     cause,
   });
 }

@@ -1,4 +1,4 @@
-/** Programs for the JVM, fetched by the machine's own Maven with its own settings, together with all that they need. */
+/** Downloads JVM programs and their dependencies with the host's Maven and its settings. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -13,14 +13,14 @@ export async function fetchJars(
   const project = join(folder, 'pom.xml');
   await mkdir(into, { recursive: true });
   await writeFile(project, projectOf(coordinates));
-  progress?.(`fetching ${coordinates.join(', ')} and what they depend on with Maven`);
+  progress?.(`fetching ${coordinates.join(', ')} and their dependencies with Maven`);
   const options = ['-DincludeScope=runtime', `-DoutputDirectory=${into}`];
   try {
     await execa('mvn', ['--batch-mode', '--quiet', '--file', project, 'dependency:copy-dependencies', ...options]);
   } catch (cause) {
     const { code, stdout = '' } = cause as { readonly code?: string; readonly stdout?: string };
     if (code !== 'ENOENT') {
-      const message = `Maven did not fetch ${coordinates.join(', ')} (${/\[ERROR\] (.*)/.exec(stdout)?.[1] ?? wordsOf(cause)}).`;
+      const message = `Maven could not fetch ${coordinates.join(', ')} (${/\[ERROR\] (.*)/.exec(stdout)?.[1] ?? wordsOf(cause)}).`;
       throw new HarnessError({
         code: 'missing',
         message,
@@ -28,18 +28,18 @@ export async function fetchJars(
         cause,
       });
     }
-    const message = `There is no \`mvn\` to fetch ${coordinates[0]} with.`;
+    const message = `Cannot fetch ${coordinates[0]}: \`mvn\` is not installed.`;
     throw new HarnessError({ code: 'missing', message, hint: 'Install Maven.', cause });
   }
 }
 
 /** Exported for its test. */
 export function projectOf(coordinates: readonly string[]): string {
-  const dependencies = coordinates.map((one) => {
-    const [group, artifact, version] = one.split(':');
+  const dependencies = coordinates.map((coordinate) => {
+    const [group, artifact, version] = coordinate.split(':');
     return `<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${version}</version></dependency>`;
   });
-  const own =
+  const header =
     '<modelVersion>4.0.0</modelVersion><groupId>pitchpole</groupId><artifactId>image</artifactId><version>1</version>';
-  return `<project>${own}<packaging>pom</packaging><dependencies>${dependencies.join('')}</dependencies></project>`;
+  return `<project>${header}<packaging>pom</packaging><dependencies>${dependencies.join('')}</dependencies></project>`;
 }

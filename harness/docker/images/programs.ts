@@ -1,4 +1,4 @@
-/** What an image needs and Debian lacks, fetched by the machine's own package managers with their own settings. */
+/** Downloads programs that Debian does not package, with the host's package managers and their settings. */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa, type Options } from 'execa';
@@ -14,28 +14,28 @@ export const programsOf = ({
   npm = [],
 }: ImageRecipe): readonly string[] => [...jars, ...conda, ...go, ...wheels, ...npm];
 
-/** Returns the names of the folders that it has filled below `folder`. */
+/** Returns the names of the subfolders of `folder` that it filled. */
 export async function fetchPrograms(
   { name, jars, conda, go, wheels, npm }: ImageRecipe,
   folder: string,
   progress?: (text: string) => void,
 ): Promise<readonly string[]> {
   const filled: string[] = [];
-  const into = (below: string): string => {
-    filled.push(below);
-    return join(folder, below);
+  const into = (subfolder: string): string => {
+    filled.push(subfolder);
+    return join(folder, subfolder);
   };
-  const run = async (tool: string, words: readonly string[], options: Options = {}): Promise<void> => {
-    progress?.(`${tool} ${words[0]}`);
-    await execa(tool, words, options).catch((cause: NodeJS.ErrnoException) => {
+  const run = async (tool: string, args: readonly string[], options: Options = {}): Promise<void> => {
+    progress?.(`${tool} ${args[0]}`);
+    await execa(tool, args, options).catch((cause: NodeJS.ErrnoException) => {
       if (cause.code !== 'ENOENT') throw cause;
-      const message = `There is no \`${tool}\` to make the image of \`${name}\` with.`;
+      const message = `Cannot build the image of \`${name}\`: \`${tool}\` is not installed.`;
       throw new HarnessError({ code: 'missing', message, hint: `Install ${tool}, and run this again.`, cause });
     });
   };
   if (jars !== undefined) await fetchJars(jars, folder, into('libs'), progress);
   if (conda !== undefined) {
-    const place = ['--prefix', into('conda'), '--relocate-prefix', `/opt/${name}/conda`];
+    const prefix = ['--prefix', into('conda'), '--relocate-prefix', `/opt/${name}/conda`];
     const platform = ['--platform', process.arch === 'arm64' ? 'linux-aarch64' : 'linux-64'];
     await run('micromamba', [
       'create',
@@ -43,7 +43,7 @@ export async function fetchPrograms(
       '--override-channels',
       '-c',
       'conda-forge',
-      ...place,
+      ...prefix,
       ...platform,
       ...conda,
     ]);
@@ -56,7 +56,7 @@ export async function fetchPrograms(
     await run('go', ['get', ...go], options);
     await run(
       'go',
-      ['build', '-ldflags=-s -w', '-o', `${into('go')}/`, ...go.map((one) => one.replace(/@.*/, ''))],
+      ['build', '-ldflags=-s -w', '-o', `${into('go')}/`, ...go.map((module) => module.replace(/@.*/, ''))],
       options,
     );
   }

@@ -1,6 +1,6 @@
 /**
- * A folder in one piece: the POSIX ustar format that the engine's archive and build calls take. Two dozen lines instead
- * of a dependency, because we only ever pack a few plain files.
+ * Writes the POSIX ustar format, which the engine's archive and build calls accept. Only a few plain files are ever
+ * packed, which does not justify a dependency.
  */
 export interface PackedFile {
   /** Path inside the archive, at most 100 bytes. */
@@ -11,7 +11,7 @@ export interface PackedFile {
   readonly gid?: number;
 }
 
-/** Folders on the way are made by whoever unpacks. */
+/** Parent folders are created on extraction. */
 export function tarball(files: readonly PackedFile[]): Buffer {
   const blocks: Buffer[] = [];
   for (const file of files) {

@@ -1,4 +1,4 @@
-/** The wait until the nodes of a system work together, and by what that was seen. */
+/** Waits until the nodes of a system have formed a cluster. */
 
 import type { Agent } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -7,22 +7,21 @@ import type { WorldOptions } from '../../core/model/world.ts';
 import { HarnessError, wordsOf } from '../../core/util/errors.ts';
 import { ports } from '../entry/settings.ts';
 import type { ContainerNode } from './container-node.ts';
-import { asking } from './http.ts';
+import { requestNode } from './http.ts';
 
-const assembledWithinMs = 90_000;
-const answerWithinMs = 10_000;
+const assemblyTimeoutMs = 90_000;
+const responseTimeoutMs = 10_000;
 const pollMs = 100;
 
 export interface Assembly extends Pick<WorldOptions, 'target' | 'variant' | 'signal'> {
   readonly nodes: readonly ContainerNode[];
-  /** The container port at which a node is asked. */
+  /** The node's client port in its container. */
   mainPort(id: NodeId): number | undefined;
 }
 
 /**
- * What the system itself says; undefined where it was given no way to.
- *
- * @throws HarnessError where they do not come together in time, or nobody waits for it any more
+ * Returns the evidence from the system's `assemble` hook, or undefined if it has none.
+ * @throws HarnessError if the cluster does not form in time or the run is interrupted
  */
 export async function untilAssembled(assembly: Assembly): Promise<string | undefined> {
   const { target, variant, signal, nodes, mainPort } = assembly;
@@ -35,54 +34,53 @@ export async function untilAssembled(assembly: Assembly): Promise<string | undef
     }),
   );
   const began = performance.now();
-  let lacking = 'nothing was answered';
-  while (performance.now() - began < assembledWithinMs) {
-    const asked = system.assemble(addresses, variant).then(
-      (proof) => ({ proof, reason: 'it is not there yet' }),
+  let lastReason = 'no response';
+  while (performance.now() - began < assemblyTimeoutMs) {
+    const attempt = system.assemble(addresses, variant).then(
+      (proof) => ({ proof, reason: '`assemble` has not confirmed it' }),
       (error: unknown) => ({ proof: undefined, reason: wordsOf(error) }),
     );
-    const late = pause(
-      answerWithinMs,
-      { proof: undefined, reason: `no answer in ${answerWithinMs / 1000} s` },
+    const timeout = pause(
+      responseTimeoutMs,
+      { proof: undefined, reason: `no answer in ${responseTimeoutMs / 1000} s` },
       { ref: false },
     );
-    const { proof, reason } = await Promise.race([asked, late]);
+    const { proof, reason } = await Promise.race([attempt, timeout]);
     if (proof !== undefined) return proof;
-    lacking = reason;
+    lastReason = reason;
     const dead = nodes.find((node) => !node.alive());
-    if (dead !== undefined) throw apart(name, `${dead.id} ended: ${dead.lastOutput()}`);
+    if (dead !== undefined) throw assemblyError(name, `${dead.id} exited: ${dead.lastOutput()}`);
     if (signal?.aborted === true) {
-      const message = `The run was interrupted before the nodes of \`${name}\` worked together.`;
+      const message = `The run was interrupted before the nodes of \`${name}\` formed a cluster.`;
       throw new HarnessError({ code: 'interrupted', message, hint: 'Run it again.' });
     }
     await pause(pollMs);
   }
-  throw apart(name, `after ${assembledWithinMs / 1000} s: ${lacking}`);
+  throw assemblyError(name, `after ${assemblyTimeoutMs / 1000} s: ${lastReason}`);
 }
 
 /**
- * Our own nodes drop what they send before they have dialled their peer: a load that began sooner would lose messages without any fault.
- * Where one has died there is nothing to wait for, and the history tells of it.
- *
- * @throws HarnessError where they do not reach each other in time
+ * Waits until all built-in nodes are connected. They drop messages to unconnected peers, so an earlier workload would
+ * lose messages without any fault. Returns early if a node has crashed, which the history records.
+ * @throws HarnessError if the nodes do not connect in time
  */
 export async function untilLinked({ target, signal, nodes }: Omit<Assembly, 'mainPort'>, agent: Agent): Promise<void> {
   if (target.system !== undefined) return;
-  const deadline = performance.now() + assembledWithinMs;
+  const deadline = performance.now() + assemblyTimeoutMs;
   for (const node of nodes) {
     const port = node.port(ports.clients);
-    while (port !== undefined && signal?.aborted !== true && nodes.every((one) => one.running())) {
-      const reply = await asking({ agent, port, method: 'GET', path: '/unreached', timeoutMs: answerWithinMs });
+    while (port !== undefined && signal?.aborted !== true && nodes.every((peer) => peer.running())) {
+      const reply = await requestNode({ agent, port, method: 'GET', path: '/unreached', timeoutMs: responseTimeoutMs });
       if (reply.kind === 'answer' && Array.isArray(reply.body) && reply.body.length === 0) break;
-      if (performance.now() > deadline) throw apart(target.name, `${node.id} does not reach all its peers`);
+      if (performance.now() > deadline) throw assemblyError(target.name, `${node.id} cannot reach all its peers`);
       await pause(pollMs);
     }
   }
 }
 
-const apart = (target: string, why: string): HarnessError =>
+const assemblyError = (target: string, why: string): HarnessError =>
   new HarnessError({
     code: 'broken',
-    message: `The nodes of \`${target}\` serve, and do not work together (${why}).`,
-    hint: 'Look at their logs, beside the history of the run.',
+    message: `The nodes of \`${target}\` are ready but did not form a cluster (${why}).`,
+    hint: 'Check their logs, which are stored next to the run’s history.',
   });

@@ -1,4 +1,4 @@
-/** Containers as somebody's own system needs them: in their order, with files, users, health checks and helpers. */
+/** A user's own system: start order, mounts, users, health checks and helpers. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ import { createDockerWorld } from '../world.ts';
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-helpers-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Says who runs it and what it found of the others, to whoever asks. */
+/** Responds with its user id and whether the migration has run. */
 const program = `
 import { createServer } from 'node:http';
 import { existsSync, writeFileSync } from 'node:fs';
@@ -23,7 +23,7 @@ else createServer((_, answer) => answer.end(JSON.stringify({ user: process.getui
 console.log('password is', process.env.PASSWORD);
 `;
 
-test('helpers come first, and nodes find what these have left', async () => {
+test('helpers start first, and nodes see the files that they wrote', async () => {
   const image = await baseImage({ engine: connectEngine() });
   writeFileSync(join(folder, 'program.mjs'), program);
   const common = {
@@ -48,19 +48,31 @@ test('helpers come first, and nodes find what these have left', async () => {
     after: ['migration'],
   };
   const target = {
-    ...{ name: 'own', kind: 'system', worlds: ['docker'], reference: {}, clients: {}, patterns: [], defaultNodes: 1 },
+    name: 'own',
+    kind: 'system',
+    worlds: ['docker'],
+    reference: {},
+    clients: {},
+    patterns: [],
+    defaultNodes: 1,
     roles: () => ({ n1: 'node' }),
     system: { container: () => node, helpers: () => helpers },
   } satisfies Target;
   const recorder = createRecorder({ nodes: ['n1'], schedule: [] } as unknown as HistoryHeader);
   const world = await createDockerWorld({
-    ...{ target, variant: {}, roles: { n1: 'node' }, seed: 1, recorder, messages: false, logs: join(folder, 'run') },
+    target,
+    variant: {},
+    roles: { n1: 'node' },
+    seed: 1,
+    recorder,
+    messages: false,
+    logs: join(folder, 'run'),
   });
   try {
     const connection = world.connection(0, 'n1');
-    const said = async (name: string) => (await fetch(`http://${connection.address(name)}`)).json();
-    expect(await said('n1')).toEqual({ user: 1000, migrated: true, word: 'hello' });
-    expect(await said('db')).toEqual({ user: 0, migrated: false });
+    const get = async (name: string) => (await fetch(`http://${connection.address(name)}`)).json();
+    expect(await get('n1')).toEqual({ user: 1000, migrated: true, word: 'hello' });
+    expect(await get('db')).toEqual({ user: 0, migrated: false });
     expect(await world.cluster.inspect('n1')).toMatchObject({ state: {} });
     expect(world.cluster.nodes).toEqual(['n1']);
   } finally {

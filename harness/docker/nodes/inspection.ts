@@ -1,4 +1,4 @@
-/** What a node tells of itself; undefined where it does not answer in time. */
+/** Reads a node's state. The result is undefined if the node does not respond in time. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Inspection } from '../../core/faults/cluster.ts';
 import type { System } from '../../core/model/target.ts';
@@ -9,40 +9,40 @@ import type { ContainerNode } from './container-node.ts';
 import { isServed } from './ports.ts';
 import { isHealthy } from './readiness.ts';
 
-export function inspectionOf({ target, isBehind }: ClusterParts, { nodeOf, publishedPort, report }: Injector) {
+export function createInspector({ target, isBehind }: ClusterParts, { nodeOf, publishedPort, report }: Injector) {
   return async (id: NodeId, timeoutMs = 1000): Promise<Inspection | undefined> => {
     const node = nodeOf(id);
     let state: Json;
     let metrics: Readonly<Record<string, number>> = {};
     if (target.system === undefined) {
-      const seen = await report(node, timeoutMs);
-      if (seen === undefined) return undefined;
-      ({ state, metrics } = seen);
+      const result = await report(node, timeoutMs);
+      if (result === undefined) return undefined;
+      ({ state, metrics } = result);
     } else {
       const port = publishedPort(node);
       if (!node.running() || (port === undefined && !isBehind(id))) return undefined;
-      const unanswered = Symbol();
-      const asked = (isBehind(id) ? stateBehind(node, port) : stateOf(target.system, id, port as number)).catch(
-        () => unanswered,
+      const noResponse = Symbol();
+      const pending = (isBehind(id) ? backendState(node, port) : stateOf(target.system, id, port as number)).catch(
+        () => noResponse,
       );
-      const seen = await Promise.race([asked, pause(timeoutMs, unanswered, { ref: false })]);
-      if (typeof seen === 'symbol') return undefined;
-      state = seen;
+      const result = await Promise.race([pending, pause(timeoutMs, noResponse, { ref: false })]);
+      if (typeof result === 'symbol') return undefined;
+      state = result;
     }
     const leads = target.leads?.(state);
     return { state, metrics, ...defined({ leads }) };
   };
 }
 
-/** Who tells nothing of itself may at least serve. */
+/** A system without an `inspect` hook has an empty state as long as it is ready. */
 async function stateOf({ inspect, ready }: System, id: NodeId, port: number): Promise<Json> {
   const address = `127.0.0.1:${port}`;
   if (inspect !== undefined) return inspect(address, id);
   if (await (ready === undefined ? isServed(port) : ready(address))) return {};
-  throw new Error('it does not serve');
+  throw new Error('the node is not ready');
 }
 
-async function stateBehind(node: ContainerNode, port: number | undefined): Promise<Json> {
+async function backendState(node: ContainerNode, port: number | undefined): Promise<Json> {
   if ((await isHealthy(node, port, async () => undefined)) === true) return {};
-  throw new Error('it does not serve');
+  throw new Error('the node is not ready');
 }

@@ -1,17 +1,16 @@
 /**
- * What a process said of its end, in one line: found among the last lines that it wrote.
- *
- * It is seldom the last one. Programs end with a stack, with what they were holding, or with their version.
+ * Picks the log line that best explains why a process exited. It is rarely the last line, because programs often end
+ * with a stack trace, a dump or their version.
  */
 
-/** Enough for the error and the stack behind it. */
-export const remembered = 40;
+/** Enough lines for an error and its stack trace. */
+export const recentLineCount = 40;
 
 export function lastOutputOf(lines: readonly string[]): string {
-  const said = lines.filter((line) => line.trim() !== '');
-  // Our own nodes say it as JSON, and others complain at the beginning of a line; what is indented belongs to a stack.
-  const crash = said.map(crashOf).findLast((words) => words !== undefined);
-  return crash ?? said.findLast((line) => /^(?=\S).*(error|fatal|panic)/i.test(line)) ?? said.at(-1) ?? '';
+  const nonEmpty = lines.filter((line) => line.trim() !== '');
+  // Built-in nodes log a crash as JSON. Other programs log errors unindented; indented lines belong to a stack trace.
+  const crash = nonEmpty.map(crashOf).findLast((message) => message !== undefined);
+  return crash ?? nonEmpty.findLast((line) => /^(?=\S).*(error|fatal|panic)/i.test(line)) ?? nonEmpty.at(-1) ?? '';
 }
 
 function crashOf(line: string): string | undefined {

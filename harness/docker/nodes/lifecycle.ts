@@ -1,8 +1,8 @@
 /**
- * How the nodes of a run go down and come back.
+ * Takes nodes down and restarts them.
  *
- * Faults are counted, as in the simulator. A node that two faults hold down starts when the second lets go,
- * and one that is started while other faults stand has them put upon it at once.
+ * Faults are reference-counted, as in the simulator: a node that two faults hold down starts when both are healed, and
+ * a node that starts during other faults gets them immediately.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Inspection } from '../../core/faults/cluster.ts';
@@ -11,93 +11,94 @@ import { type ClusterParts, type Injector, join } from '../faults/injector.ts';
 import type { ContainerNode } from './container-node.ts';
 import { isRefused } from './ports.ts';
 
-/** Whether a node that should serve does, and how long that may take: a real system may have much to recover. */
-const answerWithin = { ours: 10_000, system: 30_000 };
+/** How long a restarted node may take to respond. A real system may have a lot to recover. */
+const responseTimeouts = { builtIn: 10_000, system: 30_000 };
 
-export function createLives(
+export function createLifecycle(
   parts: ClusterParts,
-  { nodeOf, publishedPort, record, stir }: Injector,
+  { nodeOf, publishedPort, record, trackClockChange }: Injector,
   inspect: (id: NodeId, timeoutMs: number) => Promise<Inspection | undefined>,
-  standing: { readonly cuts: number },
+  active: { readonly cuts: number },
 ) {
   const { target, agent, now } = parts;
-  const answerWithinMs = target.system === undefined ? answerWithin.ours : answerWithin.system;
-  const down = new Map<NodeId, number>();
-  const still = new Map<NodeId, number>();
+  const responseTimeoutMs = target.system === undefined ? responseTimeouts.builtIn : responseTimeouts.system;
+  const downCounts = new Map<NodeId, number>();
+  const pauseCounts = new Map<NodeId, number>();
   let starting: Promise<unknown> = Promise.resolve();
-  const turns = new Map<NodeId, Promise<unknown>>();
+  const queues = new Map<NodeId, Promise<unknown>>();
 
-  /** What starts or ends one node happens one after the other. */
-  const inTurn = <T>(id: NodeId, action: () => Promise<T>): Promise<T> => {
-    const turn = (turns.get(id) ?? Promise.resolve()).then(action);
-    turns.set(
+  /** Serializes the starts and stops of one node. */
+  const serialized = <T>(id: NodeId, action: () => Promise<T>): Promise<T> => {
+    const queued = (queues.get(id) ?? Promise.resolve()).then(action);
+    queues.set(
       id,
-      turn.catch(() => {}),
+      queued.catch(() => {}),
     );
-    return turn;
+    return queued;
   };
 
   /**
-   * Starts a node and puts upon it what stands. While a cut stands, one at a time: a fresh network namespace has no rules
-   * until then, and only the other end of each link, which is up, holds the cut.
+   * Starts a node and applies the active faults. During a cut, nodes start one at a time: a fresh network namespace has
+   * no rules yet, so the other end of each link must be up to enforce the cut.
    */
   const begin = (node: ContainerNode): Promise<unknown> => {
     const start = (): Promise<unknown> =>
-      stir(node.id, async () => {
+      trackClockChange(node.id, async () => {
         await node.start();
         await agent.ask({ do: 'restarted', node: node.id });
       });
-    if (standing.cuts === 0) return start();
-    const turn = starting.then(start);
-    starting = turn.catch(() => {});
-    return turn;
+    if (active.cuts === 0) return start();
+    const queued = starting.then(start);
+    starting = queued.catch(() => {});
+    return queued;
   };
 
   /** @returns false if a fault holds the node down */
   const startUnlessDown = (node: ContainerNode): Promise<boolean> =>
-    inTurn(node.id, async () => {
-      if ((down.get(node.id) ?? 0) > 0) return false;
+    serialized(node.id, async () => {
+      if ((downCounts.get(node.id) ?? 0) > 0) return false;
       // Another heal, or the restart policy, may have been first.
       if (node.running()) return true;
       const at = now();
       await begin(node);
       record(node.id, 'started', at);
-      if ((still.get(node.id) ?? 0) > 0) record(node.id, 'paused');
+      if ((pauseCounts.get(node.id) ?? 0) > 0) record(node.id, 'paused');
       return true;
     });
   for (const node of parts.nodes.values()) node.restartWith(() => startUnlessDown(node));
 
-  /** Brings a node back when nothing holds it down any more. */
+  /** Releases one fault's hold on a node, and restarts the node if that was the last. */
   const revive = async (node: ContainerNode, proof: () => Promise<Evidence[]>): Promise<Evidence> => {
     const { id } = node;
-    const holds = (down.get(id) ?? 1) - 1;
-    down.set(id, holds);
+    const holds = (downCounts.get(id) ?? 1) - 1;
+    downCounts.set(id, holds);
     return holds > 0 ? { took: true, how: `${id}: another fault still holds it down` } : bringUp(node, proof);
   };
 
   const bringUp = async (node: ContainerNode, proof: () => Promise<Evidence[]>): Promise<Evidence> => {
     const { id } = node;
     const began = performance.now();
-    const killedAgain = (): boolean => (down.get(id) ?? 0) > 0;
-    const again: Evidence = { took: true, how: `${id}: another fault has hit it down again` };
-    if (!(await startUnlessDown(node))) return again;
-    if ((still.get(id) ?? 0) > 0) return { took: true, how: `${id}: started, and stopped at once by another fault` };
-    const more = killedAgain() ? [] : await proof();
+    const killedAgain = (): boolean => (downCounts.get(id) ?? 0) > 0;
+    const downAgain: Evidence = { took: true, how: `${id}: another fault has taken it down again` };
+    if (!(await startUnlessDown(node))) return downAgain;
+    if ((pauseCounts.get(id) ?? 0) > 0)
+      return { took: true, how: `${id}: started, then immediately paused by another fault` };
+    const extraEvidence = killedAgain() ? [] : await proof();
     const runsSince = performance.now();
-    while (performance.now() - runsSince < answerWithinMs && node.alive()) {
-      if (killedAgain()) return again;
+    while (performance.now() - runsSince < responseTimeoutMs && node.alive()) {
+      if (killedAgain()) return downAgain;
       if ((await inspect(id, 500)) !== undefined) {
         const took = Math.round(performance.now() - began);
-        return join([{ took: true, how: `${id}: started, answers after ${took} ms` }, ...more]);
+        return join([{ took: true, how: `${id}: started, responding after ${took} ms` }, ...extraEvidence]);
       }
-      // Each question takes processor time from a node that is slow to start.
+      // Back off, because each poll takes CPU time from a node that is slow to start.
       await pause(Math.min(500, Math.max(10, (performance.now() - runsSince) / 10)));
     }
-    if (killedAgain()) return again;
-    // It was started all the same: the history has the crash, and tells whether a fault excuses it.
-    if (!node.running()) return { took: true, how: `${id}: started and ended again: ${node.lastOutput()}` };
-    // A system that needs its peers to serve may be kept from it by another fault; a process that runs was started.
-    const how = `${id}: started and runs, but does not answer in ${answerWithinMs / 1000} s`;
+    if (killedAgain()) return downAgain;
+    // The start itself succeeded. The history records the crash and whether a fault explains it.
+    if (!node.running()) return { took: true, how: `${id}: started and exited again: ${node.lastOutput()}` };
+    // Another fault may cut a system off from the peers that it needs, so a running process counts as started.
+    const how = `${id}: started, but did not respond within ${responseTimeoutMs / 1000} s`;
     return { took: target.system !== undefined, how };
   };
 
@@ -106,8 +107,8 @@ export function createLives(
     kind: NodeEvent['kind'],
     action: (node: ContainerNode) => Promise<Evidence>,
   ): Promise<Evidence> => {
-    down.set(id, (down.get(id) ?? 0) + 1);
-    return inTurn(id, () => bringDown(nodeOf(id), kind, action));
+    downCounts.set(id, (downCounts.get(id) ?? 0) + 1);
+    return serialized(id, () => bringDown(nodeOf(id), kind, action));
   };
 
   const bringDown = async (
@@ -116,22 +117,25 @@ export function createLives(
     action: (node: ContainerNode) => Promise<Evidence>,
   ): Promise<Evidence> => {
     const port = publishedPort(node);
-    const was = node.running();
+    const wasRunning = node.running();
     node.expectEnd();
     const evidence = await action(node);
-    if (was) record(node.id, kind);
+    if (wasRunning) record(node.id, kind);
     await node.ended();
-    if (port === undefined || !was) return evidence;
+    if (port === undefined || !wasRunning) return evidence;
     const refused = await untilRefused(port);
-    return join([evidence, { took: refused, how: refused ? 'its port refuses' : 'its port still answers' }]);
+    return join([
+      evidence,
+      { took: refused, how: refused ? 'its port refuses connections' : 'its port still accepts connections' },
+    ]);
   };
 
   return {
     /** How many faults hold each node down. */
-    down,
+    downCounts,
     /** How many faults pause it. */
-    still,
-    inTurn,
+    pauseCounts,
+    serialized,
     revive,
     bringUp,
     takeDown,

@@ -7,7 +7,7 @@ import { createNodeLog } from './node-log.ts';
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-it('keeps what was written last, within its limit, in one file', () => {
+it('keeps the latest lines, within its limit, in one file', () => {
   const path = join(folder, 'n1.log');
   const log = createNodeLog(path, 1000);
   for (let line = 0; line < 500; line++) log.write(`line ${line}`);
@@ -20,7 +20,7 @@ it('keeps what was written last, within its limit, in one file', () => {
   expect(text.endsWith('line 498\nline 499\n')).toBe(true);
 });
 
-it('of a short output keeps all', () => {
+it('keeps all of a short output', () => {
   const path = join(folder, 'n2.log');
   const log = createNodeLog(path, 1000);
   for (let line = 0; line < 70; line++) log.write(`line ${line}`);

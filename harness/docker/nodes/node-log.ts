@@ -1,24 +1,22 @@
 /**
- * What a node writes, in a file of its own beside the history of its run.
- *
- * The file has a limit, and it is the oldest lines that go. What a node said last is what one looks for.
+ * A node's log file, stored next to the run's history. When it reaches its size limit, the oldest lines are dropped.
  */
 import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { isDiskFull } from '../../core/util/errors.ts';
 
 export interface NodeLog {
   write(line: string): void;
-  /** One file from then on; nothing more is taken. */
+  /** Merges the rotated part into one file and ignores further writes. */
   close(): void;
 }
 
-/** @param most bytes that are kept, more or less */
-export function createNodeLog(path: string, most = 8 * 1024 * 1024): NodeLog {
+/** @param maxBytes the approximate size limit */
+export function createNodeLog(path: string, maxBytes = 8 * 1024 * 1024): NodeLog {
   const older = `${path}.older`;
   let size = 0;
-  let left = false;
+  let hasDropped = false;
   let closed = false;
-  /** A full disk costs the rest of the log, and not the run. */
+  /** A full disk truncates the log but does not fail the run. */
   const untilFull = (action: () => void): void => {
     try {
       action();
@@ -28,16 +26,16 @@ export function createNodeLog(path: string, most = 8 * 1024 * 1024): NodeLog {
     }
   };
   const append = (text: string): void => {
-    if (size + text.length > most / 2 && size > 0) {
-      left ||= existsSync(older);
+    if (size + text.length > maxBytes / 2 && size > 0) {
+      hasDropped ||= existsSync(older);
       renameSync(path, older);
       size = 0;
     }
     appendFileSync(path, text);
     size += text.length;
   };
-  const join = (): void => {
-    const note = left ? '(earlier lines were left out)\n' : '';
+  const merge = (): void => {
+    const note = hasDropped ? '(earlier lines were left out)\n' : '';
     writeFileSync(path, `${note}${readFileSync(older, 'utf8')}${existsSync(path) ? readFileSync(path, 'utf8') : ''}`);
     rmSync(older);
   };
@@ -48,7 +46,7 @@ export function createNodeLog(path: string, most = 8 * 1024 * 1024): NodeLog {
     close() {
       if (closed) return;
       closed = true;
-      if (existsSync(older)) untilFull(join);
+      if (existsSync(older)) untilFull(merge);
     },
   };
 }

@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import { type Duplex, PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
 import type { Engine } from '../engine/engine.ts';
-import { lastOutputOf, remembered } from './last-output.ts';
+import { lastOutputOf, recentLineCount } from './last-output.ts';
 
 /** The output of one process. */
 export interface Attachment {
@@ -48,7 +48,7 @@ export function createOutput(
         reader.on('line', (text) => {
           const redacted = redact(text);
           count++;
-          last = [...last.slice(1 - remembered), redacted];
+          last = [...last.slice(1 - recentLineCount), redacted];
           listener.output(redacted);
         });
       }

@@ -23,9 +23,9 @@ it.each([
   ['{"secret":"a \\"b\\" \\\\ c"}', '{"secret":"***"}'],
   ['token=abc, not abcdef', 'token=***, not abcdef'],
   ['another: redis://:somebody-elses@cache', 'another: redis://:***@cache'],
-])('of `%s` is kept `%s`', (said, kept) => expect(redact(said)).toBe(kept));
+])('redacts `%s` to `%s`', (line, redacted) => expect(redact(line)).toBe(redacted));
 
-it('leaves alone what is no secret', () => {
+it('leaves other text unchanged', () => {
   const line = 'yes, node 20.20.2 serves /srv/app on http://0.0.0.0:8080/a@b and 10.0.0.1:80';
   expect(redact(line)).toBe(line);
   expect(createRedactor([])(line)).toBe(line);

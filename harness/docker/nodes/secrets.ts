@@ -1,23 +1,23 @@
 /**
- * Passwords and keys stay out of what is kept of a node's output: the values of its environment, and of ours, whose names or
- * forms say that they are secret.
+ * Redacts passwords and keys from a node's stored output. A value in the node's or the harness's environment counts as
+ * secret if its name or format suggests so.
  *
- * Short values are replaced only where they stand alone. A password `abc` is no reason to cut up words.
+ * Short values are replaced only as whole words, so that the password `abc` does not mangle other text.
  */
 
 type Variable = readonly [name: string, value: string | undefined];
 
 const secretName =
   /passw(or)?d|passphrase|secret|token|credential|api_?key|private_?key|(^|_)(pass|key|auth|dsn|cookie|salt)(_|$)|_pwd(_|$)/i;
-/** Keys of well-known kinds, and texts that only a generator writes. */
+/** Well-known key formats, and strings that look randomly generated. */
 const secretValue =
   /^(AKIA|gh[pousr]_|github_pat_|glpat-|sk-|xox[a-z]-|eyJ)|-----BEGIN [A-Z ]*PRIVATE KEY-----|^(?=.*\d)(?=.*[a-z])(?=.*[A-Z])[\w+/=-]{24,}$|^[0-9a-f]{32,}$/;
 /** `scheme://user:password@host`. */
 const credentials = /:\/\/[^/\s:@]*:([^/\s@]+)@/g;
-/** Settings that say whether, and not which. */
+/** Flags and small numbers, which are not secrets whatever their name. */
 const plain = /^(true|false|yes|no|on|off|none|null|\d{1,2})$/i;
 
-const standsAlone = 8;
+const minSubstringLength = 8;
 const hidden = '***';
 
 export function createRedactor(environment: Iterable<Variable>): (text: string) => string {
@@ -25,7 +25,7 @@ export function createRedactor(environment: Iterable<Variable>): (text: string) 
   for (const [name, value = ''] of environment) {
     for (const [, password = ''] of value.matchAll(credentials)) secrets.add(password).add(decoded(password));
     if (plain.test(value) || !(secretName.test(name) || secretValue.test(value))) continue;
-    // A key in several lines is printed line by line.
+    // A multi-line key is printed line by line.
     for (const line of value.split('\n')) secrets.add(line.trim());
   }
   const forms = new Set(
@@ -33,11 +33,11 @@ export function createRedactor(environment: Iterable<Variable>): (text: string) 
   );
   const patterns = [...forms]
     .filter((text) => text.length > 2)
-    // The longest first: it may contain another.
+    // Longest first, because one secret may contain another.
     .sort((a, b) => b.length - a.length)
     .map((text) => {
       const literal = text.replace(/[\\^$.*+?()[\]{}|/-]/g, '\\$&');
-      return text.length < standsAlone ? `(?<![A-Za-z0-9])${literal}(?![A-Za-z0-9])` : literal;
+      return text.length < minSubstringLength ? `(?<![A-Za-z0-9])${literal}(?![A-Za-z0-9])` : literal;
     });
   if (patterns.length === 0) return (text) => text.replace(credentials, withoutPassword);
   const all = new RegExp(patterns.join('|'), 'g');

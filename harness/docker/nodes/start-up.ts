@@ -14,7 +14,7 @@ import type { ContainerNode, NodeListener } from './container-node.ts';
 import { launchFleet, mechanismContainer, nodeFolder } from './fleet.ts';
 import { untilHelperReady } from './helpers.ts';
 import { createNetwork } from './network.ts';
-import { untilReady, type Waiting } from './readiness.ts';
+import { type ReadinessOptions, untilReady } from './readiness.ts';
 
 export interface StartUpOptions extends Pick<WorldOptions, 'target' | 'variant' | 'roles' | 'seed' | 'signal'> {
   readonly engine: Engine;
@@ -108,7 +108,7 @@ export const disksOf = ({ agent, abilities }: ExaminedAgent, nodes: readonly Nod
   'means' in abilities.power ? { agent, nodes } : undefined;
 
 /** `System.ready` applies only to nodes that clients use. Those behind them are ready when their health check or port says so. */
-function waitingFor({ target, http, progress, signal, logOf }: StartUpOptions, isBehind: boolean): Waiting {
+function waitingFor({ target, http, progress, signal, logOf }: StartUpOptions, isBehind: boolean): ReadinessOptions {
   return {
     target: isBehind ? { name: target.name, system: {} } : target,
     http,

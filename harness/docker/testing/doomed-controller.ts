@@ -1,20 +1,18 @@
-/**
- * A controller that is killed by its test in mid-fault: every kind of fault stands, then it says so and waits.
- */
+/** A controller for tests to kill. It injects faults of many kinds, prints its run id and waits. */
 import { createToyWorld } from './toy-world.ts';
 
 const world = await createToyWorld(4, { powerCuttable: true });
 const { cluster } = world;
-await cluster.cut(new Map([['n1', ['n2', 'n3', 'n4']]]));
-await cluster.pause(['n2']);
-await cluster.bendClock('n3', 3_600_000_000_000);
-await cluster.kill(['n4']);
-await cluster.hold(new Map([['n3', ['n1']]]));
-await cluster.disturb(['n1'], { kind: 'loss', share: 0.5 });
-await cluster.driftClock('n3', 100_000);
-await cluster.spoilDisk(['n1'], { kind: 'disk-full' });
-await cluster.spoilDisk(['n3'], { kind: 'disk-read-only' });
-await cluster.spoilDisk(['n3'], { kind: 'disk-slow', by: 200_000_000 });
-await cluster.limit(['n1'], { kind: 'files', count: 64 });
+await cluster.inject({ kind: 'cut', grudge: new Map([['n1', ['n2', 'n3', 'n4']]]) });
+await cluster.inject({ kind: 'pause', nodes: ['n2'] });
+await cluster.inject({ kind: 'clock', node: 'n3', offset: 3_600_000_000_000 });
+await cluster.inject({ kind: 'kill', nodes: ['n4'] });
+await cluster.inject({ kind: 'hold', grudge: new Map([['n3', ['n1']]]) });
+await cluster.inject({ kind: 'loss', nodes: ['n1'], share: 0.5 });
+await cluster.inject({ kind: 'drift', node: 'n3', ppm: 100_000 });
+await cluster.inject({ kind: 'disk-full', nodes: ['n1'] });
+await cluster.inject({ kind: 'disk-read-only', nodes: ['n3'] });
+await cluster.inject({ kind: 'disk-slow', nodes: ['n3'], by: 200_000_000 });
+await cluster.inject({ kind: 'files', nodes: ['n1'], count: 64 });
 process.stdout.write(`${JSON.stringify({ run: world.runId })}\n`);
 setInterval(() => {}, 60_000);

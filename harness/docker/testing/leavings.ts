@@ -1,4 +1,4 @@
-/** What the engine and the kernel still have of a run, for tests that want nothing left. */
+/** Lists a run's remaining resources in the engine and the kernel, for tests of the cleanup. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { type Engine, runLabel } from '../engine/engine.ts';
 
@@ -17,7 +17,7 @@ export async function leavingsOf(engine: Engine, run: string): Promise<string[]>
   ];
 }
 
-/** Loop devices whose image bears the run's name. */
+/** The loop devices whose image is named after the run. */
 function loopDevices(run: string): string[] {
   return readdirSync('/sys/block')
     .filter((name) => name.startsWith('loop'))

@@ -1,4 +1,4 @@
-/** What runs in the containers of the toy's tests. */
+/** The node program for the toy target. */
 import { runNode } from '../entry.ts';
 import { toyNode } from './toy.ts';
 

@@ -1,4 +1,4 @@
-/** A world of toys, with its history and a way to ask, for the container tests. */
+/** A Docker world of toy nodes for the container tests, with access to its history and a request helper. */
 import { fileURLToPath } from 'node:url';
 import { createRecorder } from '../../core/history/history.ts';
 import type { Reply } from '../../core/model/target.ts';
@@ -11,7 +11,7 @@ export interface ToyWorld extends DockerWorld {
   readonly lines: string[];
   events(kind: NodeEvent['kind']): NodeEvent[];
   ask(node: NodeId, body: Json, timeoutMs?: number): Promise<Reply>;
-  /** The answer's body. */
+  /** Sends a request and returns the response body. */
   answer<T>(node: NodeId, body: Json): Promise<T>;
 }
 
@@ -32,7 +32,13 @@ export async function createToyWorld(nodes: number, options: DockerOptions = {})
   const recorder = createRecorder(header, (line) => lines.push(line));
   const entry = fileURLToPath(new URL('./toy-entry.ts', import.meta.url));
   const world = await createDockerWorld({
-    ...{ target: toy, variant: toy.reference, roles, seed: 1, recorder, messages: false, entry },
+    target: toy,
+    variant: toy.reference,
+    roles,
+    seed: 1,
+    recorder,
+    messages: false,
+    entry,
     ...options,
   });
   const ask = (node: NodeId, body: Json, timeoutMs = 2000): Promise<Reply> =>

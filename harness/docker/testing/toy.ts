@@ -1,6 +1,6 @@
 /**
- * A toy node for the container tests: it keeps a counter on disk, greets the others, and does on request whatever a test
- * wants to see done through an `Environment`.
+ * A toy node for the container tests. It keeps a counter on disk, greets its peers, and exercises its `Environment` on
+ * request.
  */
 import { defineTarget } from '../../core/model/define.ts';
 import type { Environment, NodeFactory } from '../../core/model/node.ts';
@@ -12,7 +12,7 @@ const decoder = new TextDecoder();
 
 export const toyNode: NodeFactory = (environment, variant) => {
   const { self, nodes, timers, network, disk, metrics, clock } = environment;
-  const heard: Record<NodeId, number> = {};
+  const received: Record<NodeId, number> = {};
   let failing = false;
   const greet = (): void => {
     for (const node of nodes) network.send(node, { type: 'hello', at: clock.now() });
@@ -24,7 +24,7 @@ export const toyNode: NodeFactory = (environment, variant) => {
       greet();
     },
     onMessage(from, body) {
-      heard[from] = (heard[from] ?? 0) + 1;
+      received[from] = (received[from] ?? 0) + 1;
       (body as { type: string }).type.at(0);
       if (!Object.isFrozen(body)) throw new Error('a message that can be changed');
     },
@@ -32,11 +32,11 @@ export const toyNode: NodeFactory = (environment, variant) => {
       const { verb, ...rest } = body as { verb: string } & Record<string, Json>;
       if (failing || verb === 'silence') return;
       metrics.add('requests_total');
-      const trick = tricks[verb];
-      if (trick === undefined) throw new Error(`the toy was asked to ${verb}`);
-      trick(environment, rest, reply);
+      const command = commands[verb];
+      if (command === undefined) throw new Error(`the toy was asked to ${verb}`);
+      command(environment, rest, reply);
     },
-    inspect: () => ({ self, heard, count: disk.read('log')?.length ?? 0 }),
+    inspect: () => ({ self, received, count: disk.read('log')?.length ?? 0 }),
     control(body) {
       failing = (body as { failing: boolean }).failing;
       return { failing };
@@ -44,11 +44,11 @@ export const toyNode: NodeFactory = (environment, variant) => {
   };
 };
 
-type Trick = (environment: Environment, request: Record<string, Json>, reply: (body: Json) => void) => void;
+type Command = (environment: Environment, request: Record<string, Json>, reply: (body: Json) => void) => void;
 
-const tricks: Readonly<Record<string, Trick>> = {
+const commands: Readonly<Record<string, Command>> = {
   echo: (_, { value }, reply) => reply(value ?? null),
-  /** One more byte in the log, acknowledged before or after it is durable. */
+  /** Appends one byte to the log, and replies before or after it is durable. */
   append({ disk }, { sync }, reply) {
     disk.append('log', new Uint8Array([1]));
     const count = disk.read('log')?.length ?? 0;
@@ -59,7 +59,7 @@ const tricks: Readonly<Record<string, Trick>> = {
     environment.note(String(name), { by: environment.self });
     reply(null);
   },
-  /** Every promise that a `Disk` makes about reading and writing, in one go. */
+  /** Exercises the whole `Disk` contract. */
   disk({ disk }, _, reply) {
     const text = (file: string): string | null => {
       const bytes = disk.read(file);
@@ -96,12 +96,12 @@ const tricks: Readonly<Record<string, Trick>> = {
   },
   timers({ timers, clock }, _, reply) {
     const began = clock.monotonic();
-    const rang: string[] = [];
-    timers.set('replaced', 5_000_000, () => rang.push('replaced too early'));
-    timers.set('replaced', 20_000_000, () => rang.push(clock.monotonic() - began >= 20_000_000 ? 'in time' : 'early'));
-    timers.set('cancelled', 5_000_000, () => rang.push('cancelled'));
+    const fired: string[] = [];
+    timers.set('replaced', 5_000_000, () => fired.push('replaced too early'));
+    timers.set('replaced', 20_000_000, () => fired.push(clock.monotonic() - began >= 20_000_000 ? 'in time' : 'early'));
+    timers.set('cancelled', 5_000_000, () => fired.push('cancelled'));
     timers.cancel('cancelled');
-    timers.set('end', 50_000_000, () => reply(rang));
+    timers.set('end', 50_000_000, () => reply(fired));
   },
   clock: ({ clock }, _, reply) => reply({ wall: clock.now(), monotonic: clock.monotonic() }),
 };

@@ -1,6 +1,6 @@
 /**
- * What the machine itself still shows of a run, beside what the engine lists (`leavings.ts`): processes, mounts, network
- * interfaces (with their queueing disciplines), packet filter rules. Only where the engine's machine is this one, and seen by root.
+ * Lists what a run has left on the host outside the engine: processes, mounts, network interfaces and packet filter
+ * rules. Works only as root on the engine's host.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { execa } from 'execa';
@@ -9,7 +9,7 @@ export async function tracesOf(run: string): Promise<string[]> {
   return [...processes(run), ...mounts(run), ...interfaces(run), ...(await rules(run))];
 }
 
-/** The agent and every daemon of its own inherit the run's name. */
+/** The agent and its daemons have the run id in their environment. */
 function processes(run: string): string[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
@@ -19,7 +19,7 @@ function processes(run: string): string[] {
         if (!environment.includes(`PITCHPOLE_RUN=${run}`)) return [];
         return [`process ${pid}: ${readFileSync(`/proc/${pid}/cmdline`, 'latin1').split('\0')[0]}`];
       } catch {
-        return []; // It has ended meanwhile.
+        return []; // The process has exited.
       }
     });
 }
@@ -35,7 +35,7 @@ const interfaces = (run: string): string[] =>
     .filter((name) => name === `pp-${run}`)
     .map((name) => `interface ${name}`);
 
-/** Of the machine's own namespace, in which we lay none, and the engine those of the run's network. */
+/** Rules in the host's namespace. pitchpole adds none there, but the engine adds some for the run's network. */
 async function rules(run: string): Promise<string[]> {
   const { stdout = '' } = await execa('iptables-save', [], { reject: false });
   return stdout

@@ -9,23 +9,23 @@ const perl = (script: string): [string, string[]] => ['perl', ['-e', `$| = 1; pr
 
 test.skipIf(!canTrace).each([
   [
-    'reads the time as nearly all programs do has read the bent clock',
-    'bent',
+    'reads the time through the vDSO sees the skewed clock',
+    'skewed',
     perl('while (1) { time; select(undef, undef, undef, 0.01) }'),
   ],
   [
-    'asks the kernel itself keeps true time',
+    'calls the kernel directly sees the real time',
     'true',
     perl('my $t = "\\0" x 16; while (1) { syscall(228, 0, $t); select(undef, undef, undef, 0.01) }'),
   ],
-  ['asks for no time is not seen', 'unseen', perl('sleep 60')],
-] as const)('a process that %s', async (_, expected, [program, words]) => {
-  const child = spawn(program, words, { stdio: ['ignore', 'pipe', 'inherit'] });
+  ['never reads the time is reported as unseen', 'unseen', perl('sleep 60')],
+] as const)('a process that %s', async (_, expected, [program, args]) => {
+  const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   try {
     await once(child.stdout, 'data');
     const pid = child.pid as number;
     await setClockOffset(pid, 3_600_000_000_000n);
-    expect(await watchClock([pid], expected === 'bent' ? 5000 : 200)).toBe(expected);
+    expect(await watchClock([pid], expected === 'skewed' ? 5000 : 200)).toBe(expected);
     expect(child.exitCode).toBeNull();
   } finally {
     child.kill('SIGKILL');

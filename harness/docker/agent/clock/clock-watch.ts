@@ -1,25 +1,25 @@
 /**
- * Whether processes read the clock that was bent for them. The code that bends it lies in the vDSO and asks the kernel from there; so a
- * tracer sees by where the question comes from whether a program goes that way, or asks the kernel itself and keeps true time.
+ * Checks whether processes read the skewed clock. The patch makes its system call from inside the vDSO, so a tracer can
+ * use the caller's address to distinguish it from a program that calls the kernel directly and gets the real time.
  */
 import { execa } from 'execa';
 import { isGone, stateOf } from '../processes.ts';
 import { tracing } from '../ptrace.ts';
 import { vdsoRange } from './vdso.ts';
 
-/** `unseen`: none of them asked for the time while we looked, or they cannot be traced. */
-export type ClockReading = 'bent' | 'true' | 'unseen';
+/** `unseen`: no process read the time during the observation, or they cannot be traced. */
+export type ClockReading = 'skewed' | 'true' | 'unseen';
 
-/** Returns as soon as one of them has read the bent clock. */
+/** Returns as soon as any of the processes reads the skewed clock. */
 export async function watchClock(pids: readonly number[], limitMs = 300): Promise<ClockReading> {
   const ranges = pids.flatMap((pid) => {
-    // Of several, some may have ended by now.
+    // Some of the processes may have exited by now.
     if (pids.length > 1 && isGone(stateOf(pid))) return [];
     const { low, high } = vdsoRange(pid);
     return [pid, low, high].map(String);
   });
   const { stdout } = await execa('perl', ['-e', script, String(limitMs / 1000), ...ranges], { reject: false });
-  return stdout === 'bent' || stdout === 'true' ? stdout : 'unseen';
+  return stdout === 'skewed' || stdout === 'true' ? stdout : 'unseen';
 }
 
 const script = `${tracing}
@@ -32,10 +32,10 @@ while (clock_gettime(CLOCK_MONOTONIC) < $until) {
   if (!$tid) { select(undef, undef, undef, 0.001); next }
   next if !defined $signal || passed($tid, $signal, $event);
   my ($op, $from, $call, $clock) = call_of($tid);
-  # clock_gettime of CLOCK_REALTIME or its coarse sister, gettimeofday, time
+  # clock_gettime of CLOCK_REALTIME or CLOCK_REALTIME_COARSE, gettimeofday, time
   if ($op == 1 && ($call == 228 && ($clock == 0 || $clock == 5) || $call == 96 || $call == 201)) {
-    if (grep { $from >= $low[$_] && $from < $high[$_] } 0 .. $#low) { print 'bent'; exit }
-    $until += $limit unless $true++ }                       # others of its threads may go the other way
+    if (grep { $from >= $low[$_] && $from < $high[$_] } 0 .. $#low) { print 'skewed'; exit }
+    $until += $limit unless $true++ }                       # other threads may still use the vDSO
   go($tid) }
 print $true ? 'true' : 'unseen';
 `;

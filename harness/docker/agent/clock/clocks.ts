@@ -1,30 +1,30 @@
 /**
- * Wall clocks of nodes, as the leases say: offsets add up, and so do drifts.
+ * Applies the active clock leases to the nodes' wall clocks. Offsets add up, and so do drifts.
  *
- * A drifting clock is bent anew many times a second, because the code in the process can only add. It so
- * gains in steps, of four milliseconds where it runs a fifth too fast; and each step is reckoned from when the drift
- * began, so that one that comes late makes up for it.
+ * The patch can only add an offset, so drift is applied in steps: 4 ms per step for a clock that runs 20% fast. Each
+ * step is computed from the start of the drift, so a late step catches up.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { formatCount, formatDuration } from '../../../core/measure/format.ts';
 import type { Evidence, NodeId } from '../../../core/model/types.ts';
 import type { AgentContext } from '../context.ts';
-import { family, isGone, stateOf, unlessGone } from '../processes.ts';
+import { containerPids, isGone, stateOf, unlessGone } from '../processes.ts';
 import { type ClockReading, watchClock } from './clock-watch.ts';
-import { type HeldClock, holdClock, type IsPaused, setClockOffset } from './vdso.ts';
+import { type IsPaused, type PatchedClock, patchClock, setClockOffset } from './vdso.ts';
 
 export interface Clocks {
-  /** The same for a lease that has just begun. */
+  /** Applies a new lease. If `watched` is set, also checks that the node reads the skewed clock. */
   inject(lease: { readonly node: NodeId; readonly watched: boolean }): Promise<Evidence>;
-  /** Brings the node's clocks to what stands. */
+  /** Sets the node's clocks according to the active leases. */
   apply(node: NodeId): Promise<Evidence>;
   restarted(node: NodeId): Promise<void>;
-  /** What the agent's machine shows as `since`. */
+  /** The host's monotonic time, as used for a lease's `since`. */
   now(): number;
 }
 
 const stepMs = 20;
-/** How often processes are looked for that were not there before. */
-const lookMs = 1000;
+/** How often to scan for new processes. */
+const scanIntervalMs = 1000;
 
 export function createClocks({ leases, pidOf, held }: AgentContext): Clocks {
   const now = (): number => Number(process.hrtime.bigint());
@@ -51,35 +51,40 @@ export function createClocks({ leases, pidOf, held }: AgentContext): Clocks {
     await drifters.get(node)?.stop();
     drifters.delete(node);
     const pid = await pidOf(node);
-    const waiting: Evidence = { took: true, how: `${node} does not run; its clock is set when it does` };
-    return pid === undefined ? waiting : ((await unlessGone(pid, () => persist(() => applyTo(node, pid)))) ?? waiting);
+    const deferred: Evidence = { took: true, how: `${node} is not running; its clock will be set when it starts` };
+    return pid === undefined
+      ? deferred
+      : ((await unlessGone(pid, () => withRetries(() => applyTo(node, pid)))) ?? deferred);
   };
 
   const applyTo = async (node: NodeId, pid: number): Promise<Evidence> => {
     if (leases('drift').some((lease) => lease.node === node)) return drift(node, pid);
     const wanted = offsetOf(node);
     const set = async (each: number): Promise<bigint> => (await setClockOffset(each, wanted, isPaused(node))).readBack;
-    // Some servers have a process for each connection, and these end at any time.
-    const processes = family(pid).map((each) => (each === pid ? set(each) : unlessGone(each, () => set(each))));
+    // Some servers use one process per connection, and those can exit at any time.
+    const processes = containerPids(pid).map((each) => (each === pid ? set(each) : unlessGone(each, () => set(each))));
     const readBack = (await Promise.all(processes)).filter((offset) => offset !== undefined);
     const took = readBack.every((offset) => offset === wanted);
-    return { took, how: `${node}: the clock of ${count(readBack.length)} is off by ${spell(wanted)}, read back` };
+    return {
+      took,
+      how: `${node}: the clock of ${countProcesses(readBack.length)} is offset by ${formatOffset(wanted)} (verified)`,
+    };
   };
 
   const drift = async (node: NodeId, pid: number): Promise<Evidence> => {
     const drifter = await startDrifter(pid, () => offsetOf(node), isPaused(node));
     drifters.set(node, drifter);
-    // To take hold of a busy process takes a while, and its clock is late by that until the first step.
+    // Patching a busy process takes time, and its clock lags by that much until the first step.
     const late = drifter.read();
-    for (let look = 0; look < 10 && drifter.read() === late; look++) await sleep(stepMs);
+    for (let attempt = 0; attempt < 10 && drifter.read() === late; attempt++) await sleep(stepMs);
     const [began, first] = [now(), drifter.read()];
     await sleep(10 * stepMs);
     const [took, gained] = [now() - began, Number(drifter.read() - first)];
     const expected = (took * ppmOf(node)) / 1e6;
     return {
-      // Two drifts may cancel out. Steps come late on a busy machine, and the measure falls between two of them.
+      // Two drifts may cancel out. On a busy host steps are late, and the measurement falls between two of them.
       took: Math.abs(gained - expected) <= Math.abs(expected) / 2 + 1000,
-      how: `${node}: the clock of ${count(drifter.processes())} gained ${spell(BigInt(gained))} in ${(took / 1e6).toFixed(0)} ms, read back`,
+      how: `${node}: the clock of ${countProcesses(drifter.processes())} gained ${formatOffset(BigInt(gained))} in ${formatDuration(took)} (verified)`,
     };
   };
 
@@ -89,7 +94,7 @@ export function createClocks({ leases, pidOf, held }: AgentContext): Clocks {
     async inject({ node, watched }) {
       const evidence = await apply(node);
       const pid = watched && evidence.took ? await pidOf(node) : undefined;
-      const reading = pid === undefined ? undefined : await unlessGone(pid, () => watchClock(family(pid)));
+      const reading = pid === undefined ? undefined : await unlessGone(pid, () => watchClock(containerPids(pid)));
       if (reading === undefined) return evidence;
       return { took: reading !== 'true', how: `${evidence.how}; ${readings[reading]}` };
     },
@@ -100,19 +105,19 @@ export function createClocks({ leases, pidOf, held }: AgentContext): Clocks {
 }
 
 const readings: Readonly<Record<ClockReading, string>> = {
-  bent: 'it was seen to read that clock',
-  true: 'but it asks the kernel for the time, past the vDSO, and keeps true time',
-  unseen: 'it was not seen to read any clock',
+  skewed: 'it read the skewed clock',
+  true: 'but it bypasses the vDSO and gets the real time from the kernel',
+  unseen: 'no clock read was observed',
 };
 
-/** A container that has just started turns into its own program (exec) under our hands: what we held of it is then gone. */
-async function persist<T>(action: () => Promise<T>, attempts = 3): Promise<T> {
+/** Retries, because a container that has just started may exec its program while it is being patched. */
+async function withRetries<T>(action: () => Promise<T>, attempts = 3): Promise<T> {
   try {
     return await action();
   } catch (error) {
     if (attempts === 1) throw error;
     await sleep(20);
-    return persist(action, attempts - 1);
+    return withRetries(action, attempts - 1);
   }
 }
 
@@ -123,37 +128,37 @@ interface Drifter {
 }
 
 async function startDrifter(first: number, offset: () => bigint, isPaused: IsPaused): Promise<Drifter> {
-  const held = new Map<number, HeldClock>();
-  const letGo = (pid: number): void => {
+  const held = new Map<number, PatchedClock>();
+  const release = (pid: number): void => {
     held.get(pid)?.close();
     held.delete(pid);
   };
-  const look = async (): Promise<void> => {
-    for (const pid of family(first)) {
+  const scan = async (): Promise<void> => {
+    for (const pid of containerPids(first)) {
       if (held.has(pid)) continue;
-      const hold = (): Promise<HeldClock> => holdClock(pid, offset(), isPaused);
+      const hold = (): Promise<PatchedClock> => patchClock(pid, offset(), isPaused);
       const clock = await (pid === first ? hold() : unlessGone(pid, hold));
       if (clock !== undefined) held.set(pid, clock);
     }
   };
-  await look();
-  let over = false;
-  const turn = async (): Promise<void> => {
-    let looked = performance.now();
-    while (!over) {
+  await scan();
+  let stopped = false;
+  const loop = async (): Promise<void> => {
+    let scannedAt = performance.now();
+    while (!stopped) {
       await sleep(stepMs);
       for (const [pid, clock] of held) {
-        // One that has ended needs no clock; one that cannot be set for another reason is told by the next reading.
+        // An exited process needs no clock. Any other failure shows up in the next reading.
         await clock.set(offset()).catch(() => {
-          if (isGone(stateOf(pid))) letGo(pid);
+          if (isGone(stateOf(pid))) release(pid);
         });
       }
-      if (performance.now() - looked < lookMs) continue;
-      looked = performance.now();
-      await look().catch(() => {});
+      if (performance.now() - scannedAt < scanIntervalMs) continue;
+      scannedAt = performance.now();
+      await scan().catch(() => {});
     }
   };
-  const turning = turn();
+  const looping = loop();
   return {
     processes: () => held.size,
     read() {
@@ -162,13 +167,13 @@ async function startDrifter(first: number, offset: () => bigint, isPaused: IsPau
       return clock.read();
     },
     async stop() {
-      over = true;
-      await turning;
-      for (const pid of [...held.keys()]) letGo(pid);
+      stopped = true;
+      await looping;
+      for (const pid of [...held.keys()]) release(pid);
     },
   };
 }
 
-const count = (processes: number): string => `${processes} ${processes === 1 ? 'process' : 'processes'}`;
+const countProcesses = (processes: number): string => `${processes} ${processes === 1 ? 'process' : 'processes'}`;
 
-const spell = (nanoseconds: bigint): string => `${Number(nanoseconds) / 1e6} ms`;
+const formatOffset = (nanoseconds: bigint): string => `${formatCount(Number(nanoseconds) / 1e6)} ms`;

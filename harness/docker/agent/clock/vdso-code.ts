@@ -1,23 +1,23 @@
 /**
- * The machine code that takes the place of the vDSO's functions: each asks the kernel and then adds an offset, whose words
- * lie behind the code. x86-64 only.
+ * The x86-64 machine code that replaces the vDSO's clock functions. Each stub makes the system call and adds an offset,
+ * which is stored after its code.
  */
 
-/** The functions that tell wall time, by their names in the vDSO. */
+/** The vDSO symbols of the functions that return wall-clock time. */
 export const patchedFunctions = ['__vdso_clock_gettime', '__vdso_gettimeofday', '__vdso_time'] as const;
 export type FunctionName = (typeof patchedFunctions)[number];
 
 export interface Stub {
   readonly code: Buffer;
-  /** Where the words of the offset lie, counted from the start of the code: behind it. */
+  /** The position of the offset's seconds, relative to the start of the code. */
   readonly seconds: number;
-  /** What is added below the second: nanoseconds, or microseconds for gettimeofday; time(2) has none. */
+  /** The position of the sub-second part: nanoseconds, or microseconds for gettimeofday. time(2) has none. */
   readonly fraction?: number;
-  /** Code and words together. */
+  /** The size of the code plus its data words. */
   readonly length: number;
 }
 
-/** Machine code, and what jumps and displacements in it refer to: labels are numbers given by position. */
+/** Raw bytes, a label, a jump to a label, or a load of a data word. */
 type Piece =
   | readonly number[]
   | { readonly label: string }
@@ -32,7 +32,7 @@ const million = [0x40, 0x42, 0x0f, 0x00];
 const [jumpIfZero, jumpIfNotZero, jumpIfLess] = [0x74, 0x75, 0x7c];
 const systemCall = [0x0f, 0x05];
 
-/** Adds seconds and fraction to the pair at [address], carrying over; `rdx` is free to use. Both words are positive. */
+/** Adds seconds and fraction to the pair at [address], with carry. Clobbers `rdx`. The fraction is never negative. */
 const addToPair = (bound: readonly number[], address: 'rsi' | 'rdi'): Piece[] => {
   const register = address === 'rsi' ? 6 : 7;
   return [
@@ -49,7 +49,7 @@ const addToPair = (bound: readonly number[], address: 'rsi' | 'rdi'): Piece[] =>
   ];
 };
 
-/** What takes the place of each function. */
+/** The replacement for each function. */
 export const stubs: Readonly<Record<FunctionName, Stub>> = {
   // clock_gettime(edi = clock, rsi = timespec)
   __vdso_clock_gettime: assemble([
@@ -78,7 +78,7 @@ export const stubs: Readonly<Record<FunctionName, Stub>> = {
     { label: 'out' },
     [0xc3], //                                                  ret
   ]),
-  // time(rdi = time_t or null): the seconds come back in rax, and into [rdi]
+  // time(rdi = time_t or null): the seconds are returned in rax and stored in [rdi]
   __vdso_time: assemble([
     [0x57], //                                                  push rdi
     [0x31, 0xff], //                                            xor edi, edi
@@ -94,7 +94,7 @@ export const stubs: Readonly<Record<FunctionName, Stub>> = {
   ]),
 };
 
-/** Two passes: sizes give the labels, labels give the displacements. The words lie behind the code, aligned. */
+/** Assembles in two passes: label positions first, then displacements. The data words follow the code, aligned. */
 function assemble(pieces: readonly Piece[]): Stub {
   const sizeOf = (piece: Piece): number =>
     'label' in piece ? 0 : 'jump' in piece ? 2 : 'load' in piece ? piece.load.length + 4 : piece.length;

@@ -5,15 +5,15 @@ import { isPatched, jumpOf, layOut, type Place } from './vdso-layout.ts';
 interface Layout {
   /** Bytes from each function's start to the next one's. */
   readonly sizes: Readonly<Record<FunctionName | '__vdso_getcpu' | 'static', number>>;
-  /** Bytes behind the end of the file. */
+  /** Bytes after the end of the file. */
   readonly tail: number;
-  /** Whether the image has the table that knows of static functions too. */
+  /** Whether the image has the unwind table, which also lists static functions. */
   readonly table?: boolean;
 }
 
 const page = 4096;
 
-/** A vDSO of nothing but what is looked at: headers, dynamic symbols, code, and the table of functions. */
+/** Builds a minimal vDSO: headers, dynamic symbols, code and the unwind table. */
 function imageOf({ sizes, tail, table = true }: Layout): { image: Buffer; starts: ReadonlyMap<string, number> } {
   const image = Buffer.alloc(2 * page);
   const starts = new Map<string, number>();
@@ -71,14 +71,14 @@ const roomy = { __vdso_clock_gettime: 896, __vdso_gettimeofday: 672, __vdso_time
 const jumps = { __vdso_clock_gettime: 16, __vdso_gettimeofday: 16, __vdso_time: 48, __vdso_getcpu: 48, static: 900 };
 
 describe.each<[string, Layout, readonly FunctionName[]]>([
-  ['as of Debian 12 and 13, with room at every symbol', { sizes: roomy, tail: 0 }, []],
+  ['from Debian 12 and 13, with room at every symbol', { sizes: roomy, tail: 0 }, []],
   [
-    'as of Ubuntu 24.04, where a jump is all that is at a symbol',
+    'from Ubuntu 24.04, with only a jump at each symbol',
     { sizes: jumps, tail: 1400 },
     ['__vdso_clock_gettime', '__vdso_gettimeofday'],
   ],
   [
-    'as before Linux 5.3, where `time` is short and the mapping may be full',
+    'from before Linux 5.3, with a short `time` and a full mapping',
     { sizes: { ...roomy, __vdso_time: 32 }, tail: 0 },
     ['__vdso_time'],
   ],
@@ -91,7 +91,7 @@ describe.each<[string, Layout, readonly FunctionName[]]>([
     ['__vdso_clock_gettime'],
   ],
 ])('a vDSO %s', (_, layout, elsewhere) => {
-  test('has a place for each function of ours, which harms no other and is found again', () => {
+  test('fits every stub without overwriting other functions, and keeps its layout once patched', () => {
     const { image, starts } = imageOf(layout);
     const before = Buffer.from(image);
     const places = layOut(image);
@@ -103,7 +103,7 @@ describe.each<[string, Layout, readonly FunctionName[]]>([
     for (const place of places) {
       expect(isPatched(image, place)).toBe(true);
       expect(place.entry).toBe(starts.get(place.name));
-      // Whoever calls the function comes to the code.
+      // The entry point jumps to the stub.
       if (place.entry !== place.offset) expect(place.entry + 5 + image.readInt32LE(place.entry + 1)).toBe(place.offset);
       expect(place.offset % 16).toBe(0);
     }
@@ -120,13 +120,13 @@ describe.each<[string, Layout, readonly FunctionName[]]>([
   });
 });
 
-test('a vDSO without room is refused, and the reason says how much there is', () => {
+test('a vDSO without room is rejected with the available size', () => {
   const { image } = imageOf({ sizes: jumps, tail: 60 });
   const needed = stubs.__vdso_clock_gettime.length;
   expect(() => layOut(image)).toThrow(`__vdso_clock_gettime has 16 bytes in this kernel's vDSO, ${needed} are needed`);
 });
 
-test('where static functions are not known, no function is taken to reach as far as the next symbol to make room', () => {
+test('without an unwind table, the space after a stub is not reused', () => {
   const sizes = { ...roomy, __vdso_time: 32 };
   expect(() => layOut(imageOf({ sizes, tail: 0, table: false }).image)).toThrow('__vdso_time has 32 bytes');
   expect(layOut(imageOf({ sizes, tail: 100, table: false }).image)).toHaveLength(3);

@@ -1,22 +1,22 @@
 /**
- * Where in a vDSO the code of ours goes that takes the place of its clock functions.
+ * Decides where in a vDSO to put the replacements for its clock functions.
  *
- * A function may be too short for it. Since Linux 6.8 some compilers leave only a jump of five bytes at its symbol,
- * and before 5.3 `time` had 32. The code then lies where nothing runs: in the tail of the mapping, behind the end of the
- * ELF file, or behind code of ours in a function that it has replaced; and the symbol jumps there.
+ * A function may be too short to overwrite: since Linux 6.8 some compilers leave only a 5-byte jump at the symbol, and
+ * before 5.3 `time` had 32 bytes. The stub then goes into unused space (after the end of the ELF file, or in the rest
+ * of another replaced function), and the symbol gets a jump to it.
  */
 import { type FunctionName, patchedFunctions, type Stub, stubs } from './vdso-code.ts';
 
 export interface Place {
   readonly name: FunctionName;
   readonly stub: Stub;
-  /** Where programs enter. */
+  /** The function's entry point. */
   readonly entry: number;
-  /** Where the code lies: at the entry, or elsewhere, and then there is a jump at the entry. */
+  /** The position of the stub. If it differs from `entry`, the entry holds a jump. */
   readonly offset: number;
 }
 
-/** A part of the image, its end excluded. */
+/** A range of the image. `end` is exclusive. */
 interface Span {
   start: number;
   readonly end: number;
@@ -25,26 +25,26 @@ interface Span {
 interface Section extends Span {
   readonly type: number;
   readonly isCode: boolean;
-  /** Index of another section that it refers to. */
+  /** The index of the linked section. */
   readonly link: number;
 }
 
 interface Elf {
   readonly sections: readonly Section[];
-  /** The dynamic symbols that are defined here, and where each begins. */
+  /** The offsets of the dynamic symbols that the image defines. */
   readonly symbols: ReadonlyMap<string, number>;
-  /** Where functions begin that have no symbol; undefined where the image does not say. */
+  /** The offsets of all functions, including those without a symbol. Undefined if the image does not list them. */
   readonly functions: readonly number[] | undefined;
-  /** Behind all that belongs to the file. */
+  /** The end of the ELF file within the mapping. */
   readonly end: number;
 }
 
 const jumpBytes = 5;
 
 /**
- * The same for an image that is patched already.
+ * Places each stub. An image that is already patched gives the same result.
  * @param image the whole mapping
- * @throws where there is no room
+ * @throws if there is no room
  */
 export function layOut(image: Buffer): Place[] {
   const { sections, symbols, functions, end } = readElf(image);
@@ -60,7 +60,7 @@ export function layOut(image: Buffer): Place[] {
   });
   const free: Span[] = [{ start: end, end: image.length }];
   for (const { stub, entry } of wanted) {
-    // Only where all functions are known is it certain that what follows is the rest of this one.
+    // The space after the stub certainly belongs to this function only if all functions are known.
     if (functions !== undefined && stub.length <= spaceAt(entry)) {
       free.push({ start: entry + stub.length, end: entry + spaceAt(entry) });
     }
@@ -77,10 +77,10 @@ export function layOut(image: Buffer): Place[] {
   });
 }
 
-/** Words that are written while others read them must not lie across two cache lines. */
+/** A word that is written while other threads read it must not span two cache lines. */
 const aligned = (offset: number): number => Math.ceil(offset / 16) * 16;
 
-/** What stands at the entry where the code lies elsewhere. */
+/** The jump from the entry point to a relocated stub. */
 export function jumpOf({ entry, offset }: Place): Buffer {
   const jump = Buffer.from([0xe9, 0, 0, 0, 0]);
   jump.writeInt32LE(offset - entry - jumpBytes, 1);
@@ -93,7 +93,7 @@ export function isPatched(image: Buffer, place: Place): boolean {
   return holds(offset, stub.code) && (entry === offset || holds(entry, jumpOf(place)));
 }
 
-/** The parts of a 64-bit ELF image that say where its functions are. */
+/** Reads the parts of a 64-bit ELF image that locate its functions. */
 function readElf(image: Buffer): Elf {
   const u64 = (at: number): number => Number(image.readBigUInt64LE(at));
   const table = u64(0x28);
@@ -102,8 +102,11 @@ function readElf(image: Buffer): Elf {
     const at = table + index * size;
     const start = u64(at + 0x18);
     return {
-      ...{ type: image.readUInt32LE(at + 4), isCode: (u64(at + 8) & 4) !== 0, link: image.readUInt32LE(at + 0x28) },
-      ...{ start, end: start + u64(at + 0x20) },
+      type: image.readUInt32LE(at + 4),
+      isCode: (u64(at + 8) & 4) !== 0,
+      link: image.readUInt32LE(at + 0x28),
+      start,
+      end: start + u64(at + 0x20),
     };
   });
   const symbols = new Map<string, number>();
@@ -113,7 +116,7 @@ function readElf(image: Buffer): Elf {
     for (let symbol = start; symbol < end; symbol += 24) {
       const name = strings + image.readUInt32LE(symbol);
       const offset = u64(symbol + 8);
-      // Others, such as the name of a version, lie nowhere.
+      // Skip symbols that are not code, such as version names.
       if (sections.some((section) => section.isCode && offset >= section.start && offset < section.end)) {
         symbols.set(image.toString('latin1', name, image.indexOf(0, name)), offset);
       }
@@ -123,7 +126,7 @@ function readElf(image: Buffer): Elf {
   return { sections, symbols, functions: functionsOf(image), end };
 }
 
-/** From the table by which exceptions find their frames (PT_GNU_EH_FRAME), in the one form that linkers give it. */
+/** Reads function offsets from the unwind table (PT_GNU_EH_FRAME). Supports the one encoding that linkers emit. */
 function functionsOf(image: Buffer): number[] | undefined {
   const [table, size, count] = [
     Number(image.readBigUInt64LE(0x20)),

@@ -3,12 +3,12 @@ import { once } from 'node:events';
 import { closeSync, openSync, readFileSync, readSync, writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { describe, expect, test } from 'vitest';
-import { isAwake, isStopped, settled, signal, stateOf } from '../processes.ts';
+import { isAwake, isStopped, signal, stateOf, waitForState } from '../processes.ts';
 import { setClockOffset, split } from './vdso.ts';
 import { patchedFunctions, stubs } from './vdso-code.ts';
 import { layOut } from './vdso-layout.ts';
 
-describe('the code that takes the place of the vDSO', () => {
+describe('a vDSO stub', () => {
   test('jumps only to the starts of instructions inside itself', () => {
     for (const name of patchedFunctions) {
       const { starts, jumps } = decode(stubs[name].code);
@@ -17,7 +17,7 @@ describe('the code that takes the place of the vDSO', () => {
     }
   });
 
-  test('reads its words behind the code, where they lie aligned', () => {
+  test('reads aligned data words that follow the code', () => {
     for (const name of patchedFunctions) {
       const stub = stubs[name];
       const { loads } = decode(stub.code);
@@ -29,7 +29,7 @@ describe('the code that takes the place of the vDSO', () => {
     }
   });
 
-  test('is given negative offsets as whole seconds down and a positive rest', () => {
+  test('gets negative offsets as floored seconds and a positive remainder', () => {
     expect(split(-1_500_000_000n)).toEqual({ seconds: -2n, nanoseconds: 500_000_000n });
     expect(split(-2_000_000_000n)).toEqual({ seconds: -2n, nanoseconds: 0n });
     expect(split(1_250_000_000n)).toEqual({ seconds: 1n, nanoseconds: 250_000_000n });
@@ -40,9 +40,9 @@ const hour = 3_600_000;
 
 describe.skipIf(process.platform !== 'linux' || process.arch !== 'x64')('a running process', () => {
   test.each([
-    ['as it is', false],
+    ['that is unmodified', false],
     ['that has no more than 16 bytes for a function', true],
-  ])('with a vDSO %s sees its wall clock jump and come back, and its monotonic clock go on', async (_, isShort) => {
+  ])('with a vDSO %s sees its wall clock jump and return, and its monotonic clock unaffected', async (_, isShort) => {
     const script = `require('readline').createInterface({ input: process.stdin }).on('line', () =>
       console.log(JSON.stringify({ wall: Date.now(), mono: String(process.hrtime.bigint()), file: require('fs').statSync('.').size })))`;
     const child = spawn(process.execPath, ['-e', script], { stdio: ['pipe', 'pipe', 'inherit'] });
@@ -61,7 +61,7 @@ describe.skipIf(process.platform !== 'linux' || process.arch !== 'x64')('a runni
         const wanted = BigInt(offset) * 1_000_000n;
         expect((await setClockOffset(pid, wanted)).readBack).toBe(wanted);
         const seen = await ask();
-        // The answer takes a moment, on a busy machine a long one; the offsets are longer by far.
+        // The response can be slow on a busy host, but the offsets are much larger.
         expect(Math.abs(seen.wall - Date.now() - offset)).toBeLessThan(1000);
         expect(Math.abs(Number(process.hrtime.bigint() - seen.mono))).toBeLessThan(1e9);
       }
@@ -72,24 +72,24 @@ describe.skipIf(process.platform !== 'linux' || process.arch !== 'x64')('a runni
 });
 
 test.skipIf(process.platform !== 'linux' || process.arch !== 'x64').each([true, false])(
-  'a process that looks stopped when its clock is set stays so only where a nemesis has paused it: %s',
+  'setting the clock leaves a stopped process stopped only if a nemesis paused it: %s',
   async (isPaused) => {
     const child = spawn('sleep', ['60']);
     await once(child, 'spawn');
     const pid = child.pid as number;
     try {
       signal(pid, 'SIGSTOP');
-      expect(await settled([pid], isStopped)).toEqual([]);
+      expect(await waitForState([pid], isStopped)).toEqual([]);
       await setClockOffset(pid, 0n, () => isPaused);
       if (isPaused) expect(stateOf(pid)).toBe('T');
-      else expect(await settled([pid], isAwake)).toEqual([]);
+      else expect(await waitForState([pid], isAwake)).toEqual([]);
     } finally {
       child.kill('SIGKILL');
     }
   },
 );
 
-/** Has the vDSO of a process tell that another function begins 16 bytes behind each one that tells the time. */
+/** Edits a process's unwind table so that each clock function appears to be 16 bytes long. */
 function shorten(pid: number): void {
   const [low, high] = (/^(\w+)-(\w+) .*\[vdso\]$/m.exec(readFileSync(`/proc/${pid}/maps`, 'utf8')) ?? [])
     .slice(1)

@@ -1,19 +1,18 @@
 /**
- * Bends the wall clock of one running process, whatever it is written in: its private copy of the vDSO (the page through
- * which programs read the time without a system call) is overwritten through /proc/PID/mem with code that asks the
- * kernel and then adds an offset.
+ * Skews the wall clock of a running process, in any language. The process's private copy of the vDSO (the page through
+ * which programs read the time without a system call) is overwritten via /proc/PID/mem with code that calls the kernel
+ * and adds an offset. x86-64 only.
  *
- * Monotonic clocks stay true, since only CLOCK_REALTIME and its coarse sister get the offset; and a new
- * program (exec, restart) has a fresh vDSO, so the patch must be put on again. x86-64 only. The machine's own clock,
- * which is every container's, is never touched.
+ * Only CLOCK_REALTIME and CLOCK_REALTIME_COARSE get the offset, so monotonic clocks are unaffected. After an exec or a
+ * restart the vDSO is fresh and must be patched again. The host's clock, which all containers share, is never changed.
  */
 import { closeSync, openSync, readdirSync, readFileSync, readSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isGone, isStopped, settled, signal, stateOf } from '../processes.ts';
+import { isGone, isStopped, signal, stateOf, waitForState } from '../processes.ts';
 import type { FunctionName } from './vdso-code.ts';
 import { isPatched, jumpOf, layOut } from './vdso-layout.ts';
 
-/** An offset as the stubs want it: whole seconds rounded down, the rest positive. */
+/** Splits an offset into whole seconds, rounded down, and a non-negative remainder. */
 export function split(offset: bigint): { seconds: bigint; nanoseconds: bigint } {
   let seconds = offset / 1_000_000_000n;
   let nanoseconds = offset % 1_000_000_000n;
@@ -24,30 +23,30 @@ export function split(offset: bigint): { seconds: bigint; nanoseconds: bigint } 
   return { seconds, nanoseconds };
 }
 
-/** The wall clock of one process, in our hands. */
-export interface HeldClock {
-  /** In nanoseconds. Rejects where the process is gone. */
+/** The patched wall clock of one process. */
+export interface PatchedClock {
+  /** Sets the offset in nanoseconds. Rejects if the process has exited. */
   set(offset: bigint): Promise<void>;
   read(): bigint;
   close(): void;
 }
 
 /**
- * Whether a nemesis has stopped the process, which then stays stopped. It cannot be seen from the process: one that is traced
- * (`syncs.ts`) looks stopped at every system call.
+ * Whether a nemesis has paused the process, in which case it must stay stopped. The process state cannot show this,
+ * because a traced process (`syncs.ts`) appears stopped at every system call.
  */
 export type IsPaused = () => boolean;
 
 /**
- * Sets the offset of one process's wall clock, in nanoseconds, and reads it back.
- * @throws as `holdClock` does
+ * Sets the offset of a process's wall clock, in nanoseconds, and reads it back.
+ * @throws in the same cases as `patchClock`
  */
 export async function setClockOffset(
   pid: number,
   offset: bigint,
   isPaused: IsPaused = () => false,
 ): Promise<{ readBack: bigint }> {
-  const clock = await holdClock(pid, offset, isPaused);
+  const clock = await patchClock(pid, offset, isPaused);
   try {
     return { readBack: clock.read() };
   } finally {
@@ -56,17 +55,17 @@ export async function setClockOffset(
 }
 
 /**
- * Takes hold of one process's wall clock and sets its offset, which is cheap to change from then on.
- * @throws where the process is gone, the machine is not x86-64, or the vDSO is not laid out as it must be
+ * Patches a process's wall clock and sets its offset. Later changes to the offset are cheap.
+ * @throws if the process has exited, the host is not x86-64, or the vDSO has an unsupported layout
  */
-export async function holdClock(pid: number, first: bigint, isPaused: IsPaused): Promise<HeldClock> {
-  if (process.arch !== 'x64') throw new Error(`the clock is bent by x86-64 code, and this is ${process.arch}`);
+export async function patchClock(pid: number, first: bigint, isPaused: IsPaused): Promise<PatchedClock> {
+  if (process.arch !== 'x64') throw new Error(`clock faults need x86-64, but this host is ${process.arch}`);
   const { low, high } = vdsoRange(pid);
   const memory = openSync(`/proc/${pid}/mem`, 'r+');
   try {
     const image = read(memory, low, high - low);
     const places = layOut(image);
-    const fresh = places.filter((place) => !isPatched(image, place));
+    const unpatched = places.filter((place) => !isPatched(image, place));
     const fractionOf = (name: FunctionName, nanoseconds: bigint): bigint =>
       name === '__vdso_gettimeofday' ? nanoseconds / 1000n : nanoseconds;
     const writeWords = ({ seconds, nanoseconds }: ReturnType<typeof split>): void => {
@@ -77,14 +76,15 @@ export async function holdClock(pid: number, first: bigint, isPaused: IsPaused):
         write(memory, words, low + at + stub.code.length);
       }
     };
-    let present = split(first);
-    if (fresh.length === 0) writeWords(present);
+    let current = split(first);
+    if (unpatched.length === 0) writeWords(current);
     else {
-      // Nobody may be in the middle of the old code when it turns into other code.
+      // No thread may be executing the old code while it is overwritten.
       await whileOutside(pid, low, high, isPaused, () => {
-        for (const { stub, offset: at } of fresh) write(memory, stub.code, low + at);
-        writeWords(present);
-        for (const place of fresh) if (place.entry !== place.offset) write(memory, jumpOf(place), low + place.entry);
+        for (const { stub, offset: at } of unpatched) write(memory, stub.code, low + at);
+        writeWords(current);
+        for (const place of unpatched)
+          if (place.entry !== place.offset) write(memory, jumpOf(place), low + place.entry);
       });
     }
     const clock = places[0];
@@ -93,8 +93,8 @@ export async function holdClock(pid: number, first: bigint, isPaused: IsPaused):
     return {
       async set(offset) {
         const next = split(offset);
-        // Who reads one word before and one after sees a clock that is a second off: both only where nobody reads.
-        if (next.seconds !== present.seconds) await whileOutside(pid, low, high, isPaused, () => writeWords(next));
+        // A thread that read one old word and one new word would be off by a second, so stop the process first.
+        if (next.seconds !== current.seconds) await whileOutside(pid, low, high, isPaused, () => writeWords(next));
         else {
           for (const { name, stub, offset: at } of places) {
             if (stub.fraction === undefined) continue;
@@ -103,7 +103,7 @@ export async function holdClock(pid: number, first: bigint, isPaused: IsPaused):
             write(memory, word, low + at + stub.fraction);
           }
         }
-        present = next;
+        current = next;
       },
       read() {
         const words = read(memory, wordsAt, 16);
@@ -136,7 +136,7 @@ async function whileOutside(
 ): Promise<void> {
   for (let attempt = 0; attempt < 100; attempt++) {
     signal(pid, 'SIGSTOP');
-    await settled([pid], (state) => isStopped(state) || isGone(state));
+    await waitForState([pid], (state) => isStopped(state) || isGone(state));
     try {
       if (isGone(stateOf(pid))) throw new Error(`process ${pid} is gone`);
       if (!threadsInside(pid, low, high)) {
@@ -148,7 +148,7 @@ async function whileOutside(
     }
     await sleep(1);
   }
-  throw new Error(`process ${pid} was never outside its vDSO in 100 looks`);
+  throw new Error(`process ${pid} was inside its vDSO on all 100 attempts`);
 }
 
 function threadsInside(pid: number, low: number, high: number): boolean {
@@ -159,7 +159,7 @@ function threadsInside(pid: number, low: number, high: number): boolean {
       const counter = Number(fields.at(-1));
       return counter >= low && counter < high;
     } catch {
-      return false; // The thread has ended.
+      return false; // The thread has exited.
     }
   });
 }
@@ -175,6 +175,6 @@ function read(memory: number, address: number, length: number): Buffer {
 }
 
 function write(memory: number, bytes: Buffer, address: number): void {
-  // A BigInt position would be ignored in silence; a plain number is exact here.
+  // A BigInt position would be silently ignored. A plain number is exact here.
   if (writeSync(memory, bytes, 0, bytes.length, address) !== bytes.length) throw new Error('short write');
 }

@@ -1,16 +1,15 @@
 /**
- * Power failure of one node's disk: an ext4 image on a loop device, which the engine mounts as a volume. To cut the
- * power the file system is told to stop where it is, without writing anything back, and the processes are killed.
- * What was not synced is then gone, as it would be on a real machine.
+ * Simulates power loss on a node's disk, an ext4 image on a loop device that the engine mounts as a volume. The file
+ * system is shut down without flushing and the processes are killed, so unsynced data is lost as on a real machine.
  *
- * The proof is a canary: a file that we write without syncing just before, and that must not be there afterwards.
+ * A canary file, written without a sync just before the cut, shows whether unsynced data was lost.
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 
 const imageFolder = '/journal/disks';
-/** Its name in the folder of the data. */
+/** The canary's file name in the data folder. */
 export const canary = '.pitchpole-canary';
 
 export interface LoopDisk {
@@ -18,18 +17,18 @@ export interface LoopDisk {
   readonly device: string;
 }
 
-/** Where a node's image will be: known before it is made, so that it can be journalled. */
+/** The path of a node's disk image. It is known in advance so that it can be journalled before the image is created. */
 export const imageOf = (run: string, node: string): string => join(imageFolder, `pitchpole-${run}-${node}.img`);
 
 /** @param files how many files will be copied onto the disk before the node starts */
 export async function makeDisk(image: string, megabytes: number, files = 0): Promise<LoopDisk> {
   mkdirSync(imageFolder, { recursive: true });
   await execa('truncate', ['-s', `${megabytes}M`, image]);
-  // Nothing may be left for later: a lazy initialisation would write to the disk in the background.
-  const whole = ['-E', 'lazy_itable_init=0,lazy_journal_init=0'];
-  // Of both it would make more on a larger disk, and fill it before anybody writes.
-  const small = ['-N', String(32_768 + files), '-J', 'size=4'];
-  await execa('mkfs.ext4', ['-q', '-F', ...whole, ...small, image]);
+  // Lazy initialisation would write to the disk in the background.
+  const eagerInit = ['-E', 'lazy_itable_init=0,lazy_journal_init=0'];
+  // By default the inode table and the journal grow with the disk and use up space before the node writes anything.
+  const smallMetadata = ['-N', String(32_768 + files), '-J', 'size=4'];
+  await execa('mkfs.ext4', ['-q', '-F', ...eagerInit, ...smallMetadata, image]);
   // The disk must be as empty as a new volume: otherwise initdb refuses it, and the engine does not copy the image's files to it.
   await execa('debugfs', ['-w', '-R', 'rmdir lost+found', image]);
   const { stdout } = await execa('losetup', ['--find', '--show', image]);
@@ -37,17 +36,17 @@ export async function makeDisk(image: string, megabytes: number, files = 0): Pro
 }
 
 export async function removeDisk(image: string): Promise<void> {
-  for (const device of devicesBehind(image)) await execa('losetup', ['-d', device]);
+  for (const device of loopDevicesOf(image)) await execa('losetup', ['-d', device]);
   rmSync(image, { force: true });
 }
 
-/** The loop devices whose content is this file. */
-export function devicesBehind(image: string): string[] {
+/** The loop devices that are backed by this file. */
+export function loopDevicesOf(image: string): string[] {
   return readdirSync('/sys/block')
     .filter((name) => name.startsWith('loop'))
     .filter((name) => {
       try {
-        // The kernel sees the path from outside of our container, so only the name can be compared.
+        // The kernel reports the path as seen outside this container, so only the file name can be compared.
         const file = readFileSync(`/sys/block/${name}/loop/backing_file`, 'utf8').trim();
         return file.replace(/ \(deleted\)$/, '').endsWith(image.slice(image.lastIndexOf('/')));
       } catch {
@@ -57,22 +56,22 @@ export function devicesBehind(image: string): string[] {
     .map((name) => `/dev/${name}`);
 }
 
-/** @param folder of the disk, as seen from our own root, such as `/proc/42/root/data` */
+/** @param folder the disk's mount point as the agent sees it, such as `/proc/42/root/data` */
 export async function cutPower(folder: string): Promise<void> {
-  // A disk that is full or read-only takes no canary, and its power can be cut all the same.
+  // A full or read-only disk rejects the canary, but its power can still be cut.
   try {
     writeFileSync(join(folder, canary), 'not synced');
   } catch (error) {
     if (!['ENOSPC', 'EROFS'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
   }
-  // EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH; Debian's only tool for it drags in Python, perl is there.
+  // EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH. Debian's only tool for this depends on Python, so use Perl.
   const script =
     'open(my $f, "<", $ARGV[0]) or die $!; my $flag = pack("I", 2); ioctl($f, 0x8004587d, $flag) or die $!';
   await execa('perl', ['-e', script, folder]);
 }
 
-/** True when the file system refuses to work: what a shut down one does. */
-export function isDark(folder: string): boolean {
+/** Whether the file system rejects writes, as it does after a shutdown. */
+export function isShutDown(folder: string): boolean {
   try {
     writeFileSync(join(folder, canary), 'again');
     return false;

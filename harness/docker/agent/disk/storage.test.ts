@@ -6,10 +6,10 @@ import { expect, test } from 'vitest';
 import { createAgentContext } from '../context.ts';
 import { withData } from './storage.ts';
 
-test('a disk that is seen through a process which has just died is refused at once, not tried for ever', () => {
+test('filling the disk of an exited process fails immediately instead of looping', () => {
   const { href } = new URL('./storage.ts', import.meta.url);
   const script = `const { fill } = await import(${JSON.stringify(href)}); await fill('/proc/4194305/root/data');`;
-  // In a process of its own: nothing in this one could end a call that never returns.
+  // Use a child process, because a call that never returns could not be stopped in this one.
   const { signal, stderr } = spawnSync(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script], {
     timeout: 20_000,
     encoding: 'utf8',
@@ -17,12 +17,12 @@ test('a disk that is seen through a process which has just died is refused at on
   expect({ signal, stderr }).toEqual({ signal: null, stderr: expect.stringContaining('ENOENT') });
 });
 
-test('the data of a node that is down is found in its volume, where the engine tells of no layers', async () => {
-  // Stands for the engine's machine: whether an engine runs here, and what its first process lets us see, must not matter.
+test('the data of a node that is down is found in its volume, if the engine reports no layers', async () => {
+  // A fake host root, so that the test does not depend on a local engine or on access to process 1.
   const root = mkdtempSync(join(tmpdir(), 'pitchpole-volume-'));
   try {
     mkdirSync(join(root, 'volumes/data'), { recursive: true });
-    // As Docker 29 answers with containerd's image store: there is no GraphDriver.
+    // The response of Docker 29 with containerd's image store has no GraphDriver.
     const body = {
       Storage: { RootFS: { Snapshot: { Name: 'overlayfs' } } },
       Mounts: [
@@ -30,7 +30,7 @@ test('the data of a node that is down is found in its volume, where the engine t
         { Type: 'volume', Source: '/volumes/data', Destination: '/var/lib/data' },
       ],
     };
-    const journal = { standing: () => new Map(), begin: () => {}, end: () => {} };
+    const journal = { active: () => new Map(), begin: () => {}, end: () => {} };
     const context = createAgentContext('r', async () => ({ status: 200, body }), journal);
     context.adopt({ n1: { container: 'c', address: '' } });
     const place = (folder: string): Promise<string> =>

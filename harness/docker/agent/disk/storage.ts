@@ -1,9 +1,9 @@
 /**
- * Work on a node's durable data, found through its own root (`/proc/PID/root`), or where the engine keeps it while the
- * node is down: the disk that we made for it, or the layer that its container writes to.
+ * Operations on a node's durable data. While the node runs, the data is reached through `/proc/PID/root`. While it is
+ * down, it is reached through its dedicated disk, its volume or its container's writable layer.
  *
- * A disk is filled by one large hidden file, and made read-only by way of a
- * second mount of ours, since what is read-only is the file system and not the place where somebody sees it.
+ * A disk is filled with one large hidden file. It is made read-only through a second mount, because the flag has to
+ * apply to the file system and not to one mount point.
  */
 import { randomInt } from 'node:crypto';
 import {
@@ -22,42 +22,43 @@ import { basename, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import type { Corruption } from '../../../core/faults/cluster.ts';
+import { formatCount } from '../../../core/measure/format.ts';
 import type { Evidence, NodeId } from '../../../core/model/types.ts';
 import { nodesName } from '../../../core/util/file-names.ts';
 import type { AgentContext } from '../context.ts';
 import { reason } from '../tool-errors.ts';
-import { canary, devicesBehind } from './power.ts';
+import { canary, loopDevicesOf } from './power.ts';
 
 const ballast = '.pitchpole-ballast';
-/** Where we mount disks for ourselves. */
-const ours = '/disk';
+/** The agent's own mount point for disks. */
+const mountPoint = '/disk';
 
-/** What is done with the data of a node, wherever it is now. `pid` is its first process, where it runs. */
+/** Runs `action` on the node's data folder. `pid` is the node's main process, or undefined if it is down. */
 export async function withData<T>(
   context: AgentContext,
   node: NodeId,
   pid: number | undefined,
   folder: string,
-  action: (place: string) => Promise<T>,
+  action: (dataPath: string) => Promise<T>,
   roots = engineRoots,
 ): Promise<T> {
   if (pid !== undefined) return action(`/proc/${pid}/root${folder}`);
   const device = deviceOf(context, node);
-  if (device !== undefined) return mounted(device, action);
-  const { body } = await context.call('GET', `/containers/${context.placeOf(node).container}/json`);
+  if (device !== undefined) return withMount(device, action);
+  const { body } = await context.call('GET', `/containers/${context.locationOf(node).container}/json`);
   const { GraphDriver, Mounts = [] } = body as {
     GraphDriver?: { Data?: { UpperDir?: string } };
     Mounts?: { Destination: string; Source: string }[];
   };
   const source = Mounts.find(({ Destination }) => resolve(Destination) === resolve(folder))?.Source;
   const upper = GraphDriver?.Data?.UpperDir;
-  const place = source ?? (upper === undefined ? undefined : `${upper}${folder}`);
-  const seen = place === undefined ? undefined : roots().find((root) => existsSync(`${root}${place}`));
-  if (seen === undefined) throw new Error(`the data of ${node} cannot be found while it is down`);
-  return action(`${seen}${place}`);
+  const dataPath = source ?? (upper === undefined ? undefined : `${upper}${folder}`);
+  const visibleRoot = dataPath === undefined ? undefined : roots().find((root) => existsSync(`${root}${dataPath}`));
+  if (visibleRoot === undefined) throw new Error(`the data of ${node} cannot be found while it is down`);
+  return action(`${visibleRoot}${dataPath}`);
 }
 
-/** Where the engine's machine may be seen from: as its first process sees it, which not everybody may, or the engine. */
+/** Paths to the host's root file system: through process 1, which may be inaccessible, or through the engine. */
 function engineRoots(): string[] {
   const engines = readdirSync('/proc').filter((pid) => {
     try {
@@ -71,21 +72,21 @@ function engineRoots(): string[] {
 
 const deviceOf = (context: AgentContext, node: NodeId): string | undefined => {
   const disk = context.leases('disk').find((lease) => lease.node === node);
-  return disk === undefined ? undefined : devicesBehind(disk.image)[0];
+  return disk === undefined ? undefined : loopDevicesOf(disk.image)[0];
 };
 
-async function mounted<T>(device: string, action: (place: string) => Promise<T>): Promise<T> {
-  mkdirSync(ours, { recursive: true });
-  await execa('mount', ['-t', 'ext4', device, ours]);
+async function withMount<T>(device: string, action: (dataPath: string) => Promise<T>): Promise<T> {
+  mkdirSync(mountPoint, { recursive: true });
+  await execa('mount', ['-t', 'ext4', device, mountPoint]);
   try {
-    return await action(ours);
+    return await action(mountPoint);
   } finally {
-    await execa('umount', [ours]);
+    await execa('umount', [mountPoint]);
   }
 }
 
-/** A disk without power stays dark until the engine has let go of it too, which it does a moment after the container's end. */
-export async function onceMountable<T>(attempt: () => Promise<T>, limitMs = 5000): Promise<T> {
+/** After a power cut the disk stays shut down until the engine unmounts it, shortly after the container exits. */
+export async function retryUntilMountable<T>(attempt: () => Promise<T>, limitMs = 5000): Promise<T> {
   const deadline = performance.now() + limitMs;
   for (;;) {
     try {
@@ -97,40 +98,40 @@ export async function onceMountable<T>(attempt: () => Promise<T>, limitMs = 5000
   }
 }
 
-export async function empty(place: string): Promise<Evidence> {
-  const mounts = mountsBelow(place);
+export async function empty(dataPath: string): Promise<Evidence> {
+  const mounts = mountsBelow(dataPath);
   /** The largest subtrees that contain no other mount. */
   const removable = (folder: string): string[] =>
     readdirSync(folder)
       .map((name) => join(folder, name))
-      .filter((path) => path !== join(place, ballast) && !mounts.includes(path))
+      .filter((path) => path !== join(dataPath, ballast) && !mounts.includes(path))
       .flatMap((path) => (mounts.some((mount) => mount.startsWith(`${path}/`)) ? removable(path) : [path]));
-  const before = removable(place);
+  const before = removable(dataPath);
   for (const path of before) rmSync(path, { recursive: true, force: true });
-  const left = removable(place).length;
-  return { took: left === 0, how: `${before.length} entries of its data folder are gone, ${left} are left` };
+  const left = removable(dataPath).length;
+  return { took: left === 0, how: `data folder emptied (entries removed: ${before.length}, remaining: ${left})` };
 }
 
 /** Other mounts inside the data folder of a running node, such as a configuration file. They are not part of its data. */
-function mountsBelow(place: string): string[] {
-  const [root, pid] = /^\/proc\/(\d+)\/root/.exec(place) ?? [];
+function mountsBelow(dataPath: string): string[] {
+  const [root, pid] = /^\/proc\/(\d+)\/root/.exec(dataPath) ?? [];
   if (root === undefined) return [];
   const unescaped = (path: string): string =>
     path.replace(/\\(\d{3})/g, (_, octal) => String.fromCharCode(Number.parseInt(octal, 8)));
   return readFileSync(`/proc/${pid}/mountinfo`, 'utf8')
     .split('\n')
     .map((line) => `${root}${unescaped(line.split(' ')[4] ?? '')}`)
-    .filter((path) => path.startsWith(`${place}/`));
+    .filter((path) => path.startsWith(`${dataPath}/`));
 }
 
-export async function damage(place: string, corruption: Corruption): Promise<Evidence> {
-  const short = (file: string): string => file.slice(place.length + 1);
-  const meant = new RegExp(corruption.file ?? '');
-  const isMeant = (name: string): boolean => meant.test(name) || meant.test(nodesName(basename(name)) ?? name);
+export async function damage(dataPath: string, corruption: Corruption): Promise<Evidence> {
+  const relativeName = (file: string): string => file.slice(dataPath.length + 1);
+  const pattern = new RegExp(corruption.file ?? '');
+  const matches = (name: string): boolean => pattern.test(name) || pattern.test(nodesName(basename(name)) ?? name);
   const byte = corruption.kind === 'bit-flip' ? corruption.byte : undefined;
-  const files = filesIn(place).filter(({ file, size }) => size > (byte ?? 0) && isMeant(short(file)));
+  const files = filesIn(dataPath).filter(({ file, size }) => size > (byte ?? 0) && matches(relativeName(file)));
   const total = files.reduce((sum, { size }) => sum + size, 0);
-  if (total === 0) return { took: false, how: 'there was nothing on its disk to damage', nothingToDo: true };
+  if (total === 0) return { took: false, how: 'its disk has no data to corrupt', nothingToDo: true };
   const draw = (): { file: string; size: number; offset: number } => {
     let offset = randomInt(total);
     for (const { file, size } of files) {
@@ -143,9 +144,12 @@ export async function damage(place: string, corruption: Corruption): Promise<Evi
     const { file, size } = draw();
     const left = Math.max(0, size - corruption.bytes);
     truncateSync(file, left);
-    return { took: statSync(file).size === left, how: `${short(file)} ends after ${left} of ${size} bytes` };
+    return {
+      took: statSync(file).size === left,
+      how: `${relativeName(file)} truncated from ${formatCount(size)} to ${formatCount(left)} bytes`,
+    };
   }
-  // No bit twice, which would be as it was; nor for ever, where there are fewer bits than asked for.
+  // Flipping a bit twice would undo it. Attempts are limited because the files may have fewer bits than requested.
   const flips = new Map<string, { file: string; offset: number; bit: number }>();
   for (let attempt = 0; flips.size < corruption.bits && attempt < 20 * corruption.bits; attempt++) {
     const { file, offset: drawn } = draw();
@@ -154,8 +158,8 @@ export async function damage(place: string, corruption: Corruption): Promise<Evi
     flips.set(`${file} ${offset} ${bit}`, { file, offset, bit });
   }
   for (const { file, offset, bit } of flips.values()) await flip(file, offset, bit);
-  const told = [...flips.values()].slice(0, 5).map(({ file, offset }) => `byte ${offset} of ${short(file)}`);
-  return { took: true, how: `${flips.size} bits are flipped: ${told.join(', ')}${flips.size > 5 ? ' …' : ''}` };
+  const examples = [...flips.values()].slice(0, 5).map(({ file, offset }) => `byte ${offset} of ${relativeName(file)}`);
+  return { took: true, how: `${flips.size} bits flipped: ${examples.join(', ')}${flips.size > 5 ? ' …' : ''}` };
 }
 
 async function flip(file: string, offset: number, bit: number): Promise<void> {
@@ -171,9 +175,9 @@ async function flip(file: string, offset: number, bit: number): Promise<void> {
   }
 }
 
-export function filesIn(place: string): { file: string; size: number }[] {
-  const mounts = mountsBelow(place);
-  return readdirSync(place, { withFileTypes: true, recursive: true })
+export function filesIn(dataPath: string): { file: string; size: number }[] {
+  const mounts = mountsBelow(dataPath);
+  return readdirSync(dataPath, { withFileTypes: true, recursive: true })
     .filter((entry) => entry.isFile() && entry.name !== canary && entry.name !== ballast)
     .map((entry) => join(entry.parentPath, entry.name))
     .filter((file) => !mounts.some((mount) => `${file}/`.startsWith(`${mount}/`)))
@@ -181,50 +185,53 @@ export function filesIn(place: string): { file: string; size: number }[] {
     .filter(({ size }) => size > 0);
 }
 
-/** Takes what room there is, also what is set aside for root; a program's last block has room still. */
-export async function fill(place: string): Promise<Evidence> {
-  const file = join(place, ballast);
-  const { bfree, bsize } = statfsSync(place);
+/**
+ * Allocates all free space, including the blocks reserved for root. The last block of an existing file may still have
+ * room.
+ */
+export async function fill(dataPath: string): Promise<Evidence> {
+  const file = join(dataPath, ballast);
+  const { bfree, bsize } = statfsSync(dataPath);
   for (let chunk = 2 ** Math.ceil(Math.log2(Math.max(bsize, bfree * bsize))); chunk >= 1024; ) {
     const size = existsSync(file) ? statSync(file).size : 0;
     const { failed } = await execa('fallocate', ['-o', String(size), '-l', String(chunk), file], { reject: false });
     if (failed) chunk /= 2;
   }
-  const refusal = refusalOf(place);
-  return { took: refusal === 'ENOSPC', how: `a write to its disk ${spell(refusal)}` };
+  const errorCode = tryWrite(dataPath);
+  return { took: errorCode === 'ENOSPC', how: `a write to its disk ${describeWrite(errorCode)}` };
 }
 
-export async function drain(place: string): Promise<Evidence> {
-  rmSync(join(place, ballast), { force: true });
-  const refusal = refusalOf(place);
-  return { took: refusal !== 'ENOSPC', how: `a write to its disk ${spell(refusal)}` };
+export async function drain(dataPath: string): Promise<Evidence> {
+  rmSync(join(dataPath, ballast), { force: true });
+  const errorCode = tryWrite(dataPath);
+  return { took: errorCode !== 'ENOSPC', how: `a write to its disk ${describeWrite(errorCode)}` };
 }
 
-/** @param place where a process of the node sees it, to try there whether it took */
+/** @param dataPath the data folder as the node sees it, where the result is verified */
 export async function setReadOnly(
   context: AgentContext,
   node: NodeId,
-  place: string,
+  dataPath: string,
   readOnly: boolean,
 ): Promise<Evidence> {
   const device = deviceOf(context, node);
-  if (device === undefined) throw new Error(`${node} has no disk of its own`);
-  mkdirSync(ours, { recursive: true });
-  const was = isReadOnly(place);
-  await execa('mount', ['-t', 'ext4', '-o', was ? 'ro' : 'rw', device, ours]);
+  if (device === undefined) throw new Error(`${node} has no dedicated disk`);
+  mkdirSync(mountPoint, { recursive: true });
+  const wasReadOnly = isReadOnly(dataPath);
+  await execa('mount', ['-t', 'ext4', '-o', wasReadOnly ? 'ro' : 'rw', device, mountPoint]);
   try {
-    await patiently(() => execa('mount', ['-o', `remount,${readOnly ? 'ro' : 'rw'}`, ours]));
+    await retry(() => execa('mount', ['-o', `remount,${readOnly ? 'ro' : 'rw'}`, mountPoint]));
   } finally {
-    await execa('umount', [ours]);
+    await execa('umount', [mountPoint]);
   }
-  const refusal = refusalOf(place);
-  return { took: (refusal === 'EROFS') === readOnly, how: `a write to its disk ${spell(refusal)}` };
+  const errorCode = tryWrite(dataPath);
+  return { took: (errorCode === 'EROFS') === readOnly, how: `a write to its disk ${describeWrite(errorCode)}` };
 }
 
-const isReadOnly = (place: string): boolean => refusalOf(place) === 'EROFS';
+const isReadOnly = (dataPath: string): boolean => tryWrite(dataPath) === 'EROFS';
 
-/** While a file is open for writing, a file system refuses to become read-only: nodes that write briefly let us in. */
-async function patiently(attempt: () => Promise<unknown>, limitMs = 3000): Promise<void> {
+/** A read-only remount fails while a file is open for writing, so retry until the node is between writes. */
+async function retry(attempt: () => Promise<unknown>, limitMs = 3000): Promise<void> {
   const deadline = performance.now() + limitMs;
   for (;;) {
     try {
@@ -237,9 +244,9 @@ async function patiently(attempt: () => Promise<unknown>, limitMs = 3000): Promi
   }
 }
 
-/** The code with which a write of more than one block is refused; undefined where it is not. */
-function refusalOf(place: string): string | undefined {
-  const file = join(place, `${canary}-trial`);
+/** The error code of a multi-block test write, or undefined if it succeeds. */
+function tryWrite(dataPath: string): string | undefined {
+  const file = join(dataPath, `${canary}-trial`);
   try {
     writeFileSync(file, Buffer.alloc(16_384, 1));
     return undefined;
@@ -249,10 +256,10 @@ function refusalOf(place: string): string | undefined {
     try {
       rmSync(file, { force: true });
     } catch {
-      // A read-only disk has nothing of it to remove.
+      // On a read-only disk the file was never created.
     }
   }
 }
 
-const spell = (refusal: string | undefined): string =>
-  refusal === undefined ? 'succeeds' : `is refused with ${refusal}`;
+const describeWrite = (errorCode: string | undefined): string =>
+  errorCode === undefined ? 'succeeds' : `fails with ${errorCode}`;

@@ -1,101 +1,102 @@
 /**
- * Disks that are slow or fail, for programs that know nothing of it: a small tracer (ptrace) stands between a node's
- * processes and the kernel, lets each sync wait and answers some of them itself, without syncing.
+ * Slow and failing disks for unmodified programs. A small ptrace tracer intercepts the node's syncs, delays them, and
+ * returns a result for some without performing them. x86-64 only.
  *
- * What a failed fsync was to save stays lost while the tracer stands, as on Linux: the next one succeeds and saves nothing, until
- * the file is written to again. A write to a descriptor that was opened with O_SYNC or O_DSYNC is a sync too.
+ * As on Linux, the data of a failed fsync stays lost while the tracer runs: the next fsync succeeds but saves nothing
+ * until the file is written again. A write to a descriptor opened with O_SYNC or O_DSYNC counts as a sync. Syncs
+ * submitted through io_uring are not system calls and are not intercepted.
  *
- * It fails open. When the tracer ends, however it does, the kernel lets its processes go and they run on as
- * before. While it stands every system call of theirs takes some microseconds longer. x86-64 only. Syncs that are asked for
- * through io_uring are no system calls, and are not met.
+ * The tracer fails open: when it exits, the kernel detaches its processes and they continue. While it runs, it adds a
+ * few microseconds to every system call.
  */
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { tracing } from '../ptrace.ts';
 
-export interface SyncHandling {
-  /** Seconds that every sync waits before it begins. */
+export interface SyncPolicy {
+  /** How long each sync is delayed, in seconds. */
   readonly delay: number;
-  /** Shares of all syncs that are answered with this number (0 or a negative errno) and not done. */
-  readonly instead: readonly { readonly share: number; readonly answer: number }[];
-  /** Writes that are a sync as well are no syncs. */
+  /** The shares of syncs that are skipped and return `answer` (0 or a negative errno). */
+  readonly overrides: readonly { readonly share: number; readonly answer: number }[];
+  /** Do not count O_SYNC and O_DSYNC writes as syncs. */
   readonly onlySyncs?: true;
 }
 
-/** Counted since the tracer began. */
+/** Totals since the tracer started. */
 export interface SyncCounts {
-  /** Threads in its hands. */
+  /** The number of traced threads. */
   readonly threads: number;
   readonly syncs: number;
-  /** Those that were answered and not done. */
+  /** Syncs that were skipped. */
   readonly refused: number;
-  /** Succeeded and saved nothing, since one before them had failed. */
+  /** Syncs that succeeded but saved nothing, because an earlier one had failed. */
   readonly empty: number;
 }
 
 export interface SyncTracer {
-  /** As it was when the first handling was in force. */
+  /** The counts when the initial policy took effect. */
   readonly first: SyncCounts;
-  handle(handling: SyncHandling): Promise<SyncCounts>;
+  handle(policy: SyncPolicy): Promise<SyncCounts>;
   stop(): Promise<void>;
 }
 
 /**
- * Waits until one of these processes syncs, and holds it there until the tracer is stopped: what it was to sync is written, and no
- * more than that. Where nobody syncs in time, or nobody can be traced, that is not so; then it goes on all the same.
+ * Waits until one of the processes syncs, and blocks it there until the tracer is stopped, so that its data is written
+ * but not synced. Also returns if no process syncs in time or none can be traced.
  */
 export async function holdSync(pids: readonly number[], limitMs = 1000): Promise<SyncTracer | undefined> {
-  const handling = { delay: 60, instead: [], onlySyncs: true } as const;
+  const policy = { delay: 60, overrides: [], onlySyncs: true } as const;
   const deadline = performance.now() + limitMs;
   try {
-    const tracer = await traceSyncs(pids, handling);
-    while (performance.now() < deadline && (await tracer.handle(handling)).syncs === tracer.first.syncs) await sleep(2);
+    const tracer = await traceSyncs(pids, policy);
+    while (performance.now() < deadline && (await tracer.handle(policy)).syncs === tracer.first.syncs) await sleep(2);
     return tracer;
   } catch {
     return undefined;
   }
 }
 
-/** Resolves when all threads of these processes are traced; those that they make later are too. */
-export async function traceSyncs(pids: readonly number[], handling: SyncHandling): Promise<SyncTracer> {
-  if (process.arch !== 'x64') throw new Error(`syncs are traced on x86-64 only, and this is ${process.arch}`);
+/** Resolves when all threads of the processes are traced. Threads created later are traced too. */
+export async function traceSyncs(pids: readonly number[], policy: SyncPolicy): Promise<SyncTracer> {
+  if (process.arch !== 'x64') throw new Error(`sync tracing needs x86-64, but this host is ${process.arch}`);
   const tracer = execa('perl', ['-e', script, ...pids.map(String)], {
     stdin: 'pipe',
     stdout: 'pipe',
     reject: false,
     buffer: { stdout: false },
   });
-  const ended = tracer.then(({ stderr, shortMessage }) => stderr?.split('\n')[0] || shortMessage || 'it ended');
-  const asked: ((counts: SyncCounts) => void)[] = [];
+  const exited = tracer.then(({ stderr, shortMessage }) => stderr?.split('\n')[0] || shortMessage || 'no output');
+  const pending: ((counts: SyncCounts) => void)[] = [];
   createInterface({ input: tracer.stdout }).on('line', (line) => {
     const [threads = 0, syncs = 0, refused = 0, empty = 0] = line.split(' ').map(Number);
-    asked.shift()?.({ threads, syncs, refused, empty });
+    pending.shift()?.({ threads, syncs, refused, empty });
   });
   tracer.stdin.on('error', () => {});
-  const handle = ({ delay, instead, onlySyncs }: SyncHandling): Promise<SyncCounts> =>
+  const handle = ({ delay, overrides, onlySyncs }: SyncPolicy): Promise<SyncCounts> =>
     new Promise((resolve, reject) => {
-      asked.push(resolve);
-      void ended.then((why) => reject(new Error(`the tracer of syncs has ended: ${why}`)));
-      const pairs = instead.flatMap(({ share, answer }) => [share, answer]);
+      pending.push(resolve);
+      void exited.then((why) => reject(new Error(`the sync tracer exited: ${why}`)));
+      const pairs = overrides.flatMap(({ share, answer }) => [share, answer]);
       tracer.stdin.write(`${[delay, onlySyncs ? 0 : 1, ...pairs].join(' ')}\n`);
     });
-  const first = await handle(handling);
+  const first = await handle(policy);
   return {
     first,
     handle,
     async stop() {
       tracer.stdin.end();
-      await ended;
+      await exited;
     },
   };
 }
 
-// The kernel tells of a failure once to each open file, and then counts the pages as clean. So %lost has, for each file whose sync
-// has failed, the descriptors that are yet to hear of it. Where writes may go unseen (a shared mapping, io_uring) nothing is lost.
+// The kernel reports a failure once per open file and then treats the pages as clean. For each file whose sync failed,
+// %lost holds the descriptors that have not yet seen the error. If writes may be invisible to the tracer (a shared
+// mapping, io_uring), no data is dropped.
 const script = String.raw`${tracing}
 my %sync = map { $_ => 1 } 74, 75, 277, 306, 162, 26;       # fsync fdatasync sync_file_range syncfs sync msync
-# write pwrite64 writev pwritev pwritev2 sendfile ftruncate fallocate splice copy_file_range: where they name the file
+# write pwrite64 writev pwritev pwritev2 sendfile ftruncate fallocate splice copy_file_range: index of the fd argument
 my %write = (1 => 0, 18 => 0, 20 => 0, 296 => 0, 328 => 0, 40 => 0, 77 => 0, 285 => 0, 275 => 2, 326 => 2);
 my %close = (3 => 0, 33 => 1, 292 => 1, 436 => -1);         # close dup2 dup3 close_range
 my ($delay, $writes, $syncs, $refused, $empty, @instead, %answer, @held) = (0, 0, 0, 0, 0);
@@ -114,15 +115,15 @@ sub unseen { my ($inode) = $_[0] =~ /:(\d+)/;
     open(my $f, '<', "/proc/$pid/maps") or next;
     return 1 if grep { /^\S+ .w.s \S+ \S+ $inode\s/ } <$f> }
   0 }
-sub lose { my ($tid, $fd) = @_; my $id = file($tid, $fd) or return; my %told;
+sub lose { my ($tid, $fd) = @_; my $id = file($tid, $fd) or return; my %pending;
   for my $pid (processes()) { my @open = map { m{(\d+)$} } glob "/proc/$pid/fd/*"; return if @open > 1000;
-    $told{"$pid $_"} = 1 for grep { file($pid, $_) eq $id } @open }
-  delete $told{process($tid) . " $fd"}; $lost{$id} = \%told }
+    $pending{"$pid $_"} = 1 for grep { file($pid, $_) eq $id } @open }
+  delete $pending{process($tid) . " $fd"}; $lost{$id} = \%pending }
 sub refuse { my ($tid, $with) = @_; $refused++; answer($tid, $with) }
 sub answer { my ($tid, $with) = @_; $answer{$tid} = $with; ptrace($POKE, $tid, 120, -1) }
-sub enter { my ($tid, $fd, $is_write) = @_; $syncs++;       # $fd only of an fsync
+sub enter { my ($tid, $fd, $is_write) = @_; $syncs++;       # $fd is set only for an fsync
   my $id = defined $fd && %lost ? file($tid, $fd) : '';
-  # That a write was done can only be told by doing it.
+  # A write cannot be acknowledged without performing it.
   my ($way) = grep { !($is_write && $_->[1] == 0) && rand() < $_->[0] } @instead;
   if ($lost{$id} && delete $lost{$id}{process($tid) . " $fd"}) { refuse($tid, -5) }
   elsif ($way) { refuse($tid, $way->[1]); lose($tid, $fd) if $way->[1] < 0 && defined $fd && !$lost{$id} }

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, utimesSync,
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { isWritten, putBackPart, rememberWritten } from './torn-write.ts';
+import { restorePrefix, snapshotRecentFiles, waitForWrite } from './torn-write.ts';
 
 const folders: string[] = [];
 afterEach(() => {
@@ -11,24 +11,24 @@ afterEach(() => {
 
 /** A data folder with an old file and a newer one, `log`. */
 function create(log: string): string {
-  const place = mkdtempSync(join(tmpdir(), 'pitchpole-torn-'));
-  folders.push(place);
-  mkdirSync(join(place, 'base'));
-  writeFileSync(join(place, 'base', 'table'), 'old');
-  utimesSync(join(place, 'base', 'table'), 1, 1);
-  writeFileSync(join(place, 'log'), log);
-  return place;
+  const folder = mkdtempSync(join(tmpdir(), 'pitchpole-torn-'));
+  folders.push(folder);
+  mkdirSync(join(folder, 'base'));
+  writeFileSync(join(folder, 'base', 'table'), 'old');
+  utimesSync(join(folder, 'base', 'table'), 1, 1);
+  writeFileSync(join(folder, 'log'), log);
+  return folder;
 }
 
-it('of what the disk has lost a first part comes back, and what it has kept stays as it was', () => {
+it('restores a prefix of the lost data and leaves synced data unchanged', () => {
   const lengths = new Set<number>();
   for (let round = 0; round < 60; round++) {
-    const place = create('synced, and lost');
-    const written = rememberWritten(place);
-    truncateSync(join(place, 'log'), 6);
-    const { took, how } = putBackPart(place, written);
-    const left = readFileSync(join(place, 'log'), 'utf8');
-    expect([took, how]).toEqual([true, `of a write to log ${left.length - 6} of 10 bytes are there`]);
+    const folder = create('synced, and lost');
+    const written = snapshotRecentFiles(folder);
+    truncateSync(join(folder, 'log'), 6);
+    const { took, how } = restorePrefix(folder, written);
+    const left = readFileSync(join(folder, 'log'), 'utf8');
+    expect([took, how]).toEqual([true, `torn write to log: ${left.length - 6} of 10 bytes kept`]);
     expect('synced, and lost'.startsWith(left)).toBe(true);
     lengths.add(left.length);
   }
@@ -37,26 +37,26 @@ it('of what the disk has lost a first part comes back, and what it has kept stay
   expect(lengths.size).toBeGreaterThan(3);
 });
 
-it('an overwrite is torn between its first and its last byte that were lost', () => {
-  const place = create('head NEWNEW tail');
-  const written = rememberWritten(place);
-  writeFileSync(join(place, 'log'), 'head oldold tail');
-  expect(putBackPart(place, written).took).toBe(true);
-  expect(readFileSync(join(place, 'log'), 'utf8')).toMatch(/^head (Nldold|NEdold|NEWold|NEWNld|NEWNEd) tail$/);
+it('tears an overwrite between the first and last lost byte', () => {
+  const folder = create('head NEWNEW tail');
+  const written = snapshotRecentFiles(folder);
+  writeFileSync(join(folder, 'log'), 'head oldold tail');
+  expect(restorePrefix(folder, written).took).toBe(true);
+  expect(readFileSync(join(folder, 'log'), 'utf8')).toMatch(/^head (Nldold|NEdold|NEWold|NEWNld|NEWNEd) tail$/);
 });
 
-it('a folder in which somebody writes is told from a quiet one', async () => {
-  const place = create('');
-  expect(await isWritten(place, 50)).toBe(false);
-  const written = isWritten(place, 5000);
-  writeFileSync(join(place, 'log'), 'more');
-  utimesSync(join(place, 'log'), 4e9, 4e9);
+it('detects whether a folder is being written to', async () => {
+  const folder = create('');
+  expect(await waitForWrite(folder, 50)).toBe(false);
+  const written = waitForWrite(folder, 5000);
+  writeFileSync(join(folder, 'log'), 'more');
+  utimesSync(join(folder, 'log'), 4e9, 4e9);
   expect(await written).toBe(true);
 });
 
-it('where the disk has kept everything nothing is torn, and that is no proof', () => {
-  const place = create('all of it synced');
-  const { took, how } = putBackPart(place, rememberWritten(place));
-  expect([took, how]).toEqual([false, 'all that it had written was synced, and nothing could be torn']);
-  expect(readFileSync(join(place, 'log'), 'utf8')).toBe('all of it synced');
+it('reports no effect if the disk kept everything', () => {
+  const folder = create('all of it synced');
+  const { took, how } = restorePrefix(folder, snapshotRecentFiles(folder));
+  expect([took, how]).toEqual([false, 'all its writes were synced, so nothing could be torn']);
+  expect(readFileSync(join(folder, 'log'), 'utf8')).toBe('all of it synced');
 });

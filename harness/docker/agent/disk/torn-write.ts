@@ -1,28 +1,28 @@
 /**
- * A write that the power cuts off. While the node's processes stand still between a write and its sync we keep what their newest
- * files hold; then the disk goes dark, which loses what was not synced; and when it is there again, the first part of what was
- * lost from the newest file is put back.
+ * Torn writes. While the node is stopped between a write and its sync, its most recent files are copied. The power is
+ * then cut, which loses the unsynced data, and a prefix of the data lost from the newest file is written back.
  *
- * No byte that was synced can be harmed. What is torn is the difference between what the processes had written and
- * what the disk has kept, and where there is none, nothing is torn.
+ * Synced data is never damaged: only the difference between the copy and the disk is torn. If there is no difference,
+ * nothing is torn.
  */
 import { randomInt } from 'node:crypto';
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, statSync, writeSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { tear } from '../../../core/faults/tear.ts';
+import { formatCount } from '../../../core/measure/format.ts';
 import type { Evidence } from '../../../core/model/types.ts';
 import { filesIn } from './storage.ts';
 
-/** The newest first. */
-export type Written = readonly { readonly name: string; readonly bytes: Buffer }[];
+/** Newest first. */
+export type FileSnapshots = readonly { readonly name: string; readonly bytes: Buffer }[];
 
-/** What is older than the last so many bytes was not written lately. */
-const most = 32 * 2 ** 20;
+/** The maximum total size of a snapshot. Older files are left out. */
+const maxSnapshotBytes = 32 * 2 ** 20;
 
-/** Whether anything there is written to within the time. */
-export async function isWritten(place: string, limitMs = 2000): Promise<boolean> {
-  const newest = (): number => filesIn(place).reduce((latest, { file }) => Math.max(latest, changedAt(file)), 0);
+/** Whether any file in the folder is written within the time limit. */
+export async function waitForWrite(folder: string, limitMs = 2000): Promise<boolean> {
+  const newest = (): number => filesIn(folder).reduce((latest, { file }) => Math.max(latest, changedAt(file)), 0);
   const before = newest();
   for (const deadline = performance.now() + limitMs; performance.now() < deadline; ) {
     if (newest() > before) return true;
@@ -31,25 +31,25 @@ export async function isWritten(place: string, limitMs = 2000): Promise<boolean>
   return false;
 }
 
-/** A file may go while we look. */
+/** The file may be deleted concurrently. */
 const changedAt = (file: string): number => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
-export function rememberWritten(place: string): Written {
-  let space = most;
-  return filesIn(place)
+export function snapshotRecentFiles(folder: string): FileSnapshots {
+  let space = maxSnapshotBytes;
+  return filesIn(folder)
     .map(({ file, size }) => ({ file, size, at: changedAt(file) }))
     .sort((a, b) => b.at - a.at)
     .filter(({ size }) => {
       space -= size;
       return space >= 0;
     })
-    .map(({ file }) => ({ name: relative(place, file), bytes: readFileSync(file) }));
+    .map(({ file }) => ({ name: relative(folder, file), bytes: readFileSync(file) }));
 }
 
-export function putBackPart(place: string, written: Written): Evidence {
+export function restorePrefix(folder: string, written: FileSnapshots): Evidence {
   for (const { name, bytes } of written) {
-    const file = join(place, name);
-    // One that was made just now, and whose name the disk has not kept, cannot be there in part.
+    const file = join(folder, name);
+    // A new file whose directory entry was lost cannot be partially present.
     if (!existsSync(file)) continue;
     const lost = differenceOf(readFileSync(file), bytes);
     if (lost === undefined) continue;
@@ -65,12 +65,12 @@ export function putBackPart(place: string, written: Written): Evidence {
     const took = readFileSync(file)
       .subarray(from, from + part)
       .equals(bytes.subarray(from, from + part));
-    return { took, how: `of a write to ${name} ${part} of ${to - from} bytes are there` };
+    return { took, how: `torn write to ${name}: ${formatCount(part)} of ${formatCount(to - from)} bytes kept` };
   }
-  return { took: false, how: 'all that it had written was synced, and nothing could be torn', nothingToDo: true };
+  return { took: false, how: 'all its writes were synced, so nothing could be torn', nothingToDo: true };
 }
 
-/** The stretch of `written` that is not as on the disk; undefined where all of it is. */
+/** The range of `written` that differs from the disk, or undefined if none does. */
 export function differenceOf(kept: Buffer, written: Buffer): { from: number; to: number } | undefined {
   let from = 0;
   while (from < written.length && kept[from] === written[from]) from++;

@@ -1,12 +1,12 @@
-/** Where a node listens, and how many TCP connections it holds at a port, as the kernel lists them for the node's network. */
+/** Reads a node's listening ports and established TCP connections from the kernel's tables. */
 import { readFileSync } from 'node:fs';
 import type { Listener } from '../protocol.ts';
 
-/** @param pid of any process in the node's network namespace */
+/** @param pid any process in the node's network namespace */
 export const countConnections = (pid: number, port: number): number =>
   ['tcp', 'tcp6'].reduce((sum, table) => sum + countIn(readTable(`/proc/${pid}/net/${table}`), port), 0);
 
-/** Lines as in proc(5): number, local address and port in hexadecimal, remote ones, state; 01 is ESTABLISHED. */
+/** Parses a proc(5) table: index, local address and port in hexadecimal, remote address, state (01 is ESTABLISHED). */
 export function countIn(table: string, port: number): number {
   const wanted = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
   return table
@@ -16,14 +16,14 @@ export function countIn(table: string, port: number): number {
     .filter(([, local, , state]) => state === '01' && local?.endsWith(wanted) === true).length;
 }
 
-/** @param pid of any process in the node's network namespace */
+/** @param pid any process in the node's network namespace */
 export const findListeners = (pid: number): Listener[] =>
   ['tcp', 'tcp6'].flatMap((table) => listenersIn(readTable(`/proc/${pid}/net/${table}`)));
 
-/** The engine's own, which answers for names in every container. */
+/** The address of the engine's DNS server, which listens in every container. */
 const nameServer = '0B00007F';
 
-/** In the same lines 0A is LISTEN; addresses are words of four bytes, each from the last to the first. */
+/** State 0A is LISTEN. Addresses are little-endian 4-byte words. */
 export function listenersIn(table: string): Listener[] {
   return table
     .split('\n')
@@ -37,7 +37,7 @@ export function listenersIn(table: string): Listener[] {
     });
 }
 
-/** A machine without IPv6 has no table for it. */
+/** A host without IPv6 has no `tcp6` table. */
 function readTable(path: string): string {
   try {
     return readFileSync(path, 'utf8');

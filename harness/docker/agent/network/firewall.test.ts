@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Drop } from '../protocol.ts';
 import { hookChains, rulesFor, union } from './firewall.ts';
-import { judgeDelays, judgeDisturbance, judgeLinks, judgeRest } from './link-verdicts.ts';
+import { verifyDelays, verifyDisturbance, verifyHealed, verifyLinks } from './link-checks.ts';
 import type { Link } from './probe.ts';
 
 const nodes = {
@@ -10,10 +10,10 @@ const nodes = {
   n3: { container: 'c', address: '198.19.1.13' },
 };
 
-describe('rules of a cut', () => {
+describe('firewall rules', () => {
   const drops: Drop[] = [['n1', 'n2']];
 
-  test('stand at both ends of a one-way cut, and nowhere else', () => {
+  test('are installed at both ends of a one-way cut, and nowhere else', () => {
     expect(rulesFor('n1', drops, nodes, 'ab12')).toContain('-A PP-ab12-OUT -d 198.19.1.12 ! -p udp -j DROP');
     expect(rulesFor('n1', drops, nodes, 'ab12')).not.toContain('-A PP-ab12-IN');
     expect(rulesFor('n2', drops, nodes, 'ab12')).toContain('-A PP-ab12-IN -s 198.19.1.11 -j DROP');
@@ -33,7 +33,7 @@ describe('rules of a cut', () => {
     }
   });
 
-  test('of overlapping cuts are laid once', () => {
+  test('of overlapping cuts are deduplicated', () => {
     expect(
       union([
         drops,
@@ -48,7 +48,7 @@ describe('rules of a cut', () => {
     ]);
   });
 
-  test('of a slow node queue what it sends to others, behind its cuts, and let it pass where nobody listens', () => {
+  test('of a slow node queue its outgoing packets after the cuts, and bypass a missing daemon', () => {
     const lines = rulesFor('n1', drops, nodes, 'ab12', { loss: 0, queued: true, twice: undefined }).split('\n');
     const queue = lines.filter((line) => line.includes('NFQUEUE'));
     expect(queue).toEqual([
@@ -59,7 +59,7 @@ describe('rules of a cut', () => {
     expect(rulesFor('n1', drops, nodes, 'ab12')).not.toContain('NFQUEUE');
   });
 
-  test('of loss and duplicates hit what goes to other nodes, and a duplicate is not doubled in its turn', () => {
+  test('of loss and duplicates apply to packets for other nodes, and do not duplicate a duplicate', () => {
     const lines = rulesFor('n1', [], nodes, 'ab12', { loss: 0.25, queued: false, twice: 0.5 }).split('\n');
     const drop = '-m statistic --mode random --probability 0.250000000 -j DROP';
     expect(lines.filter((line) => line.includes('DROP'))).toEqual([
@@ -79,69 +79,75 @@ describe('rules of a cut', () => {
   });
 });
 
-describe('the judgement of probes', () => {
+describe('probe verification', () => {
   const link = (from: string, to: string, datagrams: number, connected: boolean): Link => ({
-    ...{ from, to, datagrams, connected },
-    ...{ sent: 3, twice: 0, late: 0, spanMs: 0 },
+    from,
+    to,
+    datagrams,
+    connected,
+    sent: 3,
+    twice: 0,
+    late: 0,
+    spanMs: 0,
   });
   const cut = (from: string, to: string): boolean => from === 'n1' && to === 'n2';
 
-  test('accepts a one-way cut: nothing there, datagrams back, and no handshake either way', () => {
-    const judged = judgeLinks([link('n1', 'n2', 0, false), link('n2', 'n1', 3, false)], cut);
-    expect(judged).toEqual({
+  test('accepts a one-way cut: no datagrams forward, all datagrams back, and no handshake either way', () => {
+    const evidence = verifyLinks([link('n1', 'n2', 0, false), link('n2', 'n1', 3, false)], cut);
+    expect(evidence).toEqual({
       took: true,
       how: '0 of 3 datagrams and 0 TCP handshakes crossed n1→n2; 3 of 3 datagrams and 0 TCP handshakes crossed the 1 open links',
     });
   });
 
-  test('rejects a cut through which one datagram came', () => {
-    const judged = judgeLinks([link('n1', 'n2', 1, false), link('n2', 'n1', 3, false)], cut);
-    expect(judged.took).toBe(false);
-    expect(judged.how).toContain('still open: n1→n2');
+  test('rejects a cut that one datagram crossed', () => {
+    const evidence = verifyLinks([link('n1', 'n2', 1, false), link('n2', 'n1', 3, false)], cut);
+    expect(evidence.took).toBe(false);
+    expect(evidence.how).toContain('still open: n1→n2');
   });
 
   test('rejects a heal after which a link stays dead', () => {
-    const judged = judgeLinks([link('n1', 'n2', 3, true), link('n2', 'n1', 0, false)], () => false);
-    expect(judged.took).toBe(false);
-    expect(judged.how).toContain('dead though not cut: n2→n1');
+    const evidence = verifyLinks([link('n1', 'n2', 3, true), link('n2', 'n1', 0, false)], () => false);
+    expect(evidence.took).toBe(false);
+    expect(evidence.how).toContain('unexpectedly down: n2→n1');
   });
 
-  test('of delays is passed only when every datagram of a slowed node took its time', () => {
+  test('of delays passes only if every datagram of a slowed node was delayed', () => {
     const timed = (from: string, to: string, latencyMs: number): Link => ({ ...link(from, to, 3, true), latencyMs });
     const slow = (from: string) => (from === 'n1' ? { atLeastMs: 20 } : undefined);
-    const good = judgeDelays([timed('n1', 'n2', 21), timed('n2', 'n1', 0.1)], slow);
+    const good = verifyDelays([timed('n1', 'n2', 21), timed('n2', 'n1', 0.1)], slow);
     expect(good).toEqual({ took: true, how: 'fastest datagram to another node, in ms: n1 21.0, n2 0.1' });
-    expect(judgeDelays([timed('n1', 'n2', 21), timed('n1', 'n3', 3)], slow)).toMatchObject({
+    expect(verifyDelays([timed('n1', 'n2', 21), timed('n1', 'n3', 3)], slow)).toMatchObject({
       took: false,
       how: expect.stringContaining('too fast: n1→n3'),
     });
-    expect(judgeDelays([], slow).took).toBe(false);
+    expect(verifyDelays([], slow).took).toBe(false);
   });
 
-  test('of packets wants every hit node to have lost some, and nobody any after the heal', () => {
+  test('of loss requires losses on every affected node, and none after the heal', () => {
     const lossy = { ...link('n1', 'n2', 2, true) };
     const whole = link('n2', 'n1', 3, true);
     const loss = { kind: 'loss', share: 0.5 } as const;
-    expect(judgeDisturbance([lossy, whole], ['n1'], loss, 92)).toEqual({
+    expect(verifyDisturbance([lossy, whole], ['n1'], loss, 92)).toEqual({
       took: true,
       how: 'n1: 1 of 3 datagrams were lost',
     });
-    expect(judgeDisturbance([lossy, whole], ['n1', 'n2'], loss, 92).took).toBe(false);
+    expect(verifyDisturbance([lossy, whole], ['n1', 'n2'], loss, 92).took).toBe(false);
     const nothing = () => ({ lost: false, twice: false, late: false });
-    expect(judgeRest([lossy, whole], nothing)).toEqual({
+    expect(verifyHealed([lossy, whole], nothing)).toEqual({
       took: false,
-      how: '5 of 6 datagrams came, 0 twice, 0 overtaken; lost though nothing stands: n1→n2',
+      how: '5 of 6 datagrams arrived, 0 duplicated, 0 reordered; unexpected loss: n1→n2',
     });
-    expect(judgeRest([{ ...whole, twice: 1 }], nothing).took).toBe(false);
-    expect(judgeRest([{ ...whole, late: 1 }], nothing).took).toBe(false);
-    expect(judgeRest([whole], nothing).took).toBe(true);
+    expect(verifyHealed([{ ...whole, twice: 1 }], nothing).took).toBe(false);
+    expect(verifyHealed([{ ...whole, late: 1 }], nothing).took).toBe(false);
+    expect(verifyHealed([whole], nothing).took).toBe(true);
   });
 
-  test('of a narrow pipe wants few bytes a second, or datagrams that did not fit', () => {
+  test('of a bandwidth limit requires a low rate or dropped datagrams', () => {
     const narrow = { kind: 'bandwidth', bytesPerSecond: 5000 } as const;
     const slowly = { ...link('n1', 'n2', 3, true), spanMs: 400 };
-    expect(judgeDisturbance([slowly], ['n1'], narrow, 1000).took).toBe(true);
-    expect(judgeDisturbance([{ ...slowly, spanMs: 1 }], ['n1'], narrow, 1000).took).toBe(false);
-    expect(judgeDisturbance([{ ...slowly, datagrams: 1, spanMs: 0 }], ['n1'], narrow, 1000).took).toBe(true);
+    expect(verifyDisturbance([slowly], ['n1'], narrow, 1000).took).toBe(true);
+    expect(verifyDisturbance([{ ...slowly, spanMs: 1 }], ['n1'], narrow, 1000).took).toBe(false);
+    expect(verifyDisturbance([{ ...slowly, datagrams: 1, spanMs: 0 }], ['n1'], narrow, 1000).took).toBe(true);
   });
 });

@@ -1,53 +1,55 @@
 /**
- * What the kernel's packet filter does for us: cuts, loss, duplicates, and the way into the queue. All in chains of our own
- * inside the nodes' network namespaces; nobody else's rules are ever touched, least of all the machine's.
+ * iptables rules for partitions, loss, duplication and queueing. They live in dedicated chains inside the nodes'
+ * network namespaces. No other rules are changed, and none on the host.
  *
- * A one-way cut is laid at both ends, out of the sender and into the receiver. A node that is restarted
- * gets a fresh namespace without rules, and until they are laid again the other end still holds the cut.
+ * A one-way cut is enforced at both the sender and the receiver. A restarted node gets a fresh namespace without rules,
+ * so the other end holds the cut until they are reinstalled.
  *
- * Datagrams are dropped by the receiver alone, so in that moment some may reach it. A sender would be told of its own drop (EPERM),
- * as no network does, and a failure detector such as memberlist's then suspects nobody.
+ * UDP is dropped only at the receiver, so a few datagrams may get through in that interval. Dropping at the sender
+ * would return EPERM, which no real network does, and a failure detector such as memberlist would then suspect no node.
  */
 import type { NodeId } from '../../../core/model/types.ts';
-import type { Drop, NodePlace } from '../protocol.ts';
+import type { Drop, NodeLocation } from '../protocol.ts';
 import { queueNumber } from './queue.ts';
 
-/** Names of our chains; the run's id keeps them apart from anyone's. */
+/** The chain names include the run id to avoid collisions. */
 const chains = (run: string): { readonly into: string; readonly out: string; readonly twice: string } => ({
   into: `PP-${run}-IN`,
   out: `PP-${run}-OUT`,
   twice: `PP-${run}-TWICE`,
 });
 
-/** All drops of several grudges, each once. */
+/** Merges several lists of drops and removes duplicates. */
 export function union(grudges: Iterable<readonly Drop[]>): Drop[] {
   const seen = new Map<string, Drop>();
   for (const drops of grudges) for (const drop of drops) seen.set(drop.join(' '), drop);
   return [...seen.values()];
 }
 
-/** What befalls what a node sends to every other one. */
+/** What happens to the packets that a node sends to other nodes. */
 export interface Outgoing {
-  /** Share that is dropped. */
+  /** The share of packets to drop. */
   readonly loss: number;
-  /** It goes through the daemon of `queue.ts`, as long as that lives. */
+  /** Whether packets pass through the daemon in `queue.ts` while it is running. */
   readonly queued: boolean;
-  /** Share that is sent twice; undefined where it never was and the table is better left alone. */
+  /**
+   * The share of packets to duplicate. Undefined if duplication was never used, which leaves the mangle table alone.
+   */
   readonly twice: number | undefined;
 }
 
 const untouched: Outgoing = { loss: 0, queued: false, twice: undefined };
-/** On both of a pair of duplicates, so that the second is not doubled in its turn. */
+/** Marks both copies of a duplicated packet, so that the copy is not duplicated again. */
 const mark = '0x5050';
 
 /**
- * Input of `iptables-restore --noflush` that gives `node` exactly these rules, in one step: naming a chain empties it, and
- * nothing takes effect before COMMIT.
+ * The input for `iptables-restore --noflush` that atomically gives `node` exactly these rules. Declaring a chain
+ * empties it, and nothing takes effect before COMMIT.
  */
 export function rulesFor(
   node: NodeId,
   drops: readonly Drop[],
-  nodes: Readonly<Record<NodeId, NodePlace>>,
+  nodes: Readonly<Record<NodeId, NodeLocation>>,
   run: string,
   { loss, queued, twice }: Outgoing = untouched,
 ): string {
@@ -83,14 +85,14 @@ export function rulesFor(
 
 const chance = (share: number): string => `-m statistic --mode random --probability ${share.toFixed(9)}`;
 
-/** Shell that leads all packets of a namespace through our chains first, once. */
+/** An idempotent shell command that routes all packets of a namespace through the run's chains first. */
 export function hookChains(run: string): string {
   const { into, out } = chains(run);
   return [hook('filter', 'INPUT', into), hook('filter', 'OUTPUT', out)].join('; ');
 }
 
-/** The same for the chain that sends packets twice, which few runs need. */
-export const hookTwice = (run: string): string => hook('mangle', 'POSTROUTING', chains(run).twice);
+/** Like `hookChains`, for the duplication chain, which few runs need. */
+export const hookDuplication = (run: string): string => hook('mangle', 'POSTROUTING', chains(run).twice);
 
 const hook = (table: string, parent: string, chain: string): string =>
   `iptables -w -t ${table} -C ${parent} -j ${chain} 2>/dev/null || iptables -w -t ${table} -I ${parent} 1 -j ${chain}`;

@@ -1,9 +1,9 @@
 /**
- * Proof by packets: from inside every node's network namespace, datagrams and connections to every other node.
+ * Sends datagrams and opens connections between all pairs of nodes, from inside their network namespaces.
  *
- * It is in perl. One small process enters all namespaces in turn, opens its sockets there (a socket stays
- * where it was made) and then sees from one place what arrives where. Node cannot change namespaces, and starting it
- * once in each would take longer than the fault may.
+ * One small Perl process enters each namespace in turn and opens its sockets there. A socket stays in its namespace, so
+ * the process sees all traffic. Node cannot switch namespaces, and starting one Node process in each would take too
+ * long.
  */
 import { execa } from 'execa';
 import type { NodeId } from '../../../core/model/types.ts';
@@ -11,16 +11,16 @@ import type { NodeId } from '../../../core/model/types.ts';
 export interface Link {
   readonly from: NodeId;
   readonly to: NodeId;
-  /** Of the datagrams sent, how many came, each counted once. */
+  /** The number of distinct datagrams that arrived. */
   readonly datagrams: number;
   readonly sent: number;
-  /** Came again. */
+  /** The number of duplicates that arrived. */
   readonly twice: number;
-  /** Came after one that was sent later. */
+  /** The number of datagrams that arrived out of order. */
   readonly late: number;
-  /** Milliseconds from the first that came to the last. */
+  /** The time between the first and the last arrival. */
   readonly spanMs: number;
-  /** How long the fastest of them took, in milliseconds; absent where none came. */
+  /** The lowest latency. Absent if nothing arrived. */
   readonly latencyMs?: number;
   /** Whether a TCP handshake was completed, which needs both directions. */
   readonly connected: boolean;
@@ -29,22 +29,22 @@ export interface Link {
 const setns: Partial<Record<string, number>> = { x64: 308, arm64: 268 };
 
 /** What to send over each link, and how long to wait. */
-export interface Shots {
+export interface ProbeOptions {
   readonly copies: number;
-  /** Bytes of each, without headers. */
+  /** The payload size of each datagram. */
   readonly bytes: number;
   readonly graceMs: number;
   readonly limitMs: number;
 }
 
 /**
- * @param expected of each link: 0 nothing, 1 datagrams, 2 connections too. The probe returns once these have come and
- *   the others have had `graceMs` to do so too, or at the latest after `limitMs`.
+ * @param expected what should cross each link: 0 nothing, 1 datagrams, 2 datagrams and connections. The probe returns
+ * `graceMs` after all of that has arrived, or after `limitMs` at the latest.
  */
 export async function probe(
   nodes: readonly { readonly id: NodeId; readonly pid: number; readonly address: string }[],
   expected: (from: NodeId, to: NodeId) => 0 | 1 | 2,
-  { copies = 3, bytes = 64, graceMs = 25, limitMs = 1000 }: Partial<Shots> = {},
+  { copies = 3, bytes = 64, graceMs = 25, limitMs = 1000 }: Partial<ProbeOptions> = {},
 ): Promise<Link[]> {
   const input = [`${setns[process.arch]} ${graceMs} ${limitMs} ${copies} ${bytes}`];
   for (const { pid, address } of nodes) input.push(`${pid} ${address}`);
@@ -56,9 +56,15 @@ export async function probe(
       .split(' ')
       .map(Number);
     const [sender, receiver] = [nodes[from], nodes[to]];
-    if (sender === undefined || receiver === undefined) throw new Error(`the probe spoke of a node unknown: ${line}`);
+    if (sender === undefined || receiver === undefined) throw new Error(`the probe reported an unknown node: ${line}`);
     const link = {
-      ...{ from: sender.id, to: receiver.id, sent: copies, datagrams, twice, late, spanMs },
+      from: sender.id,
+      to: receiver.id,
+      sent: copies,
+      datagrams,
+      twice,
+      late,
+      spanMs,
       connected: connected === 1,
     };
     links.push(latencyMs < 0 ? link : { ...link, latencyMs });
@@ -66,8 +72,8 @@ export async function probe(
   return links;
 }
 
-// Input: "SETNS GRACE LIMIT COPIES BYTES", then a line "PID ADDRESS" a node, then a line a sender of what is expected of
-// each receiver. A refused connection counts as made: a packet came back.
+// Input: "SETNS GRACE LIMIT COPIES BYTES", then one "PID ADDRESS" line per node, then one line per sender with the
+// expectation for each receiver. A refused connection counts as connected, because a packet came back.
 const script = String.raw`
 use strict; use Socket; use Fcntl; use Time::HiRes qw(time); use Errno qw(EINPROGRESS ECONNREFUSED);
 my $port = 7499;
@@ -95,9 +101,8 @@ for my $x (0 .. $#nodes) {
     push @flow, [$x, $y, $t, $! == ECONNREFUSED ? 1 : 0];
   }
 }
-# Who listens meanwhile loses nothing: a burst that waited for us would overflow where it arrives. What an earlier probe
-# sent may come only now, and is not ours.
-sub hear { for my $u (@udp) { while (defined recv($u, my $m, 65536, 0)) {
+# Receive while sending, or a burst would overflow the receive buffers. Ignore late datagrams from earlier probes.
+sub receive { for my $u (@udp) { while (defined recv($u, my $m, 65536, 0)) {
   my ($x, $y, $t, $n, $of) = split ' ', $m; next if $of != $$; my $now = time; my $took = ($now - $t) * 1000;
   if ($seen[$x][$y]{$n}++) { $twice[$x][$y]++; next }
   $got[$x][$y]++; $first[$x][$y] //= $now; $final[$x][$y] = $now;
@@ -105,10 +110,10 @@ sub hear { for my $u (@udp) { while (defined recv($u, my $m, 65536, 0)) {
   $fastest[$x][$y] = $took unless defined $fastest[$x][$y] && $fastest[$x][$y] < $took } } }
 for my $n (1 .. $copies) { for my $f (@flow) { my ($x, $y) = @$f;
   my $text = "$x $y " . time . " $n $$ "; $text .= 'x' x ($bytes - length $text) if $bytes > length $text;
-  send($udp[$x], $text, 0, sockaddr_in($port, inet_aton($nodes[$y][1]))) } hear() if $n % 16 == 0 }
+  send($udp[$x], $text, 0, sockaddr_in($port, inet_aton($nodes[$y][1]))) } receive() if $n % 16 == 0 }
 my $start = time; my $settled;
 while (1) {
-  hear();
+  receive();
   for my $f (@flow) { next if $f->[3];
     my $w = ''; vec($w, fileno($f->[2]), 1) = 1;
     if (select(undef, $w, undef, 0) > 0) {

@@ -1,39 +1,38 @@
 /**
- * What becomes of packets without help from the kernel's traffic control, which many kernels lack: what a node sends to
- * other nodes is handed to a small daemon (NFQUEUE), which keeps each packet for its time and lets it go.
+ * Delays, reorders, throttles and holds packets without the kernel's traffic control, which many kernels lack. NFQUEUE
+ * passes a node's outgoing packets to a small daemon, which releases each when it is due.
  *
- * It fails open. The rule says "queue, if somebody listens", so a daemon that dies takes the fault with it
- * and not the network.
+ * It fails open: the rule uses `--queue-bypass`, so if the daemon dies, the fault ends and the network keeps working.
  */
 import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 
-/** What it does to packets; times in seconds. */
-export interface Handling {
-  /** Each waits for mean ± jitter, drawn uniformly, and keeps its order: TCP would take a changed order for loss. */
+/** How the daemon treats packets. Times are in seconds. */
+export interface QueuePolicy {
+  /** Each packet is delayed by mean ± jitter (uniform). Order is preserved, because TCP treats reordering as loss. */
   readonly mean: number;
   readonly jitter: number;
-  /** This share waits for `by` longer, and is overtaken. */
+  /** This share of packets is delayed by an extra `by`, which reorders them. */
   readonly share: number;
   readonly by: number;
-  /** Bytes a second; 0 for no bound. What would wait for more than a second is dropped, as a full buffer does. */
+  /** Bytes per second, or 0 for no limit. Packets that would wait more than 1 s are dropped, as by a full buffer. */
   readonly rate: number;
-  /** Addresses for which everything waits until they are no longer named. */
+  /** Packets to these addresses are held until the address is removed from the list. */
   readonly held: readonly string[];
 }
 
-/** The number of our queue; each network namespace has its own. */
+/** Queue numbers are per network namespace. */
 export const queueNumber = 7;
 
 export interface QueueDaemon {
-  /** What it does from now on; returns how many packets that were held have gone on by this. */
-  handle(handling: Handling): Promise<number>;
-  /** Lets everything go that waits, in its order, and ends. Returns how many that were. */
+  /** Sets the policy. Returns the number of held packets that this released. */
+  handle(policy: QueuePolicy): Promise<number>;
+  /** Releases all packets in order and exits. Returns the number of held packets. */
   stop(): Promise<number>;
 }
 
-/** Resolves when packets are taken in; from then on the rule may be laid. */
-export async function startQueue(namespace: readonly string[], handling: Handling): Promise<QueueDaemon> {
+/** Resolves when the daemon accepts packets. Install the rule only after that. */
+export async function startQueue(namespace: readonly string[], policy: QueuePolicy): Promise<QueueDaemon> {
   const [program = 'nsenter', ...args] = namespace;
   const daemon = execa(program, [...args, 'perl', '-e', script, String(queueNumber)], {
     stdin: 'pipe',
@@ -41,34 +40,36 @@ export async function startQueue(namespace: readonly string[], handling: Handlin
     reject: false,
     buffer: { stdout: false },
   });
-  const ended = daemon.then(({ stderr, shortMessage }) => stderr?.split('\n')[0] || shortMessage || 'it ended');
-  const asked: ((released: number) => void)[] = [];
-  createInterface({ input: daemon.stdout }).on('line', (line) => asked.shift()?.(Number(line)));
+  const exited = daemon.then(
+    ({ stderr, shortMessage }) => stderr?.split('\n')[0] || shortMessage || 'the queue daemon exited',
+  );
+  const pending: ((released: number) => void)[] = [];
+  createInterface({ input: daemon.stdout }).on('line', (line) => pending.shift()?.(Number(line)));
   daemon.stdin.on('error', () => {});
-  const answer = (): Promise<number> =>
+  const nextResponse = (): Promise<number> =>
     new Promise((resolve, reject) => {
-      asked.push(resolve);
-      void ended.then((why) => reject(new Error(why)));
+      pending.push(resolve);
+      void exited.then((why) => reject(new Error(why)));
     });
-  const handle = ({ mean, jitter, share, by, rate, held }: Handling): Promise<number> => {
-    const told = answer();
+  const handle = ({ mean, jitter, share, by, rate, held }: QueuePolicy): Promise<number> => {
+    const response = nextResponse();
     daemon.stdin.write(`${[mean, jitter, share, by, rate, ...held].join(' ')}\n`);
-    return told;
+    return response;
   };
-  await handle(handling);
+  await handle(policy);
   return {
     handle,
     async stop() {
-      // It ends when its input does, which is also what happens when we die.
-      const released = answer().catch(() => 0);
+      // The daemon exits when its stdin closes, which also happens if the agent dies.
+      const released = nextResponse().catch(() => 0);
       daemon.stdin.end();
-      await ended;
+      await exited;
       return released;
     },
   };
 }
 
-// Netlink by hand: messages of nfnetlink_queue, as in linux/netfilter/nfnetlink_queue.h.
+// Builds nfnetlink_queue messages directly, as defined in linux/netfilter/nfnetlink_queue.h.
 const script = String.raw`
 use strict; use Socket; use Time::HiRes qw(clock_gettime CLOCK_MONOTONIC);
 my ($queue) = @ARGV; my $most = 50000;
@@ -84,11 +85,11 @@ sub configure { message(2, 5, $_[0]);                                       # wi
   recv($s, my $r, 8192, 0); my ($len, $type, $f, $q, $p, $error) = unpack('LSSLLl', $r);
   if ($type == 2 && $error) { $! = -$error; die "no NFQUEUE in this kernel: $!\n" } }
 configure(attribute(1, pack('CCn', 1, 0, 2)));                              # bind
-configure(attribute(2, pack('NC', 20, 2)) . attribute(3, pack('N', 2 * $most)) # the IP header; room
+configure(attribute(2, pack('NC', 20, 2)) . attribute(3, pack('N', 2 * $most)) # copy the IP header; queue length
   . attribute(5, pack('N', 1)) . attribute(4, pack('N', 1)));               # fail open
 $| = 1;
 my ($mean, $jitter, $share, $by, $rate, %held, %waiting, @timed, $last, $busy); my $count = 0;
-sub verdict { message(1, 1, attribute(2, pack('NN', $_[1], $_[0]))) }       # 1 lets it go, 0 drops it
+sub verdict { message(1, 1, attribute(2, pack('NN', $_[1], $_[0]))) }       # 1 accepts, 0 drops
 sub take { my ($id, $to, $bytes, $now) = @_;
   if ($held{$to}) { return verdict($id, 0) if $count >= $most; $count++; push @{$waiting{$to}}, $id; return }
   my $due = $now;

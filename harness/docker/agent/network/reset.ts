@@ -1,12 +1,11 @@
 /**
- * Breaks a node's TCP connections where the kernel keeps them: both ends are told so by a reset, at once, idle or not.
- * Connections that listen stay.
+ * Resets all of a node's established TCP connections in the kernel, including idle ones. Listening sockets stay open.
  *
- * The proof is a connection of our own from one end of the node's loopback to the other, which must be broken too.
+ * As verification, a test connection over the node's loopback interface must be reset too.
  */
 import { execa } from 'execa';
 
-/** How many were broken, and whether ours was among them. */
+/** Returns the number of connections that were reset, and whether the test connection was. */
 export async function breakConnections(namespace: readonly string[]): Promise<{ broken: number; proven: boolean }> {
   const [program = 'nsenter', ...args] = namespace;
   const { stdout } = await execa(program, [...args, 'perl', '-e', script]);
@@ -14,7 +13,7 @@ export async function breakConnections(namespace: readonly string[]): Promise<{ 
   return { broken: Math.max(0, broken - 2), proven: proven === 1 };
 }
 
-// `ss -K` asks the kernel (INET_DIAG_DESTROY). It lists what it has destroyed, of our own connection both ends.
+// `ss -K` uses INET_DIAG_DESTROY and lists the destroyed sockets, including both ends of the test connection.
 const script = String.raw`
 use strict; use Socket;
 socket(my $listener, PF_INET, SOCK_STREAM, 0) or die "socket: $!\n";
