@@ -1,4 +1,4 @@
-/** A project with targets of its own: what runs there, and whether the commands that it is told can be pasted anywhere. */
+/** A project with its own targets. The commands that pitchpole prints for it must work from any folder. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,31 +8,31 @@ import { readSuite } from '../harness/histories/store.ts';
 import { junitText } from '../reports/junit.ts';
 import { typeIn } from './testing/type.ts';
 
-// Spaces and a quote, as folders of people have them.
+// The folder name has spaces and a quote, which the printed commands must escape.
 const folder = mkdtempSync(join(tmpdir(), "pitchpole it's mine-"));
 const elsewhere = join(folder, 'somewhere else');
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** A node that holds registers in its memory, and answers with what it held first where it is `stale`. */
+/** A config with a node that keeps registers in memory. With `stale`, it ignores all writes after the first. */
 const config = (more: string): string => `
 const node = (_environment, { stale }) => {
-  const held = new Map();
+  const values = new Map();
   return {
     start() {},
     onMessage() {},
     onRequest({ action, key, input }, reply) {
-      const known = held.has(key);
-      if (action === 'write' && !(stale && known)) held.set(key, input);
-      const swaps = action === 'cas' && (held.get(key) ?? null) === input[0];
-      if (swaps) held.set(key, input[1]);
-      reply({ value: held.get(key) ?? null, swaps });
+      const known = values.has(key);
+      if (action === 'write' && !(stale && known)) values.set(key, input);
+      const swaps = action === 'cas' && (values.get(key) ?? null) === input[0];
+      if (swaps) values.set(key, input[1]);
+      reply({ value: values.get(key) ?? null, swaps });
     },
     inspect: () => ({}),
   };
 };
-const register = (door) => ({
+const register = (connection) => ({
   invoke({ action, key, input }, done) {
-    door.request(door.node, { action, key, input }, 3e8, (answer) => {
+    connection.request(connection.node, { action, key, input }, 3e8, (answer) => {
       if (answer.kind !== 'answer') done({ type: 'info', error: answer.reason });
       else if (action === 'cas' && !answer.body.swaps) done({ type: 'fail', error: 'precondition' });
       else done({ type: 'ok', output: action === 'read' ? answer.body.value : null });
@@ -41,20 +41,25 @@ const register = (door) => ({
   close() {},
 });
 const scenario = {
-  ...{ workload: 'register', concurrency: 3, rate: 50, duration: 2e9, settle: 1e8, observeEvery: 1e9 },
-  ...{ faults: [], checkers: [] },
+  workload: 'register', concurrency: 3, rate: 50, duration: 2e9, settle: 1e8, observeEvery: 1e9,
+  faults: [], checkers: [],
 };
 const flaw = {
-  ...{ name: 'my own flaw', about: 'it forgets', switches: { stale: true }, expect: ['nonlinearizable', 'stale-read'] },
+  name: 'my own flaw', about: 'it forgets', switches: { stale: true }, expect: ['nonlinearizable', 'stale-read'],
   scenario,
 };
 const pattern = {
-  ...{ id: 'mine/forgets', title: 'It forgets', card: { section: 'Mine', symptoms: 'Old values.' }, worlds: ['sim'] },
+  id: 'mine/forgets', title: 'It forgets', card: { section: 'Mine', symptoms: 'Old values.' }, worlds: ['sim'],
   flaws: [flaw],
 };
+// A system without flaws or a card, whose reference has the bug.
+const shop = () => ({
+  ...mine, name: 'shop', reference: { stale: true },
+  patterns: [{ id: 'shop/load', title: 'Shop', worlds: ['sim'], flaws: [], controls: [{ name: 'load', about: 'load only', scenario }] }],
+});
 const mine = {
-  ...{ name: 'mine', kind: 'mechanism', worlds: ['sim'], roles: () => ({ n1: 'only' }), defaultNodes: 1 },
-  ...{ reference: { stale: false }, node, clients: { register }, patterns: [pattern] },
+  name: 'mine', kind: 'mechanism', worlds: ['sim'], roles: () => ({ n1: 'only' }), defaultNodes: 1,
+  reference: { stale: false }, node, clients: { register }, patterns: [pattern],
 };
 export default { targets: [mine], ${more} };
 `;
@@ -62,12 +67,13 @@ export default { targets: [mine], ${more} };
 beforeAll(() => {
   mkdirSync(elsewhere);
   writeFileSync(join(folder, 'pitchpole.config.ts'), config("out: 'results', duration: '3s'"));
+  writeFileSync(join(folder, 'shop.config.ts'), config('targets: [shop()], builtIn: false'));
   writeFileSync(join(folder, 'only.config.ts'), config('builtIn: false'));
 });
 
 const type = (words: readonly string[], where = folder) => typeIn(where, words);
 
-/** As a shell reads it, in another folder. */
+/** Parses a command as a shell would, and runs it in another folder. */
 function paste(command: string) {
   const words = execFileSync('sh', ['-c', `printf '%s\\n' ${command}`], { encoding: 'utf8' })
     .split('\n')
@@ -76,7 +82,7 @@ function paste(command: string) {
   return type(words, elsewhere);
 }
 
-it('the replay command of a run works in another folder, with all that was changed for the run', async () => {
+it('the replay command of a run works in another folder, with all its overrides', async () => {
   const plan = JSON.stringify([{ nemesis: 'pause', first: '1s', lasts: '500ms' }]);
   const run = ['run', 'mine', '--seeds', '1', '--seed', '5', '-j', '0', '--fault-plan', plan];
   const { out } = await type([...run, '--json']);
@@ -95,7 +101,7 @@ it('the replay command of a run works in another folder, with all that was chang
   };
   expect(header((JSON.parse(again.out) as { file: string }).file)).toEqual(header(file));
 
-  // The same command stands in every report.
+  // The other reports print the same command.
   const suite = readSuite(join(folder, 'results', id), 'findings');
   const status = 'not-reproduced' as const;
   const failed = suite.findings.map((finding) => ({
@@ -126,4 +132,19 @@ it('its own patterns come first, and with `builtIn: false` there are no others',
   const { out } = await type(['run', ...only, '--seeds', '1', '-j', '0', '--reporter', 'line']);
   expect(out).toContain('1 pattern ');
   expect((await type(['explain', 'consensus/split-brain', ...only])).code).toBe(3);
+});
+
+it('a system without flaws or a card is never called a variant, and its replay needs only a seed', async () => {
+  const forbidden = /flaw|variant|\bfixed |buggy|document|specification/i;
+  const config = ['--config', 'shop.config.ts'];
+  const { code, out } = await type(['run', ...config, '--seeds', '2', '-j', '0']);
+  expect([code, out]).toEqual([1, expect.stringContaining('FAIL (violation)')]);
+  expect(out).not.toMatch(forbidden);
+  const [replay = ''] = /npx pitchpole replay.*/.exec(out) ?? [];
+  const again = await paste(replay);
+  expect([again.code, again.out]).toEqual([1, expect.stringContaining('FAIL (violation)')]);
+  expect(again.out).not.toMatch(forbidden);
+  const shrunk = await type(['shrink', 'shop/load', ...config, '--limit', '1ms', '--no-futures']);
+  expect([shrunk.code, shrunk.err]).toEqual([0, '']);
+  expect(shrunk.out).not.toMatch(forbidden);
 });

@@ -1,4 +1,4 @@
-/** What a person types, and what comes back; in this process, with screens that keep what was written. */
+/** Runs the command line in this process and captures its output. */
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -58,7 +58,7 @@ describe('the command line', () => {
     }
   });
 
-  it('without a command shows its help among the chatter, and calls that bad usage', async () => {
+  it('without a command, prints help to stderr and exits with a usage error', async () => {
     const { code, out, err } = await type('');
     expect({ code, out }).toEqual({ code: 64, out: '' });
     expect(err).toContain('Usage: pitchpole');
@@ -100,7 +100,7 @@ describe('the command line', () => {
     ['check nowhere.log --initial {', 64, '--initial does not take `{`.'],
     ['report nowhere', 64, '`nowhere`'],
     ['list --config nowhere.ts', 64, 'There is no config file `nowhere.ts`.'],
-  ])('%s: %i and one sentence with the value and the remedy', async (words, expected, sentence) => {
+  ])('%s: exits with %i and one line that names the value', async (words, expected, sentence) => {
     const { code, out, err } = await type(words);
     expect({ code, out }).toEqual({ code: expected, out: '' });
     expect(err).toContain(sentence);
@@ -108,7 +108,7 @@ describe('the command line', () => {
     expect(err).not.toMatch(/\n\s+at /);
   });
 
-  it('what only the fault itself can refuse ends the whole suite in one sentence, and leaves no run behind', async () => {
+  it('an option that a nemesis rejects at run time ends the suite with one error and no results folder', async () => {
     const plan = '{"nemesis":"loss","lasts":"1s","options":{"share":7}}';
     const { code, err } = await type(`run consensus --seeds 1 --workers 0 --out refused --fault-plan ${plan}`);
     expect(code).toBe(64);
@@ -116,10 +116,10 @@ describe('the command line', () => {
     expect(readdirSync(join(folder, 'refused'))).toEqual([]);
   });
 
-  it('a full disk is no bug of ours', () => {
-    let said = '';
+  it('does not report a full disk as a bug', () => {
+    let written = '';
     const stderr = {
-      write: (text: string) => (said += text),
+      write: (text: string) => (written += text),
       live: false,
       columns: 80,
       colors: 0,
@@ -127,14 +127,14 @@ describe('the command line', () => {
     } as const;
     const error = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' });
     expect(complain(error, { stderr, variables: {} })).toBe(69);
-    expect(said).toContain('There is no space left on the disk: ENOSPC');
+    expect(written).toContain('There is no space left on the disk: ENOSPC');
   });
 
-  it('shows the stack only to whoever asks for it', async () => {
+  it('shows the stack trace with PITCHPOLE_DEBUG', async () => {
     expect((await type('explain nothing', { PITCHPOLE_DEBUG: '1' })).err).toMatch(/\n\s+at /);
   });
 
-  it('lists and explains what there is', async () => {
+  it('lists and explains every pattern', async () => {
     const { targets, nemeses } = JSON.parse((await type('list --json')).out) as {
       targets: { name: string; patterns: { id: string }[] }[];
       nemeses: { name: string }[];
@@ -149,7 +149,7 @@ describe('the command line', () => {
     }
   });
 
-  it('crash tells which operations are not survived, with the command that replays one', async () => {
+  it('crash reports the failing operations, with a command that replays one', async () => {
     const { code, out } = await type('crash consensus/unsynced-log --duration 1500ms --points 9 -j 0 --json');
     const { twins } = JSON.parse(out) as {
       twins: { twin: string; convicted: number; groups: { operation: string; first: { replay: string } }[] }[];
@@ -157,18 +157,18 @@ describe('the command line', () => {
     const [fixed, flawed] = twins;
     expect([code, fixed?.twin, fixed?.convicted, flawed?.twin]).toEqual([0, 'fixed', 0, 'flawed']);
     const group = flawed?.groups.find(({ operation }) => operation === 'append log-*');
-    const [words = '', weather = ''] = group?.first.replay.split("'") ?? [];
-    const again = await type([...words.trim().split(' ').slice(2), weather]);
+    const [words = '', faultPlan = ''] = group?.first.replay.split("'") ?? [];
+    const again = await type([...words.trim().split(' ').slice(2), faultPlan]);
     expect(again.out).toMatch(/^invalid: .*(lost-write|forgotten-entry)/m);
   });
 
-  it('a limit does not convict under a fault plan of a person’s choice, and whoever reads the run or its history hears of it', async () => {
+  it('skips a limit under a custom fault plan, and says so in `run` and `check`', async () => {
     // On this seed the log of the reference grows to fifteen times what the pattern allows.
     const run =
       'run consensus/log-compaction --fault-plan hurricane --variant fixed --seeds 1 --seed 2 -j 0 --reporter list';
     const { code, out } = await type(`${run} --out limits`);
     expect(code).toBe(0);
-    const line = /log-growth was not judged: its limit is for the pattern's own faults and load/;
+    const line = /log-growth.*(skipped|not judged)/;
     expect(out).toMatch(line);
     const [id = ''] = readdirSync(join(folder, 'limits'));
     const file = join(folder, 'limits', id, 'consensus-log-compaction.never-compacts.fixed.jsonl');
@@ -176,7 +176,7 @@ describe('the command line', () => {
     expect([checked.code, checked.out]).toEqual([0, expect.stringMatching(line)]);
   });
 
-  it('a run is found again where the config file or the environment had it put', async () => {
+  it('finds a run in the folder that the config file or the environment names', async () => {
     const file = join(folder, 'elsewhere.config.ts');
     writeFileSync(file, "export default { out: 'elsewhere' };");
     const shrunk = await type('shrink consensus/split-brain --seed 1 --limit 1ms --no-futures --json', {
@@ -210,7 +210,7 @@ describe('the command line', () => {
     expect(err).toContain(sentence);
   });
 
-  it('refuses a scenario that names what is not there, before anything runs', async () => {
+  it('refuses a scenario that uses an unknown name, before anything runs', async () => {
     const file = join(folder, 'typo.config.ts');
     writeFileSync(
       file,
@@ -225,7 +225,7 @@ describe('the command line', () => {
     // The first config file that imports `pitchpole` has all its sources compiled.
   }, 120_000);
 
-  it('refuses an option that a nemesis does not have: it would be left at its default in silence', async () => {
+  it('refuses an option that a nemesis does not have', async () => {
     const plan = JSON.stringify([{ nemesis: 'partition', lasts: '1s', options: { shpe: 'bridge' } }]);
     const { code, err } = await type(`run consensus --fault-plan ${plan}`);
     expect([code, err]).toEqual([

@@ -1,9 +1,8 @@
 /**
- * `pitchpole crash`: the power fails at every operation of the disks in a run, each time in a run of its own, and what of it
- * the target does not survive is told by operation. With `--flip-bits` a bit of what was written flips in place of that.
+ * `pitchpole crash`: simulates power loss at each disk operation of a run, one run per crash point, and reports the points
+ * that fail. With `--flip-bits` it flips a written bit instead.
  *
- * The scenario's own faults are left out. They would convict the flawed variant by themselves; who wants more
- * than the crash says so with `--fault-plan`.
+ * The scenario's own faults are left out, because they would fail the buggy variant by themselves. `--fault-plan` adds faults.
  */
 
 import { Chalk, type ChalkInstance } from 'chalk';
@@ -13,7 +12,16 @@ import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { runOnce, type WorldFactory } from '../../harness/run/run.ts';
-import { circumstancesOf, isControl, type Overrides, type VariantName } from '../../harness/run/run-config.ts';
+import {
+  faultPlanOf,
+  isControl,
+  type Overrides,
+  runConfigOf,
+  storedOverrides,
+  type VariantName,
+  variantLabel,
+  variantsOf,
+} from '../../harness/run/run-config.ts';
 import {
   crashPointsOf,
   type DiskPoint,
@@ -43,8 +51,8 @@ interface Flags {
   readonly [name: string]: unknown;
 }
 
-/** How many points of each variant are tried where nothing is said. */
-const usual = 500;
+/** The default of `--points`, per variant. */
+const defaultPoints = 500;
 
 interface Plan {
   readonly chosen: Chosen;
@@ -65,46 +73,45 @@ export async function crash(context: Context, id: string, flags: Flags): Promise
   if (!chosen.pattern.worlds.includes('sim')) {
     throw new HarnessError({
       code: 'no-match',
-      message: `\`${id}\` does not run in the simulator, and only there each operation of a disk is seen.`,
-      hint: `Cut its power on containers with \`pitchpole run ${id} -w docker --nemesis power\`.`,
+      message: `\`${id}\` does not run in the simulator, which crash-point testing requires.`,
+      hint: `Test power loss in Docker with \`pitchpole run ${id} -w docker --nemesis power\`.`,
     });
   }
   const plan: Plan = {
     config: project.configFile,
-    ...{ chosen, flaw, alone: flags.alone === true, flipsBits: flags.flipBits === true },
-    ...{ overrides: { weather: [], ...overridesOf(settings) } },
+    chosen,
+    flaw,
+    alone: flags.alone === true,
+    flipsBits: flags.flipBits === true,
+    overrides: storedOverrides({ ...overridesOf(settings), faultPlan: settings.faultPlan ?? [] }),
     seed: read.seed(flags.seed ?? '1', '--seed'),
-    most: read.wholeNumber(1, 10_000_000)(flags.points ?? String(usual), '--points'),
+    most: read.wholeNumber(1, 10_000_000)(flags.points ?? String(defaultPoints), '--points'),
   };
-  const { variant, workers = defaultWorkers() } = settings;
-  const twins = isControl(flaw)
-    ? (['fixed'] as const)
-    : variant === 'both'
-      ? (['fixed', 'flawed'] as const)
-      : [variant];
+  const { workers = defaultWorkers() } = settings;
+  const variants = variantsOf(flaw, settings.variant).toReversed();
   const pool = createPool({ workers, registryUrl: project.url, registry: project.registry });
-  // Nothing real is at stake in the simulator: runs may be stopped where they are.
+  // Simulated runs hold no real resources, so an interruption can stop them immediately.
   const stop = (): void => void pool.close();
   context.signal.addEventListener('abort', stop);
   try {
-    const survivals: Survival[] = [];
-    for (const twin of twins) {
-      if (!context.signal.aborted) survivals.push(await crashVariant(context, project, pool, plan, twin));
+    const results: VariantResult[] = [];
+    for (const variant of variants) {
+      if (!context.signal.aborted) results.push(await crashVariant(context, project, pool, plan, variant));
     }
-    const told = survivals.map((survival) => toldOf(plan, survival));
-    const answer = { pattern: id, flaw: flaw.name, seed: plan.seed, alone: plan.alone, twins: told };
-    context.stdout.write(settings.json ? `${JSON.stringify(answer, null, 2)}\n` : inWords(context, plan, told));
+    const summaries = results.map((result) => summaryOf(plan, result));
+    const json = { pattern: id, flaw: flaw.name, seed: plan.seed, alone: plan.alone, twins: summaries };
+    context.stdout.write(settings.json ? `${JSON.stringify(json, null, 2)}\n` : crashText(context, plan, summaries));
     if (context.signal.aborted) return exitCodes.interrupted;
-    return told.some(({ twin, convicted }) => twin === 'fixed' && convicted > 0) ? 1 : 0;
+    return summaries.some(({ twin: variant, convicted }) => variant === 'fixed' && convicted > 0) ? 1 : 0;
   } finally {
     context.signal.removeEventListener('abort', stop);
     await pool.close();
   }
 }
 
-interface Survival {
-  readonly twin: VariantName;
-  /** How many there are; of flipped bits: how many bytes were written. */
+interface VariantResult {
+  readonly variant: VariantName;
+  /** The number of crash points, or of bytes written for `--flip-bits`. */
   readonly points: number;
   readonly tried: readonly TriedPoint[];
 }
@@ -114,32 +121,34 @@ async function crashVariant(
   { registry }: Project,
   pool: Pool,
   plan: Plan,
-  twin: VariantName,
-): Promise<Survival> {
+  variant: VariantName,
+): Promise<VariantResult> {
   const { chosen, flaw, seed, overrides } = plan;
   const { target, pattern } = chosen;
-  const circumstances = circumstancesOf({ ...chosen, flaw }, twin, 'sim', overrides);
-  const { points, chosenPoints } = await pointsOf(plan, circumstances.scenario.duration, (createWorld) =>
-    runOnce({ ...circumstances, seed, registries: registry, createWorld }),
+  const config = runConfigOf({ ...chosen, flaw }, variant, 'sim', overrides);
+  const { points, chosenPoints } = await pointsOf(plan, config.scenario.duration, (createWorld) =>
+    runOnce({ ...config, seed, registries: registry, createWorld }),
   );
-  const began = performance.now();
-  let toldAt = began;
+  const startedAt = performance.now();
+  let printedAt = startedAt;
   const tried = await tryPoints(pool, chosenPoints, {
-    ...{ twin, seed, signal: context.signal },
+    twin: variant,
+    seed,
+    signal: context.signal,
     base: { target: target.name, pattern: pattern.id, flaw: flaw.name, overrides },
     progress(done) {
       const now = performance.now();
       const all = { done, planned: chosenPoints.length, before: 0 };
-      const text = ` … ${twin} variant${paceText({ all }, now - began)}`;
+      const text = ` … ${variantLabel(flaw, variant) ?? flaw.name}${paceText({ all }, now - startedAt)}`;
       overwrite(context.stderr, text);
-      if (!context.stderr.live && now - toldAt > quiet) {
-        toldAt = now;
+      if (!context.stderr.live && now - printedAt > logIntervalMs) {
+        printedAt = now;
         context.stderr.write(`${text}\n`);
       }
     },
   });
   overwrite(context.stderr, '');
-  return { twin, points, tried };
+  return { variant, points, tried };
 }
 
 async function pointsOf(
@@ -155,78 +164,84 @@ async function pointsOf(
   return { points: points.length, chosenPoints: evenly(points, most) };
 }
 
-/** Where nobody looks on, a line now and then will do; in milliseconds. */
-const quiet = 15_000;
+/** How often progress is printed if stderr is not a terminal. */
+const logIntervalMs = 15_000;
 
 const moments = ['before', 'midway', 'after', ...Object.keys(flipMoments)];
 
-function toldOf({ chosen, flaw, seed, overrides, config }: Plan, { twin, points, tried }: Survival) {
+/** The result of one variant, in the format of `--json`. */
+function summaryOf({ chosen, flaw, seed, overrides, config }: Plan, { variant, points, tried }: VariantResult) {
   const replay = ({ fault }: DiskPoint): string =>
     replayCommand({
-      ...selectionOf(chosen.pattern, flaw, twin),
+      ...selectionOf(chosen.pattern, flaw, variant),
       seed,
       world: 'sim',
       ...defined({ config }),
-      flags: flagsOf({ ...overrides, weather: [...(overrides.weather ?? []), fault] }),
+      flags: flagsOf(storedOverrides({ ...overrides, faultPlan: [...(faultPlanOf(overrides) ?? []), fault] })),
     });
-  const guilty = tried.filter(({ valid }) => valid === 'invalid');
+  const failed = tried.filter(({ valid }) => valid === 'invalid');
   const unknown = tried.filter(({ valid }) => valid === 'unknown');
-  const groups = [...new Set(guilty.map(({ point }) => kindOf(point)))].sort().map((operation) => {
+  const groups = [...new Set(failed.map(({ point }) => kindOf(point)))].sort().map((operation) => {
     const among = (all: readonly TriedPoint[]) => all.filter(({ point }) => kindOf(point) === operation);
-    const [first] = among(guilty) as [TriedPoint];
+    const [first] = among(failed) as [TriedPoint];
     return {
       operation,
-      convicted: among(guilty).length,
+      convicted: among(failed).length,
       tried: among(tried).length,
-      moments: moments.filter((moment) => among(guilty).some(({ point }) => point.moment === moment)),
-      anomalies: [...new Set(among(guilty).flatMap(({ anomalies }) => anomalies))].sort(),
+      moments: moments.filter((moment) => among(failed).some(({ point }) => point.moment === moment)),
+      anomalies: [...new Set(among(failed).flatMap(({ anomalies }) => anomalies))].sort(),
       first: { node: first.point.node, at: first.point.at, moment: first.point.moment, replay: replay(first.point) },
     };
   });
   return {
-    ...{ twin, points, tried: tried.length, convicted: guilty.length, groups },
+    twin: variant,
+    points,
+    tried: tried.length,
+    convicted: failed.length,
+    groups,
     unknown: unknown.length,
     ...(unknown[0] === undefined ? {} : { because: unknown[0].because, replay: replay(unknown[0].point) }),
   };
 }
 
-type Told = ReturnType<typeof toldOf>;
+type Summary = ReturnType<typeof summaryOf>;
 
-function inWords({ stdout }: Context, plan: Plan, all: readonly Told[]): string {
+function crashText({ stdout }: Context, plan: Plan, all: readonly Summary[]): string {
   const { chosen, flaw, seed, alone, flipsBits } = plan;
   const chalk = new Chalk({ level: stdout.colors });
-  const who = flipsBits
-    ? 'one bit flips in what a node has written'
+  const method = flipsBits
+    ? 'flips one bit of the data that a node has written'
     : alone
-      ? 'the node whose disk is at work loses its power'
-      : 'all nodes lose their power at once';
+      ? 'cuts the power of the node that is using its disk'
+      : 'cuts the power of all nodes at once';
   return [
-    `${chosen.pattern.id} · ${flaw.name} · seed ${seedText(seed)} · ${who}`,
-    ...all.flatMap((told) => ['', ...linesOf(told, flipsBits, chalk)]),
+    `${chosen.pattern.id} · ${flaw.name} · seed ${seedText(seed)} · ${method}`,
+    ...all.flatMap((summary) => ['', ...linesOf(summary, plan, chalk)]),
     '',
   ].join('\n');
 }
 
-function linesOf(told: Told, flipsBits: boolean, chalk: ChalkInstance) {
-  const { twin, tried, convicted, unknown, groups, because, replay } = told;
-  const amount = amountOf(told, flipsBits);
+function linesOf(summary: Summary, { flaw, flipsBits }: Plan, chalk: ChalkInstance) {
+  const { twin: variant, tried, convicted, unknown, groups, because, replay } = summary;
+  const amount = amountOf(summary, flipsBits);
   const mark = convicted > 0 ? chalk.red('✕') : unknown > 0 || tried === 0 ? chalk.yellow('?') : chalk.green('✓');
-  const verdict = convicted > 0 ? chalk.red(`${formatCount(convicted)} convict it`) : 'none convicts it';
+  const verdict = convicted > 0 ? chalk.red(`${formatCount(convicted)} failed`) : 'none failed';
+  const name = isControl(flaw) ? '' : `${variant === 'flawed' ? 'buggy' : 'fixed'}  `;
   return [
-    ` ${mark} ${twin.padEnd(6)}  ${amount}${tried === 0 ? '' : `: ${verdict}`}`,
+    ` ${mark} ${name}${amount}${tried === 0 ? '' : `: ${verdict}`}`,
     ...groups.flatMap((group) => [
       `   ${chalk.bold(group.operation)}: ${formatCount(group.convicted)} of ${formatCount(group.tried)} (${group.moments.join(', ')}): ${group.anomalies.join(', ')}`,
       `     ${chalk.dim(group.first.replay)}`,
     ]),
     ...(unknown === 0
       ? []
-      : [`   ${chalk.yellow(`${formatCount(unknown)} unknown`)}: ${because}`, `     ${chalk.dim(replay)}`]),
+      : [`   ${chalk.yellow(`${formatCount(unknown)} inconclusive`)}: ${because}`, `     ${chalk.dim(replay)}`]),
   ];
 }
 
-function amountOf({ points, tried }: Told, flipsBits: boolean): string {
-  if (points === 0) return 'its nodes never write to their disks';
-  if (flipsBits) return `${plural(points, 'byte')} written, a bit flipped in ${formatCount(tried)} places`;
+function amountOf({ points, tried }: Summary, flipsBits: boolean): string {
+  if (points === 0) return 'the nodes never write to disk';
+  if (flipsBits) return `${plural(points, 'byte')} written, ${formatCount(tried)} bit flips tried`;
   const isAll = tried === points;
-  return `${plural(points, 'crash point')}, ${isAll ? 'all' : `${formatCount(tried)} of them`} tried${isAll ? '' : ', evenly'}`;
+  return `${plural(points, 'crash point')}, ${isAll ? 'all' : `${formatCount(tried)} of them`} tried${isAll ? '' : ', evenly spaced'}`;
 }

@@ -1,6 +1,6 @@
 /**
- * `pitchpole merge`: the parts of a suite that ran on several machines, as one run with one report. The exit code is that of the
- * whole suite, and a part that is not there is named.
+ * `pitchpole merge`: combines the shards of a suite into one result and one report. Missing shards are listed, and the exit
+ * code is that of the whole suite.
  */
 import { copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -19,7 +19,7 @@ import type { Context } from '../context.ts';
 import { openProject } from '../lookup.ts';
 import { settle } from '../options/options.ts';
 import { createReporters, writeReportFiles } from '../output/reporting.ts';
-import { codeOf } from '../running/outcome.ts';
+import { exitCodeOfSuite } from '../running/outcome.ts';
 import { openStore } from '../running/results.ts';
 
 interface Flags {
@@ -32,54 +32,54 @@ export async function merge(context: Context, folders: readonly string[], flags:
   const { settings } = settle(flags, context.variables, { ...config });
   const named = folders.map((folder) => resolve(context.folder, folder));
   const runs = named.flatMap((folder) => runsBelow(folder));
-  const parts = runs
+  const shards = runs
     .filter(isDone)
     .map((folder) => ({ folder, suite: readSuite(folder, 'findings') }))
-    // What was merged here before lies beside the parts.
+    // An earlier merged result may be next to the shards.
     .filter(({ folder, suite }) => suite.shard !== undefined || named.includes(folder));
-  const [first] = parts;
+  const [first] = shards;
   if (first === undefined) {
     throw new HarnessError({
       code: 'bad-input',
-      message: `There is no part of a suite that came to its end in ${folders.map((folder) => `\`${folder}\``).join(', ')}.`,
-      hint: 'Give the folders of runs that were made with --shard.',
+      message: `No completed shards found in ${folders.map((folder) => `\`${folder}\``).join(', ')}.`,
+      hint: 'Pass the folders of runs that were started with --shard.',
     });
   }
-  const newest = new Map(parts.map((part) => [part.suite.shard?.index, part]));
+  const newest = new Map(shards.map((shard) => [shard.suite.shard?.index, shard]));
   const merged = mergeShards(
     [...newest.values()].map(({ folder, suite }) => withFiles(suite, (file) => join(folder, file))),
     { id: createRunId(first.suite.baseSeed, new Date()), unfinished: unfinishedOf(runs) },
   );
   const store = openStore(context.folder, settings, merged.id);
-  /** Beside the report, under the names that they would have if one machine had run it all. */
-  const bringHere = (path: string): string => {
-    const folder = runs.find((one) => path.startsWith(`${one}/`)) ?? dirname(path);
+  /** Copies a file next to the report, under the name that it would have in an unsharded run. */
+  const copyToStore = (path: string): string => {
+    const folder = runs.find((run) => path.startsWith(`${run}/`)) ?? dirname(path);
     const name = path.slice(folder.length + 1);
     mkdirSync(dirname(join(store.folder, name)), { recursive: true });
     if (existsSync(path)) copyFileSync(path, join(store.folder, name));
     return name;
   };
-  store.saveResult(withFiles({ ...merged, id: store.id }, bringHere, store.folder));
-  const whole = readSuite(store.folder);
-  const paths = await writeReportFiles(whole, store.folder, settings, context.variables);
+  store.saveResult(withFiles({ ...merged, id: store.id }, copyToStore, store.folder));
+  const suite = readSuite(store.folder);
+  const paths = await writeReportFiles(suite, store.folder, settings, context.variables);
   for (const reporter of createReporters(settings, context)) {
-    const { version, world, baseSeed, seeds, findings } = whole;
+    const { version, world, baseSeed, seeds, findings } = suite;
     reporter.start({ version, world, baseSeed, seeds, patterns: findings.map(({ pattern }) => pattern.id) });
     for (const finding of findings) reporter.finding(finding);
-    reporter.end(whole, paths);
+    reporter.end(suite, paths);
   }
-  return codeOf(whole, settings);
+  return exitCodeOfSuite(suite, settings);
 }
 
 const isDone = (folder: string): boolean => existsSync(join(folder, 'result.json'));
 
-/** The folder itself, or those in it, or in these: as pipelines lay down what their jobs have left. */
+/** Finds run folders in a folder or below it. CI systems download artifacts into subfolders. */
 function runsBelow(folder: string, depth = 3): string[] {
   if (!existsSync(folder)) {
     throw new HarnessError({
       code: 'bad-input',
       message: `There is no folder \`${folder}\`.`,
-      hint: 'Give the folders of runs that were made with --shard.',
+      hint: 'Pass the folders of runs that were started with --shard.',
     });
   }
   if (isDone(folder) || existsSync(join(folder, 'progress.json'))) return [folder];
@@ -91,28 +91,32 @@ function runsBelow(folder: string, depth = 3): string[] {
     .flatMap((path) => runsBelow(path, depth - 1));
 }
 
-/** What those had come to that left a progress and no result. */
+/** Describes the shards that left a progress file but no result. */
 function unfinishedOf(runs: readonly string[]): ReadonlyMap<number, string> {
-  const left = runs.filter((folder) => !isDone(folder)).map((folder) => readProgress(folder));
+  const unfinished = runs.filter((folder) => !isDone(folder)).map((folder) => readProgress(folder));
   return new Map(
-    left.flatMap(({ shard, flaws }) => {
+    unfinished.flatMap(({ shard, flaws }) => {
       if (shard === undefined) return [];
       const tried = Object.values(flaws).reduce((sum, { acquitted }) => sum + acquitted.tried, 0);
-      return [[shard.index, `shard ${shardText(shard)} did not end: it had come to ${tried} runs`] as const];
+      return [[shard.index, `shard ${shardText(shard)} did not finish (${tried} runs completed)`] as const];
     }),
   );
 }
 
-/** The same with other paths for all files that its runs have left. @param folder of those that tell a run's faults */
+/**
+ * Maps the paths of all files of a result.
+ *
+ * @param folder the new location of the histories that replay commands refer to
+ */
 function withFiles(suite: SuiteResult, pathOf: (file: string) => string, folder?: string): SuiteResult {
-  const run = (one: RunResult): RunResult => {
-    const file = one.file === undefined ? undefined : pathOf(one.file);
-    const logs = Object.entries(one.logs ?? {}).map(([node, log]) => [node, pathOf(log)]);
+  const run = (result: RunResult): RunResult => {
+    const file = result.file === undefined ? undefined : pathOf(result.file);
+    const logs = Object.entries(result.logs ?? {}).map(([node, log]) => [node, pathOf(log)]);
     return {
-      ...one,
+      ...result,
       ...(file === undefined ? {} : { file }),
       ...(logs.length === 0 ? {} : { logs: Object.fromEntries(logs) }),
-      ...(one.toldBy === undefined || folder === undefined ? {} : { toldBy: join(folder, file ?? '') }),
+      ...(result.toldBy === undefined || folder === undefined ? {} : { toldBy: join(folder, file ?? '') }),
     };
   };
   const flaw = ({ flawed, fixed, shrunk, resolved, ...rest }: FlawFinding): FlawFinding => ({

@@ -1,9 +1,9 @@
 /**
- * `pitchpole replay`: one variant on one seed again, with every message recorded, and a report of that one run. In the
- * simulator the history is the same, byte for byte; its digest is printed so that two people can compare.
+ * `pitchpole replay`: repeats one run with every message recorded, and writes a report of it. In the simulator the history is
+ * identical byte for byte, and its digest is printed for comparison.
  *
- * A stored history may be replayed in the other world. Its faults hit at the same moments, but time
- * passes by itself in containers, so that history is another one, and so may the verdict be.
+ * A stored history can also be replayed in the other world. The faults are injected at the same times, but Docker runs in real
+ * time, so the history and the verdict may differ.
  */
 
 import { existsSync } from 'node:fs';
@@ -23,9 +23,17 @@ import {
   readHistory,
 } from '../../harness/histories/store.ts';
 import { injectedOf, judgeElsewhere } from '../../harness/run/cross-backend-replay.ts';
-import { type Origin, originOf, replay as runAgain } from '../../harness/run/replay.ts';
-import { isControl, type Overrides, type VariantName } from '../../harness/run/run-config.ts';
-import { cycleLines, plural } from '../../reports/text.ts';
+import { type Origin, originOf, replay as replayRun } from '../../harness/run/replay.ts';
+import {
+  faultPlanOf,
+  isControl,
+  type Overrides,
+  type VariantName,
+  variantLabel,
+} from '../../harness/run/run-config.ts';
+import { displayStatus } from '../../reports/model.ts';
+import { statusLabel } from '../../reports/status.ts';
+import { cycleLines, plural, selectionFlags, selectionOf } from '../../reports/text.ts';
 import type { Context } from '../context.ts';
 import { type Chosen, findPattern, flawNamed, openProject } from '../lookup.ts';
 import { flagsOf, overridesOf, settle } from '../options/options.ts';
@@ -33,7 +41,7 @@ import * as read from '../options/values.ts';
 import { writeReportFiles } from '../output/reporting.ts';
 import type { Registry } from '../registry.ts';
 import { imageFlags, onImage } from '../running/against.ts';
-import { codeOf, suiteOfOne } from '../running/suite-of-one.ts';
+import { exitCodeOfRun, suiteOfOne } from '../running/suite-of-one.ts';
 
 interface Flags {
   readonly flaw?: string;
@@ -55,20 +63,21 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   const origin: Origin =
     stored === undefined
       ? { ...namedRun(project.registry, what, flags), world: settings.world, overrides: changes }
-      : elsewhere(storedRun(stored, project.registry, changes), origins.world === 'flag' ? settings.world : undefined);
-  const { pattern, flaw, twin, seed, world, overrides = {} } = origin;
+      : inWorld(storedRun(stored, project.registry, changes), origins.world === 'flag' ? settings.world : undefined);
+  const { pattern, flaw, variant, seed, world, overrides = {} } = origin;
   const [chosen] = onImage([{ target: origin.target, pattern }], settings.image) as [Chosen];
   refuseWorld(chosen, world);
-  const say = (text: string): void => context.stderr.write(`${text}\n`);
+  const log = (text: string): void => context.stderr.write(`${text}\n`);
   const clusters =
-    world === 'docker' ? await (await import('../running/clusters.ts')).openClusters(project, false, say) : undefined;
+    world === 'docker' ? await (await import('../running/clusters.ts')).openClusters(project, false, log) : undefined;
   const store = createStore(resolve(context.folder, settings.out), createRunId(seed, new Date()));
-  const file = historyName(pattern, flaw, twin);
+  const file = historyName(pattern, flaw, variant);
   const history = store.openHistory(file);
-  const moved = stored === undefined || stored.header.world === world ? undefined : stored;
+  const original = stored === undefined || stored.header.world === world ? undefined : stored;
   try {
-    const { run: again, digest } = await runAgain({
-      ...{ ...origin, target: chosen.target },
+    const { run: replayed, digest } = await replayRun({
+      ...origin,
+      target: chosen.target,
       registries: project.registry,
       ...(clusters === undefined ? {} : { createWorld: clusters.createWorld }),
       sink: history.sink,
@@ -76,32 +85,46 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
       signal: context.signal,
     });
     history.close();
-    const run = moved === undefined ? again : judgeElsewhere(again, moved);
-    const { interrupted, ...ran } = run;
-    const result = { ...ran, ...keptLogs(store.folder, file, run.history.header.nodes) };
-    // What a history has told, no seed draws again.
-    const told = stored === undefined ? {} : { toldBy: resolve(store.folder, file) };
+    const run = original === undefined ? replayed : judgeElsewhere(replayed, original);
+    const { interrupted, ...finished } = run;
+    const result = { ...finished, ...keptLogs(store.folder, file, run.history.header.nodes) };
+    // A run that came from a file can only be replayed from a file.
+    const source = stored === undefined ? {} : { toldBy: resolve(store.folder, file) };
     const suite = suiteOfOne({
-      ...{ version: context.version, chosen, flaw, twin, run: { ...result, ...told, file }, id: store.id, interrupted },
-      changes: [...imageFlags(settings.image), ...flagsOf(overrides)],
+      id: store.id,
+      version: context.version,
+      ...chosen,
+      flaw,
+      runs: { [variant]: { ...result, ...source, file } },
+      interrupted,
+      flags: [...imageFlags(settings.image), ...flagsOf(overrides)],
       config: project.configFile,
       command: [
         ...(stored
-          ? ['replay', shellWord(what), ...(moved === undefined ? [] : ['-w', world])]
-          : ['replay', pattern.id, '--flaw', flaw.name, '--variant', twin, '--seed', seedText(seed)]),
+          ? ['replay', shellWord(what), ...(original === undefined ? [] : ['-w', world])]
+          : ['replay', pattern.id, ...selectionFlags(selectionOf(pattern, flaw, variant)), '--seed', seedText(seed)]),
         ...imageFlags(settings.image),
         ...flagsOf(changes),
       ],
     });
     store.saveResult(suite);
     const paths = await writeReportFiles(suite, store.folder, { reporter: ['html'], json: false });
-    const answer = {
-      ...{ ...result, history: undefined, digest, file: resolve(store.folder, file), report: paths.at(-1) },
-      ...(moved === undefined ? {} : { faultsBefore: injectedOf(moved), faultsHere: injectedOf(run.history) }),
+    const summary = {
+      ...result,
+      history: undefined,
+      digest,
+      file: resolve(store.folder, file),
+      report: paths.at(-1),
+      ...(original === undefined ? {} : { faultsBefore: injectedOf(original), faultsHere: injectedOf(run.history) }),
     };
-    context.stdout.write(flags.json ? `${JSON.stringify(answer, null, 2)}\n` : inWords(context, answer, twin));
+    const outcome = suite.findings.map((finding) => statusLabel(displayStatus(finding))).join();
+    context.stdout.write(
+      flags.json
+        ? `${JSON.stringify(summary, null, 2)}\n`
+        : replayText(context, summary, variantLabel(flaw, variant), outcome),
+    );
     if (interrupted) return exitCodes.interrupted;
-    return codeOf(result, twin, flaw);
+    return exitCodeOfRun(result, variant, flaw);
   } finally {
     history.close();
     await clusters?.close();
@@ -111,7 +134,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
 function namedRun(
   registry: Registry,
   id: string,
-  { flaw: flawName, seed, variant }: Flags,
+  { flaw: flawName, seed, variant: variantName }: Flags,
 ): Omit<Origin, 'world' | 'overrides'> {
   const chosen = findPattern(registry, id);
   const flaw = flawNamed(chosen, flawName);
@@ -119,33 +142,34 @@ function namedRun(
     throw new HarnessError({
       code: 'bad-usage',
       message: `\`replay ${id}\` needs a seed.`,
-      hint: 'Add --seed with the seed as it was printed, or give the history of the run instead of the pattern.',
+      hint: 'Add --seed with the seed that was printed, or pass the history file instead of the pattern.',
     });
   }
   const usual: VariantName = isControl(flaw) ? 'fixed' : 'flawed';
-  const twin: VariantName = read.choice('flawed', 'fixed')(variant ?? usual, '--variant');
-  return { ...chosen, flaw, twin, seed: read.seed(seed, '--seed') };
+  const variant: VariantName = read.choice('flawed', 'fixed')(variantName ?? usual, '--variant');
+  return { ...chosen, flaw, variant, seed: read.seed(seed, '--seed') };
 }
 
-/** As the history tells it, but for what a person changes now; other faults than its own are drawn anew. */
+/** The stored run with the user's overrides. If they replace the faults, a new schedule is drawn. */
 function storedRun({ header }: History, registry: Registry, changes: Overrides): Origin {
   const { schedule, nodes, ...origin } = originOf(header, registry);
-  const otherFaults = changes.weather !== undefined || changes.nemesis !== undefined;
+  const otherFaults = faultPlanOf(changes) !== undefined || changes.nemesis !== undefined;
   return {
-    ...{ ...origin, overrides: { ...origin.overrides, ...changes } },
+    ...origin,
+    overrides: { ...origin.overrides, ...changes },
     ...(otherFaults || schedule === undefined ? {} : { schedule }),
     ...(changes.nodes !== undefined || nodes === undefined ? {} : { nodes }),
   };
 }
 
-/** The same in the world that was asked for. */
-function elsewhere(origin: Origin, asked: WorldKind | undefined): Origin {
-  if (asked === undefined || asked === origin.world) return origin;
-  return { ...origin, world: asked, cameFrom: origin.cameFrom ?? origin.world };
+/** Moves a run to the requested world. */
+function inWorld(origin: Origin, requested: WorldKind | undefined): Origin {
+  if (requested === undefined || requested === origin.world) return origin;
+  return { ...origin, world: requested, sourceWorld: origin.sourceWorld ?? origin.world };
 }
 
 function refuseWorld({ target, pattern }: Chosen, world: WorldKind): void {
-  const worlds = pattern.worlds.filter((one) => target.worlds.includes(one));
+  const worlds = pattern.worlds.filter((kind) => target.worlds.includes(kind));
   if (worlds.includes(world)) return;
   throw new HarnessError({
     code: 'no-match',
@@ -154,30 +178,33 @@ function refuseWorld({ target, pattern }: Chosen, world: WorldKind): void {
   });
 }
 
-interface Told extends Omit<RunResult, 'history'> {
+interface ReplaySummary extends Omit<RunResult, 'history'> {
   readonly digest: string;
   readonly file: string;
   readonly report: string | undefined;
-  /** The faults as they hit in the world that the schedule came from, and here. */
+  /** The faults that were injected in the original world and in this one. */
   readonly faultsBefore?: readonly string[];
   readonly faultsHere?: readonly string[];
 }
 
-function inWords({ stdout }: Context, run: Told, twin: VariantName): string {
+function replayText({ stdout }: Context, run: ReplaySummary, variant: string | undefined, outcome: string): string {
   const chalk = new Chalk({ level: stdout.colors });
-  const tint = { valid: chalk.green, unknown: chalk.yellow, invalid: chalk.red };
+  const colors = { valid: chalk.green, unknown: chalk.yellow, invalid: chalk.red };
   const lines = [
-    `seed ${seedText(run.seed)} · ${twin} · ${plural(run.operations, 'operation')} · ${plural(run.faults, 'fault')}`,
-    `${tint[run.valid](run.valid)}${run.anomalies.length > 0 ? `: ${run.anomalies.join(', ')}` : ''}`,
+    [`seed ${seedText(run.seed)}`, variant, plural(run.operations, 'operation'), plural(run.faults, 'fault')]
+      .filter((part) => part !== undefined)
+      .join(' · '),
+    `${colors[run.valid](run.valid)}${run.anomalies.length > 0 ? `: ${run.anomalies.join(', ')}` : ''}`,
     ...run.verdicts.flatMap(({ checker, valid, summary, anomalies }) => [
-      `  ${tint[valid](valid.padEnd(8))} ${checker}: ${summary}`,
+      `  ${colors[valid](valid.padEnd(8))} ${checker}: ${summary}`,
       ...cycleLines(anomalies.find(({ cycle }) => cycle !== undefined)?.cycle ?? []).map(
         (line) => `           ${line}`,
       ),
     ]),
-    ...run.doubts.map((doubt) => `  ${chalk.yellow('doubt')}    ${doubt}`),
+    ...run.doubts.map((warning) => `  ${chalk.yellow('warning')}  ${warning}`),
     ...(run.signal ? [`  signal at ${(run.signal.at / 1e9).toFixed(3)} s: ${run.signal.because}`] : []),
-    ...brought(run),
+    ...faultComparison(run),
+    `result   ${outcome}`,
     `history  ${run.file}`,
     `sha256   ${run.digest}`,
     ...(run.report === undefined ? [] : [`report   ${run.report}`]),
@@ -185,9 +212,9 @@ function inWords({ stdout }: Context, run: Told, twin: VariantName): string {
   return `${lines.join('\n')}\n`;
 }
 
-function brought({ faultsBefore, faultsHere }: Told): string[] {
+function faultComparison({ faultsBefore, faultsHere }: ReplaySummary): string[] {
   if (faultsBefore === undefined || faultsHere === undefined) return [];
   const [before, here] = [faultsBefore.join(', '), faultsHere.join(', ')];
-  if (here === before) return [`faults   the same, in the same order: ${here === '' ? 'none' : here}`];
+  if (here === before) return [`faults   same as in the original run: ${here === '' ? 'none' : here}`];
   return [`faults   ${here === '' ? 'none' : here}`, `  before ${before === '' ? 'none' : before}`];
 }

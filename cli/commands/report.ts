@@ -1,4 +1,4 @@
-/** `pitchpole report`: the reports of a stored run, poured again from what is stored; prints the path. */
+/** `pitchpole report`: regenerates the reports of a stored run and prints the path. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { HarnessError } from '../../harness/core/util/errors.ts';
@@ -30,17 +30,17 @@ function newest(root: string, shown: string): string {
   throw new HarnessError({
     code: 'bad-input',
     message: `There is no run in \`${shown}\`.`,
-    hint: 'Start one with `pitchpole run`, or say with --out where they are.',
+    hint: 'Start one with `pitchpole run`, or pass the results folder with --out.',
   });
 }
 
-/** A folder, or the id of a run below the root. */
-function folderOf(run: string, root: string, here: string): string {
-  const found = [resolve(here, run), join(root, run)].find((folder) => existsSync(folder));
+/** `run` is a folder, or the ID of a run under the root. */
+function folderOf(run: string, root: string, workingFolder: string): string {
+  const found = [resolve(workingFolder, run), join(root, run)].find((folder) => existsSync(folder));
   if (found !== undefined) return found;
   throw new HarnessError({
     code: 'bad-input',
     message: `There is no run \`${run}\`.`,
-    hint: `Give a folder, or one of those in \`${root}\`.`,
+    hint: `Pass a folder, or the ID of a run in \`${root}\`.`,
   });
 }

@@ -1,11 +1,10 @@
 /**
- * `pitchpole run -w process --bin …`: somebody's own program, once, under one workload. It has no flawed variant, so the
- * verdict on the run is what counts: 0 valid, 1 invalid, 2 unknown.
+ * `pitchpole run -w process --bin …`: tests a user's Maelstrom program under one workload. The exit code is the run's result:
+ * 0 pass, 1 fail, 2 inconclusive.
  */
 
 import { randomInt } from 'node:crypto';
 import { relative, resolve } from 'node:path';
-import type { RunResult } from '../../harness/core/model/finding.ts';
 import { flawOf } from '../../harness/core/model/target.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
@@ -15,9 +14,7 @@ import { createRunId } from '../../harness/histories/store.ts';
 import { commandOf } from '../../harness/process/command.ts';
 import { createProcessWorld } from '../../harness/process/world.ts';
 import { runOnce, type WorldFactory } from '../../harness/run/run.ts';
-import { seedOf, variantOf } from '../../harness/run/run-config.ts';
-import { doubtOf } from '../../harness/suite/results/conclude.ts';
-import { plural } from '../../reports/text.ts';
+import { seedOf, storedOverrides, variantOf } from '../../harness/run/run-config.ts';
 import { greetingsOf, ownProgram, programWorkloads } from '../../targets/programs/program.ts';
 import type { Context } from '../context.ts';
 import type { Project } from '../lookup.ts';
@@ -26,10 +23,10 @@ import { flagsOf, overridesOf, type Settings } from '../options/options.ts';
 import { suggestion } from '../options/values.ts';
 import { followLogs } from '../output/follow-logs.ts';
 import { createReporters, writeReportFiles } from '../output/reporting.ts';
-import { codeOf as codeOfSuite } from '../running/outcome.ts';
+import { exitCodeOfSuite } from '../running/outcome.ts';
 import { openStore } from '../running/results.ts';
 import { runChosen } from '../running/run-suite.ts';
-import { codeOf, suiteOfOne } from '../running/suite-of-one.ts';
+import { exitCodeOfRun, suiteOfOne } from '../running/suite-of-one.ts';
 
 export async function runProgram(
   context: Context,
@@ -37,53 +34,59 @@ export async function runProgram(
   project: Project,
   filters: readonly string[],
 ): Promise<number> {
-  const asking = asked(settings, filters);
-  if (settings.sabotage) return runSabotaged(context, settings, project, asking);
+  const program = programOf(settings, filters);
+  if (settings.sabotage) return runSabotaged(context, settings, project, program);
   const { seed = randomInt(2 ** 32), seeds = 1 } = settings;
   let worst = 0;
   for (let index = 0; index < seeds; index++) {
-    const code = await runSeed(context, settings, project, { ...asking, seed: seedOf(seed, index) });
-    // As in Maelstrom, the first run that is not as it should be is the last: it is what one wants to look at.
+    const code = await runSeed(context, settings, project, { ...program, seed: seedOf(seed, index) });
+    // As in Maelstrom, stop at the first failure, so that its results are the latest.
     if (code !== 0 && code !== 2) return code;
     worst = Math.max(worst, code);
   }
   return worst;
 }
 
-interface Asked {
+interface Program {
   readonly bin: string;
   readonly workload: string;
 }
 
-/** The same runs with clients that lie, and a few with honest ones, as one suite. */
-async function runSabotaged(context: Context, settings: Settings, project: Project, asked: Asked): Promise<number> {
-  const { bin, workload } = asked;
+/** Runs every kind of sabotage, and a few normal runs, as one suite. */
+async function runSabotaged(context: Context, settings: Settings, project: Project, program: Program): Promise<number> {
+  const { bin, workload } = program;
   const { target, pattern, control } = ownProgram(bin, workload);
   const nodes = settings.nodes ?? target.defaultNodes;
   const scenario = { ...programScenario(settings, flawOf(control), workload, nodes), nodes };
-  const { nemesis, faultPlan: weather } = settings;
+  const { nemesis, faultPlan } = settings;
   const { result } = await runChosen(context, {
-    // The faults stand in the scenario by now.
+    // The faults are already part of the scenario.
     settings: { ...settings, nodes, nemesis: undefined, faultPlan: undefined },
     chosen: [{ target, pattern: { ...pattern, controls: [{ ...control, scenario }] } }],
-    ...{ project, filters: ['-w', 'process'] },
+    project,
+    filters: ['-w', 'process'],
     program: {
       createWorld: programWorlds(settings, commandOf(bin, context.folder), workload),
       flags: [
-        ...['--bin', shellWord(bin), ...flagsOf(defined({ nemesis, weather })), ...programFlags(settings)],
+        ...[
+          '--bin',
+          shellWord(bin),
+          ...flagsOf(storedOverrides(defined({ nemesis, faultPlan }))),
+          ...programFlags(settings),
+        ],
         '--sabotage',
       ],
     },
   });
-  return codeOfSuite(result, settings);
+  return exitCodeOfSuite(result, settings);
 }
 
-/** One run, with results of its own. */
+/** One run, with its own results folder. */
 async function runSeed(
   context: Context,
   settings: Settings,
   { registry, configFile }: Project,
-  { bin, workload, seed }: Asked & { readonly seed: number },
+  { bin, workload, seed }: Program & { readonly seed: number },
 ): Promise<number> {
   const command = commandOf(bin, context.folder);
   const { target, pattern, control } = ownProgram(bin, workload);
@@ -99,15 +102,22 @@ async function runSeed(
   const history = store.openHistory(file);
   const reporters = createReporters(settings, context);
   const { version } = context;
-  const about = { version, world: 'process', baseSeed: seed, seeds: 1, patterns: [pattern.id] } as const;
-  for (const reporter of reporters) reporter.start(about);
+  const start = { version, world: 'process', baseSeed: seed, seeds: 1, patterns: [pattern.id] } as const;
+  for (const reporter of reporters) reporter.start(start);
   const ids = Object.keys(target.roles(nodes));
   const logOf = (node: string): string => `${logs}.${node}.log`;
-  const shown = settings.logStderr ? followLogs(ids, logOf, (text) => context.stderr.write(text)) : undefined;
+  const follower = settings.logStderr ? followLogs(ids, logOf, (text) => context.stderr.write(text)) : undefined;
   try {
     const { interrupted, ...run } = await runOnce({
-      ...{ target, pattern, flaw, twin: 'fixed', scenario, seed, world: 'process', registries: registry },
-      variant: variantOf(target, flaw, scenario, 'fixed'),
+      target,
+      pattern,
+      flaw,
+      variant: 'fixed',
+      scenario,
+      seed,
+      world: 'process',
+      registries: registry,
+      settings: variantOf(target, flaw, scenario, 'fixed'),
       createWorld: (options) => createWorld({ ...options, logs }),
       sink: history.sink,
       messages: true,
@@ -115,12 +125,16 @@ async function runSeed(
       signal: context.signal,
     });
     history.close();
-    shown?.stop();
+    follower?.stop();
     const suite = suiteOfOne({
-      ...{ version, chosen: { target, pattern }, flaw, twin: 'fixed' },
-      ...{ run: { ...run, file }, id: store.id, interrupted },
-      because: `${plural(run.operations, 'operation')} under ${plural(run.faults, 'fault')}: ${run.valid}${reasonOf(run)}`,
-      changes: flags,
+      id: store.id,
+      version,
+      target,
+      pattern,
+      flaw,
+      runs: { fixed: { ...run, file } },
+      interrupted,
+      flags,
       config: configFile,
       command: ['run', '-w', 'process', ...flags, '--seed', seedText(seed)],
       environment: Object.fromEntries(ids.map((node) => [`log of ${node}`, relative(context.folder, logOf(node))])),
@@ -132,9 +146,9 @@ async function runSeed(
       reporter.end(suite, paths);
     }
     if (interrupted) return exitCodes.interrupted;
-    return codeOf(run, 'fixed', flaw);
+    return exitCodeOfRun(run, 'fixed', flaw);
   } finally {
-    shown?.stop();
+    follower?.stop();
     history.close();
   }
 }
@@ -143,36 +157,35 @@ function programWorlds(settings: Settings, command: ReturnType<typeof commandOf>
   const network = networkFor(settings);
   return ({ logs = '', ...options }) =>
     createProcessWorld({
-      ...{ ...options, command, logs },
+      ...options,
+      command,
+      logs,
       greetings: (_node, all) => greetingsOf(workload, all, settings.topology),
       ...defined({ network }),
     });
 }
 
-/** @throws HarnessError for a run that is not fully described, or described for another world. */
-function asked({ bin, workload }: Settings, filters: readonly string[]): Asked {
+/** @throws HarnessError if the program or the workload is missing, or if a pattern was named. */
+function programOf({ bin, workload }: Settings, filters: readonly string[]): Program {
   const refuse = (message: string, hint: string): never => {
     throw new HarnessError({ code: 'bad-usage', message, hint });
   };
   const example = 'pitchpole run -w process --workload lin-kv --bin "python3 node.py"';
   if (filters.length > 0) {
     refuse(
-      `The world \`process\` runs a program of your own, and no pattern \`${filters[0]}\`.`,
-      `Leave it out: ${example}`,
+      `The world \`process\` runs your own program and does not take the pattern \`${filters[0]}\`.`,
+      `Remove it: ${example}`,
     );
   }
-  if (bin === undefined) return refuse('The world `process` needs a program.', `Give its command: ${example}`);
-  const known = `Workloads of programs are ${programWorkloads.join(', ')}.`;
+  if (bin === undefined)
+    return refuse('The world `process` needs a program.', `Pass its command with --bin: ${example}`);
+  const known = `Available workloads: ${programWorkloads.join(', ')}.`;
   if (workload === undefined) return refuse('The world `process` needs a workload.', `Add --workload. ${known}`);
   if (!programWorkloads.includes(workload)) {
-    refuse(`Programs have no client for a workload \`${workload}\`.`, suggestion(workload, programWorkloads, known));
+    refuse(
+      `The workload \`${workload}\` is not available for programs.`,
+      suggestion(workload, programWorkloads, known),
+    );
   }
   return { bin, workload };
-}
-
-/** What is to be said after the verdict. */
-function reasonOf(run: RunResult): string {
-  if (run.valid === 'unknown') return `, because ${doubtOf(run)}`;
-  const [anomaly] = run.verdicts.flatMap(({ valid, anomalies }) => (valid === 'invalid' ? anomalies : []));
-  return anomaly === undefined ? '' : `, ${run.anomalies.join(', ')}. ${anomaly.because}`;
 }

@@ -1,6 +1,4 @@
-/**
- * `pitchpole run`: failure patterns, each as a pair of variants over many seeds. What was found decides the exit code.
- */
+/** `pitchpole run`: runs failure patterns on many seeds. The findings decide the exit code. */
 
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { isPlanned } from '../../harness/run/run-config.ts';
@@ -20,7 +18,7 @@ import {
   refuseWorkload,
 } from '../options/validate-options.ts';
 import { comparison, onImage } from '../running/against.ts';
-import { codeOf } from '../running/outcome.ts';
+import { exitCodeOfSuite } from '../running/outcome.ts';
 import { lastResult } from '../running/results.ts';
 import { findStopped } from '../running/resume.ts';
 import { runChosen } from '../running/run-suite.ts';
@@ -36,15 +34,15 @@ export async function run(context: Context, filters: readonly string[], flags: F
   const project = await openProject(context.folder, flags.config);
   const settled = settle(asProgram(flags, project.registry.workloads), context.variables, { ...project.config });
   if (flags.showConfig) return showConfig(settled, project, context);
-  if (flags.resume !== undefined) return goOn(context, settled, filters, flags.resume, project);
+  if (flags.resume !== undefined) return resumeRun(context, settled, filters, flags.resume, project);
   if (settled.settings.world === 'process') refuseForPrograms(settled.settings);
   const failed = settled.settings.lastFailed ? lastFailed(context, settled) : undefined;
   if (failed?.patterns.length === 0) {
-    context.stdout.write('All was as expected in the last run.\n');
+    context.stdout.write('Nothing to re-run: the last run had no failures.\n');
     return 0;
   }
   const settings = { ...settled.settings, ...failed?.seeds };
-  // A config file may ask for it in general; only who types it expects it here.
+  // A config file may set `guided` for all runs, so only the flag is refused where it does not apply.
   if (settled.origins.guided === 'flag') refuseGuided(settings);
   refuseWithSabotage(settings);
   refuseNemeses(settings, project);
@@ -56,23 +54,23 @@ export async function run(context: Context, filters: readonly string[], flags: F
   const chosen = choosePatterns(project.registry, filters, settings.grep).filter(
     ({ pattern }) => failed?.patterns.includes(pattern.id) !== false,
   );
-  const here = onImage(installed(inWorld(chosen, settings.world, filters), filters, settings), settings.image);
-  refuseWorkload(settings, here, project);
-  refuseScenarios(here, project);
+  const runnable = onImage(installed(inWorld(chosen, settings.world, filters), filters, settings), settings.image);
+  refuseWorkload(settings, runnable, project);
+  refuseScenarios(runnable, project);
   const docker = settings.world === 'docker';
-  const say = (text: string): void => context.stderr.write(`${text}\n`);
+  const log = (text: string): void => context.stderr.write(`${text}\n`);
   const clusters = docker
-    ? await (await import('../running/clusters.ts')).openClusters(project, settings.keepCluster, say)
+    ? await (await import('../running/clusters.ts')).openClusters(project, settings.keepCluster, log)
     : undefined;
   try {
     const { against } = settings;
-    const others = against === undefined ? undefined : onImage(here, against);
-    const { result } = await runChosen(context, { settings, chosen: here, project, clusters, filters });
+    const others = against === undefined ? undefined : onImage(runnable, against);
+    const { result } = await runChosen(context, { settings, chosen: runnable, project, clusters, filters });
     if (others !== undefined && against !== undefined && !context.signal.aborted) {
-      context.stderr.write(`\nThe same with ${against}:\n`);
+      context.stderr.write(`\nRunning the same tests with ${against}:\n`);
       const { baseSeed: seed, seeds } = result;
-      // Its results are beside, under an id of their own, and it is told in the chatter alone.
-      const again = {
+      // The comparison run gets its own results folder and prints only to stderr.
+      const comparisonSettings = {
         ...settings,
         image: against,
         seed,
@@ -81,21 +79,21 @@ export async function run(context: Context, filters: readonly string[], flags: F
         json: false,
         reporter: ['line', 'html'] as const,
       };
-      const there = await runChosen(
+      const compared = await runChosen(
         { ...context, stdout: context.stderr },
-        { settings: again, chosen: others, project, clusters, filters },
+        { settings: comparisonSettings, chosen: others, project, clusters, filters },
       );
-      (settings.json ? context.stderr : context.stdout).write(comparison(result, there.result, against));
+      (settings.json ? context.stderr : context.stdout).write(comparison(result, compared.result, against));
     }
     const kept = clusters?.kept();
     if (kept !== undefined && !context.signal.aborted) await holdCluster(context, kept, () => clusters?.leave());
-    return codeOf(result, settings);
+    return exitCodeOfSuite(result, settings);
   } finally {
     await clusters?.close();
   }
 }
 
-async function goOn(
+async function resumeRun(
   context: Context,
   settled: Settled,
   filters: readonly string[],
@@ -105,10 +103,10 @@ async function goOn(
   const stopped = findStopped(context, settled, filters, run);
   const chosen = choosePatterns(project.registry, stopped.progress.patterns, undefined);
   const { result } = await runChosen(context, { settings: stopped.settings, chosen, project, filters: [], stopped });
-  return codeOf(result, stopped.settings);
+  return exitCodeOfSuite(result, stopped.settings);
 }
 
-/** What is to be seen again: the patterns that were not as expected, on the seeds that they had. */
+/** The patterns that did not pass in the last run, and the seeds that it used. */
 function lastFailed({ folder }: Context, { settings, origins }: Settled) {
   const { findings, baseSeed, seeds } = lastResult(folder, settings);
   const patterns = findings
@@ -121,21 +119,26 @@ function lastFailed({ folder }: Context, { settings, origins }: Settled) {
   return { patterns, seeds: own };
 }
 
-/** Whoever named a pattern must hear that it cannot run there; whoever named none gets those that can. */
+/**
+ * Patterns that were named stay in the list and are reported as skipped. Without names, only those that run in this world are
+ * chosen.
+ */
 function inWorld(chosen: readonly Chosen[], world: Settings['world'], filters: readonly string[]): readonly Chosen[] {
-  const here = chosen.filter(({ target, pattern }) => target.worlds.includes(world) && pattern.worlds.includes(world));
-  if (here.length > 0) return filters.length === 0 ? here : chosen;
+  const runnable = chosen.filter(
+    ({ target, pattern }) => target.worlds.includes(world) && pattern.worlds.includes(world),
+  );
+  if (runnable.length > 0) return filters.length === 0 ? runnable : chosen;
   const other = world === 'sim' ? 'docker' : 'sim';
   throw new HarnessError({
     code: 'no-match',
-    message: `Nothing of ${filters.length === 0 ? 'what was chosen' : filters.map((name) => `\`${name}\``).join(', ')} runs in the world \`${world}\`.`,
+    message: `No pattern of ${filters.length === 0 ? 'the selection' : filters.map((name) => `\`${name}\``).join(', ')} runs in the world \`${world}\`.`,
     hint: `Run \`pitchpole run ${[...filters, '-w', other].join(' ')}\`.`,
   });
 }
 
 /**
- * As `inWorld`: of what a target needs and is not there, only who named it hears. Under faults of one's own choice libraries are run by
- * name alone: nobody promised what they do when a clock is bent or a process dies.
+ * A missing dependency is an error for a target that was named, and otherwise leaves the target out. Under custom faults,
+ * libraries run only if named, because they make no promises about clock skew or crashes.
  */
 function installed(chosen: readonly Chosen[], filters: readonly string[], settings: Settings): readonly Chosen[] {
   if (filters.length === 0) {
@@ -149,19 +152,19 @@ function installed(chosen: readonly Chosen[], filters: readonly string[], settin
   return chosen;
 }
 
-/** In a terminal they stand until the person has seen enough; where nobody can press a key the run has to end without them. */
+/** In a terminal, keeps the containers until Ctrl-C. Otherwise exits and leaves them running. */
 async function holdCluster({ stderr, signal }: Context, id: string, leave: () => void): Promise<void> {
-  stderr.write(`The last containers still run: docker ps --filter label=pitchpole.run=${id}\n`);
+  stderr.write(`The containers of the last run are still up: docker ps --filter label=pitchpole.run=${id}\n`);
   if (!stderr.live) {
     leave();
-    stderr.write('`npx pitchpole doctor --clean` removes them, and so does the next run on containers.\n');
+    stderr.write('`npx pitchpole doctor --clean` removes them, and so does the next Docker run.\n');
     return;
   }
-  stderr.write('Ctrl-C removes them.\n');
+  stderr.write('Press Ctrl-C to remove them.\n');
   await new Promise<void>((resolve) => {
-    const beat = setInterval(() => {}, 1000);
+    const keepAlive = setInterval(() => {}, 1000);
     const end = (): void => {
-      clearInterval(beat);
+      clearInterval(keepAlive);
       resolve();
     };
     signal.addEventListener('abort', end, { once: true });

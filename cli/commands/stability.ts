@@ -1,27 +1,28 @@
 /**
- * `pitchpole stability`: under which load, and after how long a trigger, does goodput come back by itself? Both variants are mapped, and
- * one run of each is shown over time.
+ * `pitchpole stability`: finds metastable failures by sweeping the load and the duration of a trigger, and checking whether
+ * goodput recovers by itself. Both variants are mapped, and the report shows one run of each over time.
  */
 
 import { resolve } from 'node:path';
 import { Chalk, type ChalkInstance } from 'chalk';
 import { formatCount } from '../../harness/core/measure/format.ts';
-import type { FlawFinding, RunResult } from '../../harness/core/model/finding.ts';
+import type { RunResult } from '../../harness/core/model/finding.ts';
 import type { StabilityField, StabilityMap } from '../../harness/core/model/stability.ts';
 import type { Flaw } from '../../harness/core/model/target.ts';
-import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { createRunId, createStore, historyName } from '../../harness/histories/store.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import {
-  circumstancesOf,
-  isControl,
   type Overrides,
+  runConfigOf,
   scenarioOf,
+  storedOverrides,
   type VariantName,
+  variantLabel,
+  variantsOf,
 } from '../../harness/run/run-config.ts';
-import { calm, mapStability, triggerFor, triggerOf } from '../../harness/suite/stability.ts';
+import { mapStability, triggerFor, triggerOf, warmUp } from '../../harness/suite/stability.ts';
 import { createPool, defaultWorkers } from '../../harness/suite/workers/pool.ts';
 import { durationText } from '../../reports/text.ts';
 import type { Context } from '../context.ts';
@@ -42,7 +43,7 @@ interface Flags {
   readonly [name: string]: unknown;
 }
 
-/** Of the run that is shown over time. */
+/** How long the run in the report continues after the trigger. */
 const shownWatch = 30_000_000_000;
 
 export async function stability(context: Context, what: string, flags: Flags): Promise<number> {
@@ -53,21 +54,24 @@ export async function stability(context: Context, what: string, flags: Flags): P
   if (!chosen.pattern.worlds.includes('sim')) {
     throw new HarnessError({
       code: 'no-match',
-      message: `\`${chosen.pattern.id}\` does not run in the simulator, and elsewhere a map would take an hour.`,
+      message: `\`${chosen.pattern.id}\` does not run in the simulator, which a stability map requires.`,
       hint: 'Try single triggers with `pitchpole run -w docker --nemesis overload`.',
     });
   }
   const seed = read.seed(flags.seed ?? '1', '--seed');
   const longest = read.duration(flags.trigger ?? '4s', '--trigger');
   const watched = read.duration(flags.watch ?? '10s', '--watch');
-  const { nemesis: _, weather: __, rate: ___, duration: ____, ...overrides } = overridesOf(settings);
+  // The map sets the faults, the rate and the duration of each run.
+  const overrides = overridesOf({
+    ...settings,
+    nemesis: undefined,
+    faultPlan: undefined,
+    rate: undefined,
+    duration: undefined,
+  });
   const planned = scenarioOf(flaw, 'sim', overridesOf(settings));
   const trigger = triggerOf(planned);
-  const twins: readonly VariantName[] = isControl(flaw)
-    ? ['fixed']
-    : settings.variant === 'both'
-      ? ['flawed', 'fixed']
-      : [settings.variant];
+  const variants = variantsOf(flaw, settings.variant);
   const { workers = defaultWorkers() } = settings;
   const pool = createPool({ workers, registryUrl: project.url, registry: project.registry });
   const stop = (): void => void pool.close();
@@ -75,15 +79,20 @@ export async function stability(context: Context, what: string, flags: Flags): P
   try {
     const map = await mapStability(pool, {
       base: { target: chosen.target.name, pattern: chosen.pattern.id, flaw: flaw.name, overrides },
-      ...{ twins, seed, trigger, longest, watched, rate: planned.rate },
+      variants,
+      seed,
+      trigger,
+      longest,
+      watched,
+      rate: planned.rate,
       progress: (done, of) => overwrite(context.stderr, `${done} of ${of} runs`),
     });
     overwrite(context.stderr, '');
     const shown = { ...overrides, rate: planned.rate };
-    const report = await writeReport(context, project, { chosen, flaw, twins, seed, map, overrides: shown });
-    const told = { pattern: chosen.pattern.id, flaw: flaw.name, seed, ...map, report };
+    const report = await writeReport(context, project, { chosen, flaw, variants, seed, map, overrides: shown });
+    const json = { pattern: chosen.pattern.id, flaw: flaw.name, seed, ...map, report };
     context.stdout.write(
-      settings.json ? `${JSON.stringify(told, null, 2)}\n` : inWords(context, chosen, flaw, seed, map, report),
+      settings.json ? `${JSON.stringify(json, null, 2)}\n` : stabilityText(context, chosen, flaw, seed, map, report),
     );
     return 0;
   } catch (error) {
@@ -95,7 +104,7 @@ export async function stability(context: Context, what: string, flags: Flags): P
   }
 }
 
-/** A pattern, or a target: then its flaw that an overload shows best. */
+/** Resolves a pattern or a target. For a target, prefers a flaw that causes a collapse under overload. */
 function choose(project: Project, what: string, name: string | undefined): { chosen: Chosen; flaw: Flaw } {
   const target = project.registry.targets[what];
   if (target === undefined) {
@@ -106,74 +115,69 @@ function choose(project: Project, what: string, name: string | undefined): { cho
     pattern.flaws.map((flaw) => ({ chosen: { target, pattern }, flaw })),
   );
   const collapses = ({ flaw }: (typeof all)[number]): boolean =>
-    name === undefined ? flaw.expect.some((anomaly) => collapse.includes(anomaly)) : flaw.name === name;
+    name === undefined ? flaw.expect.some((anomaly) => collapseAnomalies.includes(anomaly)) : flaw.name === name;
   const found = all.find(collapses) ?? (name === undefined ? all[0] : undefined);
   if (found !== undefined) return found;
   throw new HarnessError({
     code: 'no-match',
     message: `\`${what}\` has no flaw${name === undefined ? '' : ` \`${name}\``} to map.`,
-    hint: 'Give one of its patterns; `pitchpole list` has them.',
+    hint: 'Name one of its patterns; see `pitchpole list`.',
   });
 }
 
-const collapse: readonly string[] = ['metastable-failure', 'goodput-collapse'];
+const collapseAnomalies: readonly string[] = ['metastable-failure', 'goodput-collapse'];
 
-interface Shown {
+interface ReportOptions {
   readonly chosen: Chosen;
   readonly flaw: Flaw;
-  readonly twins: readonly VariantName[];
+  readonly variants: readonly VariantName[];
   readonly seed: number;
   readonly map: StabilityMap;
   readonly overrides: Overrides;
 }
 
-/** A page with the map, and one run of each variant with a trigger from the middle of it. */
-async function writeReport(context: Context, project: Project, shown: Shown): Promise<string | undefined> {
-  const { chosen, flaw, twins, seed, map, overrides } = shown;
+/** Writes a report with the map, and one run of each variant with a trigger of medium length. */
+async function writeReport(context: Context, project: Project, shown: ReportOptions): Promise<string | undefined> {
+  const { chosen, flaw, variants, seed, map, overrides } = shown;
   const store = createStore(resolve(context.folder, '.pitchpole/runs'), createRunId(seed, new Date()));
   const lasts = map.lengths[5] ?? 0;
   const changed: Overrides = {
     ...overrides,
-    duration: calm + lasts + shownWatch,
-    weather: [triggerFor(map.trigger, lasts)],
+    duration: warmUp + lasts + shownWatch,
+    faultPlan: [triggerFor(map.trigger, lasts)],
   };
   const runs: Partial<Record<VariantName, RunResult>> = {};
-  for (const twin of twins) {
-    const file = historyName(chosen.pattern, flaw, twin);
+  for (const variant of variants) {
+    const file = historyName(chosen.pattern, flaw, variant);
     const lines: string[] = [];
     const { interrupted: _, ...run } = await runOnce({
-      ...circumstancesOf({ ...chosen, flaw }, twin, 'sim', changed),
-      ...{ seed, registries: project.registry, sink: (line: string) => lines.push(line) },
+      ...runConfigOf({ ...chosen, flaw }, variant, 'sim', changed),
+      seed,
+      registries: project.registry,
+      sink: (line: string) => lines.push(line),
     });
     store.saveHistory(file, lines);
-    runs[twin] = { ...run, file };
+    runs[variant] = { ...run, file };
   }
-  const twin = twins[0] as VariantName;
   const suite = suiteOfOne({
-    ...{ version: context.version, chosen, flaw, twin, run: runs[twin] as RunResult, id: store.id, interrupted: false },
-    changes: flagsOf(changed),
+    id: store.id,
+    version: context.version,
+    ...chosen,
+    flaw,
+    runs,
+    stability: map,
+    interrupted: false,
+    flags: flagsOf(storedOverrides(changed)),
     config: project.configFile,
     command: ['stability', chosen.pattern.id, '--flaw', flaw.name, '--seed', seedText(seed)],
   });
-  const findings = suite.findings.map((finding) => ({
-    ...finding,
-    flaws: finding.flaws.map(
-      (found): FlawFinding => ({ ...found, ...defined(runs), ...triedOf(runs), stability: map }),
-    ),
-  }));
-  store.saveResult({ ...suite, findings });
-  return (await writeReportFiles({ ...suite, findings }, store.folder, { reporter: ['html'], json: false })).at(0);
+  store.saveResult(suite);
+  return (await writeReportFiles(suite, store.folder, { reporter: ['html'], json: false })).at(0);
 }
-
-const triedOf = ({ flawed, fixed }: Partial<Record<VariantName, RunResult>>) => ({
-  flawedTried: flawed === undefined ? 0 : 1,
-  fixedTried: fixed === undefined ? 0 : 1,
-  fixedConvicted: fixed?.valid === 'invalid' ? [fixed.seed] : [],
-});
 
 const glyphs: Readonly<Record<StabilityField['outcome'], string>> = { back: '✓', away: '✕', overloaded: '–' };
 
-function inWords(
+function stabilityText(
   { stdout }: Context,
   { pattern }: Chosen,
   flaw: Flaw,
@@ -185,28 +189,33 @@ function inWords(
   const options = Object.entries(map.trigger.options).map(([name, value]) => `${name} ${String(value)}`);
   const lines = [
     `${chalk.bold(pattern.id)} · ${flaw.name} · seed ${seedText(seed)} · trigger: ${[map.trigger.nemesis, ...options].join(', ')}`,
-    ...(['flawed', 'fixed'] as const).flatMap((twin) => gridOf(twin, map, chalk)),
+    ...(['flawed', 'fixed'] as const).flatMap((variant) => gridOf(flaw, variant, map, chalk)),
     '',
-    `${glyphs.back} goodput came back   ${glyphs.away} still away ${durationText(map.watched)} after the trigger   ${glyphs.overloaded} too much without any trigger`,
+    `${glyphs.back} goodput recovered   ${glyphs.away} not recovered ${durationText(map.watched)} after the trigger   ${glyphs.overloaded} overloaded even without the trigger`,
     ...(report === undefined ? [] : [`report  ${report}`]),
   ];
   return `${lines.join('\n')}\n`;
 }
 
-function gridOf(twin: VariantName, { fields, rates, lengths }: StabilityMap, chalk: ChalkInstance): string[] {
-  const rows = fields[twin];
+function gridOf(
+  flaw: Flaw,
+  variant: VariantName,
+  { fields, rates, lengths }: StabilityMap,
+  chalk: ChalkInstance,
+): string[] {
+  const rows = fields[variant];
   if (rows === undefined) return [];
-  const tints = { back: chalk.green, away: chalk.red, overloaded: chalk.dim };
+  const colors = { back: chalk.green, away: chalk.red, overloaded: chalk.dim };
   const width = 7;
   const away = rows.flat().filter(({ outcome }) => outcome === 'away').length;
-  const cell = ({ outcome }: StabilityField): string => ' '.repeat(width - 1) + tints[outcome](glyphs[outcome]);
+  const cell = ({ outcome }: StabilityField): string => ' '.repeat(width - 1) + colors[outcome](glyphs[outcome]);
   return [
     '',
-    `${twin} variant: goodput stays away in ${away} of ${rows.flat().length} fields`,
+    `${variantLabel(flaw, variant) ?? flaw.name}: goodput did not recover in ${away} of ${rows.flat().length} cells`,
     '   trigger',
     ...rows
-      .map((row, place) => `${`${(lengths[place] ?? 0) / 1e9} s`.padStart(10)}${row.map(cell).join('')}`)
+      .map((row, index) => `${`${(lengths[index] ?? 0) / 1e9} s`.padStart(10)}${row.map(cell).join('')}`)
       .toReversed(),
-    `${' '.repeat(10)}${rates.map((rate) => formatCount(rate).padStart(width)).join('')}  calls a second`,
+    `${' '.repeat(10)}${rates.map((rate) => formatCount(rate).padStart(width)).join('')}  calls per second`,
   ];
 }

@@ -1,7 +1,4 @@
-/**
- * `pitchpole test`: a run of somebody's own program, typed as for `maelstrom test`. Where nothing is said the workload and
- * the number of nodes are Maelstrom's; all else is as `run -w process` has it.
- */
+/** `pitchpole test`: the command line of `maelstrom test`. It is `run -w process` with Maelstrom's default workload and node count. */
 import { shellWord } from '../../harness/core/util/shell.ts';
 import type { Context } from '../context.ts';
 import { refuseMaelstromOnly } from '../maelstrom/unsupported-flags.ts';
@@ -12,7 +9,7 @@ interface Flags {
   readonly [name: string]: unknown;
 }
 
-/** @param words what follows the options: more words of the program's command */
+/** @param words the arguments after the options, which are passed to the program */
 export async function test(context: Context, words: readonly string[], flags: Flags): Promise<number> {
   refuseMaelstromOnly(flags);
   const { bin, nodes = flags.nodeCount ?? '5', workload = 'lin-kv' } = flags;

@@ -1,44 +1,44 @@
 /**
- * Shows what nodes write to their logs while they run, each line after the node's name.
+ * Prints the nodes' logs during a run, each line prefixed with the node's name.
  *
- * The logs are read again every so often. The nodes write them through the kernel, past this process, so
- * that no line is lost when it is busy or killed.
+ * The files are polled. Nodes write to them directly rather than through this process, so no line is lost if it is busy or
+ * killed.
  */
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 
-export interface Followed {
-  /** Shows what is left, and ends; once. */
+export interface LogFollower {
+  /** Prints the remaining lines and stops. Idempotent. */
   stop(): void;
 }
 
-const everyMs = 200;
+const pollIntervalMs = 200;
 
 export function followLogs(
   nodes: readonly string[],
   fileOf: (node: string) => string,
   write: (text: string) => void,
-): Followed {
-  const places = new Map(nodes.map((node) => [node, { at: 0, rest: '' }]));
+): LogFollower {
+  const cursors = new Map(nodes.map((node) => [node, { at: 0, rest: '' }]));
   const buffer = Buffer.alloc(65_536);
   const show = (last: boolean): void => {
-    for (const [node, place] of places) {
+    for (const [node, cursor] of cursors) {
       const file = fileOf(node);
       if (!existsSync(file)) continue;
       const descriptor = openSync(file, 'r');
-      // One byte a character keeps letters whole that are cut in two by the buffer's end; each line is decoded below.
-      let text = place.rest;
+      // Latin-1 maps bytes to characters one to one, which preserves a UTF-8 sequence split across reads. Lines are decoded below.
+      let text = cursor.rest;
       for (let read = 1; read > 0; ) {
-        read = readSync(descriptor, buffer, 0, buffer.length, place.at);
-        place.at += read;
+        read = readSync(descriptor, buffer, 0, buffer.length, cursor.at);
+        cursor.at += read;
         text += buffer.toString('latin1', 0, read);
       }
       closeSync(descriptor);
       const lines = text.split('\n');
-      place.rest = last ? '' : (lines.pop() ?? '');
+      cursor.rest = last ? '' : (lines.pop() ?? '');
       for (const line of lines) if (line !== '') write(`${node}: ${Buffer.from(line, 'latin1').toString('utf8')}\n`);
     }
   };
-  let timer: NodeJS.Timeout | undefined = setInterval(show, everyMs, false);
+  let timer: NodeJS.Timeout | undefined = setInterval(show, pollIntervalMs, false);
   return {
     stop() {
       if (timer === undefined) return;

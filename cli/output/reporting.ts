@@ -1,4 +1,4 @@
-/** Which reporters speak while a suite runs, and which files they leave. Loaded when needed: they carry libraries. */
+/** Chooses the reporters of a run and writes the report files. The JUnit and HTML reporters are imported on demand. */
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { FindingStatus, SuiteResult } from '../../harness/core/model/finding.ts';
@@ -13,23 +13,23 @@ import type { ReporterName, Settings } from '../options/options.ts';
 
 type Choice = Pick<Settings, 'reporter' | 'json'>;
 
-/** The terminal speaks where nothing else was chosen to. JSON has standard output to itself. */
+/** The terminal reporter is the default. With `--json`, stdout contains only JSON. */
 export function createReporters(choice: Choice, { stdout, stderr, variables }: Context): Reporter[] {
   const names = namesOf(choice);
   const json = names.has('json');
-  const asked = names.has('line') || names.has('list');
-  // Who wants both reads one and pipes the other.
+  const wantsText = names.has('line') || names.has('list');
+  // With both, the text goes to stderr so that the JSON can be piped.
   const screen = json ? stderr : stdout;
   return [
     ...(json ? [createJsonReporter(stdout.write)] : []),
     ...(names.has('github') || isOnGithub(choice, variables)
       ? [createGithubReporter(stderr.write, variables.GITHUB_WORKSPACE)]
       : []),
-    ...(asked || !json ? [createTerminalReporter({ screen, chatter: stderr, brief: names.has('line') })] : []),
+    ...(wantsText || !json ? [createTerminalReporter({ screen, chatter: stderr, brief: names.has('line') })] : []),
   ];
 }
 
-/** @returns the paths of what was written, the report for people last. */
+/** @returns the paths of the written files, with the HTML index last */
 export async function writeReportFiles(
   suite: SuiteResult,
   folder: string,
@@ -42,7 +42,7 @@ export async function writeReportFiles(
     paths.push(join(folder, 'summary.md'));
     const summary = markdownSummary(suite, variables.GITHUB_WORKSPACE);
     writeFileSync(join(folder, 'summary.md'), summary);
-    // The page of the job shows it.
+    // GitHub shows this file on the job's page.
     if (variables.GITHUB_STEP_SUMMARY) appendFileSync(variables.GITHUB_STEP_SUMMARY, summary);
   }
   if (names.has('junit')) {
@@ -59,11 +59,11 @@ export async function writeReportFiles(
   return paths;
 }
 
-/** Whoever chose reporters has chosen. */
+/** GitHub Actions is detected only if no reporter was chosen. */
 const isOnGithub = ({ reporter, json }: Choice, { GITHUB_ACTIONS }: Variables): boolean =>
   GITHUB_ACTIONS === 'true' && reporter.length === 0 && !json;
 
-/** The runner reads both of a job's outputs. */
+/** The Actions runner reads annotations from stderr as well as stdout. */
 const createGithubReporter = (write: (text: string) => void, workspace: string | undefined): Reporter => ({
   start() {},
   progress() {},
@@ -71,7 +71,7 @@ const createGithubReporter = (write: (text: string) => void, workspace: string |
   end: (suite) => write(annotations(suite, workspace)),
 });
 
-/** HTML is written unless other files were asked for: whoever asks for nothing wants to look. */
+/** HTML is written by default, but with JUnit only if it was requested too. */
 function namesOf({ reporter, json }: Choice): ReadonlySet<ReporterName> {
   const names = new Set<ReporterName>(reporter);
   if (json) names.add('json');
@@ -79,7 +79,7 @@ function namesOf({ reporter, json }: Choice): ReadonlySet<ReporterName> {
   return names;
 }
 
-/** One document and nothing else; histories stay in their files. */
+/** Prints a single JSON object. Histories stay in their files. */
 const createJsonReporter = (write: (text: string) => void): Reporter => ({
   start() {},
   progress() {},
@@ -91,19 +91,19 @@ const createJsonReporter = (write: (text: string) => void): Reporter => ({
       replay: findingReplay(finding),
       report: paths.find((path) => path.endsWith(`/${pageName(finding)}`)),
     }));
-    const whole = { ...suite, findings, reports: paths };
-    write(`${JSON.stringify(whole, (key, value) => (key === 'history' ? undefined : value), 2)}\n`);
+    const json = { ...suite, findings, reports: paths };
+    write(`${JSON.stringify(json, (key, value) => (key === 'history' ? undefined : value), 2)}\n`);
   },
 });
 
-/** Somebody may have run a single pattern in between, and that a few times. */
-const runsLookedAt = 20;
+/** How many earlier runs to search. The latest ones may have run only a single pattern. */
+const maxEarlierRuns = 20;
 
-/** What each pattern came to when it was run last: an index tells what is new, still failing, or resolved. */
+/** The previous status of each pattern, so that the index can show what is new, still failing or resolved. */
 function previousTo(suite: SuiteResult, root: string): ReadonlyMap<string, FindingStatus | 'skipped'> | undefined {
   const found = new Map<string, FindingStatus | 'skipped'>();
   let before = latestRun(root, suite.id);
-  for (let looked = 0; before !== undefined && looked < runsLookedAt; looked++) {
+  for (let searched = 0; before !== undefined && searched < maxEarlierRuns; searched++) {
     for (const finding of findingsOf(join(root, before))) {
       const key = resultKey(finding);
       if (finding.skipped === undefined && !found.has(key)) found.set(key, statusOf(finding));
@@ -118,7 +118,7 @@ function findingsOf(folder: string): SuiteResult['findings'] {
   try {
     return readSuite(folder, 'findings').findings;
   } catch {
-    // A result of another version cannot be compared with.
+    // A result of an incompatible version cannot be compared.
     return [];
   }
 }

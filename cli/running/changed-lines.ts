@@ -1,26 +1,25 @@
-/** Which lines of files differ from another branch or commit, as git says. */
+/** Asks git which lines differ from another branch or commit. */
 import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 
-/** Branches that others begin from, where nobody names one. */
-const usual = ['origin/HEAD', 'origin/main', 'origin/master', 'main', 'master'];
+/** The branches to compare with by default. */
+const defaultBranches = ['origin/HEAD', 'origin/main', 'origin/master', 'main', 'master'];
 
 export interface ChangedLines {
-  /** The commit that they are compared with. */
+  /** The commit that is compared with. */
   readonly since: string;
   has(file: string, line: number): boolean;
 }
 
 /**
- * Counts from where this branch left the other one, so that what others have done there since is no change of this one. What is not
- * committed yet counts too.
+ * Compares with the merge base, so that later commits on the other branch do not count. Uncommitted changes count.
  *
- * @param asked a branch or a commit; without it the main branch
+ * @param ref a branch or a commit. Default: the main branch.
  */
-export function changedLines(folder: string, asked?: string): ChangedLines {
-  const git = (...words: readonly string[]): string =>
-    execFileSync('git', words, {
+export function changedLines(folder: string, ref?: string): ChangedLines {
+  const git = (...args: readonly string[]): string =>
+    execFileSync('git', args, {
       cwd: folder,
       encoding: 'utf8',
       stdio: ['ignore', 'pipe', 'pipe'],
@@ -34,13 +33,13 @@ export function changedLines(folder: string, asked?: string): ChangedLines {
       return false;
     }
   };
-  const other = asked === undefined ? usual.find(isKnown) : isKnown(asked) ? asked : undefined;
+  const other = ref === undefined ? defaultBranches.find(isKnown) : isKnown(ref) ? ref : undefined;
   if (other === undefined) {
-    const what = asked === undefined ? 'no main branch to compare with' : `no branch and no commit \`${asked}\``;
+    const what = ref === undefined ? 'no main branch to compare with' : `no branch or commit \`${ref}\``;
     throw new HarnessError({
       code: 'bad-usage',
-      message: `In \`${folder}\` git knows ${what}.`,
-      hint: 'Give --changed the name of one that is here, such as `--changed origin/main`; a shallow clone has to be fetched whole.',
+      message: `The git repository of \`${folder}\` has ${what}.`,
+      hint: 'Pass an existing branch, such as `--changed origin/main`. In a shallow clone, fetch the full history first.',
     });
   }
   const since = git('merge-base', other, 'HEAD').trim();
@@ -55,14 +54,15 @@ export function changedLines(folder: string, asked?: string): ChangedLines {
     );
     lines.set(resolve(root, name), ranges);
   }
-  // A file that git has never seen is new as a whole.
-  const fresh = new Set(
+  // Every line of an untracked file is new.
+  const untracked = new Set(
     git('ls-files', '--others', '--exclude-standard', '--full-name', root)
       .split('\n')
       .map((name) => resolve(root, name)),
   );
   return {
     since,
-    has: (file, line) => fresh.has(file) || (lines.get(file) ?? []).some(([from, to]) => line >= from && line <= to),
+    has: (file, line) =>
+      untracked.has(file) || (lines.get(file) ?? []).some(([from, to]) => line >= from && line <= to),
   };
 }

@@ -1,11 +1,11 @@
-/** Where a run took place: for the last section of the report, so that a finding can be looked at years later. */
+/** Describes the machine and the command for the last section of the report. */
 import { cpus, totalmem } from 'node:os';
 
-export function describeMachine(version: string, words: readonly string[]): Readonly<Record<string, string>> {
+export function describeMachine(version: string, args: readonly string[]): Readonly<Record<string, string>> {
   const processors = cpus();
   return {
     pitchpole: version,
-    command: ['pitchpole', ...words].join(' '),
+    command: ['pitchpole', ...args].join(' '),
     node: process.versions.node,
     system: `${process.platform} ${process.arch}`,
     processors: `${processors.length} × ${processors[0]?.model.trim() ?? 'unknown'}`,

@@ -1,9 +1,9 @@
-/** What a suite comes to for whoever asked: its exit code, and the failures that are known and accepted until a day. */
+/** The exit code of a suite, and the known failures that the config file accepts until a given date. */
 import type { KnownFailure } from '../../harness/config.ts';
 import {
   type Finding,
   type FindingStatus,
-  isUnjudged,
+  isMostlyInconclusive,
   type SuiteResult,
   worstStatus,
 } from '../../harness/core/model/finding.ts';
@@ -12,15 +12,15 @@ import type { Settings } from '../options/options.ts';
 
 const failures: readonly FindingStatus[] = ['crashed', 'regressed', 'not-reproduced'];
 
-/** Nobody has to look at it now. */
+/** True unless the finding is a failure that needs attention. */
 export const asExpected = ({ status, skipped, accepted }: Finding): boolean =>
   skipped !== undefined || accepted !== undefined || !failures.includes(status);
 
-/**
- * Worst wins: broken over failed over unknown over as expected; an interruption is one whatever was found before, and a part of
- * the suite that is lost is no pass.
- */
-export function codeOf({ findings, interrupted, missing }: SuiteResult, { failOn }: Pick<Settings, 'failOn'>): number {
+/** In order of precedence: interrupted, error, failure, inconclusive, pass. A suite with a missing shard does not pass. */
+export function exitCodeOfSuite(
+  { findings, interrupted, missing }: SuiteResult,
+  { failOn }: Pick<Settings, 'failOn'>,
+): number {
   if (interrupted) return exitCodes.interrupted;
   const done = findings.filter(({ skipped, accepted }) => skipped === undefined && accepted === undefined);
   const status = worstStatus(done.map((finding) => finding.status));
@@ -28,55 +28,56 @@ export function codeOf({ findings, interrupted, missing }: SuiteResult, { failOn
   if (status === 'regressed' || status === 'not-reproduced') return 1;
   if (missing !== undefined) return exitCodeOfUnknown;
   if (status === 'reproduced') return 0;
-  return failOn === 'unknown' || done.some(({ flaws }) => flaws.some(isUnjudged)) ? exitCodeOfUnknown : 0;
+  return failOn === 'unknown' || done.some(({ flaws }) => flaws.some(isMostlyInconclusive)) ? exitCodeOfUnknown : 0;
 }
 
 /**
- * Marks those failures that the config file accepts.
+ * Applies `knownFailures`.
  *
- * @param today as `2026-12-31`
- * @throws HarnessError for a day that is none, and for a pattern that there is not
+ * @param today such as `2026-12-31`
+ * @throws HarnessError for an invalid date or an unknown pattern
  */
 export function acceptance(known: readonly KnownFailure[], patterns: readonly string[], today: string) {
   for (const { pattern, until } of known) {
     if (!/^\d{4}-\d\d-\d\d$/.test(until) || Number.isNaN(Date.parse(until))) {
-      throw wrong(`accepts a failure of \`${pattern}\` until \`${until}\``, 'Give a day, such as 2026-12-31.');
+      throw invalidEntry(`has the invalid date \`${until}\` for \`${pattern}\``, 'Use a date such as 2026-12-31.');
     }
     if (!patterns.includes(pattern)) {
-      throw wrong(`accepts a failure of \`${pattern}\`, which is no pattern`, 'See `pitchpole list`.');
+      throw invalidEntry(`names the unknown pattern \`${pattern}\``, 'See `pitchpole list`.');
     }
   }
-  const isOf = ({ pattern }: Finding) => known.filter((one) => one.pattern === pattern.id);
+  const entriesFor = ({ pattern }: Finding) => known.filter((entry) => entry.pattern === pattern.id);
   return {
     accept(finding: Finding): Finding {
-      const one = isOf(finding).find(({ until, anomaly }) => until >= today && isOnly(finding, anomaly));
-      if (one === undefined || !failures.includes(finding.status)) return finding;
+      const entry = entriesFor(finding).find(({ until, anomaly }) => until >= today && isOnly(finding, anomaly));
+      if (entry === undefined || !failures.includes(finding.status)) return finding;
       return {
         ...finding,
-        accepted: { until: one.until, ...(one.because === undefined ? {} : { because: one.because }) },
+        accepted: { until: entry.until, ...(entry.because === undefined ? {} : { because: entry.because }) },
       };
     },
-    /** What is to be changed in the config file, a sentence each. */
+    /** Messages about entries that should be updated. */
     remarks: (findings: readonly Finding[]): readonly string[] =>
       findings.flatMap((finding) =>
-        isOf(finding).flatMap(({ until }) => {
+        entriesFor(finding).flatMap(({ until }) => {
           const { id } = finding.pattern;
           if (finding.accepted !== undefined || finding.skipped !== undefined) return [];
-          if (finding.status === 'reproduced')
-            return [`${id} is as it should be again: take it out of \`knownFailures\`.`];
-          if (until < today) return [`The failure of ${id} was accepted until ${until}, and that day is over.`];
+          if (finding.status === 'reproduced') return [`${id} passes again: remove it from \`knownFailures\`.`];
+          if (until < today) return [`The failure of ${id} was accepted until ${until}, which has passed.`];
           return [];
         }),
       ),
   };
 }
 
-/** Whether nothing else is wrong than this; a crash has no anomaly. */
+/** Whether this is the finding's only anomaly. A crash has none. */
 function isOnly({ flaws }: Finding, anomaly: string | undefined): boolean {
   if (anomaly === undefined) return true;
-  const bad = flaws.filter(({ status }) => failures.includes(status));
-  return bad.every(({ status, fixed }) => status === 'regressed' && fixed?.anomalies.every((name) => name === anomaly));
+  const failed = flaws.filter(({ status }) => failures.includes(status));
+  return failed.every(
+    ({ status, fixed }) => status === 'regressed' && fixed?.anomalies.every((name) => name === anomaly),
+  );
 }
 
-const wrong = (what: string, hint: string): HarnessError =>
-  new HarnessError({ code: 'bad-usage', message: `The config file ${what}.`, hint });
+const invalidEntry = (what: string, hint: string): HarnessError =>
+  new HarnessError({ code: 'bad-usage', message: `\`knownFailures\` in the config file ${what}.`, hint });

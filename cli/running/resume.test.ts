@@ -13,8 +13,13 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const progress = {
-  ...{ version: '1.0.0', baseSeed: 7, seeds: 5000, twins: 'fixed' },
-  ...{ overrides: { nodes: 3 }, patterns: ['a/b'], flaws: {} },
+  version: '1.0.0',
+  baseSeed: 7,
+  seeds: 5000,
+  twins: 'fixed',
+  overrides: { nodes: 3 },
+  patterns: ['a/b'],
+  flaws: {},
 };
 const stop = (id: string, change = {}): void => {
   mkdirSync(join(folder, 'runs', id), { recursive: true });
@@ -28,28 +33,28 @@ const find = (run: string | true, flags: Record<string, unknown> = {}, filters: 
     run,
   );
 
-test('the newest run is gone on with, under its own settings and those of today that change nothing', () => {
+test('resumes the newest run with its stored settings and the current workers', () => {
   stop('1');
   stop('2', { seeds: 6000 });
   const { id, settings } = find(true, { workers: '3' });
   expect(id).toBe('2');
   expect(settings).toMatchObject({ world: 'sim', seed: 7, seeds: 6000, variant: 'fixed', nodes: 3, workers: 3 });
-  // The config file's rate is of today: the run had none.
+  // The config file's rate does not apply, because the stored run had none.
   expect(settings.rate).toBeUndefined();
   expect(find('1').settings.seeds).toBe(5000);
-  // By its folder, from wherever the command is pasted.
+  // A folder works from any working directory.
   const elsewhere = find(join(folder, 'runs', '1'), { out: 'other' });
   expect([elsewhere.id, elsewhere.settings.out]).toEqual(['1', join(folder, 'runs')]);
 });
 
-test('what the run was told cannot be told again', () => {
+test('refuses options that the stored run has fixed', () => {
   stop('1');
   expect(() => find(true, { seeds: '9' })).toThrow('--seeds cannot be given again');
   expect(() => find(true, {}, ['consensus'])).toThrow('`consensus` cannot be given again');
 });
 
-test('where nothing was stopped, or another version began it, that is told', () => {
-  expect(() => find(true)).toThrow(/No run below .* was stopped on its way/);
+test('refuses if there is no interrupted run, or if another version started it', () => {
+  expect(() => find(true)).toThrow('There is no interrupted run');
   stop('1', { version: '0.9.0' });
-  expect(() => find(true)).toThrow('was begun by pitchpole 0.9.0');
+  expect(() => find(true)).toThrow('was started by pitchpole 0.9.0');
 });

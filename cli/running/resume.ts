@@ -1,8 +1,8 @@
 /**
- * `pitchpole run --resume`: which run is gone on with, and under which settings.
+ * `pitchpole run --resume`: finds the run to continue, and its settings.
  *
- * What decides the result (patterns, seeds, circumstances) is the run's and cannot be given anew; what
- * decides only how it is done and told (workers, reporters) is of today.
+ * Settings that affect the result (patterns, seeds, overrides) come from the stored run and cannot be given again. The others
+ * (workers, reporters) come from the current command.
  */
 
 import { basename, dirname, resolve } from 'node:path';
@@ -15,12 +15,12 @@ import { longFlagOf, type SettingName, type Settings, type Settled } from '../op
 export interface Stopped {
   readonly id: string;
   readonly progress: Progress;
-  /** Today's, with those of the run. */
+  /** The current settings, overridden by the stored ones. */
   readonly settings: Settings;
 }
 
-const circumstances = ['nodes', 'duration', 'rate', 'concurrency', 'workload', 'nemesis'] as const;
-const ofTheRun: readonly SettingName[] = [
+const overrideNames = ['nodes', 'duration', 'rate', 'concurrency', 'workload', 'nemesis'] as const;
+const storedSettings: readonly SettingName[] = [
   'world',
   'grep',
   'seed',
@@ -30,23 +30,23 @@ const ofTheRun: readonly SettingName[] = [
   'sabotage',
   'stopEarly',
   'faultPlan',
-  ...circumstances,
+  ...overrideNames,
 ];
 
-/** @param run its folder, or its id below the folder of results, or `true` for the newest that was stopped. */
+/** @param run a folder, the ID of a run in the results folder, or `true` for the most recent interrupted run */
 export function findStopped(
   { folder, version }: Context,
   { settings, origins }: Settled,
   filters: readonly string[],
   run: string | true,
 ): Stopped {
-  const flag = ofTheRun.find((name) => origins[name] === 'flag');
+  const flag = storedSettings.find((name) => origins[name] === 'flag');
   const [given] = flag === undefined ? filters.map((filter) => `\`${filter}\``) : [longFlagOf(flag)];
   if (given !== undefined) {
     throw new HarnessError({
       code: 'bad-usage',
-      message: `A run that is resumed does what it was told before: ${given} cannot be given again.`,
-      hint: 'Leave it out, or begin a new run without --resume.',
+      message: `A resumed run keeps its original options, so ${given} cannot be given again.`,
+      hint: 'Remove it, or start a new run without --resume.',
     });
   }
   const root = resolve(folder, settings.out);
@@ -54,8 +54,8 @@ export function findStopped(
   if (named === undefined) {
     throw new HarnessError({
       code: 'bad-input',
-      message: `No run below \`${root}\` was stopped on its way.`,
-      hint: 'Only runs of the simulator can be resumed; give another folder with --out.',
+      message: `There is no interrupted run in \`${root}\`.`,
+      hint: 'Only simulator runs can be resumed. Use --out to look in another folder.',
     });
   }
   const path = resolve(root, named);
@@ -64,13 +64,13 @@ export function findStopped(
   if (progress.version !== version) {
     throw new HarnessError({
       code: 'bad-input',
-      message: `The run ${id} was begun by pitchpole ${progress.version}; this is ${version}, where a seed may be another run.`,
-      hint: 'Resume it with that version, or begin anew.',
+      message: `Run ${id} was started by pitchpole ${progress.version}, and the same seeds may give different runs in ${version}.`,
+      hint: 'Resume it with that version, or start a new run.',
     });
   }
   const { baseSeed: seed, seeds, twins: variant, overrides, breed: guided = false, sabotage = false } = progress;
-  const own = {
-    ...Object.fromEntries(circumstances.map((name) => [name, overrides[name]])),
+  const stored = {
+    ...Object.fromEntries(overrideNames.map((name) => [name, overrides[name]])),
     ...defined({ faultPlan: overrides.weather }),
   };
   const stopEarly = overrides.stopEarly ?? false;
@@ -81,7 +81,7 @@ export function findStopped(
       ...settings,
       results: undefined,
       out: dirname(path),
-      ...own,
+      ...stored,
       world: 'sim',
       seed,
       seeds,

@@ -1,4 +1,4 @@
-/** A suite as the command line runs it: where its results go, who is told of it, and what is written at its end. */
+/** Runs a suite for the command line: opens the results folder, notifies the reporters and writes the reports. */
 import { createHash, randomInt } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
@@ -25,44 +25,44 @@ import { openStore } from './results.ts';
 import type { Stopped } from './resume.ts';
 
 /**
- * Enough to see every shipped pattern in seconds: the flawed variant is searched for on as many more as it takes. Who wants to
- * know how well the fixed one holds gives `--seeds`.
+ * The default number of seeds in the simulator, enough to run every built-in pattern in seconds. The buggy variant gets as
+ * many more as it needs.
  */
 const quickSeeds = 8;
 
-export interface Asked {
+export interface SuiteRequest {
   readonly settings: Settings;
   readonly chosen: readonly Chosen[];
   readonly project: Project;
   readonly clusters?: Clusters | undefined;
-  /** As they were typed. */
+  /** The pattern and target names from the command line. */
   readonly filters: readonly string[];
   readonly stopped?: Stopped;
-  /** For programs: how their world is made, and what else makes the same run, as flags. */
+  /** For a Maelstrom program: its world, and the flags that repeat the run. */
   readonly program?: { readonly createWorld: WorldFactory; readonly flags: readonly string[] };
 }
 
-/** Lies that nobody has noticed in so many runs are not noticed. */
-const liesTried = { sim: 20, docker: 3, process: 3 } as const;
+/** Sabotage counts as missed after this many runs. */
+const sabotageTries = { sim: 20, docker: 3, process: 3 } as const;
 
-export interface Told {
+export interface SuiteOutput {
   readonly result: SuiteResult;
-  /** Of the reports, the index last. */
+  /** The reports, with the index last. */
   readonly paths: readonly string[];
 }
 
-export async function runChosen(context: Context, asked: Asked): Promise<Told> {
-  const { settings, project, clusters, stopped, program } = asked;
+export async function runChosen(context: Context, request: SuiteRequest): Promise<SuiteOutput> {
+  const { settings, project, clusters, stopped, program } = request;
   const { world, seeds = world === 'sim' ? quickSeeds : 1, variant, workers, guided, repeat, sabotage } = settings;
   const chosen = sabotage
-    ? asked.chosen.map(({ target, pattern }) => ({ target, pattern: sabotaged(pattern) }))
-    : asked.chosen;
+    ? request.chosen.map(({ target, pattern }) => ({ target, pattern: sabotaged(pattern) }))
+    : request.chosen;
   const { version, variables } = context;
   const shard =
     stopped?.progress.shard ?? (settings.shard === undefined ? undefined : shardOf(settings.shard, variables));
   const baseSeed = settings.seed ?? seedFor(shard !== undefined, variables);
-  const part = shard === undefined ? '' : `-${shardText(shard).replace('/', 'of')}`;
-  const id = stopped?.id ?? `${createRunId(baseSeed, new Date())}${part}`;
+  const suffix = shard === undefined ? '' : `-${shardText(shard).replace('/', 'of')}`;
+  const id = stopped?.id ?? `${createRunId(baseSeed, new Date())}${suffix}`;
   const all = allPatterns(project.registry).map(({ pattern }) => pattern.id);
   const known = acceptance(project.config.knownFailures ?? [], all, new Date().toISOString().slice(0, 10));
   const stop = new AbortController();
@@ -74,11 +74,11 @@ export async function runChosen(context: Context, asked: Asked): Promise<Told> {
   const store = openStore(context.folder, settings, id, { full, resumes: stopped !== undefined });
   const live = createLiveFile(store.folder, store.write);
   const reporters = [...createReporters(settings, context), live.reporter];
-  const tell = (what: (reporter: Reporter) => void): void => reporters.forEach(what);
+  const notify = (what: (reporter: Reporter) => void): void => reporters.forEach(what);
   const patterns = chosen.map(({ pattern }) => pattern.id);
   const resume = ['npx pitchpole run --resume', shellWord(store.folder), ...configFlags(project.configFile)].join(' ');
-  const about = { version, world, baseSeed, seeds, patterns, ...(world === 'sim' ? { resume } : {}) };
-  tell((reporter) => reporter.start({ ...about, ...defined({ shard }) }));
+  const start = { version, world, baseSeed, seeds, patterns, ...(world === 'sim' ? { resume } : {}) };
+  notify((reporter) => reporter.start({ ...start, ...defined({ shard }) }));
 
   const overrides = overridesOf(settings);
   const interrupt = (): void => stop.abort();
@@ -86,39 +86,47 @@ export async function runChosen(context: Context, asked: Asked): Promise<Told> {
   if (context.signal.aborted) interrupt();
   try {
     const suite = await runSuite({
-      ...{ patterns: chosen, world, baseSeed, seeds, twins: variant, store, version },
-      ...{ overrides, guided, repeat },
+      patterns: chosen,
+      world,
+      baseSeed,
+      seeds,
+      variants: variant,
+      store,
+      version,
+      overrides,
+      guided,
+      repeat,
       ...(stopped === undefined ? {} : { resume: stopped.progress }),
       registry: project.registry,
       registryUrl: project.url,
       ...defined({ workers, shard }),
       ...defined({ createDockerWorld: clusters?.createWorld ?? program?.createWorld }),
-      ...(sabotage ? { tries: Math.max(seeds, liesTried[world]) } : {}),
-      // The cluster that is kept is the last one, and each takes the place of the one before: so one at a time.
+      ...(sabotage ? { tries: Math.max(seeds, sabotageTries[world]) } : {}),
+      // Each kept cluster replaces the previous one, so they must run one at a time.
       ...(settings.keepCluster || (workers !== undefined && workers < 2) ? { parallel: 1 } : {}),
       signal: stop.signal,
-      environment: { ...describeMachine(version, commandOf(asked, overrides)), ...clusters?.environment },
-      progress: (progress) => tell((reporter) => reporter.progress(progress)),
+      environment: { ...describeMachine(version, commandOf(request, overrides)), ...clusters?.environment },
+      progress: (progress) => notify((reporter) => reporter.progress(progress)),
       finding(finding) {
-        const told = known.accept(finding);
-        tell((reporter) => reporter.finding(told));
-        if (settings.bail && !asExpected(told)) stop.abort();
+        const accepted = known.accept(finding);
+        notify((reporter) => reporter.finding(accepted));
+        if (settings.bail && !asExpected(accepted)) stop.abort();
       },
     });
-    const flags = changesOf(asked, overrides);
-    const again = { ...(flags.length === 0 ? {} : { flags }), ...defined({ config: project.configFile }) };
-    const findings = suite.findings.map((finding) => ({ ...known.accept(finding), ...again }));
-    // Stopping at the first failure is as was asked for, not an interruption.
+    const flags = changesOf(request, overrides);
+    const replayInfo = { ...(flags.length === 0 ? {} : { flags }), ...defined({ config: project.configFile }) };
+    const findings = suite.findings.map((finding) => ({ ...known.accept(finding), ...replayInfo }));
+    // Stopping for `--bail` is not an interruption.
     const result = { ...suite, findings, interrupted: context.signal.aborted || isFull };
     store.release();
     store.saveResult(result);
     const paths = await writeReportFiles(result, store.folder, settings, variables);
-    tell((reporter) => reporter.end(result, paths));
+    notify((reporter) => reporter.end(result, paths));
     for (const remark of known.remarks(findings)) context.stderr.write(`${remark}\n`);
-    if (isFull) throw ranFull(store.folder);
+    if (isFull) throw diskFullError(store.folder);
     return { result, paths };
   } catch (error) {
-    // No run came of it, and `--resume` is not to find it.
+    // Nothing was run, so `--resume` must not find this folder.
     const refused = error instanceof HarnessError && error.code === 'bad-usage';
     if (refused && stopped === undefined) rmSync(store.folder, { recursive: true, force: true });
     throw error;
@@ -129,38 +137,38 @@ export async function runChosen(context: Context, asked: Asked): Promise<Told> {
   }
 }
 
-/** By which command it was run, for the report. */
-const commandOf = (asked: Asked, overrides: Overrides): string[] => [
+/** The command line, for the report. */
+const commandOf = (request: SuiteRequest, overrides: Overrides): string[] => [
   'run',
-  ...(asked.stopped === undefined ? asked.filters : ['--resume', asked.stopped.id]),
-  ...(asked.settings.guided ? ['--guided'] : []),
-  ...(asked.settings.sabotage && asked.stopped === undefined ? ['--sabotage'] : []),
-  ...configFlags(asked.project.configFile),
-  ...changesOf(asked, overrides),
+  ...(request.stopped === undefined ? request.filters : ['--resume', request.stopped.id]),
+  ...(request.settings.guided ? ['--guided'] : []),
+  ...(request.settings.sabotage && request.stopped === undefined ? ['--sabotage'] : []),
+  ...configFlags(request.project.configFile),
+  ...changesOf(request, overrides),
 ];
 
-/** What each command has to say again that a report offers. */
-const changesOf = ({ settings, program }: Asked, overrides: Overrides): string[] => [
+/** The flags that every replay command in the report needs. */
+const changesOf = ({ settings, program }: SuiteRequest, overrides: Overrides): string[] => [
   ...imageFlags(settings.image),
   ...flagsOf(overrides),
   ...(program?.flags ?? []),
 ];
 
-/** The parts of one suite draw the same seed from the pipeline that they belong to. */
-function seedFor(isPart: boolean, variables: Context['variables']): number {
-  if (!isPart) return randomInt(2 ** 32);
+/** Shards derive a common seed from the ID of their CI pipeline. */
+function seedFor(isShard: boolean, variables: Context['variables']): number {
+  if (!isShard) return randomInt(2 ** 32);
   const pipeline = pipelineOf(variables);
   if (pipeline !== undefined) return createHash('sha256').update(pipeline).digest().readUInt32BE();
   throw new HarnessError({
     code: 'bad-usage',
-    message: 'The parts of a suite need the same seed, and nothing here says to which pipeline this one belongs.',
-    hint: 'Give each of them the same --seed.',
+    message: 'All shards need the same seed, and there is no CI pipeline ID to derive one from.',
+    hint: 'Pass the same --seed to every shard.',
   });
 }
 
-const ranFull = (folder: string): HarnessError =>
+const diskFullError = (folder: string): HarnessError =>
   new HarnessError({
     code: 'missing',
-    message: `The disk of \`${folder}\` was full before the suite was done; the report holds the results so far.`,
-    hint: 'Free some space, or have results written elsewhere with --out.',
+    message: `The disk of \`${folder}\` was full before the suite was done. The report has the results so far.`,
+    hint: 'Free some space, or choose another folder with --out.',
   });

@@ -1,37 +1,33 @@
 /**
- * A run of one world told again in another: what became of its faults there.
+ * Checks that a run replayed in another world injected the same faults.
  *
- * A fault that has no means, or nobody to aim at, is no doubt on an ordinary run, which is what it is
- * without it. Here it is one: whoever carries a schedule elsewhere asks what those very faults do.
+ * In an ordinary run, a skipped fault is harmless. Here it makes the run inconclusive, because the purpose of the replay is to
+ * see what exactly these faults do.
  */
-import type { RunResult } from '../core/model/finding.ts';
-import { judge } from '../core/model/finding.ts';
-import type { Fault, History } from '../core/model/types.ts';
+import { type RunResult, validityOf } from '../core/model/finding.ts';
+import type { History } from '../core/model/types.ts';
 
-/** The nemeses that hit, in the order in which they did. */
+/** The nemeses that were injected, in order. */
 export const injectedOf = ({ faults }: History): string[] =>
   faults
     .filter(({ skipped }) => skipped === undefined)
     .toSorted((a, b) => a.from - b.from)
     .map(({ nemesis }) => nemesis);
 
-/** The run, in doubt where faults of the origin did not hit: it is not valid then, but what convicts it still does. */
-export function judgeElsewhere<T extends RunResult & { readonly history: History }>(run: T, origin: History): T {
-  const doubts = [...run.doubts, ...missing(run.history, origin)];
-  return { ...run, doubts, valid: judge(run.verdicts, doubts) };
+/** Adds a warning for each fault of the original that was not injected. The run can then still fail, but not pass. */
+export function judgeElsewhere<T extends RunResult & { readonly history: History }>(run: T, original: History): T {
+  const warnings = [...run.doubts, ...missingFaults(run.history, original)];
+  return { ...run, doubts: warnings, valid: validityOf(run.verdicts, warnings) };
 }
 
-function missing({ faults }: History, origin: History): string[] {
-  const hit = countOf(injectedOf(origin));
-  const here = countOf(faults.filter(({ skipped }) => skipped === undefined).map(({ nemesis }) => nemesis));
-  return [...hit].flatMap(([nemesis, times]) => {
-    const lacking = times - (here.get(nemesis) ?? 0);
-    if (lacking <= 0) return [];
-    const why = faults.find((fault): fault is Fault & { skipped: string } => {
-      return fault.nemesis === nemesis && fault.skipped !== undefined;
-    });
-    const often = times === 1 ? '' : ` ${lacking} of ${times} times`;
-    return [`${nemesis} did not hit here${often}: ${why?.skipped ?? 'the run was over before'}`];
+function missingFaults(replayed: History, original: History): string[] {
+  const injected = countOf(injectedOf(replayed));
+  return [...countOf(injectedOf(original))].flatMap(([nemesis, expected]) => {
+    const missing = expected - (injected.get(nemesis) ?? 0);
+    if (missing <= 0) return [];
+    const reason = replayed.faults.find((fault) => fault.nemesis === nemesis && fault.skipped !== undefined)?.skipped;
+    const times = expected === 1 ? '' : ` ${missing} of ${expected} times`;
+    return [`${nemesis} was not injected${times}: ${reason ?? 'the run ended first'}`];
   });
 }
 

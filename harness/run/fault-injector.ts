@@ -1,8 +1,8 @@
 /**
- * Carries faults from the fault to the heal, and writes down what was done and by which evidence.
+ * Injects and heals faults, and records each with its evidence.
  *
- * Healing does not depend on the nemesis. Whatever it inflicted is healed in reverse order, though the
- * hit threw, though the run is being interrupted; and what could not be proven is a doubt on the whole run.
+ * Healing does not depend on the nemesis: everything it injected is healed in reverse order, even if the injection threw or
+ * the run is interrupted. An injection or heal without evidence makes the run inconclusive.
  */
 
 import type { ActiveFault, Capability, Cluster, FaultContext, Heal, Nemesis } from '../core/faults/cluster.ts';
@@ -16,16 +16,16 @@ import { HarnessError } from '../core/util/errors.ts';
 import type { Random } from '../core/util/random.ts';
 
 export interface FaultInjector {
-  /** Hits now. The fault lasts until it is ended. Returns what ends it: from then on it is healed. */
+  /** Injects the fault now. Returns a function that ends it and starts the healing. */
   inject(fault: ScheduledFault, number: number): () => void;
   /**
-   * Ends all faults but the one with this number; they are healed on the way. Until that one ends too, nodes that die of what they
-   * had been told under a fault of before are started again.
+   * Ends and heals all faults except the one with this number. Until that one ends too, nodes that crash as a late effect of
+   * an earlier fault are restarted.
    */
   endOthers(number: number): void;
-  /** Ends all faults; resolves when all are healed, or given up after a minute. */
+  /** Ends all faults. Resolves when all are healed, or after one minute. */
   healAll(): Promise<void>;
-  /** Why the run cannot be trusted: faults and heals without evidence. */
+  /** Injections and heals without evidence. Each makes the run inconclusive. */
   readonly doubts: readonly string[];
 }
 
@@ -35,52 +35,54 @@ export interface FaultInjectorOptions {
   readonly recorder: Recorder;
   readonly random: Random;
   readonly nemeses: Readonly<Record<string, Nemesis>>;
-  /** Told of what only wrong options or a bug can cause. */
+  /** Receives errors that only an invalid option or a bug can cause. */
   failed(error: unknown): void;
 }
 
-/** How long all healing together may take, in the world's time. */
+/** The time limit for healing all faults, on the world's clock. */
 const healLimit: Nanos = 60_000_000_000;
 const pollEvery: Nanos = 500_000_000;
-/** How soon a node that has died is started again, where nothing may stand in its way any more. */
+/** How often crashed nodes are restarted during the liveness phase. */
 const restartEvery: Nanos = 100_000_000;
-/** A loop can heal hundreds of times: so many good proofs are kept, and every bad one. */
-const proofsKept = 20;
+/** A looping nemesis may heal hundreds of times. Only this many successes are recorded, but every failure is. */
+const maxEvidence = 20;
 
 export function createFaultInjector(options: FaultInjectorOptions): FaultInjector {
   const { cluster } = options;
   const doubts: string[] = [];
   const open = new Map<number, { readonly name: string; readonly healed: Promise<void>; end(): void }>();
-  const wounded = new Set<NodeId>();
+  const mayCrashLate = new Set<NodeId>();
   let closing = false;
-  /** A node that stood still, or waited for its disk, while that was healed dies only afterwards of what it had been told before. */
-  const restartHit = async (): Promise<void> => {
-    const restarted = wounded.size === 0 ? undefined : await cluster.restart([...wounded]).catch(failure);
-    if (restarted?.took === false) doubts.push(`who had died could not be started again: ${restarted.how}`);
+  /** A node that was paused or blocked on its disk during the heal may crash afterwards on an error that was injected earlier. */
+  const restartCrashed = async (): Promise<void> => {
+    const restarted = mayCrashLate.size === 0 ? undefined : await cluster.restart([...mayCrashLate]).catch(failure);
+    if (restarted?.took === false) doubts.push(`crashed nodes could not be restarted: ${restarted.how}`);
   };
   const restartLate = async (): Promise<void> => {
-    if (wounded.size === 0) return;
+    if (mayCrashLate.size === 0) return;
     await cluster.sleep(aftermath);
-    if (!closing) await restartHit();
+    if (!closing) await restartCrashed();
   };
   return {
     doubts,
     inject(fault, number) {
       let over = false;
-      let tellEnd: () => void = () => {};
+      let resolveEnded: () => void = () => {};
       const ended = new Promise<void>((resolve) => {
-        tellEnd = resolve;
+        resolveEnded = resolve;
       });
       const end = (): void => {
         if (over) return;
         over = true;
-        // By way of the cluster: only then does the simulator let those who await it run before time goes on.
-        void cluster.sleep(0).then(tellEnd);
+        // Go through the cluster, so that the simulator runs the waiting code before it advances time.
+        void cluster.sleep(0).then(resolveEnded);
       };
-      const healed = carry(options, fault, number, { over: () => over, ended }, doubts, wounded).then(() => {
-        open.delete(number);
-        void restartLate();
-      });
+      const healed = injectAndHeal(options, fault, number, { over: () => over, ended }, doubts, mayCrashLate).then(
+        () => {
+          open.delete(number);
+          void restartLate();
+        },
+      );
       open.set(number, { name: fault.nemesis, healed, end });
       return end;
     },
@@ -89,7 +91,7 @@ export function createFaultInjector(options: FaultInjectorOptions): FaultInjecto
       void (async () => {
         while (open.has(number)) {
           await cluster.sleep(restartEvery);
-          if (open.size === 1) await restartHit();
+          if (open.size === 1) await restartCrashed();
         }
       })();
     },
@@ -97,13 +99,13 @@ export function createFaultInjector(options: FaultInjectorOptions): FaultInjecto
       closing = true;
       for (const { end } of open.values()) end();
       const all = Promise.all([...open.values()].map(({ healed }) => healed));
-      // The sleep also gives the simulator a reason to let this go on where nothing is open.
+      // The sleep also makes the simulator resume this function when no fault is open.
       await cluster.sleep(0);
       const limit = cluster.now() + healLimit;
-      // Short sleeps, because in containers the longest one would keep the process alive after all is done.
+      // Sleep in short steps: in Docker, one long sleep would keep the process alive after the run.
       while (open.size > 0 && cluster.now() < limit) await Promise.race([all, cluster.sleep(pollEvery)]);
       for (const { name } of open.values()) doubts.push(`${name} could not be healed within ${healLimit / 1e9} s`);
-      await restartHit();
+      await restartCrashed();
     },
   };
 }
@@ -113,35 +115,35 @@ interface End {
   readonly ended: Promise<void>;
 }
 
-/** One fault, from hit to heal. Never rejects. */
-async function carry(
+/** Takes one fault from injection to heal. Never rejects. */
+async function injectAndHeal(
   { cluster, load, recorder, random, nemeses, failed }: FaultInjectorOptions,
   fault: ScheduledFault,
   number: number,
   end: End,
   doubts: string[],
-  wounded: Set<NodeId>,
+  mayCrashLate: Set<NodeId>,
 ): Promise<void> {
   const { nemesis: name, options } = fault;
   const nemesis = nemeses[name] as Nemesis;
-  const hit: Evidence[] = [];
+  const injected: Evidence[] = [];
   const healed: Evidence[] = [];
-  const standing = new Set<ActiveFault>();
-  const aimed: { nodes: NodeId[]; what: string[] } = { nodes: [], what: [] };
+  const unhealed = new Set<ActiveFault>();
+  const targets: { nodes: NodeId[]; what: string[] } = { nodes: [], what: [] };
   let from: Nanos | undefined;
   let skipped: string | undefined;
   let id: number | undefined;
 
-  const label = (): string => `${name}${aimed.what.length > 0 ? ` (${aimed.what.join('; ')})` : ''}`;
-  const keep = (evidence: Evidence, list: Evidence[], doubt: string): void => {
-    if (!evidence.took && evidence.nothingToDo !== true) doubts.push(`${label()} ${doubt}: ${evidence.how}`);
-    if (!evidence.took || list.length < proofsKept) list.push(evidence);
+  const label = (): string => `${name}${targets.what.length > 0 ? ` (${targets.what.join('; ')})` : ''}`;
+  const addEvidence = (evidence: Evidence, list: Evidence[], problem: string): void => {
+    if (!evidence.took && evidence.nothingToDo !== true) doubts.push(`${label()} ${problem}: ${evidence.how}`);
+    if (!evidence.took || list.length < maxEvidence) list.push(evidence);
   };
   const heal = async (active: ActiveFault): Promise<Evidence> => {
     const effect = active.effect?.();
-    if (effect !== undefined) keep(effect, healed, 'did not take effect');
+    if (effect !== undefined) addEvidence(effect, healed, 'did not take effect');
     const evidence = await active.heal().catch(failure);
-    keep(evidence, healed, 'did not heal');
+    addEvidence(evidence, healed, 'did not heal');
     return evidence;
   };
   const context: FaultContext = {
@@ -151,28 +153,28 @@ async function carry(
     over: end.over,
     record(nodes, what) {
       from ??= cluster.now();
-      aimed.nodes.push(...nodes.filter((node) => !aimed.nodes.includes(node)));
-      aimed.what.push(what);
+      targets.nodes.push(...nodes.filter((node) => !targets.nodes.includes(node)));
+      targets.what.push(what);
     },
     async inflict(pending) {
-      const landed = await pending.catch((error: unknown) => {
-        keep(failure(error), hit, 'did not take effect');
+      const inflicted = await pending.catch((error: unknown) => {
+        addEvidence(failure(error), injected, 'did not take effect');
         throw error;
       });
-      // Once the fault is on record, a later fault of a loop is only told where it failed.
-      if (id === undefined || !landed.evidence.took) {
-        keep(landed.evidence, id === undefined ? hit : healed, 'did not take effect');
+      // After the fault is recorded, later injections of a loop are recorded only if they fail.
+      if (id === undefined || !inflicted.evidence.took) {
+        addEvidence(inflicted.evidence, id === undefined ? injected : healed, 'did not take effect');
       }
       let healing: Promise<Evidence> | undefined;
       const active: ActiveFault = {
-        evidence: landed.evidence,
+        evidence: inflicted.evidence,
         heal() {
-          healing ??= heal(landed);
-          standing.delete(active);
+          healing ??= heal(inflicted);
+          unhealed.delete(active);
           return healing;
         },
       };
-      standing.add(active);
+      unhealed.add(active);
       return active;
     },
     skip(reason) {
@@ -181,57 +183,59 @@ async function carry(
   };
 
   await cluster.sleep(0);
-  const reasons = new Map<Capability | LoadAbility, string>([...cluster.cannot, ...load.cannot]);
-  const able = new Set<Capability | LoadAbility>([...cluster.can.keys(), ...load.can.keys()]);
-  const missing = nemesis.needs.filter((need) => !able.has(need));
-  if (missing.length > 0) {
-    skipped = missing
-      .map((need) => `cannot ${need} here: ${reasons.get(need) ?? 'this world has no means'}`)
-      .join('; ');
-  }
-  const began = cluster.now();
+  skipped = whyUnsupported(nemesis, cluster, load);
+  const startedAt = cluster.now();
   let healOwn: Heal | undefined;
   if (skipped === undefined) {
     try {
       healOwn = await injectionOf(nemesis)(context, options);
     } catch (error) {
       if (error instanceof HarnessError) failed(error);
-      else if (hit.every(({ took }) => took)) keep(failure(error), hit, 'broke off');
+      else if (injected.every(({ took }) => took)) addEvidence(failure(error), injected, 'threw an error');
     }
   }
-  const idle = healOwn === undefined && hit.length > 0 && hit.every(({ nothingToDo }) => nothingToDo === true);
-  if (idle) skipped = hit.map(({ how }) => how).join('; ');
-  else if (aimed.what.length > 0 || hit.length > 0) skipped = undefined;
+  const idle =
+    healOwn === undefined && injected.length > 0 && injected.every(({ nothingToDo }) => nothingToDo === true);
+  if (idle) skipped = injected.map(({ how }) => how).join('; ');
+  else if (targets.what.length > 0 || injected.length > 0) skipped = undefined;
   const mayKill = deadlyAmong(nemesis.needs);
   id = recorder.fault({
     nemesis: name,
     options,
-    nodes: aimed.nodes,
-    what: aimed.what.join('; '),
+    nodes: targets.nodes,
+    what: targets.what.join('; '),
     ...(mayKill.length === 0 ? {} : { mayKill }),
-    from: from ?? began,
-    struck: [...hit],
+    from: from ?? startedAt,
+    struck: [...injected],
     ...defined({ skipped }),
   });
   if (skipped !== undefined) {
-    for (const active of [...standing].reverse()) await active.heal();
+    for (const active of [...unhealed].reverse()) await active.heal();
     return;
   }
   await end.ended;
   try {
     await healOwn?.();
   } catch (error) {
-    keep(failure(error), healed, 'broke off');
+    addEvidence(failure(error), healed, 'threw an error');
   }
-  for (const active of [...standing].reverse()) await active.heal();
+  for (const active of [...unhealed].reverse()) await active.heal();
   const until = cluster.now();
   if (isLifted(mayKill)) {
-    for (const node of aimed.nodes) wounded.add(node);
-    const restarted = await cluster.restart(aimed.nodes).catch(failure);
-    if (restarted !== undefined) keep(restarted, healed, 'did not heal');
+    for (const node of targets.nodes) mayCrashLate.add(node);
+    const restarted = await cluster.restart(targets.nodes).catch(failure);
+    if (restarted !== undefined) addEvidence(restarted, healed, 'did not heal');
   }
-  // What a node dies of that was started again is not excused by what was healed before.
+  // The heal is dated before the restart, so that a crash after the restart is not attributed to this fault.
   recorder.heal(id, until, healed);
+}
+
+function whyUnsupported({ needs }: Nemesis, cluster: Cluster, load: Load): string | undefined {
+  const reasons = new Map<Capability | LoadAbility, string>([...cluster.cannot, ...load.cannot]);
+  const supported = new Set<Capability | LoadAbility>([...cluster.can.keys(), ...load.can.keys()]);
+  const missing = needs.filter((need) => !supported.has(need));
+  if (missing.length === 0) return undefined;
+  return missing.map((need) => `cannot ${need} here: ${reasons.get(need) ?? 'not supported in this world'}`).join('; ');
 }
 
 const failure = (error: unknown): Evidence => ({

@@ -26,11 +26,11 @@ const flaw: Flaw = {
 };
 const pattern = patternOf('nondeterministic', flaw);
 
-/** Remembers, outside of itself, how often the target has been run: what a static variable of a library does. */
-function forgetNothing(from: number): Target {
+/** A nondeterministic target: it counts its runs in a variable outside the node, as a library's static variable would. */
+function nondeterministic(from: number): Target {
   let runs = 0;
-  const node: NodeFactory = (environment, variant) => {
-    const inner = notebook.node?.(environment, variant) as ReturnType<NodeFactory>;
+  const node: NodeFactory = (environment, settings) => {
+    const inner = notebook.node?.(environment, settings) as ReturnType<NodeFactory>;
     return {
       ...inner,
       start() {
@@ -44,49 +44,67 @@ function forgetNothing(from: number): Target {
 
 const suite = (target: Target, seeds: number) =>
   runSuite({
-    ...{ patterns: [{ target, pattern }], world: 'sim', twins: 'fixed', baseSeed: 7, seeds },
-    ...{ store: createStore(folder, 'run'), registry: { ...registry, targets: { notebook: target } } },
-    ...{ registryUrl: import.meta.url, workers: 0, version: '0', environment: {} },
+    patterns: [{ target, pattern }],
+    world: 'sim',
+    variants: 'fixed',
+    baseSeed: 7,
+    seeds,
+    store: createStore(folder, 'run'),
+    registry: { ...registry, targets: { notebook: target } },
+    registryUrl: import.meta.url,
+    workers: 0,
+    version: '0',
+    environment: {},
   });
 
-test('a target that is not drawn from the seed is found out, with the event at which two executions part', async () => {
-  const { findings } = await suite(forgetNothing(1), 3);
+test('detects a nondeterministic target and names the first differing event', async () => {
+  const { findings } = await suite(nondeterministic(1), 3);
   expect(findings[0]?.status).toBe('crashed');
   expect(findings[0]?.flaws[0]?.because).toMatch(
-    /^seed 0x00000007: the fixed variant gave another execution the second time; the first event that differs is number \d+: (?=.*a timer of n2 rang at 0\.10\d+ s).*; then /,
+    /^seed 0x00000007: the run is not deterministic; the first event that differs is number \d+: (?=.*a timer of n2 fired at 0\.10\d+ s).*; then /,
   );
 });
 
-test('one seed of twenty is run twice: what begins later is seen at the next of them', async () => {
-  // The runs of seeds 7 (twice) to 26 are alike; that of seed 27, the twenty-second run, is not like its second.
-  const { findings } = await suite(forgetNothing(23), 25);
-  expect(findings[0]?.flaws[0]?.because).toMatch(/^seed 0x0000001b: the fixed variant gave another execution/);
+test('checks every twentieth seed, so later nondeterminism is detected too', async () => {
+  // Seeds 7 (twice) to 26 are deterministic. Seed 27, the 22nd run, differs from its repetition.
+  const { findings } = await suite(nondeterministic(23), 25);
+  expect(findings[0]?.flaws[0]?.because).toMatch(/^seed 0x0000001b: the run is not deterministic/);
 });
 
-test('a deterministic target is not suspected', async () => {
+test('a deterministic target passes the check', async () => {
   const run = (createWorld: WorldFactory) =>
     runOnce({
-      ...{ target: notebook, scenario: flaw.scenario, variant: notebook.reference, seed: 7, world: 'sim' },
-      ...{ registries: registry, createWorld },
+      target: notebook,
+      scenario: flaw.scenario,
+      settings: notebook.reference,
+      seed: 7,
+      world: 'sim',
+      registries: registry,
+      createWorld,
     });
-  expect(await firstDifference(run)).toMatch(/^5 more pairs of executions were the same/);
+  expect(await firstDifference(run)).toMatch(/^5 more pairs of executions were identical/);
   const { findings } = await suite({ ...notebook, patterns: [pattern] }, 3);
   expect(findings[0]?.status).toBe('reproduced');
 });
 
-test('a message that differs only in what it says is told as such', async () => {
+test('reports a message that differs only in its content', async () => {
   let runs = 0;
   const difference = await firstDifference((createWorld) => {
     runs++;
-    const node: NodeFactory = (environment, variant) => {
-      const inner = notebook.node?.(environment, variant) as ReturnType<NodeFactory>;
+    const node: NodeFactory = (environment, settings) => {
+      const inner = notebook.node?.(environment, settings) as ReturnType<NodeFactory>;
       const start = (): void => environment.network.send('n1', { type: 'answer', ticket: runs, content: null });
       return { ...inner, ...(environment.self === 'n2' ? { start } : {}) };
     };
     return runOnce({
-      ...{ target: { ...notebook, node }, scenario: flaw.scenario, variant: {}, seed: 7, world: 'sim' },
-      ...{ registries: registry, createWorld },
+      target: { ...notebook, node },
+      scenario: flaw.scenario,
+      settings: {},
+      seed: 7,
+      world: 'sim',
+      registries: registry,
+      createWorld,
     });
   });
-  expect(difference).toMatch(/a message of n2 reached n1 at 0\.00\d+ s, with other content$/);
+  expect(difference).toMatch(/a message from n2 reached n1 at 0\.00\d+ s, with different content$/);
 });

@@ -1,18 +1,18 @@
 /**
- * Where two executions of one seed part: the question after the determinism guard has seen two hashes.
+ * Finds the first event at which two executions of one seed differ, after the determinism check has seen two different hashes.
  *
- * Both runs are made anew, since a hash says nothing of what went into it. What is not drawn from the
- * seed may come out alike by chance, so there are a few pairs before it is given up.
+ * A hash does not reveal its input, so the run is repeated with tracing. A nondeterministic run may repeat by chance, so
+ * several pairs are tried.
  */
 import { type EventCode, eventCode } from '../sim/fingerprint.ts';
 import { createSimWorld } from '../sim/world.ts';
 import type { WorldFactory } from './run.ts';
 
 const pairs = 5;
-/** A run has tens of thousands of events; behind so many nobody looks. */
-const mostEvents = 1_000_000;
+/** Bounds the memory of a trace. A typical run has tens of thousands of events. */
+const maxEvents = 1_000_000;
 
-/** @param run makes the same run once, in the world that it is given. */
+/** @param run performs the run once, in the given world. */
 export async function firstDifference(run: (createWorld: WorldFactory) => Promise<unknown>): Promise<string> {
   for (let pair = 0; pair < pairs; pair++) {
     const first = await traced(run);
@@ -20,7 +20,7 @@ export async function firstDifference(run: (createWorld: WorldFactory) => Promis
     const difference = differenceOf(first, second);
     if (difference !== undefined) return difference;
   }
-  return `${pairs} more pairs of executions were the same, so the event at which they part is not known`;
+  return `${pairs} more pairs of executions were identical, so the first differing event is unknown`;
 }
 
 interface Traced {
@@ -39,7 +39,7 @@ async function traced(run: (createWorld: WorldFactory) => Promise<unknown>): Pro
     return createSimWorld({
       ...options,
       trace(kind, time, a, b, c) {
-        if (numbers.length < width * mostEvents) numbers.push(kind, time, a, b, c);
+        if (numbers.length < width * maxEvents) numbers.push(kind, time, a, b, c);
       },
     });
   });
@@ -48,35 +48,35 @@ async function traced(run: (createWorld: WorldFactory) => Promise<unknown>): Pro
 
 function differenceOf(first: Traced, second: Traced): string | undefined {
   const end = Math.max(first.numbers.length, second.numbers.length);
-  for (let place = 0; place < end; place += width) {
-    const one = first.numbers.slice(place, place + width);
-    const other = second.numbers.slice(place, place + width);
-    if (one.every((number, index) => number === other[index]) && one.length === other.length) continue;
-    const [before, after] = [textOf(one, first.nodes), textOf(other, second.nodes)];
-    const told = before === after ? `${before}, with other content` : `${before}; then ${after}`;
-    return `the first event that differs is number ${place / width + 1}: ${told}`;
+  for (let offset = 0; offset < end; offset += width) {
+    const left = first.numbers.slice(offset, offset + width);
+    const right = second.numbers.slice(offset, offset + width);
+    if (left.every((number, index) => number === right[index]) && left.length === right.length) continue;
+    const [before, after] = [textOf(left, first.nodes), textOf(right, second.nodes)];
+    const description = before === after ? `${before}, with different content` : `${before}; then ${after}`;
+    return `the first event that differs is number ${offset / width + 1}: ${description}`;
   }
   return undefined;
 }
 
 function textOf([kind, time, a, b]: readonly number[], nodes: readonly string[]): string {
   if (kind === undefined || time === undefined || a === undefined || b === undefined) return 'the end of the run';
-  const words = sentences[kind as EventCode];
-  return `${words(nodes[a] ?? String(a), nodes[b] ?? String(b), a)} at ${(time / 1e9).toFixed(6)} s`;
+  const describe = descriptions[kind as EventCode];
+  return `${describe(nodes[a] ?? String(a), nodes[b] ?? String(b), a)} at ${(time / 1e9).toFixed(6)} s`;
 }
 
-/** As the numbers enter the hash: the names of the first two where they are nodes, and the first one as it is. */
-const sentences: Readonly<Record<EventCode, (a: string, b: string, client: number) => string>> = {
-  [eventCode.deliver]: (from, to) => `a message of ${from} reached ${to}`,
-  [eventCode.lose]: (from, to) => `a message of ${from} to ${to} was lost`,
-  [eventCode.timer]: (node) => `a timer of ${node} rang`,
-  [eventCode.request]: (_, node, client) => `a request of process ${client} reached ${node}`,
-  [eventCode.reply]: (_, node, client) => `${node} answered process ${client}`,
-  [eventCode.settle]: (_, node, client) => `process ${client} had its answer from ${node}`,
-  [eventCode.sync]: (node) => `a sync of ${node} was done`,
+/** Describes a traced event. Receives its first two arguments as node names, and the first one again as a number. */
+const descriptions: Readonly<Record<EventCode, (a: string, b: string, client: number) => string>> = {
+  [eventCode.deliver]: (from, to) => `a message from ${from} reached ${to}`,
+  [eventCode.lose]: (from, to) => `a message from ${from} to ${to} was lost`,
+  [eventCode.timer]: (node) => `a timer of ${node} fired`,
+  [eventCode.request]: (_, node, client) => `a request from client ${client} reached ${node}`,
+  [eventCode.reply]: (_, node, client) => `${node} answered client ${client}`,
+  [eventCode.settle]: (_, node, client) => `client ${client} received its reply from ${node}`,
+  [eventCode.sync]: (node) => `a sync of ${node} completed`,
   [eventCode.life]: (node) => `${node} started, stopped or paused`,
-  [eventCode.fault]: () => 'a fault was injected or was healed',
+  [eventCode.fault]: () => 'a fault was injected or healed',
   [eventCode.action]: () => 'the harness acted',
-  [eventCode.note]: (node) => `${node} made a note`,
-  [eventCode.wake]: () => 'a nemesis woke',
+  [eventCode.note]: (node) => `${node} recorded a note`,
+  [eventCode.wake]: () => 'a nemesis woke up',
 };

@@ -1,9 +1,9 @@
 /**
- * A small target for the tests of this folder, and a registry module as workers import it: numbers are added to a notebook
- * that the first node keeps on disk. Its one flaw acknowledges before the sync, so that a power failure loses numbers. With
- * `sync: 'retried'` it syncs again after a sync that failed, where it should die.
+ * A small target for tests, and a registry module that workers can import. Clients add numbers to a notebook that the first
+ * node stores on disk. Its flaw acknowledges before the sync, so a power cut loses numbers. With `sync: 'retried'`, it retries
+ * a failed sync instead of crashing.
  *
- * The others only pass requests on, which is enough for partitions and kills to matter.
+ * The other nodes only forward requests, which is enough for partitions and kills to matter.
  */
 
 import type { Nemesis } from '../core/faults/cluster.ts';
@@ -23,8 +23,8 @@ import type { History, Json, VariantSettings } from '../core/model/types.ts';
 import { type Checker, invalid, unknown, valid } from '../core/model/verdict.ts';
 import { HarnessError } from '../core/util/errors.ts';
 
-const node: NodeFactory = ({ self, nodes, disk, network, metrics, mark }, variant) => {
-  const keeper = nodes[0] as string;
+const node: NodeFactory = ({ self, nodes, disk, network, metrics, mark }, settings) => {
+  const owner = nodes[0] as string;
   const waiting = new Map<number, (body: Json) => void>();
   let tickets = 0;
   const numbers = (): number[] => {
@@ -37,11 +37,11 @@ const node: NodeFactory = ({ self, nodes, disk, network, metrics, mark }, varian
   const sync = (done: () => void): void =>
     disk.sync('notebook', (error) => {
       if (error === undefined) done();
-      else if (variant.sync === 'retried') sync(done);
+      else if (settings.sync === 'retried') sync(done);
       else throw error;
     });
   const keep = (body: { verb: string; value: number }, reply: (body: Json) => void): void => {
-    if (variant.explodes === body.value) throw new Error('the notebook burst');
+    if (settings.explodes === body.value) throw new Error('the notebook burst');
     if (body.verb === 'read') {
       reply({ numbers: numbers() });
       return;
@@ -51,15 +51,15 @@ const node: NodeFactory = ({ self, nodes, disk, network, metrics, mark }, varian
     disk.append('notebook', bytes);
     metrics.add('numbers_total');
     const done = (): void => reply({ kept: body.value });
-    if (variant.sync === false) done();
+    if (settings.sync === false) done();
     else sync(done);
   };
   return {
     start() {
-      // Whole numbers again after a torn write.
+      // Drop the partial number that a torn write may have left.
       const length = disk.read('notebook')?.length;
       if (length !== undefined) mark('restarted');
-      if (variant.sync === false) mark('hurried');
+      if (settings.sync === false) mark('hurried');
       if (length === undefined) {
         disk.append('notebook', new Uint8Array());
         disk.syncDirectory(() => {});
@@ -82,14 +82,14 @@ const node: NodeFactory = ({ self, nodes, disk, network, metrics, mark }, varian
       waiting.delete(ticket);
     },
     onRequest(body, reply) {
-      if (self === keeper) {
+      if (self === owner) {
         keep(body as { verb: string; value: number }, reply);
         return;
       }
       waiting.set(tickets, reply);
-      network.send(keeper, { type: 'ask', ticket: tickets++, content: body });
+      network.send(owner, { type: 'ask', ticket: tickets++, content: body });
     },
-    inspect: () => ({ leads: self === keeper }),
+    inspect: () => ({ leads: self === owner }),
   };
 };
 
@@ -104,7 +104,7 @@ const client: ClientFactory = (connection) => ({
   close() {},
 });
 
-/** What was acknowledged must be in the last read. */
+/** Every acknowledged number must be in the final read. */
 export const nothingLost: Checker = {
   name: 'nothing-lost',
   check({ operations }: History) {
@@ -161,7 +161,7 @@ export const scenario: Scenario = {
   checkers: [],
 };
 
-/** Fires when a node restarts with fewer numbers than its counter had: stands in for a line of the document. */
+/** Its signal fires if numbers are missing at the end. */
 const unsyncedFlaw = defineFlaw({
   name: 'unsynced',
   about: 'acknowledges before the sync',
@@ -178,7 +178,7 @@ const unsyncedFlaw = defineFlaw({
   },
 });
 
-/** A pattern around one flaw, for suites of every outcome. */
+/** A pattern with the given flaws. */
 export const patternOf = (name: string, ...flaws: readonly Flaw[]) =>
   definePattern({
     id: `notebook/${name}`,
@@ -189,21 +189,21 @@ export const patternOf = (name: string, ...flaws: readonly Flaw[]) =>
   });
 
 const changed = (name: string, change: Partial<Flaw>): Flaw => ({ ...(unsyncedFlaw as Flaw), name, ...change });
-const { signal: _, ...unsignalled } = unsyncedFlaw as Flaw;
+const { signal: _, ...withoutSignal } = unsyncedFlaw as Flaw;
 
-/** Convicts whoever was hit early and often, which few are. */
-const endures: Checker = {
-  name: 'endures',
-  check({ header: { twin, schedule } }) {
+/** Fails the buggy variant if faults come early and often, which few seeds produce. */
+const rareFailure: Checker = {
+  name: 'rareFailure',
+  check({ header: { twin: variant, schedule } }) {
     const [first] = schedule;
-    const because = `it was hit ${schedule.length} times, first after ${(first?.at ?? 0) / 1e9} s`;
-    return twin === 'flawed' && schedule.length > 4 && (first?.at ?? 0) < milliseconds(530)
-      ? invalid('endures', [{ name: 'worn-out', because, operations: [] }], because)
-      : valid('endures', because);
+    const because = `${schedule.length} faults, the first after ${(first?.at ?? 0) / 1e9} s`;
+    return variant === 'flawed' && schedule.length > 4 && (first?.at ?? 0) < milliseconds(530)
+      ? invalid('rareFailure', [{ name: 'worn-out', because, operations: [] }], because)
+      : valid('rareFailure', because);
   },
 };
 
-/** One pattern for each status that a finding can have, and one whose flaw shows seldom. */
+/** One pattern for each status, and one whose flaw rarely shows. */
 export const patterns = [
   patternOf('reproduced', unsyncedFlaw),
   patternOf('harmless', changed('harmless', { switches: { colour: 'red' } })),
@@ -214,28 +214,28 @@ export const patterns = [
     changed('alarmist', { signal: { name: 's', quote: 'q', fires: () => ({ at: 0, because: 'always' }) } }),
   ),
   patternOf('regressed', {
-    ...unsignalled,
+    ...withoutSignal,
     name: 'regressed',
     scenario: { ...scenario, settings: { sync: false } },
   }),
   patternOf('no-opinion', {
-    ...unsignalled,
+    ...withoutSignal,
     name: 'no-opinion',
     scenario: {
       ...scenario,
       checkers: [
         {
-          name: 'sulks',
+          name: 'throws',
           check: ({ header }) => {
             if (header.twin === 'fixed') throw new Error('not today');
-            return valid('sulks', 'fine');
+            return valid('throws', 'fine');
           },
         },
       ],
     },
   }),
   patternOf('crashed', {
-    ...unsignalled,
+    ...withoutSignal,
     name: 'crashed',
     scenario: {
       ...scenario,
@@ -243,11 +243,11 @@ export const patterns = [
     },
   }),
   patternOf('seldom', {
-    ...unsignalled,
+    ...withoutSignal,
     name: 'seldom',
     switches: { colour: 'red' },
     expect: ['worn-out'],
-    scenario: { ...scenario, workload: 'idle', rate: 10, checkers: [endures] },
+    scenario: { ...scenario, workload: 'idle', rate: 10, checkers: [rareFailure] },
   }),
 ] as const;
 
@@ -269,7 +269,7 @@ export const notebook: Target = defineTarget({
 export const targets = { notebook };
 export const workloads = { adds, idle };
 
-/** Cuts the power of the keeper, or of the node that is named. */
+/** Cuts the power of the first node, or of the given one. */
 const dark: Nemesis = {
   name: 'dark',
   about: 'cuts the power of one node',

@@ -1,18 +1,18 @@
 /**
- * Checkers that look on while the run goes on, so that a run may end as soon as it is convicted.
+ * Runs online checkers during a run, so that it can stop at the first violation.
  *
- * It stands between the run and the recorder, and sees operations in the order in which they are
- * recorded. What the file holds at that moment is the prefix that convicts.
+ * It wraps the recorder and sees operations in the order in which they are recorded, so the history file always contains the
+ * prefix that proves the violation.
  */
 import type { Recorder } from '../core/history/history.ts';
 import type { Operation } from '../core/model/types.ts';
 import type { Checker, Watch } from '../core/model/verdict.ts';
 
 export interface OnlineChecker {
-  /** The recorder to use in place of the one that it was given. */
+  /** Use this recorder instead of the wrapped one. */
   readonly recorder: Recorder;
-  /** Who convicted it, and of what; undefined while nobody has. */
-  convicted(): string | undefined;
+  /** The checker's name and its explanation, or undefined if there is no violation so far. */
+  violation(): string | undefined;
 }
 
 export function createOnlineChecker(recorder: Recorder, checkers: readonly Checker[]): OnlineChecker {
@@ -20,19 +20,19 @@ export function createOnlineChecker(recorder: Recorder, checkers: readonly Check
     const watch = checker.watch?.(recorder.header);
     return watch === undefined ? [] : [{ name: checker.name, watch }];
   });
-  // Most runs are judged at their end: nobody looks on, and no operation is kept twice.
-  if (watches.length === 0) return { convicted: () => undefined, recorder };
+  // Most runs are checked only at the end. Skip the wrapper, so that no operation is stored twice.
+  if (watches.length === 0) return { violation: () => undefined, recorder };
   const open = new Map<number, Operation>();
-  let convicted: string | undefined;
-  const tell = (event: 'called' | 'returned', operation: Operation): void => {
-    if (convicted !== undefined) return;
+  let violation: string | undefined;
+  const notify = (event: 'called' | 'returned', operation: Operation): void => {
+    if (violation !== undefined) return;
     for (const { name, watch } of watches) {
       const because = watch[event](operation);
-      if (because !== undefined) convicted ??= `${name}: ${because}`;
+      if (because !== undefined) violation ??= `${name}: ${because}`;
     }
   };
   return {
-    convicted: () => convicted,
+    violation: () => violation,
     recorder: {
       ...recorder,
       invoke(invocation, process, node, at, phase, due) {
@@ -40,7 +40,7 @@ export function createOnlineChecker(recorder: Recorder, checkers: readonly Check
         const completion = { type: 'info', error: 'open' } as const;
         const operation: Operation = { ...invocation, index, process, node, calledAt: at, completion, phase };
         open.set(index, operation);
-        tell('called', operation);
+        notify('called', operation);
         return index;
       },
       complete(index, completion, at) {
@@ -48,7 +48,7 @@ export function createOnlineChecker(recorder: Recorder, checkers: readonly Check
         const called = open.get(index);
         open.delete(index);
         if (called === undefined) return;
-        tell('returned', { ...called, completion, returnedAt: at });
+        notify('returned', { ...called, completion, returnedAt: at });
       },
     },
   };

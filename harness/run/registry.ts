@@ -1,19 +1,19 @@
 /**
- * What names stand for. A pattern has functions, and a function neither crosses a thread nor stands in a file: tasks and
- * the headers of histories tell names, and whoever gets them looks here for what they mean.
+ * Resolves names to targets, workloads and nemeses. Patterns contain functions, which cannot be sent to a thread or stored in
+ * a file, so tasks and history headers refer to them by name.
  */
 import type { Nemesis } from '../core/faults/cluster.ts';
 import type { FailurePattern, Flaw, Target, Workload } from '../core/model/target.ts';
 import { flawsOf } from './run-config.ts';
 import { sabotagesOf } from './sabotage.ts';
 
-/** What names in scenarios stand for. */
+/** The workloads and nemeses that scenarios refer to by name. */
 export interface Registries {
   readonly workloads: Readonly<Record<string, Workload>>;
   readonly nemeses: Readonly<Record<string, Nemesis>>;
 }
 
-/** What the module that a worker imports must export. */
+/** The exports of the module that worker threads import. */
 export interface Registry extends Registries {
   readonly targets: Readonly<Record<string, Target>>;
 }
@@ -30,7 +30,7 @@ export interface NamedFlaw {
   readonly flaw: Flaw;
 }
 
-/** Undefined where the registry lacks any of the three. */
+/** Returns undefined if the target, the pattern or the flaw is unknown. */
 export function findFlaw({ targets }: Registry, names: FlawNames): NamedFlaw | undefined {
   const target = targets[names.target];
   const pattern = target?.patterns.find(({ id }) => id === names.pattern);

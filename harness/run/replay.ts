@@ -1,9 +1,8 @@
 /**
- * One run of a pattern again, from its seed or as its history tells it: in the simulator the same bytes, in containers the
- * same circumstances. A run may be brought from one of these worlds to the other.
+ * Repeats one run of a pattern, from its seed or from its history's header. The simulator produces the same bytes. Docker gets the
+ * same configuration and schedule. A run can also be replayed in the other of these two worlds.
  *
- * Messages are recorded by default, which a suite does only for the runs it shows. They are part of the
- * file but not of the run: the hash is the same without them.
+ * Messages are recorded by default. They are part of the file but do not affect the run or its hash.
  */
 
 import { createHash } from 'node:crypto';
@@ -11,78 +10,78 @@ import type { Scenario } from '../core/model/target.ts';
 import type { HistoryHeader, VariantSettings } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
+import { type WithFormerNames, withCurrentNames } from './deprecated.ts';
 import { findFlaw, type NamedFlaw, type Registry } from './registry.ts';
-import { type FullRunResult, type RunOptions, runOnce } from './run.ts';
+import { type FullRunResult, type RunConfig, runOnce } from './run.ts';
 import {
   changesOf,
+  crossWorldScenario,
   type Overrides,
-  scenarioElsewhere,
   type VariantName,
   variantOf,
-  withTimeForStorms,
+  withSwarmDuration,
 } from './run-config.ts';
 
-type Told = 'seed' | 'world' | 'cameFrom' | 'schedule' | 'story' | 'stalls' | 'messages';
-
-export interface ReplayOptions
+/** Identifies a run, so that it can be repeated. */
+export interface Origin
   extends NamedFlaw,
-    Pick<RunOptions, Told | 'registries' | 'createWorld' | 'sink' | 'signal' | 'logs'> {
-  readonly twin: VariantName;
+    Pick<RunConfig, 'seed' | 'world' | 'sourceWorld' | 'schedule' | 'script' | 'stalls'> {
+  readonly variant: VariantName;
   readonly overrides?: Overrides;
-  readonly variant?: VariantSettings;
-  /** How many the script has, whatever the scenario says. */
+  /** Default: the variant's settings. */
+  readonly settings?: VariantSettings;
+  /** Overrides the scenario's number of nodes. */
   readonly nodes?: number;
 }
 
+export type ReplayOptions = Origin &
+  Pick<RunConfig, 'registries' | 'createWorld' | 'messages' | 'sink' | 'signal' | 'logs'>;
+
 export interface Replay {
   readonly run: FullRunResult;
-  /** SHA-256 over the history's lines: the same for the same seed, in the simulator. */
+  /** SHA-256 of the history's lines. In the simulator, the same seed gives the same digest. */
   readonly digest: string;
 }
 
-export async function replay(options: ReplayOptions): Promise<Replay> {
-  const { target, pattern, flaw, twin, seed, world, registries, createWorld, signal, messages = true } = options;
-  const { cameFrom = world, nodes } = options;
-  const overrides = withTimeForStorms(flaw, cameFrom, options.overrides ?? {});
-  const planned = asStored(scenarioElsewhere(flaw, cameFrom, world, overrides), options.variant);
-  const scenario = nodes === undefined ? planned : { ...planned, nodes };
-  const variant = options.variant ?? variantOf(target, flaw, scenario, twin);
+export async function replay(given: WithFormerNames<ReplayOptions>): Promise<Replay> {
+  const { overrides: requested = {}, nodes, sink, ...options } = withCurrentNames<ReplayOptions>(given);
+  const { sourceWorld = options.world, ...config } = options;
+  const { target, flaw, variant, world, settings } = config;
+  const overrides = withSwarmDuration(flaw, sourceWorld, requested);
+  const planned = crossWorldScenario(flaw, sourceWorld, world, overrides);
+  const scenario = { ...(settings === undefined ? planned : withoutVariedSettings(planned)), ...defined({ nodes }) };
   const hash = createHash('sha256');
   const run = await runOnce({
-    ...{ target, pattern, flaw, twin, scenario, variant, seed, world, registries, messages },
+    messages: true,
+    ...config,
+    scenario,
+    settings: settings ?? variantOf(target, flaw, scenario, variant),
     stopEarly: overrides.stopEarly ?? false,
     ...changesOf(overrides),
-    ...(cameFrom === world ? {} : { cameFrom }),
+    ...(sourceWorld === world ? {} : { sourceWorld }),
     sink(line) {
       hash.update(line).update('\n');
-      options.sink?.(line);
+      sink?.(line);
     },
-    ...defined({ schedule: options.schedule, story: options.story, stalls: options.stalls }),
-    ...defined({ createWorld, signal, logs: options.logs }),
   });
   return { run, digest: hash.digest('hex') };
 }
 
-/** Settings that a history tells are not drawn again: a later version may draw others. */
-const asStored = (scenario: Scenario, told: VariantSettings | undefined): Scenario =>
-  told === undefined || scenario.varied === undefined
-    ? scenario
-    : { ...scenario, varied: { ...scenario.varied, settings: {} } };
-
-/** All that makes a run but its registries and where it is written to. */
-export type Origin = Omit<ReplayOptions, 'registries' | 'createWorld' | 'messages' | 'sink' | 'signal' | 'logs'>;
+/** Stored settings are not drawn again, because a later version might draw different ones. */
+const withoutVariedSettings = (scenario: Scenario): Scenario =>
+  scenario.varied === undefined ? scenario : { ...scenario, varied: { ...scenario.varied, settings: {} } };
 
 /**
- * What a stored history says it was, so that it can be run again.
+ * Reads a run's origin from the header of its history.
  *
- * @throws HarnessError where its header names nothing that the registry has.
+ * @throws HarnessError if the registry does not have the target, pattern or flaw.
  */
-export function originOf(header: HistoryHeader, registry: Registry): Origin {
+export function originOf(header: HistoryHeader, registry: Registry): Origin & { readonly settings: VariantSettings } {
   if (header.world === 'process') {
     throw new HarnessError({
       code: 'bad-input',
-      message: 'The history is of a program of its own, and no seed can repeat what a process does.',
-      hint: 'Run it once more with the command that its report shows, or judge the history with `pitchpole check`.',
+      message: 'This history comes from an external program, which cannot be replayed from a seed.',
+      hint: 'Run it again with the command in its report, or check the history with `pitchpole check`.',
     });
   }
   const named = findFlaw(registry, header);
@@ -90,13 +89,19 @@ export function originOf(header: HistoryHeader, registry: Registry): Origin {
     const name = [header.target, header.pattern, header.flaw].filter((part) => part !== undefined).join(', ');
     throw new HarnessError({
       code: 'bad-input',
-      message: `The history is of ${name}, which is not known here.`,
-      hint: 'Replay it with the version and the config file that it was made with.',
+      message: `This history comes from a test that is not defined here: ${name}.`,
+      hint: 'Replay it with the pitchpole version and the config file that produced it.',
     });
   }
-  const { twin = 'flawed', seed, world, variant, schedule, story, changed, cameFrom, nodes } = header;
   return {
-    ...{ ...named, twin, seed, world, variant, schedule, nodes: nodes.length, stalls: header.stalls === true },
-    ...defined({ overrides: changed, story, cameFrom }),
+    ...named,
+    variant: header.twin ?? 'flawed',
+    seed: header.seed,
+    world: header.world,
+    settings: header.variant,
+    schedule: header.schedule,
+    nodes: header.nodes.length,
+    stalls: header.stalls === true,
+    ...defined({ overrides: header.changed, script: header.story, sourceWorld: header.cameFrom }),
   };
 }

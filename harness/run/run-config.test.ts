@@ -5,11 +5,11 @@ import type { Flaw } from '../core/model/target.ts';
 import { named } from '../suite/suite.fixture.ts';
 import * as notebooks from './notebook.fixture.ts';
 import { replay } from './replay.ts';
-import { circumstancesOf, scenarioOf, seedOf, variantOf } from './run-config.ts';
+import { runConfigOf, scenarioOf, seedOf, variantOf } from './run-config.ts';
 
 const { notebook } = notebooks;
 
-test('a variant is the reference, the settings of both variants, and the switches of the flawed one', () => {
+test('settings combine the reference, the scenario and, in the buggy variant, the switches', () => {
   const flaw: Flaw = {
     ...(named('reproduced').flaws[0] as Flaw),
     inDocker: { rate: 9 },
@@ -28,13 +28,13 @@ test('a variant is the reference, the settings of both variants, and the switche
   expect(seedOf(0xffffffff, 2)).toBe(1);
 });
 
-test('a storm has time for its faults, and the history tells how much', () => {
+test('a swarm of faults extends the run, and the header records it', () => {
   const pattern = named('reproduced');
   const of = (world: 'sim' | 'docker', duration?: number) => {
     const plan = [swarm(fault('kill', seconds(1)))];
-    const overrides = duration === undefined ? { weather: plan } : { weather: plan, duration };
+    const overrides = duration === undefined ? { faultPlan: plan } : { faultPlan: plan, duration };
     const found = { target: notebook, pattern, flaw: pattern.flaws[0] as Flaw };
-    const { scenario, changed } = circumstancesOf(found, 'fixed', world, overrides);
+    const { scenario, changed } = runConfigOf(found, 'fixed', world, overrides);
     return [scenario.duration, changed?.duration];
   };
   expect(of('docker')).toEqual([seconds(20), seconds(20)]);
@@ -42,11 +42,17 @@ test('a storm has time for its faults, and the history tells how much', () => {
   expect(of('sim')).toEqual([seconds(10), seconds(10)]);
 });
 
-test('a storm that is replayed by its seed lasts as long as it did', async () => {
+test('a replay by seed extends the run in the same way', async () => {
   const pattern = named('reproduced');
   const { run } = await replay({
-    ...{ target: notebook, pattern, flaw: pattern.flaws[0] as Flaw, twin: 'fixed', seed: 1, world: 'sim' },
-    ...{ registries: notebooks, overrides: { weather: [swarm(fault('dark', seconds(1)))] } },
+    target: notebook,
+    pattern,
+    flaw: pattern.flaws[0] as Flaw,
+    variant: 'fixed',
+    seed: 1,
+    world: 'sim',
+    registries: notebooks,
+    overrides: { faultPlan: [swarm(fault('dark', seconds(1)))] },
   });
   expect(run.history.header.load?.duration).toBe(seconds(10));
 });

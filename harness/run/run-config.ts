@@ -1,9 +1,10 @@
 /**
- * What a pattern, a flaw and a variant come to in a given world: the scenario and the variant of one run. Everybody who
- * runs anything asks here, so that a replay is the same run.
+ * Derives the scenario and the target settings of a run from a flaw, a variant, a world and the user's overrides. Every command
+ * uses these functions, so a replay gets the same configuration as the original run.
  */
 
 import { isAsPlanned } from '../core/model/as-planned.ts';
+import type { Asked } from '../core/model/finding.ts';
 import {
   type FailurePattern,
   type FaultPlan,
@@ -20,124 +21,157 @@ import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import type { NamedFlaw } from './registry.ts';
 
+/** `flawed` is the buggy variant. */
 export type VariantName = 'flawed' | 'fixed';
 
-/** All that decides a run but its seed and what its names stand for. */
-export function circumstancesOf(
-  { target, pattern, flaw }: NamedFlaw,
-  twin: VariantName,
-  world: WorldKind,
-  given: Overrides = {},
-) {
-  const overrides = withTimeForStorms(flaw, world, given);
-  const scenario = scenarioOf(flaw, world, overrides);
-  return {
-    ...{ target, pattern, flaw, twin, world, scenario, variant: variantOf(target, flaw, scenario, twin) },
-    ...changesOf(overrides),
-  };
-}
-
-/**
- * Where many classes of faults go on at once, those of a short run would pile up, and nobody would be served. In containers each is
- * hit, proven and healed in real time, a good part of a second.
- */
-const stormLasts: Partial<Readonly<Record<WorldKind, Nanos>>> = { sim: 10_000_000_000, docker: 20_000_000_000 };
-
-export function withTimeForStorms(flaw: Flaw, world: WorldKind, overrides: Overrides): Overrides {
-  const isStorm = overrides.weather?.some((part) => 'swarm' in part) === true;
-  const lasts = stormLasts[world];
-  if (lasts === undefined || !isStorm || overrides.duration !== undefined) return overrides;
-  return { ...overrides, duration: Math.max(lasts, scenarioOf(flaw, world).duration) };
-}
-
-/** What a person changed for this run, over what the pattern says. */
+/** The user's changes to a pattern's scenario. */
 export interface Overrides extends Changes {
-  /** This one, or several with commas between, without options, instead of the scenario's faults. */
+  /** Comma-separated nemeses, without options, that replace the scenario's faults. */
   readonly nemesis?: string;
-  /** The same as the scenario's faults, instead of them. */
+  /** Replaces the scenario's faults. */
+  readonly faultPlan?: readonly FaultPlan[];
+  /** @deprecated The name of `faultPlan` in stored results. */
   readonly weather?: readonly FaultPlan[];
 }
 
+function splitOverrides({ nemesis, weather, faultPlan = weather, ...changes }: Overrides) {
+  return { nemesis, faultPlan, changes };
+}
+
+export const faultPlanOf = (overrides: Overrides): readonly FaultPlan[] | undefined =>
+  splitOverrides(overrides).faultPlan;
+
+/** The overrides as `result.json` and `progress.json` store them. */
+export const storedOverrides = ({ faultPlan, ...overrides }: Overrides): Asked['overrides'] => ({
+  ...overrides,
+  ...defined({ weather: faultPlan }),
+});
+
+/** Everything that `runOnce` needs except the seed and the registries. */
+export function runConfigOf(
+  { target, pattern, flaw }: NamedFlaw,
+  variant: VariantName,
+  world: WorldKind,
+  given: Overrides = {},
+) {
+  const overrides = withSwarmDuration(flaw, world, given);
+  const scenario = scenarioOf(flaw, world, overrides);
+  const settings = variantOf(target, flaw, scenario, variant);
+  return { target, pattern, flaw, variant, world, scenario, settings, ...changesOf(overrides) };
+}
+
+/** @deprecated Use `runConfigOf`. */
+export function circumstancesOf(named: NamedFlaw, twin: VariantName, world: WorldKind, overrides?: Overrides) {
+  const { settings, variant: _, ...config } = runConfigOf(named, twin, world, overrides);
+  return { ...config, twin, variant: settings };
+}
+
+/**
+ * The minimum duration of a run under a swarm of faults. In a shorter run the faults would pile up and no operation would succeed.
+ * In Docker, injecting, verifying and healing one fault takes a good part of a second.
+ */
+const swarmDuration: Partial<Readonly<Record<WorldKind, Nanos>>> = { sim: 10_000_000_000, docker: 20_000_000_000 };
+
+export function withSwarmDuration(flaw: Flaw, world: WorldKind, overrides: Overrides): Overrides {
+  const isSwarm = faultPlanOf(overrides)?.some((part) => 'swarm' in part) === true;
+  const minimum = swarmDuration[world];
+  if (minimum === undefined || !isSwarm || overrides.duration !== undefined) return overrides;
+  return { ...overrides, duration: Math.max(minimum, scenarioOf(flaw, world).duration) };
+}
+
 export function scenarioOf(flaw: Flaw, world: WorldKind, overrides: Overrides = {}): Scenario {
-  const { nemesis, weather, stopEarly: _, otherFaults: __, ...plain } = overrides;
+  const { nemesis, faultPlan, changes } = splitOverrides(overrides);
+  const { stopEarly: _, otherFaults: __, ...fields } = changes;
   const planned = { ...flaw.scenario, ...(world === 'docker' ? flaw.inDocker : {}) };
-  const scenario = { ...planned, ...plain };
+  const scenario = { ...planned, ...fields };
+  const faults = nemesis?.split(',').map((name) => repeatedFault(name, scenario.duration)) ?? faultPlan;
   return {
     ...scenario,
-    // Another workload does not know the options of the one that was planned.
+    // A different workload does not accept the planned workload's options.
     ...(scenario.workload === planned.workload ? {} : { workloadOptions: {} }),
-    ...defined({ varied: unchosen(planned, plain) }),
-    ...defined({ faults: weather }),
-    ...(nemesis === undefined
-      ? {}
-      : { faults: nemesis.split(',').map((name) => againAndAgain(name, scenario.duration)) }),
+    ...defined({ varied: variedWithout(planned, fields), faults }),
   };
 }
 
-/** What a person has chosen is drawn no more. */
-function unchosen({ varied, workload }: Scenario, chosen: Partial<Scenario>): Varied | undefined {
+/** A value that the user has set is no longer drawn from the seed. */
+function variedWithout({ varied, workload }: Scenario, chosen: Partial<Scenario>): Varied | undefined {
   if (varied === undefined) return undefined;
   const { rate, concurrency, workloadOptions, ...rest } = varied;
-  const isOther = chosen.workload !== undefined && chosen.workload !== workload;
+  const isOtherWorkload = chosen.workload !== undefined && chosen.workload !== workload;
   return {
     ...rest,
     ...(chosen.rate === undefined ? defined({ rate }) : {}),
     ...(chosen.concurrency === undefined ? defined({ concurrency }) : {}),
-    ...(isOther ? {} : defined({ workloadOptions })),
+    ...(isOtherWorkload ? {} : defined({ workloadOptions })),
   };
 }
 
-/** What of it a history's header has to tell: its schedule tells which faults. Empty where nothing is changed. */
-export function changesOf({ nemesis, weather, ...plain }: Overrides): { readonly changed?: Changes } {
-  const otherFaults = nemesis !== undefined || (weather !== undefined && !isOneCrash(weather));
-  const changed = otherFaults ? { ...plain, otherFaults } : plain;
+/** The overrides as a history's header records them. The faults themselves are in the header's schedule. */
+export function changesOf(overrides: Overrides): { readonly changed?: Changes } {
+  const { nemesis, faultPlan, changes } = splitOverrides(overrides);
+  const otherFaults = nemesis !== undefined || (faultPlan !== undefined && !isSingleCrashPoint(faultPlan));
+  const changed = otherFaults ? { ...changes, otherFaults } : changes;
   return Object.keys(changed).length === 0 ? {} : { changed };
 }
 
-/** What `pitchpole crash` tries, and its replays: no fault plan of a person's, but one fault that every limit has to bear. */
-const isOneCrash = ([one, ...others]: readonly FaultPlan[]): boolean =>
-  one !== undefined && others.length === 0 && 'at' in one && 'nemesis' in one.of && one.of.nemesis === 'crash-point';
+/** The fault plan of `pitchpole crash` and its replays. It does not count as a custom plan: every limit must hold under one crash. */
+const isSingleCrashPoint = ([first, ...others]: readonly FaultPlan[]): boolean =>
+  first !== undefined &&
+  others.length === 0 &&
+  'at' in first &&
+  'nemesis' in first.of &&
+  first.of.nemesis === 'crash-point';
 
-/** Whether it is the flaw's own faults and load that it is judged under. */
+/** Whether the run uses the flaw's own faults and load. */
 export const isPlanned = (overrides: Overrides): boolean => isAsPlanned(changesOf(overrides).changed);
 
-/** A run broke of what a person had asked for, and not of a pattern: each run would, so the whole suite is refused. */
-export const askedWrongly = (error: unknown, overrides: Overrides): error is HarnessError =>
+/** Whether the user's overrides caused the error. Every run would then throw it, so the whole suite is refused. */
+export const isUsageError = (error: unknown, overrides: Overrides): error is HarnessError =>
   error instanceof HarnessError && error.code === 'bad-usage' && !isPlanned(overrides);
 
-/** A flaw as it is judged: its signal is an alert that was fitted to its own faults and load, and is not asked under others. */
-export function judgedUnder(overrides: Overrides, flaw: Flaw): Flaw {
-  const { signal: _, ...unsignalled } = flaw;
-  return isPlanned(overrides) ? flaw : unsignalled;
+/** A signal is tuned to its flaw's own faults and load, so it is dropped under others. */
+export function flawUnder(overrides: Overrides, flaw: Flaw): Flaw {
+  const { signal: _, ...withoutSignal } = flaw;
+  return isPlanned(overrides) ? flaw : withoutSignal;
 }
 
-/** The load of the world that a run comes from; in the other one it is looked at, and judged, as is usual there. */
-export function scenarioElsewhere(flaw: Flaw, from: WorldKind, world: WorldKind, overrides?: Overrides): Scenario {
-  const origin = scenarioOf(flaw, from, overrides);
-  if (from === world) return origin;
+/** Keeps the load of the source world, and observes and checks as is usual in the world that the run is replayed in. */
+export function crossWorldScenario(flaw: Flaw, source: WorldKind, world: WorldKind, overrides?: Overrides): Scenario {
+  const original = scenarioOf(flaw, source, overrides);
+  if (source === world) return original;
   const { settle, observeEvery, checkers } = scenarioOf(flaw, world, overrides);
-  return { ...origin, settle, observeEvery, checkers };
+  return { ...original, settle, observeEvery, checkers };
 }
 
-/** A fault for a tenth of the time or two, then as long a rest, and so on. */
-function againAndAgain(nemesis: string, duration: Nanos): FaultRule {
+/** Alternates faults and pauses of 10% to 20% of the run each. */
+function repeatedFault(nemesis: string, duration: Nanos): FaultRule {
   const range: Range = [Math.round(duration / 10), Math.round(duration / 5)];
   return { nemesis, first: range, lasts: range, gap: range };
 }
 
-/** The flaws of a pattern, and after them its controls, which stand as flaws without switches. */
+/** A pattern's flaws, followed by its controls. */
 export const flawsOf = ({ flaws, controls = [] }: FailurePattern): readonly Flaw[] => [
   ...flaws,
   ...controls.map(flawOf),
 ];
 
-/** The reference, the scenario's settings for both variants, and for the flawed one the flaw's switches. */
-export function variantOf(target: Target, flaw: Flaw, scenario: Scenario, twin: VariantName): VariantSettings {
-  return { ...target.reference, ...scenario.settings, ...(twin === 'flawed' ? flaw.switches : {}) };
+/** The target settings of a variant: the reference, the scenario's settings and, in the buggy variant, the flaw's switches. */
+export function variantOf(target: Target, flaw: Flaw, scenario: Scenario, variant: VariantName): VariantSettings {
+  return { ...target.reference, ...scenario.settings, ...(variant === 'flawed' ? flaw.switches : {}) };
 }
 
-/** A flaw that expects nothing: only the fixed variant is run. */
+/** A control expects no anomaly and has no buggy variant. */
 export const isControl = (flaw: Flaw): boolean => flaw.expect.length === 0;
 
-/** Seed number `index` of a suite. */
+/** The variants to run for `--variant`, buggy first. */
+export const variantsOf = (flaw: Flaw, wanted: 'both' | VariantName): readonly VariantName[] =>
+  isControl(flaw) ? ['fixed'] : wanted === 'both' ? ['flawed', 'fixed'] : [wanted];
+
+/** The seed of a suite's run number `index`. */
 export const seedOf = (baseSeed: number, index: number): number => (baseSeed + index) >>> 0;
+
+/** How messages refer to a variant. A control has no variants to distinguish. */
+export function variantLabel(flaw: Flaw, variant: VariantName): string | undefined {
+  if (flaw.sabotage !== undefined) return variant === 'flawed' ? 'with sabotage' : 'without sabotage';
+  return isControl(flaw) ? undefined : `${variant === 'flawed' ? 'buggy' : 'fixed'} variant`;
+}

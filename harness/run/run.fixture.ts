@@ -1,35 +1,36 @@
-/** Runs of the notebook with what a test wants of them: its own client, its own fault, its own moment. */
+/** Runs the notebook target with a test's own client, fault or scenario. */
 import type { ActiveFault, FaultContext, Inject, Nemesis } from '../core/faults/cluster.ts';
 import { milliseconds, seconds } from '../core/model/define.ts';
 import type { Client, Connection, Scenario } from '../core/model/target.ts';
 import type { Completion, Invocation } from '../core/model/types.ts';
+import { type WithFormerNames, withCurrentNames } from './deprecated.ts';
 import { nemeses, notebook, scenario, workloads } from './notebook.fixture.ts';
-import { type RunOptions, runOnce } from './run.ts';
+import { type RunConfig, runOnce } from './run.ts';
 
 export const quiet: Scenario = { ...scenario, faults: [], duration: seconds(1) };
 
-/** A run of the notebook in the simulator; lines are the bytes that a file would hold. */
-export async function run(change: Partial<RunOptions> = {}) {
+/** Runs the notebook in the simulator. `lines` is what the history file would contain. */
+export async function run(change: WithFormerNames<Partial<RunConfig>> = {}) {
   const lines: string[] = [];
   const result = await runOnce({
     target: notebook,
     scenario: quiet,
-    variant: { sync: true },
+    settings: { sync: true },
     seed: 7,
     world: 'sim',
     registries: { workloads, nemeses },
     sink: (line) => lines.push(line),
-    ...change,
+    ...withCurrentNames<Partial<RunConfig>>(change),
   });
   return { ...result, lines };
 }
 
-/** The notebook with a client of the test's own. */
-export const withClient = (open: (connection: Connection) => Client): Partial<RunOptions> => ({
+/** The notebook with a custom client. */
+export const withClient = (open: (connection: Connection) => Client): Pick<RunConfig, 'target'> => ({
   target: { ...notebook, clients: { adds: open } },
 });
 
-/** A client that answers after 1 ms what the test says. */
+/** A client that returns `answer`'s completion after 1 ms, or never if there is none. */
 export const answering =
   (answer: (invocation: Invocation, connection: Connection) => Completion | undefined) =>
   (connection: Connection): Client => ({
@@ -45,7 +46,7 @@ export const answering =
 export const withFault = (
   nemesis: { needs?: Nemesis['needs']; inject?: Inject },
   change: Partial<Scenario> = {},
-): Partial<RunOptions> => ({
+): Pick<RunConfig, 'scenario' | 'registries'> => ({
   scenario: {
     ...quiet,
     faults: [

@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { HarnessError } from '../core/util/errors.ts';
-import { scenario } from './notebook.fixture.ts';
+import { nemeses, notebook, scenario, workloads } from './notebook.fixture.ts';
 import { quiet, run } from './run.fixture.ts';
+import { runOnce } from './run.ts';
+import { scriptOf } from './script.ts';
 
 describe('the same seed', () => {
   test.each([1, 2, 3])('gives the same bytes and the same hash: seed %i', async (seed) => {
@@ -15,43 +17,64 @@ describe('the same seed', () => {
   });
 
   test('gives the same run whether or not messages are recorded', async () => {
-    const [loud, quietly] = [await run({ scenario, messages: true }), await run({ scenario })];
-    expect(loud.hash).toBe(quietly.hash);
-    expect(loud.lines.filter((line) => !line.startsWith('{"t":"message"'))).toEqual(quietly.lines);
+    const [withMessages, without] = [await run({ scenario, messages: true }), await run({ scenario })];
+    expect(withMessages.hash).toBe(without.hash);
+    expect(withMessages.lines.filter((line) => !line.startsWith('{"t":"message"'))).toEqual(without.lines);
   });
 
-  test('another seed gives other bytes', async () => {
+  test('a different seed gives different bytes', async () => {
     expect((await run({ seed: 1 })).lines.slice(1)).not.toEqual((await run({ seed: 2 })).lines.slice(1));
   });
 });
 
-describe('what is judged', () => {
-  test('a checker that throws has no opinion', async () => {
-    const sulks = {
-      name: 'sulks',
+describe('the result of a run', () => {
+  test('a checker that throws is inconclusive', async () => {
+    const throwing = {
+      name: 'throws',
       check: () => {
         throw new Error('not today');
       },
     };
-    const { verdicts, valid } = await run({ scenario: { ...quiet, checkers: [sulks] } });
+    const { verdicts, valid } = await run({ scenario: { ...quiet, checkers: [throwing] } });
     expect(verdicts.at(-1)).toMatchObject({
-      checker: 'sulks',
+      checker: 'throws',
       valid: 'unknown',
       summary: 'the checker threw: not today',
     });
     expect(valid).toBe('unknown');
   });
 
-  test('a node that crashes of its own code is a doubt', async () => {
-    const { doubts } = await run({ variant: { sync: true, explodes: 10 } });
+  test('a node that crashes by itself makes the run inconclusive', async () => {
+    const { doubts } = await run({ settings: { sync: true, explodes: 10 } });
     expect(doubts[0]).toMatch(/^n1 crashed after 0\.\d+ s: Error: the notebook burst$/);
   });
 
-  test('unknown names are told with those that are known', async () => {
+  test('an unknown name is refused with the available ones', async () => {
     await expect(run({ scenario: { ...quiet, workload: 'dance' } })).rejects.toThrow('There is no workload `dance`.');
     const faults = [{ nemesis: 'flood', first: [0, 0], lasts: [0, 0] }] as const;
     const error = await run({ scenario: { ...quiet, faults } }).catch((caught: unknown) => caught);
     expect(error).toBeInstanceOf(HarnessError);
-    expect((error as HarnessError).hint).toBe('Known are: dark.');
+    expect((error as HarnessError).hint).toBe('Available: dark.');
   });
+});
+
+test('the former option names give the same history as the current ones', async () => {
+  const script = scriptOf((await run()).history, quiet.duration);
+  const base = {
+    target: notebook,
+    scenario: quiet,
+    seed: 7,
+    world: 'sim',
+    registries: { workloads, nemeses },
+  } as const;
+  const settings = { sync: false };
+  const current = await runOnce({ ...base, variant: 'flawed', settings, script, sourceWorld: 'docker' });
+  const former = await runOnce({ ...base, twin: 'flawed', variant: settings, story: script, cameFrom: 'docker' });
+  expect(current.history.header).toMatchObject({
+    twin: 'flawed',
+    variant: settings,
+    story: script,
+    cameFrom: 'docker',
+  });
+  expect(JSON.stringify(former.history)).toBe(JSON.stringify(current.history));
 });

@@ -1,13 +1,10 @@
-/**
- * One run from beginning to end: a scenario, a variant and a seed go in; a history, its verdicts and what the document's
- * detection line made of it come out. The same function for both worlds.
- */
+/** Performs one run in any world: from a scenario, target settings and a seed to a history and its verdicts. */
 
 import { nemesesOf } from '../core/faults/fault-plan.ts';
 import { createRecorder } from '../core/history/history.ts';
 import { deathsOf } from '../core/measure/deaths.ts';
 import { servedShare } from '../core/measure/serving.ts';
-import { judge, type RunResult } from '../core/model/finding.ts';
+import { type RunResult, validityOf } from '../core/model/finding.ts';
 import type {
   Client,
   Connection,
@@ -33,75 +30,94 @@ import { defined } from '../core/util/defined.ts';
 import { HarnessError, wordsOf } from '../core/util/errors.ts';
 import { createForkingRandom, createRandom } from '../core/util/random.ts';
 import { createSimWorld } from '../sim/world.ts';
+import { type RunOptions, withCurrentNames } from './deprecated.ts';
 import { interpret } from './interpreter.ts';
 import type { LoadShape } from './load.ts';
 import { createOnlineChecker } from './online-checker.ts';
 import type { Registries } from './registry.ts';
+import type { VariantName } from './run-config.ts';
 import { createSaboteur } from './sabotage.ts';
 import { drawSchedule } from './schedule.ts';
-import { tell, threadsOf } from './script.ts';
+import { playScript, threadsOf } from './script.ts';
 import { refuseUninstalled } from './uninstalled.ts';
 import { refuseUnreachable, unserved, vacuityOf, whyNoFault } from './vacuity.ts';
 import { drawVaried } from './varied.ts';
 
-/** Makes the world of a run; tests and the containers bring their own. */
+export type { RunOptions };
+
+/** Creates the world of a run. */
 export type WorldFactory = (options: WorldOptions) => World | Promise<World>;
 
-export interface RunOptions {
+export interface RunConfig {
   readonly target: Target;
-  /** For the header, so that the history can be judged and replayed from its file. */
+  /** Recorded in the header, so that the stored history can be checked and replayed. */
   readonly pattern?: FailurePattern;
-  /** Whose scenario and signal these are, whichever variant is run. */
+  /** The flaw that the scenario and the signal belong to, in either variant. */
   readonly flaw?: Flaw;
-  readonly twin?: 'flawed' | 'fixed';
+  /** Which variant `settings` describes. Recorded in the header; `flawed` also turns on the flaw's sabotage. */
+  readonly variant?: VariantName;
   readonly scenario: Scenario;
-  readonly variant: VariantSettings;
+  /** The settings that the target's nodes and clients receive. */
+  readonly settings: VariantSettings;
   readonly seed: number;
   readonly world: WorldKind;
-  /** Makes the world; without it the one that `world` names is made, with its defaults. */
+  /** Default: the world that `world` names, with its default options. */
   readonly createWorld?: WorldFactory;
   readonly registries: Registries;
-  /** Told faults and operations, in place of those that the scenario would draw from the seed. */
+  /** A fixed fault schedule. Overrides the one generated from the seed. */
   readonly schedule?: readonly ScheduledFault[];
-  readonly story?: Script;
-  /** For the header: how the scenario differs from the flaw's, and of which world it is where that is another. */
+  /** A fixed list of operations. Overrides the workload's generator. */
+  readonly script?: Script;
+  /** How `scenario` differs from the flaw's. Recorded in the header. */
   readonly changed?: Changes;
-  readonly cameFrom?: WorldKind;
-  /** Simulator: whether nodes stand still in the middle of a handler now and then. They do where nothing is said. */
+  /** The world that the scenario was written for, if it is not `world`. Recorded in the header. */
+  readonly sourceWorld?: WorldKind;
+  /** Whether nodes occasionally stall in the middle of a handler. Simulator only. Default: true. */
   readonly stalls?: boolean;
-  /** One of the run's futures from a moment on; simulator only. */
+  /** Switches to different random numbers at a given moment. Simulator only. */
   readonly fork?: Fork;
-  /** End the load as soon as a checker that looks on has convicted it; what is left of it would prove the same. */
+  /** Stops the load as soon as an online checker finds a violation. Default: false. */
   readonly stopEarly?: boolean;
-  /** Gets each line of the history as it happens. */
+  /** Receives each line of the history as it is recorded. */
   readonly sink?: (line: string) => void;
-  /** Told at the end what the nodes marked: each time, in that order. Simulator only. */
+  /** Receives, at the end, every mark that the nodes reached, in order. Simulator only. */
   readonly marked?: (trail: readonly string[]) => void;
-  /** Record the messages between nodes. */
+  /** Records the messages between nodes. Default: false. */
   readonly messages?: boolean;
   readonly signal?: AbortSignal;
-  /** Containers only: what node `n1` writes is kept in `<logs>.n1.log`. */
+  /** Path prefix of the node logs: `n1` writes to `<logs>.n1.log`. Docker only. */
   readonly logs?: string;
 }
 
 /** A run with its history. */
 export type FullRunResult = RunResult & { readonly history: History; readonly interrupted: boolean };
 
-/** @throws HarnessError for names and options that are wrong, any error for what only a bug can explain. */
-export async function runOnce(given: RunOptions): Promise<FullRunResult> {
-  const options = given.story === undefined ? drawVaried(given) : given;
-  const { target, scenario, variant, seed, registries } = options;
-  const began = performance.now();
+/**
+ * Runs a target once and checks the history.
+ *
+ * @throws HarnessError for an unknown name or an invalid option. Any other error is a bug.
+ */
+export function runOnce(config: RunConfig): Promise<FullRunResult>;
+/** @deprecated Use `RunConfig`, with `variant`, `settings`, `script` and `sourceWorld`. */
+export function runOnce(options: RunOptions): Promise<FullRunResult>;
+export async function runOnce(options: RunConfig | RunOptions): Promise<FullRunResult> {
+  const config = withCurrentNames<RunConfig>(options);
+  return execute(config.script === undefined ? drawVaried(config) : config);
+}
+
+async function execute(config: RunConfig): Promise<FullRunResult> {
+  const { target, scenario, settings, script, seed, registries } = config;
+  const startedAt = performance.now();
   refuseUninstalled(target);
-  const workload = named(registries.workloads, scenario.workload, 'workload');
-  const hit = options.schedule?.map(({ nemesis }) => nemesis) ?? scenario.faults.flatMap(nemesesOf);
-  for (const nemesis of hit) named(registries.nemeses, nemesis, 'nemesis');
-  const client = named(target.clients, scenario.workload, `client of ${target.name} for the workload`);
-  if (typeof client !== 'function') throw noFunction(target.name, scenario.workload, client);
+  const workload = lookUp(registries.workloads, scenario.workload, 'workload');
+  const nemesisNames = config.schedule?.map(({ nemesis }) => nemesis) ?? scenario.faults.flatMap(nemesesOf);
+  for (const nemesis of nemesisNames) lookUp(registries.nemeses, nemesis, 'nemesis');
+  const client = lookUp(target.clients, scenario.workload, `client of ${target.name} for the workload`);
+  if (typeof client !== 'function') throw notAFunction(target.name, scenario.workload, client);
   const roles = target.roles(scenario.nodes ?? target.defaultNodes);
   const { random, fork } = createForkingRandom(seed);
   const plan: WorkloadPlan = {
-    duration: options.story?.duration ?? scenario.duration,
+    duration: script?.duration ?? scenario.duration,
     rate: scenario.rate,
     random: random.split('plan'),
     nodes: Object.keys(roles),
@@ -109,26 +125,30 @@ export async function runOnce(given: RunOptions): Promise<FullRunResult> {
     options: scenario.workloadOptions ?? {},
   };
   const clientNodes = plan.nodes.filter((node) => target.clientRole === undefined || roles[node] === target.clientRole);
-  const header = headerOf(options, workload, plan);
+  const header = headerOf(config, workload, plan);
   const checkers = [...workload.checkers(plan.options), ...scenario.checkers];
-  const online = createOnlineChecker(createRecorder(header, options.sink), options.stopEarly === true ? checkers : []);
+  const online = createOnlineChecker(createRecorder(header, config.sink), config.stopEarly === true ? checkers : []);
   const { recorder } = online;
-  const { story } = options;
   const final =
-    story === undefined
+    script === undefined
       ? workload.final?.({ ...plan, nodes: clientNodes, soFar: recorder.soFar })
-      : tell(story, 'final');
-  const createWorld = options.createWorld ?? (await worldOf(options.world, registries));
+      : playScript(script, 'final');
+  const createWorld = config.createWorld ?? (await worldFactoryOf(config.world, registries));
   const world = await createWorld({
-    ...{ target, variant, roles, seed, recorder, messages: options.messages ?? false },
-    ...defined({ fork: options.fork, signal: options.signal, logs: options.logs, stalls: header.stalls }),
+    target,
+    variant: settings,
+    roles,
+    seed,
+    recorder,
+    messages: config.messages ?? false,
+    ...defined({ fork: config.fork, signal: config.signal, logs: config.logs, stalls: header.stalls }),
     ...defined({ rules: scenario.rules }),
   });
-  const sabotage = options.twin === 'flawed' ? options.flaw?.sabotage : undefined;
+  const sabotage = config.variant === 'flawed' ? config.flaw?.sabotage : undefined;
   const saboteur = sabotage && createSaboteur(sabotage, workload, { random: random.split('sabotage'), recorder });
-  const openClient = (connection: Connection): Client => client(connection, variant);
-  if (options.fork !== undefined) {
-    const { at, salt } = options.fork;
+  const openClient = (connection: Connection): Client => client(connection, settings);
+  if (config.fork !== undefined) {
+    const { at, salt } = config.fork;
     world.at(at, () => fork(salt));
   }
   try {
@@ -138,49 +158,45 @@ export async function runOnce(given: RunOptions): Promise<FullRunResult> {
       random,
       concurrency: header.concurrency,
       clientNodes,
-      ...(story === undefined ? { shape: shapeOf(workload, plan) } : {}),
-      generator: story === undefined ? workload.generator(plan) : tell(story, 'main'),
+      ...(script === undefined ? { shape: shapeOf(workload, plan) } : {}),
+      generator: script === undefined ? workload.generator(plan) : playScript(script, 'main'),
       duration: plan.duration,
       settle: scenario.settle,
-      ...defined({ final }),
-      ...(options.stopEarly === true ? { convicted: online.convicted } : {}),
+      ...(config.stopEarly === true ? { convicted: online.violation } : {}),
       observeEvery: scenario.observeEvery,
       schedule: header.schedule,
-      ...defined({ liveness: scenario.liveness }),
       nemeses: registries.nemeses,
       open: (connection) =>
         saboteur?.client(openClient(connection), connection, () => openClient(connection)) ?? openClient(connection),
-      ...defined({ signal: options.signal }),
+      ...defined({ final, liveness: scenario.liveness, signal: config.signal }),
     });
     const hash = world.hash?.();
     const trail = world.marks?.() ?? [];
-    options.marked?.(trail);
-    // Judging can take long, and needs no live system. What happened is known by now, whatever the clearing up comes to.
-    const leftover = await world.close().then(
+    config.marked?.(trail);
+    // Checking can be slow and needs no live system, so the world is closed first. The history is valid even if that fails.
+    const cleanupErrors = await world.close().then(
       () => [],
-      (error: unknown) => [
-        `not all that the run had made was removed (${wordsOf(error)}): \`pitchpole doctor --clean\` does it`,
-      ],
+      (error: unknown) => [`cleanup failed (${wordsOf(error)}); run \`pitchpole doctor --clean\``],
     );
     if (target.system !== undefined) refuseUnreachable(history);
-    const judged = judgeHistory(history, checkers, options);
-    const trouble = [...doubts, ...crashesOf(history), ...leftover];
-    // Of a script the load's faults are in its operations.
-    const wantsFaults = story === undefined && (options.schedule ?? scenario.faults).length > 0;
-    const idle = wantsFaults ? whyNoFault(history) : undefined;
-    const vacuous = trouble.length === 0 ? vacuityOf(judged.verdicts, idle) : undefined;
-    const allDoubts = idle === undefined ? trouble : [...trouble, idle];
+    const checked = checkHistory(history, checkers, config);
+    const problems = [...doubts, ...crashesOf(history), ...cleanupErrors];
+    // In a script, the load faults are already part of the operations.
+    const expectsFaults = script === undefined && (config.schedule ?? scenario.faults).length > 0;
+    const noFault = expectsFaults ? whyNoFault(history) : undefined;
+    const vacuous = problems.length === 0 ? vacuityOf(checked.verdicts, noFault) : undefined;
+    const warnings = noFault === undefined ? problems : [...problems, noFault];
     return {
       seed,
-      variant,
-      ...judged,
-      valid: judge(judged.verdicts, allDoubts),
+      variant: settings,
+      ...checked,
+      valid: validityOf(checked.verdicts, warnings),
       operations: history.operations.length,
       faults: history.faults.filter(({ skipped }) => skipped === undefined).length,
-      doubts: allDoubts,
+      doubts: warnings,
       ...defined({ vacuous, stoppedAt, hash, sabotaged: saboteur?.count(), served: servedShare(history) }),
       ...(trail.length === 0 ? {} : { marks: [...new Set(trail)].sort() }),
-      milliseconds: performance.now() - began,
+      milliseconds: performance.now() - startedAt,
       history,
       interrupted,
     };
@@ -189,14 +205,14 @@ export async function runOnce(given: RunOptions): Promise<FullRunResult> {
   }
 }
 
-/** What the faults of load have to know. */
+/** What load faults need to know about the workload. */
 const shapeOf = ({ keys }: Workload, plan: WorkloadPlan): LoadShape => ({
   rate: plan.rate,
   ...(keys === undefined ? {} : { keys: { count: keys.count(plan), of: keys.of } }),
 });
 
-/** The containers are loaded only by those who use them: their libraries are many, and workers simulate. */
-async function worldOf(kind: WorldKind, { nemeses }: Registries): Promise<WorldFactory> {
+/** The Docker world is imported on demand: it has many dependencies, and worker threads only simulate. */
+async function worldFactoryOf(kind: WorldKind, { nemeses }: Registries): Promise<WorldFactory> {
   if (kind === 'sim') return createSimWorld;
   const [{ createDockerWorld }, { ownDiskNeeded }] = await Promise.all([
     import('../docker/world.ts'),
@@ -211,11 +227,11 @@ async function worldOf(kind: WorldKind, { nemeses }: Registries): Promise<WorldF
   };
 }
 
-/** Everything that a history alone can tell. A checker that throws has no opinion. */
-function judgeHistory(
+/** Runs the checkers and the signal. A checker that throws is inconclusive. */
+function checkHistory(
   history: History,
   checkers: readonly Checker[],
-  { target, scenario, flaw }: Pick<RunOptions, 'target' | 'scenario' | 'flaw'>,
+  { target, scenario, flaw }: RunConfig,
 ): Pick<RunResult, 'verdicts' | 'anomalies' | 'signal'> {
   const verdicts = [
     ...unserved(history, target.system !== undefined, scenario),
@@ -232,70 +248,55 @@ function judgeHistory(
   return { verdicts, anomalies: [...names].sort(), ...defined({ signal }) };
 }
 
-function headerOf(options: RunOptions, workload: Workload, plan: WorkloadPlan): HistoryHeader {
-  const {
-    target,
-    pattern,
-    flaw,
-    twin,
-    scenario,
-    variant,
-    seed,
-    world,
-    story,
-    changed,
-    cameFrom,
-    stalls = true,
-  } = options;
-  const facts = target.facts?.(variant);
+/** The header is a stored format and keeps the former field names. */
+function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): HistoryHeader {
+  const { target, pattern, flaw, variant, scenario, settings, seed, world, script, stalls = true } = config;
+  const facts = target.facts?.(settings);
   return {
     pitchpole: 1,
     target: target.name,
-    ...(pattern === undefined ? {} : { pattern: pattern.id }),
-    ...(flaw === undefined ? {} : { flaw: flaw.name }),
-    ...defined({ twin }),
+    ...defined({ pattern: pattern?.id, flaw: flaw?.name, twin: variant }),
     world,
     seed,
-    variant,
+    variant: settings,
     nodes: plan.nodes,
-    concurrency: story === undefined ? scenario.concurrency : threadsOf(story),
+    concurrency: script === undefined ? scenario.concurrency : threadsOf(script),
     workload: workload.name,
     ...(Object.keys(plan.options).length === 0 ? {} : { workloadOptions: plan.options }),
     ...defined({ model: workload.model }),
-    schedule:
-      options.schedule ?? drawSchedule(scenario.faults, scenario.duration, createRandom(seed).split('schedule')),
+    schedule: config.schedule ?? drawSchedule(scenario.faults, scenario.duration, createRandom(seed).split('schedule')),
     load: { duration: plan.duration, rate: plan.rate },
-    ...defined({ story, changed, cameFrom, facts }),
+    ...defined({ story: script, changed: config.changed, cameFrom: config.sourceWorld, facts }),
     ...(world === 'sim' && stalls ? { stalls } : {}),
   };
 }
 
-/** Some log a whole stack in one line; the history has it all. */
+/** Some systems log a whole stack trace in one line. The history keeps the full text. */
 const excerpt = (text: string): string => (text.length > 300 ? `${text.slice(0, 300)}…` : text);
 
-/** A handler that throws is a bug of the node, whatever the checkers make of the history; flaws are not crashes. */
+/** A crash that no fault explains is a bug in the node, whatever the checkers say. */
 const crashesOf = (history: History): string[] =>
   deathsOf(history)
     .filter((death) => death.of !== 'fault')
     .slice(0, 3)
     .map(
       ({ event: { node, at, name }, fault }) =>
-        `${node} crashed after ${(at / 1e9).toFixed(3)} s${fault === undefined ? '' : `, perhaps of ${fault.nemesis}`}: ${excerpt(name ?? 'no reason given')}`,
+        `${node} crashed after ${(at / 1e9).toFixed(3)} s${fault === undefined ? '' : `, possibly because of ${fault.nemesis}`}: ${excerpt(name ?? 'no reason given')}`,
     );
 
-const noFunction = (target: string, workload: string, client: unknown): HarnessError =>
+const notAFunction = (target: string, workload: string, client: unknown): HarnessError =>
   new HarnessError({
     code: 'bad-input',
-    message: `The client of \`${target}\` for the workload \`${workload}\` is no function but ${typeof client}.`,
-    hint: 'Give a function that takes a `Connection` and returns a client: `(connection) => ({ invoke, close })`.',
+    message: `The client of \`${target}\` for the workload \`${workload}\` must be a function, but has type ${typeof client}.`,
+    hint: 'Use a function that takes a `Connection` and returns a client: `(connection) => ({ invoke, close })`.',
   });
 
-function named<T>(registry: Readonly<Record<string, T>>, name: string, what: string): T {
+function lookUp<T>(registry: Readonly<Record<string, T>>, name: string, kind: string): T {
   const found = Object.hasOwn(registry, name) ? registry[name] : undefined;
   if (found !== undefined) return found;
   throw new HarnessError({
     code: 'bad-usage',
-    message: `There is no ${what} \`${name}\`.`,
-    hint: `Known are: ${Object.keys(registry).sort().join(', ')}.`,
+    message: `There is no ${kind} \`${name}\`.`,
+    hint: `Available: ${Object.keys(registry).sort().join(', ')}.`,
   });
 }

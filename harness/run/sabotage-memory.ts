@@ -1,20 +1,20 @@
-/** What clients have heard before, so that they can lie plausibly (`sabotage.ts`). */
+/** Remembers earlier responses, so that sabotaged clients can return plausible ones (`sabotage.ts`). */
 
 import type { Invocation, Json, Nanos } from '../core/model/types.ts';
 import type { Random } from '../core/util/random.ts';
 
-export interface Asked {
+export interface Exchange {
   readonly invocation: Invocation;
   readonly output: Json;
 }
 
 export interface Memory {
-  answered(asked: Asked): void;
-  /** Another answer to the same question, from longer ago than the one before; undefined where there is none. */
-  olderThan(asked: Asked, random: Random): Json | undefined;
-  acknowledged(asked: Asked, took: Nanos): void;
-  /** How the system would say that it has done this, and how long that takes; undefined where only the system knows. */
-  usualAnswer(invocation: Invocation): { readonly output: Json; readonly took: Nanos } | undefined;
+  recordRead(exchange: Exchange): void;
+  /** An earlier result of the same read, at least two versions old. Undefined if there is none. */
+  olderThan(exchange: Exchange, random: Random): Json | undefined;
+  recordWrite(exchange: Exchange, latency: Nanos): void;
+  /** The usual acknowledgement of this write and its latency. Undefined if the result cannot be predicted. */
+  predictAcknowledgement(invocation: Invocation): { readonly output: Json; readonly latency: Nanos } | undefined;
 }
 
 type Answers = Map<string, { readonly text: string; readonly output: Json }[]>;
@@ -22,53 +22,56 @@ type Answers = Map<string, { readonly text: string; readonly output: Json }[]>;
 const textOf = (value: unknown): string => JSON.stringify(value) ?? '';
 
 export function createMemory(): Memory {
-  /** By question, each answer once, in the order in which they came first. */
+  /** The distinct results of each read, in order of first appearance. */
   const answers: Answers = new Map();
-  /** By action: what each acknowledgement says, or that it says the input again. */
-  const acknowledgements = new Map<string, { readonly says: string; readonly output: Json; readonly took: Nanos }>();
+  /** The last acknowledgement of each action, and whether it echoed the input. */
+  const acknowledgements = new Map<
+    string,
+    { readonly echoesInput: boolean; readonly output: Json; readonly latency: Nanos }
+  >();
 
-  const remember = (question: string, output: Json): void => {
-    const known = answers.get(question) ?? [];
-    answers.set(question, known);
+  const remember = (request: string, output: Json): void => {
+    const known = answers.get(request) ?? [];
+    answers.set(request, known);
     const text = textOf(output);
     if (!known.some((answer) => answer.text === text)) known.push({ text, output });
   };
-  const older = (question: string, output: Json, random: Random): Json | undefined => {
-    const known = answers.get(question) ?? [];
+  const older = (request: string, output: Json, random: Random): Json | undefined => {
+    const known = answers.get(request) ?? [];
     const text = textOf(output);
-    const place = known.findIndex((answer) => answer.text === text);
-    // The one before it may have been right until a moment ago.
-    const old = known.slice(0, Math.max(0, (place < 0 ? known.length : place) - 1));
+    const index = known.findIndex((answer) => answer.text === text);
+    // Skip the previous version: a concurrent read may legally return it.
+    const old = known.slice(0, Math.max(0, (index < 0 ? known.length : index) - 1));
     return old.length === 0 ? undefined : random.pick(old).output;
   };
 
   return {
-    answered({ invocation, output }) {
-      if (!isTransaction(invocation, output)) return remember(questionOf(invocation), output);
+    recordRead({ invocation, output }) {
+      if (!isTransaction(invocation, output)) return remember(requestKey(invocation), output);
       for (const [, key, value] of output) remember(textOf(key), value);
     },
     olderThan({ invocation, output }, random) {
-      if (!isTransaction(invocation, output)) return older(questionOf(invocation), output, random);
+      if (!isTransaction(invocation, output)) return older(requestKey(invocation), output, random);
       const steps = output.map(
         ([verb, key, value]) => [verb, key, older(textOf(key), value, random) ?? value] as const,
       );
       return textOf(steps) === textOf(output) ? undefined : steps;
     },
-    acknowledged({ invocation: { action, input }, output }, took) {
-      const says = textOf(output) === textOf(input) ? 'the input' : textOf(output);
-      acknowledgements.set(action, { says, output, took });
+    recordWrite({ invocation: { action, input }, output }, latency) {
+      const echoesInput = textOf(output) === textOf(input);
+      acknowledgements.set(action, { echoesInput, output, latency });
     },
-    usualAnswer({ action, input }) {
+    predictAcknowledgement({ action, input }) {
       const known = acknowledgements.get(action);
       if (known === undefined) return undefined;
-      if (known.says === 'the input') return { output: input, took: known.took };
+      if (known.echoesInput) return { output: input, latency: known.latency };
       const isPlain = known.output === null || known.output === true;
-      return isPlain ? { output: known.output, took: known.took } : undefined;
+      return isPlain ? { output: known.output, latency: known.latency } : undefined;
     },
   };
 }
 
-const questionOf = ({ action, key, input }: Invocation): string => textOf([action, key, input]);
+const requestKey = ({ action, key, input }: Invocation): string => textOf([action, key, input]);
 
 type Step = readonly [verb: Json, key: Json, value: Json];
 

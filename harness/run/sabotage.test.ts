@@ -1,4 +1,4 @@
-/** Clients that lie, around an honest one of a register that is kept in memory. */
+/** Sabotages a correct client of an in-memory register. */
 import { expect, test } from 'vitest';
 import type { Client, Connection, Effect, Sabotage, Workload } from '../core/model/target.ts';
 import { type Completion, type Invocation, type Json, type NodeEvent, sabotageNote } from '../core/model/types.ts';
@@ -9,21 +9,21 @@ import { createSaboteur } from './sabotage.ts';
 interface Done {
   readonly invocation: Invocation;
   readonly completion: Completion;
-  /** What the register held then. */
-  readonly held: Json;
+  /** The register's value at that time. */
+  readonly stored: Json;
 }
 
-/** Writes 1, 2, 3 … and reads after each; what is to be done later is done before the next operation. */
+/** Writes 1, 2, 3 … and reads after each write. Delayed actions run before the next operation. */
 function drive(sabotage: Sabotage, effects?: Readonly<Record<string, Effect>>) {
-  let held: Json = 0;
+  let stored: Json = 0;
   const sent: Invocation[] = [];
   const events: NodeEvent[] = [];
   const later: (() => void)[] = [];
-  const honest = (): Client => ({
+  const correct = (): Client => ({
     invoke(invocation, done) {
       sent.push(invocation);
-      if (invocation.action === 'write') held = invocation.input;
-      done({ type: 'ok', output: invocation.action === 'write' ? null : held });
+      if (invocation.action === 'write') stored = invocation.input;
+      done({ type: 'ok', output: invocation.action === 'write' ? null : stored });
     },
     close() {},
   });
@@ -31,14 +31,14 @@ function drive(sabotage: Sabotage, effects?: Readonly<Record<string, Effect>>) {
   const workload: Workload = { ...workloads.adds, ...(effects === undefined ? {} : { effects }) };
   const recorder = { event: (event: NodeEvent) => events.push(event) };
   const saboteur = createSaboteur(sabotage, workload, { random: createRandom(1), recorder } as never);
-  const client = saboteur.client(honest(), connection as unknown as Connection, honest);
+  const client = saboteur.client(correct(), connection as unknown as Connection, correct);
   const done: Done[] = [];
   for (let value = 1; value <= 300; value++) {
     for (const invocation of [
       { action: 'write', input: value },
       { action: 'read', input: null },
     ]) {
-      client.invoke(invocation, (completion) => done.push({ invocation, completion, held }));
+      client.invoke(invocation, (completion) => done.push({ invocation, completion, stored }));
       for (const act of later.splice(0)) act();
     }
   }
@@ -50,20 +50,20 @@ function drive(sabotage: Sabotage, effects?: Readonly<Record<string, Effect>>) {
 const writesIn = (sent: readonly Invocation[]): Json[] =>
   sent.filter(({ action }) => action === 'write').map(({ input }) => input);
 
-test('a read returns what the register held before the last two writes', () => {
+test('a stale read returns a value from before the last two writes', () => {
   const { done, sent, count } = drive('stale-read');
   const old = done.filter(
-    ({ invocation, completion, held }) =>
-      invocation.action === 'read' && completion.type === 'ok' && completion.output !== held,
+    ({ invocation, completion, stored }) =>
+      invocation.action === 'read' && completion.type === 'ok' && completion.output !== stored,
   );
   expect(count).toBeGreaterThan(5);
   expect(old).toHaveLength(count);
-  for (const { completion, held } of old)
-    expect((completion as { output: number }).output).toBeLessThan((held as number) - 1);
+  for (const { completion, stored } of old)
+    expect((completion as { output: number }).output).toBeLessThan((stored as number) - 1);
   expect(writesIn(sent)).toHaveLength(300);
 });
 
-test('a write is acknowledged as others are, and never sent', () => {
+test('a lost write is acknowledged like any other, but never sent', () => {
   const { done, sent, count } = drive('lost-write');
   expect(count).toBeGreaterThan(5);
   expect(writesIn(sent)).toHaveLength(300 - count);
@@ -71,7 +71,7 @@ test('a write is acknowledged as others are, and never sent', () => {
   expect(answers).toEqual(Array(300).fill({ type: 'ok', output: null }));
 });
 
-test('a write is sent twice, but not where twice is as good as once', () => {
+test('a write is sent twice, unless it is idempotent', () => {
   const { sent, count } = drive('double-write');
   expect(count).toBeGreaterThan(5);
   const writes = writesIn(sent);

@@ -1,61 +1,64 @@
 /**
- * Would this test notice? The clients of a run lie now and then, as a broken system would: a read returns an old value, a write is
- * acknowledged and never sent, or is sent twice. Whoever checks the answers has to object.
+ * Tests the checkers by making clients misbehave as a broken system would: a read returns an old value, a write is
+ * acknowledged but never sent, or a write is sent twice. The checkers must detect it.
  *
- * Each kind is a flaw of its own, made from the patterns that are there: its flawed variant is the same run with such clients, and the
- * fixed one has honest ones. So it is run, stored, replayed and told as every other flaw is.
+ * Each kind of sabotage becomes a flaw of an existing pattern. Its buggy variant has sabotaged clients and its fixed variant
+ * has normal ones, so it is run, stored, replayed and reported like any other flaw.
  */
 import type { Recorder } from '../core/history/history.ts';
 import type { Client, Connection, Effect, FailurePattern, Flaw, Sabotage, Workload } from '../core/model/target.ts';
 import { type Invocation, type Json, type Nanos, sabotageNote } from '../core/model/types.ts';
 import type { Random } from '../core/util/random.ts';
-import { type Asked, createMemory, type Memory } from './sabotage-memory.ts';
+import { createMemory, type Exchange, type Memory } from './sabotage-memory.ts';
 
-const lies: Readonly<Record<Sabotage, readonly [one: string, many: string, what: string]>> = {
+const descriptions: Readonly<Record<Sabotage, readonly [singular: string, plural: string, what: string]>> = {
   'stale-read': ['read', 'reads', 'answered with an old value'],
   'lost-write': ['write', 'writes', 'acknowledged and never sent'],
   'double-write': ['write', 'writes', 'sent twice'],
 };
 
-/** For people: `3 writes sent twice`. */
-export function liesText(sabotage: Sabotage, count: number): string {
-  const [one, many, what] = lies[sabotage];
-  return `${count} ${count === 1 ? one : many} ${what}`;
+/** For example: `3 writes sent twice`. */
+export function sabotageText(sabotage: Sabotage, count: number): string {
+  const [singular, plural, what] = descriptions[sabotage];
+  return `${count} ${count === 1 ? singular : plural} ${what}`;
 }
 
-/** The same pattern with lying clients in place of its flaws: for each scenario that it has, all kinds. */
+/** The pattern with its flaws replaced by every kind of sabotage for each of its scenarios. */
 export function sabotaged(pattern: FailurePattern): FailurePattern {
   return { ...pattern, flaws: sabotagesOf(pattern), controls: [], claims: [] };
 }
 
 export const isSabotaged = ({ flaws }: FailurePattern): boolean => flaws.some(({ sabotage }) => sabotage !== undefined);
 
-/** Flaws that differ only in their switches have one scenario, and one is enough. */
+/** Flaws that share a scenario get one set of sabotages between them. */
 export function sabotagesOf({ flaws, controls = [] }: FailurePattern): readonly Flaw[] {
-  const tests = controls.length > 0 ? controls : flaws.filter(({ scenario }, place) => isFirst(flaws, scenario, place));
+  const tests = controls.length > 0 ? controls : flaws.filter(({ scenario }, index) => isFirst(flaws, scenario, index));
   return tests.flatMap(({ name, scenario, inDocker }) =>
-    (Object.keys(lies) as Sabotage[]).map((sabotage) => ({
+    (Object.keys(descriptions) as Sabotage[]).map((sabotage) => ({
       name: tests.length === 1 ? sabotage : `${name}-${sabotage}`,
-      about: `clients lie: now and then a ${lies[sabotage][0]} is ${lies[sabotage][2]}`,
-      ...{ switches: {}, expect: ['any breach'], sabotage, scenario },
+      about: `sabotage: an occasional ${descriptions[sabotage][0]} is ${descriptions[sabotage][2]}`,
+      switches: {},
+      expect: ['any breach'],
+      sabotage,
+      scenario,
       ...(inDocker === undefined ? {} : { inDocker }),
     })),
   );
 }
 
-const isFirst = (flaws: readonly Flaw[], scenario: Flaw['scenario'], place: number): boolean =>
-  flaws.findIndex((other) => other.scenario === scenario) === place;
+const isFirst = (flaws: readonly Flaw[], scenario: Flaw['scenario'], index: number): boolean =>
+  flaws.findIndex((other) => other.scenario === scenario) === index;
 
-/** Of so many that could be, one is. */
+/** The share of eligible operations that are sabotaged. */
 const share = 0.08;
-/** A second time comes this much later, when others may have written since. */
-const soonest: Nanos = 20_000_000;
-const latest: Nanos = 400_000_000;
+/** The delay before a write is sent again, long enough for other clients to write in between. */
+const minDelay: Nanos = 20_000_000;
+const maxDelay: Nanos = 400_000_000;
 
 export interface Saboteur {
-  /** @param open makes another client of the same kind, for what is sent twice */
-  client(honest: Client, connection: Connection, open: () => Client): Client;
-  /** How often the clients have lied. */
+  /** @param open creates a second client, which sends the duplicates */
+  client(inner: Client, connection: Connection, open: () => Client): Client;
+  /** The number of sabotaged operations. */
   count(): number;
 }
 
@@ -67,108 +70,108 @@ export function createSaboteur(
   const memory = createMemory();
   let count = 0;
   const effectOf = ({ action, input }: Invocation): Effect => workload.effects?.[action] ?? effectByName(action, input);
-  const tell = ({ now, node }: Connection, { action, key, input }: Invocation): void => {
+  const record = ({ now, node }: Connection, { action, key, input }: Invocation): void => {
     count++;
     const data = { sabotage, action, ...(key === undefined ? {} : { key }), input };
     recorder.event({ at: now(), node, kind: 'note', name: sabotageNote, data });
   };
   return {
     count: () => count,
-    client(honest, connection, open) {
-      const parts = { honest, connection, open, memory, random, effectOf, tell };
-      return { 'stale-read': staleReads, 'lost-write': lostWrites, 'double-write': doubleWrites }[sabotage](parts);
+    client(inner, connection, open) {
+      const context = { inner, connection, open, memory, random, effectOf, record };
+      return { 'stale-read': staleReads, 'lost-write': lostWrites, 'double-write': doubleWrites }[sabotage](context);
     },
   };
 }
 
-interface Parts {
-  readonly honest: Client;
+interface SabotageContext {
+  readonly inner: Client;
   readonly connection: Connection;
   readonly memory: Memory;
   readonly random: Random;
   open(): Client;
   effectOf(invocation: Invocation): Effect;
-  tell(connection: Connection, invocation: Invocation): void;
+  record(connection: Connection, invocation: Invocation): void;
 }
 
-function staleReads({ honest, connection, memory, random, effectOf, tell }: Parts): Client {
+function staleReads({ inner, connection, memory, random, effectOf, record }: SabotageContext): Client {
   return {
     invoke(invocation, done) {
-      honest.invoke(invocation, (completion) => {
+      inner.invoke(invocation, (completion) => {
         if (completion.type !== 'ok' || effectOf(invocation) !== 'read') return done(completion);
-        const asked: Asked = { invocation, output: completion.output };
-        const old = random.chance(share) ? memory.olderThan(asked, random) : undefined;
-        memory.answered(asked);
+        const exchange: Exchange = { invocation, output: completion.output };
+        const old = random.chance(share) ? memory.olderThan(exchange, random) : undefined;
+        memory.recordRead(exchange);
         if (old === undefined) return done(completion);
-        tell(connection, invocation);
+        record(connection, invocation);
         done({ type: 'ok', output: old });
       });
     },
-    close: () => honest.close(),
+    close: () => inner.close(),
   };
 }
 
-function lostWrites({ honest, connection, memory, random, effectOf, tell }: Parts): Client {
+function lostWrites({ inner, connection, memory, random, effectOf, record }: SabotageContext): Client {
   return {
     invoke(invocation, done) {
       const writes = ['write', 'repeatable-write'].includes(effectOf(invocation));
-      const answer = writes && random.chance(share) ? memory.usualAnswer(invocation) : undefined;
+      const answer = writes && random.chance(share) ? memory.predictAcknowledgement(invocation) : undefined;
       if (answer !== undefined) {
-        tell(connection, invocation);
-        connection.after(answer.took, () => done({ type: 'ok', output: answer.output }));
+        record(connection, invocation);
+        connection.after(answer.latency, () => done({ type: 'ok', output: answer.output }));
         return;
       }
       const since = connection.now();
-      honest.invoke(invocation, (completion) => {
+      inner.invoke(invocation, (completion) => {
         if (writes && completion.type === 'ok')
-          memory.acknowledged({ invocation, output: completion.output }, connection.now() - since);
+          memory.recordWrite({ invocation, output: completion.output }, connection.now() - since);
         done(completion);
       });
     },
-    close: () => honest.close(),
+    close: () => inner.close(),
   };
 }
 
-function doubleWrites({ honest, connection, open, random, effectOf, tell }: Parts): Client {
+function doubleWrites({ inner, connection, open, random, effectOf, record }: SabotageContext): Client {
   let second: Client | undefined;
   let isBusy = false;
   let isClosed = false;
-  const again = (invocation: Invocation): void => {
+  const resend = (invocation: Invocation): void => {
     if (isClosed) return;
     second ??= open();
     second.invoke(invocation, ({ type }) => {
       isBusy = false;
-      if (type === 'ok' && !isClosed) tell(connection, invocation);
+      if (type === 'ok' && !isClosed) record(connection, invocation);
     });
   };
   return {
     invoke(invocation, done) {
-      honest.invoke(invocation, (completion) => {
+      inner.invoke(invocation, (completion) => {
         if (completion.type === 'ok' && !isBusy && effectOf(invocation) === 'write' && random.chance(share)) {
           isBusy = true;
-          connection.after(random.int(soonest, latest), () => again(invocation));
+          connection.after(random.int(minDelay, maxDelay), () => resend(invocation));
         }
         done(completion);
       });
     },
     close() {
       isClosed = true;
-      honest.close();
+      inner.close();
       second?.close();
     },
   };
 }
 
-const reading = /^(read|get|list|find|poll|query|scan|fetch|search|load|count)/i;
-const writing =
+const readActions = /^(read|get|list|find|poll|query|scan|fetch|search|load|count)/i;
+const writeActions =
   /^(write|put|set|cas|swap|add|append|insert|update|upsert|delete|remove|increment|decrement|enqueue|send|publish|push|transfer|create|save|store|deposit|withdraw)/i;
 
-/** What an action does where its workload does not say it. Of a transaction its steps decide. */
+/** Guesses the effect of an action that the workload does not declare. A transaction's effect depends on its steps. */
 function effectByName(action: string, input: Json): Effect {
   if (action === 'txn' && Array.isArray(input)) {
     const reads = (input as readonly Json[]).map((step) => Array.isArray(step) && (step as readonly Json[])[0] === 'r');
     return reads.every(Boolean) ? 'read' : reads.some(Boolean) ? 'none' : 'write';
   }
-  if (reading.test(action)) return 'read';
-  return writing.test(action) ? 'write' : 'none';
+  if (readActions.test(action)) return 'read';
+  return writeActions.test(action) ? 'write' : 'none';
 }

@@ -6,7 +6,7 @@ import { createRandom } from '../core/util/random.ts';
 import { drawSchedule } from './schedule.ts';
 
 const range = fc.tuple(fc.nat(5000), fc.nat(5000)).map(([a, b]): [number, number] => [Math.min(a, b), Math.max(a, b)]);
-/** A rule of ranges: the oldest kind of fault plan, and the one whose promises are easiest to say. */
+/** A rule whose times are all ranges, which makes its guarantees easy to state. */
 interface RangedRule extends FaultRule {
   readonly first: Range;
   readonly lasts: Range;
@@ -22,7 +22,7 @@ const rule: fc.Arbitrary<RangedRule> = fc
     ...(times === null ? {} : { times }),
   }));
 
-test('faults keep to their rule: first within its range, never after the end, gaps between, at most so many', () => {
+test('faults follow their rule: first time, end of the run, gaps and maximum count', () => {
   fc.assert(
     fc.property(rule, fc.integer(), fc.integer({ min: 1, max: 20_000 }), (one, seed, duration) => {
       const faults = drawSchedule([one], duration, createRandom(seed));
@@ -51,7 +51,7 @@ test('the same seed gives the same schedule, and another rule does not move the 
   );
 });
 
-test('all faults are in the order of their times', () => {
+test('faults are sorted by time', () => {
   const rules = [1, 2, 3].map(
     (index): FaultRule => ({ nemesis: `${index}`, first: [0, 99], lasts: [1, 9], gap: [0, 50] }),
   );
@@ -64,8 +64,8 @@ const drawn = (plan: FaultPlan, seed = 1, duration = 10_000) => drawSchedule([pl
 const names = (plan: FaultPlan, seed?: number) => drawn(plan, seed).map(({ nemesis }) => nemesis);
 const times = (plan: FaultPlan) => drawn(plan).map(({ at: time, lasts }) => [time, time + lasts]);
 
-describe('weather', () => {
-  it('a sequence begins each part when the one before is over', () => {
+describe('fault plans', () => {
+  it('`sequence` starts each part when the previous one ends', () => {
     expect(times(sequence(fault('a', 100), at(50, fault('b', 10)), fault('c', 1)))).toEqual([
       [0, 100],
       [150, 160],
@@ -73,7 +73,7 @@ describe('weather', () => {
     ]);
   });
 
-  it('parallel parts begin together, and are over when the last is', () => {
+  it('`parallel` starts all parts together and ends with the last', () => {
     const both = parallel(fault('a', 100), fault('b', 30));
     expect(times(sequence(both, fault('c', 1)))).toEqual([
       [0, 100],
@@ -82,7 +82,7 @@ describe('weather', () => {
     ]);
   });
 
-  it('every begins again after its time, or when what it began is over if that is later', () => {
+  it('`every` repeats after its interval, or when the previous repetition ends if that is later', () => {
     expect(times(every(1000, fault('a', 10), 3))).toEqual([
       [0, 10],
       [1000, 1010],
@@ -95,7 +95,7 @@ describe('weather', () => {
     ]);
   });
 
-  it('during ends what it began', () => {
+  it('`during` ends its faults', () => {
     expect(times(during(200, 500, every(100, fault('a', 150))))).toEqual([
       [200, 350],
       [350, 500],
@@ -103,12 +103,12 @@ describe('weather', () => {
     expect(times(during(200, 500, fault('a', 1000)))).toEqual([[200, 500]]);
   });
 
-  it('a share is of the whole run, wherever it stands', () => {
+  it('a share refers to the whole run, at any depth', () => {
     const tenth: Span = { share: [0.1, 0.1] };
     expect(times(at(500, during(0, 4000, fault('a', tenth))))).toEqual([[500, 1500]]);
   });
 
-  it('a mix keeps to its weights', () => {
+  it('`mix` follows its weights', () => {
     const all = names(every(1, mix([9, fault('often', 0)], [1, fault('seldom', 0)])));
     const share = all.filter((name) => name === 'seldom').length / all.length;
     expect(all.length).toBeGreaterThan(5000);
@@ -116,7 +116,7 @@ describe('weather', () => {
     expect(share).toBeLessThan(0.12);
   });
 
-  it('a swarm leaves whole classes out, each in about half of the seeds', () => {
+  it('`swarm` leaves whole classes out, each in about half of the seeds', () => {
     const storm = swarm(...['a', 'b', 'c', 'd'].map((name) => every(100, fault(name, 10))));
     const seen = Array.from({ length: 400 }, (_, seed) => new Set(names(storm, seed)));
     for (const name of ['a', 'b', 'c', 'd']) {
@@ -127,11 +127,11 @@ describe('weather', () => {
     expect(seen.some((kept) => kept.size === 4)).toBe(true);
   });
 
-  it('a time of nothing after a fault of nothing does not go on for ever', () => {
+  it('zero duration with zero interval terminates', () => {
     expect(drawn(every(0, fault('a', 0)), 1, 1e12).length).toBeLessThanOrEqual(10_000);
   });
 
-  it('never leaves the run, whatever it is made of, and is the same for the same seed', () => {
+  it('any plan stays within the run and is deterministic', () => {
     const span = fc.oneof(
       fc.nat(8000),
       range,
@@ -139,21 +139,21 @@ describe('weather', () => {
         .tuple(fc.double({ min: 0, max: 1, noNaN: true }), fc.double({ min: 0, max: 1, noNaN: true }))
         .map(([a, b]): Span => ({ share: [Math.min(a, b), Math.max(a, b)] })),
     );
-    const { weather } = fc.letrec<{ weather: FaultPlan }>((tie) => ({
-      weather: fc.oneof(
+    const { plan } = fc.letrec<{ plan: FaultPlan }>((tie) => ({
+      plan: fc.oneof(
         { maxDepth: 4, withCrossShrink: true },
         fc.record({ nemesis: fc.constantFrom('a', 'b'), lasts: span }),
-        fc.record({ at: span, of: tie('weather') }),
-        fc.record({ every: span, of: tie('weather'), times: fc.integer({ min: 1, max: 5 }) }),
-        fc.record({ sequence: fc.array(tie('weather'), { maxLength: 3 }) }),
-        fc.record({ parallel: fc.array(tie('weather'), { maxLength: 3 }) }),
-        fc.record({ mix: fc.array(fc.tuple(fc.integer({ min: 1, max: 5 }), tie('weather')), { maxLength: 3 }) }),
-        fc.record({ during: fc.tuple(span, span), of: tie('weather') }),
-        fc.record({ swarm: fc.array(tie('weather'), { maxLength: 3 }) }),
+        fc.record({ at: span, of: tie('plan') }),
+        fc.record({ every: span, of: tie('plan'), times: fc.integer({ min: 1, max: 5 }) }),
+        fc.record({ sequence: fc.array(tie('plan'), { maxLength: 3 }) }),
+        fc.record({ parallel: fc.array(tie('plan'), { maxLength: 3 }) }),
+        fc.record({ mix: fc.array(fc.tuple(fc.integer({ min: 1, max: 5 }), tie('plan')), { maxLength: 3 }) }),
+        fc.record({ during: fc.tuple(span, span), of: tie('plan') }),
+        fc.record({ swarm: fc.array(tie('plan'), { maxLength: 3 }) }),
       ),
     }));
     fc.assert(
-      fc.property(weather, fc.integer(), (one, seed) => {
+      fc.property(plan, fc.integer(), (one, seed) => {
         const faults = drawn(one, seed);
         expect(faults).toEqual(drawn(one, seed));
         for (const { at: time, lasts, nemesis } of faults) {

@@ -11,20 +11,20 @@ const imageTools = [
   ['npm', 'npm'],
 ] as const;
 
-/** Whether the package managers are there with which its image is made. */
+/** Whether the package managers that build the target's image are on the PATH. */
 export const hasImageTools = ({ system }: Pick<Target, 'system'>, path = process.env.PATH ?? ''): boolean =>
   imageTools.every(
     ([source, tool]) =>
       system?.image?.[source] === undefined || path.split(delimiter).some((folder) => existsSync(join(folder, tool))),
   );
 
-/** @throws HarnessError that says what to install, where a target's nodes need it and it is not there */
+/** @throws HarnessError with the install command if a dependency of the target is missing. */
 export function refuseUninstalled({ name, install }: Pick<Target, 'name' | 'install'>): void {
   const command = install?.();
   if (command === undefined) return;
   throw new HarnessError({
     code: 'missing',
     message: `\`${name}\` is not installed here.`,
-    hint: `Run \`${command}\`, and then this again.`,
+    hint: `Run \`${command}\`, then try again.`,
   });
 }

@@ -8,26 +8,26 @@ import { drawVaried } from './varied.ts';
 
 const varied: Varied = { settings: { size: [1, 2, 3] }, rate: [50, 100], workloadOptions: { keys: [1, 7] } };
 const of = (seed: number, more: Partial<Scenario> = {}) =>
-  drawVaried({ seed, variant: { sync: true, size: 9 }, scenario: { ...scenario, varied, ...more } });
+  drawVaried({ seed, settings: { sync: true, size: 9 }, scenario: { ...scenario, varied, ...more } });
 
-test('limits and load are drawn from the seed, each by itself', () => {
+test('limits and load are drawn from the seed, independently', () => {
   const all = Array.from({ length: 60 }, (_, seed) => of(seed));
-  expect(new Set(all.map(({ variant }) => variant.size))).toEqual(new Set([1, 2, 3]));
-  expect(new Set(all.map((one) => one.scenario.rate))).toEqual(new Set([50, 100]));
-  expect(all.every(({ variant }) => variant.sync === true)).toBe(true);
+  expect(new Set(all.map(({ settings }) => settings.size))).toEqual(new Set([1, 2, 3]));
+  expect(new Set(all.map((config) => config.scenario.rate))).toEqual(new Set([50, 100]));
+  expect(all.every(({ settings }) => settings.sync === true)).toBe(true);
   expect(of(5)).toEqual(of(5));
   const less = of(5, { varied: { settings: { size: [1, 2, 3] } } });
-  expect(less.variant).toEqual(of(5).variant);
+  expect(less.settings).toEqual(of(5).settings);
 });
 
-test('the history tells what was drawn', async () => {
-  const { history, variant } = await run({ seed: 3, scenario: { ...scenario, faults: [], varied } });
-  expect(history.header.variant).toEqual(variant);
+test('the header records the drawn values', async () => {
+  const { history, variant: settings } = await run({ seed: 3, scenario: { ...scenario, faults: [], varied } });
+  expect(history.header.variant).toEqual(settings);
   expect(history.header.load?.rate).toBe(of(3).scenario.rate);
-  expect(variant.size).toBe(of(3).variant.size);
+  expect(settings.size).toBe(of(3).settings.size);
 });
 
-test('what a person chooses is not drawn', () => {
+test('a value that the user sets is not drawn', () => {
   const flaw = flawOf({ name: 'c', about: '', scenario: { ...scenario, varied } });
   expect(scenarioOf(flaw, 'sim', { rate: 7 }).varied).toEqual({
     settings: varied.settings,

@@ -1,38 +1,39 @@
 /**
- * What differs from run to run beside faults: limits and the shape of the load, drawn from the seed (`Scenario.varied`). A table
- * that no run fills hides what happens when it is full.
+ * Draws limits and the shape of the load from the seed (`Scenario.varied`), so that some runs reach limits that others never
+ * do.
  *
- * The history's header has what was drawn, and whoever is told a run operation by operation is told the settings too.
+ * The history's header records the drawn values. A scripted run uses them instead of drawing again.
  */
 
 import type { Flaw, Scenario } from '../core/model/target.ts';
 import type { VariantSettings } from '../core/model/types.ts';
 import { createRandom, type Random } from '../core/util/random.ts';
 
-interface Circumstances {
+interface Config {
   readonly scenario: Scenario;
-  readonly variant: VariantSettings;
+  readonly settings: VariantSettings;
   readonly flaw?: Flaw;
   readonly seed: number;
 }
 
-/** The same with all drawn. What makes the flaw stays as it is. */
-export function drawVaried<T extends Circumstances>(given: T): T {
-  const { scenario, variant, flaw, seed } = given;
+/** Returns the configuration with all varied values drawn. The flaw's switches are never overridden. */
+export function drawVaried<T extends Config>(config: T): T {
+  const { scenario, settings, flaw, seed } = config;
   const { varied } = scenario;
-  if (varied === undefined) return given;
+  if (varied === undefined) return config;
   const random = createRandom(seed).split('varied');
-  const settings = pickEach(varied.settings ?? {}, random.split('settings'));
+  const drawn = pickEach(varied.settings ?? {}, random.split('settings'));
   const { rate = scenario.rate, concurrency = scenario.concurrency } = pickEach(
     { rate: varied.rate ?? [scenario.rate], concurrency: varied.concurrency ?? [scenario.concurrency] },
     random.split('load'),
   );
   return {
-    ...given,
-    variant: { ...variant, ...settings, ...pick(variant, Object.keys(flaw?.switches ?? {})) },
+    ...config,
+    settings: { ...settings, ...drawn, ...pick(settings, Object.keys(flaw?.switches ?? {})) },
     scenario: {
       ...scenario,
-      ...{ rate, concurrency },
+      rate,
+      concurrency,
       workloadOptions: {
         ...scenario.workloadOptions,
         ...pickEach(varied.workloadOptions ?? {}, random.split('workload')),
@@ -41,7 +42,7 @@ export function drawVaried<T extends Circumstances>(given: T): T {
   };
 }
 
-/** Each by its name, so that one more does not move the others. */
+/** Each name has its own random stream, so adding one does not change the others. */
 const pickEach = <T>(choices: Readonly<Record<string, readonly T[]>>, random: Random): Record<string, T> =>
   Object.fromEntries(Object.entries(choices).map(([name, values]) => [name, random.split(name).pick(values)]));
 

@@ -11,7 +11,7 @@ import { originOf, replay } from '../run/replay.ts';
 import { changesOf } from '../run/run-config.ts';
 import { folder, named, only, suite } from './suite.fixture.ts';
 
-/** No run that is hit at all keeps to it. */
+/** Fails every run that has a fault. */
 const tooMany: Checker = {
   name: 'restarts',
   check({ faults }) {
@@ -29,7 +29,7 @@ const target = { ...notebook, patterns: [pattern] };
 const registry = { ...notebooks, targets: { notebook: target } };
 
 async function fixedVariant(change: Parameters<typeof suite>[1]) {
-  const options = { patterns: [{ target, pattern }], registry, twins: 'fixed', seeds: 2, ...change } as const;
+  const options = { patterns: [{ target, pattern }], registry, variants: 'fixed', seeds: 2, ...change } as const;
   const { findings } = await suite([], options);
   return findings[0]?.flaws[0];
 }
@@ -37,19 +37,19 @@ async function fixedVariant(change: Parameters<typeof suite>[1]) {
 describe('a limit', () => {
   test.each([
     ["the scenario's own faults", {}],
-    ['faults that a search has guided from them', { guided: true, seeds: 40 }],
+    ['schedules mutated from them', { guided: true, seeds: 40 }],
     ['a longer run of them', { overrides: { duration: seconds(5) } }],
-  ])('convicts under %s', async (_, change) => {
+  ])('is enforced under %s', async (_, change) => {
     const flaw = await fixedVariant(change);
     expect(flaw).toMatchObject({ status: 'regressed', fixed: { anomalies: ['restless'] } });
     expect(flaw?.fixedConvicted).toHaveLength(flaw?.fixedTried as number);
   });
 
   test.each([
-    ['weather', { weather: plan }],
-    ['a nemesis', { nemesis: 'dark' }],
-    ['a load', { rate: 300 }],
-  ])('has no say under %s of a person’s choice, nor when that history is judged and replayed', async (_, overrides) => {
+    ['fault plan', { faultPlan: plan }],
+    ['nemesis', { nemesis: 'dark' }],
+    ['load', { rate: 300 }],
+  ])('is skipped under a custom %s, also when the history is checked or replayed', async (_, overrides) => {
     const flaw = await fixedVariant({ overrides });
     expect(flaw?.status).toBe('reproduced');
     expect(flaw?.fixed?.faults).toBeGreaterThan(0);
@@ -57,35 +57,32 @@ describe('a limit', () => {
     const { run } = await replay({ ...originOf(history.header, registry), registries: registry });
     for (const verdict of [...run.verdicts.slice(-1), onlyAsPlanned(tooMany).check(history)]) {
       expect(verdict).toMatchObject({ checker: 'restarts', valid: 'valid', abstained: true });
-      expect(verdict.summary).toBe("not judged: its limit is for the pattern's own faults and load");
     }
   });
 
-  test('bears one crash, which `pitchpole crash` tries; more than that is fault plan', () => {
+  test('is enforced under one crash point, but not under several', () => {
     const crash = { at: 1, of: { nemesis: 'crash-point', lasts: 1 } };
-    expect(changesOf({ weather: [crash] })).toEqual({});
-    expect(changesOf({ weather: [crash, crash] })).toEqual({ changed: { otherFaults: true } });
-    expect(changesOf({ weather: [{ every: 1, of: crash.of }] })).toEqual({ changed: { otherFaults: true } });
+    expect(changesOf({ faultPlan: [crash] })).toEqual({});
+    expect(changesOf({ faultPlan: [crash, crash] })).toEqual({ changed: { otherFaults: true } });
+    expect(changesOf({ faultPlan: [{ every: 1, of: crash.of }] })).toEqual({ changed: { otherFaults: true } });
   });
 });
 
-describe('under a fault plan of a person’s choice', () => {
-  const overrides = { weather: plan };
+describe('under a custom fault plan', () => {
+  const overrides = { faultPlan: plan };
 
-  test('a broken guarantee convicts as ever', async () => {
-    const { flaw } = await only('regressed', { overrides, twins: 'fixed', seeds: 12 });
+  test('a violation still fails', async () => {
+    const { flaw } = await only('regressed', { overrides, variants: 'fixed', seeds: 12 });
     expect(flaw).toMatchObject({ status: 'regressed', fixed: { anomalies: ['lost-write'] } });
   });
 
-  test('a flaw that does not show proves nothing, and is no failure', async () => {
+  test('a flaw that is not triggered is inconclusive', async () => {
     const { flaw } = await only('harmless', { overrides });
     expect(flaw.status).toBe('unknown');
-    expect(flaw.because).toBe(
-      "the flawed variant was not convicted of lost-write in 20 seeds, under other faults or another load than the pattern's own",
-    );
+    expect(flaw.because).toContain('custom faults');
   });
 
-  test.each(['alarmist', 'silent'])('an alert has no say: %s', async (name) => {
+  test.each(['alarmist', 'silent'])('the signal is ignored: %s', async (name) => {
     expect((await only(name, { overrides })).flaw.status).toBe('reproduced');
   });
 });

@@ -10,11 +10,11 @@ const flawLike = (name: string, change: Partial<Scenario> = {}): Flaw => ({
   name,
   scenario: { ...flaws[0].scenario, checkers: [], ...change },
 });
-const pattern = (id: string, ...some: Flaw[]) => ({ ...patterns[0], id, flaws: some }) as (typeof patterns)[number];
-const told = (plan: ReturnType<ReturnType<typeof createPlanner>>) =>
-  plan.flaws.map(({ flaw, twins }) => `${flaw.name} ${twins}`);
+const pattern = (id: string, ...list: Flaw[]) => ({ ...patterns[0], id, flaws: list }) as (typeof patterns)[number];
+const planned = (plan: ReturnType<ReturnType<typeof createPlanner>>) =>
+  plan.flaws.map(({ flaw, variants }) => `${flaw.name} ${variants}`);
 
-it('flaws that differ only in their faults are one test of the fixed variant, once a person chose the faults', () => {
+it('under custom faults, flaws that differ only in their faults share one test of the fixed variant', () => {
   const one = flawLike('one');
   const two = flawLike('two', { faults: [{ nemesis: 'pause', lasts: 1 }] });
   const faster = flawLike('faster', { rate: 3 });
@@ -25,15 +25,15 @@ it('flaws that differ only in their faults are one test of the fixed variant, on
   const stricter = flawLike('stricter', { checkers: [checker] });
   const all = pattern('a/b', one, two, faster, stricter);
 
-  expect(told(createPlanner('sim', {}, 'both')(notebook, all))).toEqual([
+  expect(planned(createPlanner('sim', {}, 'both')(notebook, all))).toEqual([
     'one both',
     'two both',
     'faster both',
     'stricter both',
   ]);
   const plan = createPlanner('sim', { nemesis: 'kill' }, 'both');
-  expect(told(plan(notebook, all))).toEqual(['one both', 'two flawed', 'faster both', 'stricter both']);
+  expect(planned(plan(notebook, all))).toEqual(['one both', 'two flawed', 'faster both', 'stricter both']);
   const fixed = createPlanner('sim', { nemesis: 'kill' }, 'fixed');
-  expect(told(fixed(notebook, all))).toEqual(['one fixed', 'faster fixed', 'stricter fixed']);
+  expect(planned(fixed(notebook, all))).toEqual(['one fixed', 'faster fixed', 'stricter fixed']);
   expect(fixed(notebook, pattern('a/c', two))).toEqual({ flaws: [], instead: 'a/b, one' });
 });

@@ -1,4 +1,4 @@
-/** Suites whose clients lie: what is noticed, what is not, and what cannot be tried. */
+/** Suites with sabotaged clients. */
 import { expect, test } from 'vitest';
 import { mix, repeat, stagger } from '../core/generators/generators.ts';
 import type { ClientFactory, FailurePattern, Flaw, Target, Workload } from '../core/model/target.ts';
@@ -9,14 +9,14 @@ import { findFlaw } from '../run/registry.ts';
 import { sabotaged } from '../run/sabotage.ts';
 import { named, suite } from './suite.fixture.ts';
 
-/** A notebook only grows, and so does what is read in it, but for reads that overtake each other. */
+/** The notebook only grows, so reads must too. Concurrent reads may overtake each other a little. */
 const grows: Checker = {
   name: 'grows',
   check({ operations }) {
     const lengths = operations.flatMap(({ action, completion }) =>
       action === 'read' && completion.type === 'ok' ? [(completion.output as { numbers: Json[] }).numbers.length] : [],
     );
-    const shrinks = lengths.some((length, place) => length < (lengths[place - 1] ?? 0) - 5);
+    const shrinks = lengths.some((length, index) => length < (lengths[index - 1] ?? 0) - 5);
     const because = `${lengths.length} reads`;
     return shrinks ? invalid('grows', [{ name: 'shrunk', because, operations: [] }], because) : valid('grows', because);
   },
@@ -40,11 +40,11 @@ const both: Workload = {
 const target: Target = { ...notebook, clients: { ...notebook.clients, both: notebook.clients.adds as ClientFactory } };
 const registry = { targets: { notebook: target }, workloads: { ...workloads, both }, nemeses };
 
-async function lies(checkers: readonly Checker[]) {
+async function sabotageResults(checkers: readonly Checker[]) {
   const [flaw] = named('reproduced').flaws as readonly [Flaw];
-  const { signal: _, ...unsignalled } = flaw;
+  const { signal: _, ...withoutSignal } = flaw;
   const scenario = { ...flaw.scenario, workload: 'both', checkers, faults: [] };
-  const pattern: FailurePattern = { ...named('reproduced'), flaws: [{ ...unsignalled, scenario }] };
+  const pattern: FailurePattern = { ...named('reproduced'), flaws: [{ ...withoutSignal, scenario }] };
   // The worker looks the pattern up by its name.
   const known = { ...registry, targets: { notebook: { ...target, patterns: [pattern] } } };
   const { findings } = await suite([sabotaged(pattern)], { tries: 2, seeds: 1, registry: known });
@@ -53,18 +53,18 @@ async function lies(checkers: readonly Checker[]) {
   );
 }
 
-test('each kind is told by itself: who noticed it, that nobody did, or that it could not be tried', async () => {
-  expect(await lies([grows])).toEqual([
+test('each kind is reported separately as detected, missed or not applicable', async () => {
+  expect(await sabotageResults([grows])).toEqual([
     {
       name: 'stale-read',
       status: 'reproduced',
-      because: expect.stringMatching(/grows noticed \d+ reads answered with an old value: .*shrunk at seed/),
+      because: expect.stringMatching(/grows detected \d+ reads answered with an old value: .*shrunk on seed/),
     },
-    { name: 'lost-write', status: 'unknown', because: 'not tried: in this workload no client can lie so' },
+    { name: 'lost-write', status: 'unknown', because: expect.stringMatching(/^not tried: this needs a `write`/) },
     {
       name: 'double-write',
       status: 'not-reproduced',
-      because: expect.stringMatching(/^nobody noticed \d+ writes sent twice \(the last of 2 seeds tried\)$/),
+      because: expect.stringMatching(/^no checker detected \d+ writes sent twice \(the last of 2 seeds tried\)$/),
     },
   ]);
 });

@@ -1,33 +1,36 @@
 /**
- * How a suite is spread over machines. Each does some seeds of the fixed variant of every flaw; the search for the failure itself,
- * which ends with the first that is found, belongs to one of them alone.
+ * Spreads a suite over machines. Every shard runs some seeds of each flaw's fixed variant. The search of the buggy variant
+ * stops at its first failure, so it belongs to one shard, the flaw's home.
  */
 import type { Shard } from '../core/model/finding.ts';
 
-/** Why a part of a suite has nothing of a pattern. */
+/** The skip reason of a pattern that this shard has no part in. `merge` recognizes it in stored results. */
 export const doneByOthers = 'other shards run it';
 
-/** What of one flaw is done here. */
+/** This shard's part of one flaw. */
 export interface Share {
-  /** The flawed variant, and what the report shows of both. */
+  /** This shard runs the buggy variant and records the runs for the report. */
   readonly isHome: boolean;
-  /** Seeds of the fixed variant, counted from the base seed. */
+  /** The seeds of the fixed variant, counted from the base seed. */
   readonly from: number;
   readonly to: number;
 }
 
 /**
- * Asked for one flaw after the other, the same on each machine.
+ * The returned function is called once per flaw, in the same order on every machine.
  *
- * @param whole the seeds hang on each other, as guided ones do, and are not to be parted
+ * @param indivisible the seeds depend on each other, as in a guided search, and must stay on one shard
  */
-export function createShares({ index, of }: Shard = { index: 1, of: 1 }, whole = false): (seeds: number) => Share {
+export function createShares(
+  { index, of }: Shard = { index: 1, of: 1 },
+  indivisible = false,
+): (seeds: number) => Share {
   let flaws = 0;
   return (seeds) => {
-    const place = (((index - 1 - flaws++) % of) + of) % of;
-    const isHome = place === 0;
-    if (whole) return { isHome, from: 0, to: isHome ? seeds : 0 };
+    const position = (((index - 1 - flaws++) % of) + of) % of;
+    const isHome = position === 0;
+    if (indivisible) return { isHome, from: 0, to: isHome ? seeds : 0 };
     const begin = (part: number): number => Math.ceil((part * seeds) / of);
-    return { isHome, from: begin(place), to: begin(place + 1) };
+    return { isHome, from: begin(position), to: begin(position + 1) };
   };
 }

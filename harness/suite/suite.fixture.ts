@@ -1,4 +1,4 @@
-/** Suites of the notebook's patterns, each in a folder of its own that is gone after the test. */
+/** Runs suites of the notebook's patterns in a temporary folder. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

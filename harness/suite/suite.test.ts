@@ -12,10 +12,10 @@ import { folder, named, only, suite } from './suite.fixture.ts';
 import type { SuiteProgress } from './suite.ts';
 
 describe('every status', () => {
-  test('reproduced: the flawed variant is convicted as expected, the fixed one acquitted on all seeds', async () => {
+  test('reproduced: the buggy variant fails as expected, and the fixed one passes on all seeds', async () => {
     const { finding, flaw } = await only('reproduced');
     expect(flaw.because).toMatch(
-      /^without this prevention lost-write at seed 0x00005e\w\w; the fixed variant was acquitted on 6 seeds$/,
+      /^the buggy variant failed with lost-write on seed 0x00005e\w\w; the fixed variant passed on 6 seeds$/,
     );
     expect(finding.status).toBe('reproduced');
     expect(flaw).toMatchObject({ fixedTried: 6, fixedConvicted: [], fixedUnknown: 0 });
@@ -30,49 +30,45 @@ describe('every status', () => {
   test('not-reproduced: a flaw that does no harm', async () => {
     const { finding, flaw } = await only('harmless');
     expect(finding.status).toBe('not-reproduced');
-    expect(flaw.because).toBe('the flawed variant was not convicted of lost-write in 20 seeds');
+    expect(flaw.because).toBe('the buggy variant did not fail with lost-write on 20 seeds');
     expect(flaw.flawedTried).toBe(20);
   });
 
-  test('not-reproduced: an anomaly that nobody expected', async () => {
+  test('not-reproduced: an unexpected anomaly', async () => {
     const { flaw } = await only('other-anomaly');
     expect(flaw.status).toBe('not-reproduced');
-    expect(flaw.because).toMatch(/convicted of lost-write, not of split-brain \(20 seeds tried\)$/);
+    expect(flaw.because).toMatch(/failed with lost-write instead of split-brain \(20 seeds tried\)$/);
   });
 
-  test('not-reproduced: the signal stays silent in the flawed variant', async () => {
+  test('not-reproduced: the signal does not fire in the buggy variant', async () => {
     const { flaw } = await only('silent');
     expect(flaw.status).toBe('not-reproduced');
-    expect(flaw.because).toMatch(/convicted of lost-write, but the signal "s" stayed silent/);
+    expect(flaw.because).toMatch(/failed with lost-write, but the signal "s" did not fire/);
     expect(flaw.flawed?.anomalies).toEqual(['lost-write']);
   });
 
-  test('not-reproduced: the signal fires in the healthy variant', async () => {
+  test('not-reproduced: the signal fires in the fixed variant', async () => {
     const { flaw } = await only('alarmist');
     expect(flaw.status).toBe('not-reproduced');
-    expect(flaw.because).toBe(
-      'the signal "s" fired in the fixed variant too, on 6 of 6 seeds, first 0x00005eed: always',
-    );
+    expect(flaw.because).toBe('the signal "s" fired in the fixed variant on 6 of 6 seeds (first: 0x00005eed): always');
   });
 
-  test('regressed: the fixed variant is convicted, and the run that shows it is kept', async () => {
+  test('regressed: the fixed variant fails, and that run is kept', async () => {
     const { finding, flaw } = await only('regressed', { seeds: 12 });
     expect(finding.status).toBe('regressed');
-    expect(flaw.because).toMatch(/^the fixed variant was convicted of lost-write on \d+ of 12 seeds, first 0x0000/);
+    expect(flaw.because).toMatch(/^the fixed variant failed with lost-write on \d+ of 12 seeds \(first: 0x0000/);
     expect(flaw.fixed?.valid).toBe('invalid');
     expect(flaw.fixed?.seed).toBe(flaw.fixedConvicted[0]);
   });
 
-  test('unknown: the fixed variant cannot be judged', async () => {
+  test('unknown: the fixed variant is inconclusive', async () => {
     const { flaw } = await only('no-opinion');
     expect(flaw.status).toBe('unknown');
-    expect(flaw.because).toMatch(
-      /could not be judged on 6 of 6 seeds, first 0x00005eed: the checker threw: not today$/,
-    );
+    expect(flaw.because).toMatch(/inconclusive on 6 of 6 seeds \(first: 0x00005eed\): the checker threw: not today$/);
     expect(flaw.fixedUnknown).toBe(6);
   });
 
-  test('crashed: what is wrong is told, and the other patterns go on', async () => {
+  test('crashed: the error is reported, and the other patterns continue', async () => {
     const { findings } = await suite([named('crashed'), named('reproduced')]);
     expect(findings.map(({ status }) => status)).toEqual(['crashed', 'reproduced']);
     expect(findings[0]?.flaws[0]?.because).toBe('seed 0x00005eed: There is no node n9. Name another.');
@@ -80,17 +76,17 @@ describe('every status', () => {
 
   test('a pattern that does not run in this world is skipped with the reason', async () => {
     const { findings } = await suite([named('reproduced')], { world: 'docker' });
-    expect(findings[0]).toMatchObject({ status: 'unknown', skipped: 'it runs in sim only', flaws: [] });
+    expect(findings[0]).toMatchObject({ status: 'unknown', skipped: 'runs only in sim', flaws: [] });
   });
 
   test('a pattern without flaws is not a pass', async () => {
     const { findings } = await suite([patternOf('empty')]);
-    expect(findings[0]).toMatchObject({ status: 'unknown', skipped: 'it has neither flaws nor controls yet' });
+    expect(findings[0]).toMatchObject({ status: 'unknown', skipped: 'has no flaws or controls' });
   });
 
-  test('a control runs the fixed variant only, and must be acquitted', async () => {
+  test('a control runs the fixed variant only, and must pass', async () => {
     const { scenario } = named('harmless').flaws[0] as Flaw;
-    const pattern = { ...patternOf('controls'), controls: [{ name: 'control', about: 'all is well', scenario }] };
+    const pattern = { ...patternOf('controls'), controls: [{ name: 'control', about: 'no bug', scenario }] };
     const target = { ...notebook, patterns: [pattern] };
     const { findings } = await suite([], {
       patterns: [{ target, pattern }],
@@ -99,7 +95,7 @@ describe('every status', () => {
     expect(findings[0]).toMatchObject({ status: 'reproduced' });
     expect(findings[0]?.flaws[0]).toMatchObject({
       flawedTried: 0,
-      because: 'it was acquitted on 6 seeds',
+      because: 'passed on 6 seeds',
     });
     expect(findings[0]?.flaws[0]?.flawed).toBeUndefined();
   });
@@ -107,20 +103,20 @@ describe('every status', () => {
 
 describe('one variant alone', () => {
   test('flawed', async () => {
-    const { flaw } = await only('reproduced', { twins: 'flawed' });
+    const { flaw } = await only('reproduced', { variants: 'flawed' });
     expect(flaw).toMatchObject({ status: 'reproduced', fixedTried: 0 });
     expect(flaw.because).toContain('the fixed variant was not run');
   });
 
   test('fixed', async () => {
-    const { flaw } = await only('reproduced', { twins: 'fixed' });
+    const { flaw } = await only('reproduced', { variants: 'fixed' });
     expect(flaw).toMatchObject({ status: 'reproduced', flawedTried: 0, fixedTried: 6 });
-    expect(flaw.because).toBe('the fixed variant was acquitted on 6 seeds; the flawed variant was not run');
+    expect(flaw.because).toBe('the fixed variant passed on 6 seeds; the buggy variant was not run');
   });
 });
 
 describe('workers', () => {
-  test('threads find the same as none, to the byte of the histories', async () => {
+  test('worker threads give the same findings and histories as the main thread', async () => {
     const alone = await suite([named('reproduced'), named('regressed')]);
     const files = ['notebook-reproduced.unsynced.flawed.jsonl', 'notebook-reproduced.unsynced.fixed.jsonl'];
     const before = files.map((file) => readFileSync(join(folder, 'run', file), 'utf8'));
@@ -143,20 +139,20 @@ describe('workers', () => {
 test.each([
   ['is not there', './nowhere.ts', /Cannot find|find module/],
   ['breaks as it is loaded', 'data:text/javascript,throw new Error("no config")', /no config/],
-])('a registry that %s is told, and nobody waits for ever', async (_, module, message) => {
+])('a registry that %s is reported without hanging', async (_, module, message) => {
   const { flaw } = await only('reproduced', { workers: 2, registryUrl: new URL(module, import.meta.url).href });
   expect(flaw.status).toBe('crashed');
   expect(flaw.because).toMatch(message);
 });
 
-test('a worker that dies takes its errand with it, and no other', async () => {
+test('a worker that dies fails its task', async () => {
   const dying = `data:text/javascript,process.exit(3)`;
   const { flaw } = await only('reproduced', { workers: 2, registryUrl: dying });
   expect(flaw.because).toBe('the worker thread ended');
 });
 
-describe('what is kept', () => {
-  test('both variants of the convicting seed with their messages, readable and saved with the result', async () => {
+describe('stored results', () => {
+  test('include both variants of the failing seed, with their messages', async () => {
     const result = await suite([named('reproduced')]);
     const store = createStore(folder, 'run', { resumes: true });
     store.saveResult(result);
@@ -184,10 +180,10 @@ describe('what is kept', () => {
     expect(again.digest).toBe(digest);
   });
 
-  test('and so it does where a person had changed the circumstances: the history tells them', async () => {
+  test('a replay includes the overrides that the header records', async () => {
     const plan = [{ nemesis: 'dark', first: milliseconds(40), lasts: milliseconds(20) }];
-    const overrides = { duration: milliseconds(150), rate: 70, nodes: 2, weather: plan };
-    const result = await suite([named('reproduced')], { overrides, twins: 'fixed', seeds: 1 });
+    const overrides = { duration: milliseconds(150), rate: 70, nodes: 2, faultPlan: plan };
+    const result = await suite([named('reproduced')], { overrides, variants: 'fixed', seeds: 1 });
     const file = join(folder, 'run', result.findings[0]?.flaws[0]?.fixed?.file ?? '');
     const { header } = readHistory(file).history;
     expect(header).toMatchObject({ changed: { duration: milliseconds(150), rate: 70, nodes: 2 } });
@@ -197,7 +193,7 @@ describe('what is kept', () => {
     expect(`${lines.join('\n')}\n`).toBe(readFileSync(file, 'utf8'));
   });
 
-  test('a history of something unknown cannot be replayed, and that is told', async () => {
+  test('a history of an unknown pattern is refused', async () => {
     await suite([named('reproduced')]);
     const { header } = readHistory(join(folder, 'run', 'notebook-reproduced.unsynced.flawed.jsonl')).history;
     expect(() => originOf({ ...header, pattern: 'notebook/gone' }, registry)).toThrow(HarnessError);
@@ -205,31 +201,34 @@ describe('what is kept', () => {
 });
 
 describe('progress and interruption', () => {
-  test('progress only grows, ends complete, and each finding is told as it is made', async () => {
+  test('progress only grows, ends complete, and each finding is reported', async () => {
     const seen: SuiteProgress[] = [];
-    const told: string[] = [];
+    const reported: string[] = [];
     const result = await suite([named('reproduced'), named('silent')], {
       progress: (progress) => seen.push(progress),
-      finding: ({ pattern }) => told.push(pattern.id),
+      finding: ({ pattern }) => reported.push(pattern.id),
     });
     for (const { pattern } of result.findings) {
       const mine = seen.filter((progress) => progress.pattern === pattern.id);
       expect(mine.map(({ done }) => done)).toEqual(mine.map(({ done }) => done).toSorted((a, b) => a - b));
       expect(mine.at(-1)?.done).toBe(mine.at(-1)?.planned);
     }
-    expect(told.toSorted()).toEqual(['notebook/reproduced', 'notebook/silent']);
+    expect(reported.toSorted()).toEqual(['notebook/reproduced', 'notebook/silent']);
   });
 
-  test.each([0, 2])('an interruption ends it soon, and what is not known is unknown: %i workers', async (workers) => {
-    const controller = new AbortController();
-    const result = await suite([named('reproduced')], {
-      workers,
-      seeds: 100_000,
-      signal: controller.signal,
-      progress: ({ done }) => done > 10 && controller.abort(),
-    });
-    expect(result.interrupted).toBe(true);
-    expect(result.findings[0]).toMatchObject({ status: 'unknown' });
-    expect(result.findings[0]?.flaws[0]?.because).toBe('interrupted before all seeds were tried');
-  });
+  test.each([0, 2])(
+    'an interruption ends the suite promptly, with an inconclusive finding: %i workers',
+    async (workers) => {
+      const controller = new AbortController();
+      const result = await suite([named('reproduced')], {
+        workers,
+        seeds: 100_000,
+        signal: controller.signal,
+        progress: ({ done }) => done > 10 && controller.abort(),
+      });
+      expect(result.interrupted).toBe(true);
+      expect(result.findings[0]).toMatchObject({ status: 'unknown' });
+      expect(result.findings[0]?.flaws[0]?.because).toBe('interrupted before all seeds were tried');
+    },
+  );
 });

@@ -1,9 +1,9 @@
 /**
- * A whole suite: patterns, their flaws, two variants, many seeds. In the simulator over all cores, in containers a few at a
- * time.
+ * Runs a suite: patterns, their flaws, two variants and many seeds. The simulator uses all cores; real worlds run a few
+ * clusters at a time.
  *
- * It does not print and does not decide an exit code. Whoever called is told of progress and of each
- * finding as it is made, and is given them all at the end, also after an interruption.
+ * It prints nothing and sets no exit code. The caller is notified of progress and of each finding, and receives all findings
+ * at the end, even after an interruption.
  */
 
 import type { Finding, FlawFinding, Shard, SuiteResult } from '../core/model/finding.ts';
@@ -14,13 +14,22 @@ import { defined } from '../core/util/defined.ts';
 import type { RunStore } from '../histories/store.ts';
 import type { Registry } from '../run/registry.ts';
 import type { WorldFactory } from '../run/run.ts';
-import { flawsOf, isPlanned, judgedUnder, type Overrides, type VariantName } from '../run/run-config.ts';
+import {
+  flawsOf,
+  flawUnder,
+  isPlanned,
+  type Overrides,
+  storedOverrides,
+  type VariantName,
+  variantLabel,
+} from '../run/run-config.ts';
 import { isSabotaged } from '../run/sabotage.ts';
-import { type ExamineOptions, examine } from './examine.ts';
-import { examineLive } from './examine-live.ts';
+import { examine } from './examine.ts';
 import { createPlanner, type Plan } from './repeats.ts';
 import { type FlawRuns, findingOfFlaw } from './results/flaw-finding.ts';
 import { createProgressFile, type FlawProgress, lengthOf, type Progress, progressKey } from './results/progress.ts';
+import { createLiveRunner } from './runners/live-runner.ts';
+import { createSimRunner, type SimOptions } from './runners/sim-runner.ts';
 import { coverageOf } from './search/coverage.ts';
 import { createShares, doneByOthers, type Share } from './shard.ts';
 import { sharingRuns } from './shared-runs.ts';
@@ -32,18 +41,18 @@ interface SuitePattern {
   readonly pattern: FailurePattern;
 }
 
-/** How far one pattern is: runs of both variants over all its flaws. */
+/** The progress of one pattern, in runs of both variants of all its flaws. */
 export interface SuiteProgress {
   readonly pattern: string;
   readonly done: number;
-  /** Grows while the flawed variant is searched: nobody knows beforehand how long that takes. */
+  /** Grows during the search of the buggy variant, whose length is not known in advance. */
   readonly planned: number;
   readonly doing?: string;
-  /** The whole suite, with what is not begun yet. */
+  /** The whole suite, including patterns that have not started. */
   readonly all: {
     readonly done: number;
     readonly planned: number;
-    /** Of those that are done: by a run that was stopped and is gone on with. */
+    /** The runs that were done before the suite was resumed. */
     readonly before: number;
   };
 }
@@ -52,33 +61,33 @@ export interface SuiteOptions {
   readonly patterns: readonly SuitePattern[];
   readonly world: WorldKind;
   readonly baseSeed: number;
-  /** Seeds of the fixed variant. */
+  /** The number of seeds for the fixed variant. */
   readonly seeds: number;
-  readonly twins?: 'both' | VariantName;
+  readonly variants?: 'both' | VariantName;
   readonly overrides?: Overrides;
-  /** Where histories go; `result.json` is the caller's, who may know more. */
+  /** Receives the histories. The caller writes `result.json`, because it may add to the result. */
   readonly store: RunStore;
   readonly registry: Registry;
-  /** Address of a module that exports `targets`, `workloads` and `nemeses`, for worker threads to import. */
+  /** The URL of a module that exports `targets`, `workloads` and `nemeses`. Worker threads import it. */
   readonly registryUrl: string;
-  /** Threads; 0 for none, as many as there are cores where nothing is said. Simulator only. */
+  /** The number of worker threads, or 0 for none. Simulator only. Default: the number of cores. */
   readonly workers?: number;
-  /** Makes the worlds of containers, where the defaults of `createDockerWorld` will not do, and those of programs. */
+  /** Creates Docker worlds with non-default options, or process worlds. */
   readonly createDockerWorld?: WorldFactory;
-  /** Containers: how many runs at a time (2). */
+  /** The number of concurrent runs outside the simulator. Default: 2. */
   readonly parallel?: number;
   /**
-   * How many seeds the flawed variant gets at most: by default five for each of the fixed one's, at least 200; as many as that one under
-   * faults or load that a person chose; in containers 8.
+   * The maximum number of seeds for the buggy variant. Default: 8 in Docker; otherwise 5 times `seeds` and at least 200, or
+   * just `seeds` under custom faults or load.
    */
   readonly tries?: number;
-  /** Runs that come by something new have children (`corpus.ts`). Simulator only. */
+  /** Mutates the schedules of runs that reach new paths (`corpus.ts`). Simulator only. */
   readonly guided?: boolean;
-  /** Containers: how often each seed of the fixed variant is run (1). */
+  /** How often each seed of the fixed variant is run outside the simulator. Default: 1. */
   readonly repeat?: number;
-  /** Only this part of it, while other machines do the rest (`merge.ts`). */
+  /** Runs only this shard (`merge.ts`). */
   readonly shard?: Shard;
-  /** Goes on where this one was stopped, whose seeds are not run again; the rest of the options must be its own. Simulator only. */
+  /** Continues an interrupted suite without repeating its seeds. The other options must match. Simulator only. */
   readonly resume?: Progress;
   readonly signal?: AbortSignal;
   readonly version: string;
@@ -87,50 +96,50 @@ export interface SuiteOptions {
   finding?(finding: Finding): void;
 }
 
-/** @throws HarnessError where the world cannot be had at all; what a pattern does wrong is in its finding. */
+/** @throws HarnessError if the world is not available. An error in a pattern is reported in its finding. */
 export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
-  const began = performance.now();
+  const startedAt = performance.now();
   const { patterns, world, baseSeed, seeds, store, version, environment } = options;
   const signal = options.signal ?? new AbortController().signal;
   const findings = new Map<FailurePattern, Finding>();
-  const here: SuitePattern[] = [];
+  const runnable: SuitePattern[] = [];
   for (const suitePattern of patterns) {
     const { target, pattern } = suitePattern;
-    const skipped = whyNot(world, target, pattern);
-    if (skipped === undefined) here.push(suitePattern);
+    const skipped = skipReason(world, target, pattern);
+    if (skipped === undefined) runnable.push(suitePattern);
     else findings.set(pattern, skippedFinding(suitePattern, world, skipped));
   }
   const log = world === 'sim' ? createLog(options) : undefined;
   const all: Counts = { done: 0, planned: 0, before: 0 };
-  const { shard, guided = false, overrides = {}, twins = 'both' } = options;
-  const planOf = createPlanner(world, overrides, twins);
+  const { shard, guided = false, overrides = {}, variants = 'both' } = options;
+  const planOf = createPlanner(world, overrides, variants);
   const shareOf = createShares(shard, guided);
   const elsewhere: string[] = [];
-  const jobs = here.flatMap((suitePattern) => {
+  const jobs = runnable.flatMap((suitePattern) => {
     const { target, pattern } = suitePattern;
     const plan = planOf(target, pattern);
     if (plan.instead !== undefined) {
       findings.set(
         pattern,
-        skippedFinding(suitePattern, world, `under these faults it is the same test as ${plan.instead}`),
+        skippedFinding(suitePattern, world, `under these faults, the same test as ${plan.instead}`),
       );
     }
-    const planned = plan.flaws.map((one) => ({ ...one, share: shareOf(one.twins === 'flawed' ? 0 : seeds) }));
-    const mine = planned.filter(({ share }) => share.isHome || share.from < share.to);
-    if (mine.length === 0 && planned.length > 0)
+    const planned = plan.flaws.map((test) => ({ ...test, share: shareOf(test.variants === 'flawed' ? 0 : seeds) }));
+    const local = planned.filter(({ share }) => share.isHome || share.from < share.to);
+    if (local.length === 0 && planned.length > 0)
       findings.set(pattern, skippedFinding(suitePattern, world, doneByOthers));
-    for (const { flaw } of planned.filter((one) => !mine.includes(one))) {
+    for (const { flaw } of planned.filter((test) => !local.includes(test))) {
       elsewhere.push(progressKey(pattern.id, flaw.name));
     }
-    return jobsOf(suitePattern, mine, options, signal, all, log);
+    return jobsOf(suitePattern, local, options, signal, all, log);
   });
   all.before = all.done;
   const finish = (job: Job, runs: FlawRuns): void => {
-    const { searched, acquitted, crashed, interrupted } = runs;
-    const evidence = { searched, acquitted, interrupted, ...defined({ crashed }) };
-    const made = findingOfFlaw(runs, { ...job, world, repeated: (options.repeat ?? 1) > 1 });
-    job.report.flaws[job.place] = shard === undefined ? made : { ...made, evidence };
-    if (--job.report.left > 0) return;
+    const { searched, acquitted, paired, crashed, crashedIn, interrupted } = runs;
+    const evidence = { searched, acquitted, interrupted, ...defined({ paired, crashed, crashedIn }) };
+    const found = findingOfFlaw(runs, { ...job, world, repeated: (options.repeat ?? 1) > 1 });
+    job.state.flaws[job.index] = shard === undefined ? found : { ...found, evidence };
+    if (--job.state.remaining > 0) return;
     const finding = findingOf(job, world);
     findings.set(job.pattern, finding);
     options.finding?.(finding);
@@ -139,68 +148,81 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
   if (world === 'sim') {
     await inSimulator(jobs, options, signal, finish).finally(() => log?.save(true));
     if (!signal.aborted) log?.remove();
-  } else await inContainers(jobs, options, finish);
-  const told = patterns.flatMap(({ pattern }) => findings.get(pattern) ?? []);
-  const coverage = world === 'sim' ? coverageOf(new Set(patterns.map(({ target }) => target)), told) : [];
+  } else await inRealTime(jobs, options, finish);
+  const ordered = patterns.flatMap(({ pattern }) => findings.get(pattern) ?? []);
+  const coverage = world === 'sim' ? coverageOf(new Set(patterns.map(({ target }) => target)), ordered) : [];
   return {
     id: store.id,
     version,
     world,
     baseSeed,
     seeds,
-    findings: told,
+    findings: ordered,
     ...(coverage.length === 0 ? {} : { coverage }),
-    milliseconds: performance.now() - began,
+    milliseconds: performance.now() - startedAt,
     interrupted: signal.aborted,
     environment,
-    asked: { twins, guided, overrides },
+    asked: { twins: variants, guided, overrides: storedOverrides(overrides) },
     ...(shard === undefined ? {} : { shard: { ...shard, elsewhere } }),
   };
 }
 
 const skippedFinding = ({ target, pattern }: SuitePattern, world: WorldKind, skipped: string): Finding => ({
-  ...{ pattern, target: target.name, world, status: 'unknown', flaws: [], milliseconds: 0 },
+  pattern,
+  target: target.name,
+  world,
+  status: 'unknown',
+  flaws: [],
+  milliseconds: 0,
   skipped,
 });
 
-/** Why a pattern is not run here at all. */
-function whyNot(world: WorldKind, target: Target, pattern: FailurePattern): string | undefined {
-  const worlds = pattern.worlds.filter((one) => target.worlds.includes(one));
-  if (!worlds.includes(world)) return `it runs in ${worlds.join(' and ')} only`;
-  return flawsOf(pattern).length === 0 ? 'it has neither flaws nor controls yet' : undefined;
+/** Why a pattern cannot be run, if it cannot. */
+function skipReason(world: WorldKind, target: Target, pattern: FailurePattern): string | undefined {
+  const worlds = pattern.worlds.filter((kind) => target.worlds.includes(kind));
+  if (!worlds.includes(world)) return `runs only in ${worlds.join(' and ')}`;
+  return flawsOf(pattern).length === 0 ? 'has no flaws or controls' : undefined;
 }
 
-/** One flaw to be examined; all flaws of a pattern share its report. */
-interface Job extends ExamineOptions {
-  readonly place: number;
-  readonly report: Report;
+/** One flaw to test. All flaws of a pattern share one `PatternState`. */
+interface Job extends SimOptions {
+  readonly index: number;
+  readonly state: PatternState;
   doing(what: string): void;
 }
 
-interface Report {
+interface PatternState {
   readonly flaws: FlawFinding[];
-  left: number;
-  began?: number;
+  remaining: number;
+  startedAt?: number;
 }
 
 type Counts = { -readonly [K in keyof SuiteProgress['all']]: number };
 
-/** What is known of each flaw, and its file. */
-interface Log {
+/** The progress of each flaw, and the file that stores it. */
+interface ProgressLog {
   readonly flaws: Record<string, FlawProgress>;
   save(now?: boolean): void;
   remove(): void;
 }
 
-function createLog({ store, version, baseSeed, seeds, patterns, shard, ...options }: SuiteOptions): Log {
-  const { twins = 'both', overrides = {}, guided = false, resume } = options;
+function createLog({ store, version, baseSeed, seeds, patterns, shard, ...options }: SuiteOptions): ProgressLog {
+  const { variants = 'both', overrides = {}, guided = false, resume } = options;
   const file = createProgressFile(store.folder);
   const flaws = { ...resume?.flaws };
   const ids = patterns.map(({ pattern }) => pattern.id);
-  const about = { version, baseSeed, seeds, twins, overrides, breed: guided, patterns: ids };
+  const header = {
+    version,
+    baseSeed,
+    seeds,
+    twins: variants,
+    overrides: storedOverrides(overrides),
+    breed: guided,
+    patterns: ids,
+  };
   const sabotage = patterns.some(({ pattern }) => isSabotaged(pattern)) || undefined;
   const save = (now?: boolean): void =>
-    store.write(() => file.save({ ...about, ...defined({ shard, sabotage }), flaws }, now));
+    store.write(() => file.save({ ...header, ...defined({ shard, sabotage }), flaws }, now));
   return { flaws, save, remove: file.remove };
 }
 
@@ -210,60 +232,72 @@ function jobsOf(
   options: SuiteOptions,
   signal: AbortSignal,
   all: Counts,
-  log: Log | undefined,
+  log: ProgressLog | undefined,
 ): Job[] {
   const { world, baseSeed, seeds, store, overrides = {}, guided = false, repeat = 1 } = options;
-  // A flaw is sure to show sooner or later only under the faults that were aimed at it.
-  const most = isPlanned(overrides) ? Math.max(200, 5 * seeds) : seeds;
-  const tries = options.tries ?? (world === 'docker' ? 8 : most);
-  const jobs = plan.map((one) => ({ ...one, flaw: judgedUnder(overrides, one.flaw) }));
+  // Only the pattern's own faults are certain to trigger the flaw eventually.
+  const defaultTries = isPlanned(overrides) ? Math.max(200, 5 * seeds) : seeds;
+  const tries = options.tries ?? (world === 'docker' ? 8 : defaultTries);
+  const jobs = plan.map((test) => ({ ...test, flaw: flawUnder(overrides, test.flaw) }));
   const flaws = jobs.map(({ flaw }) => flaw);
-  const report: Report = { flaws: [], left: flaws.length };
-  const known = (flaw: Flaw): FlawProgress | undefined => log?.flaws[progressKey(pattern.id, flaw.name)];
-  const beforeOf = (flaw: Flaw): Pick<ExamineOptions, 'before'> => {
-    const before = known(flaw);
-    return before === undefined ? {} : { before };
-  };
-  const searchedBefore = sumOf(flaws.map((flaw) => known(flaw)?.searched.tried ?? 0));
-  let done = searchedBefore + sumOf(flaws.map((flaw) => lengthOf(known(flaw)?.done ?? [])));
+  const state: PatternState = { flaws: [], remaining: flaws.length };
+  const savedProgress = (flaw: Flaw): FlawProgress | undefined => log?.flaws[progressKey(pattern.id, flaw.name)];
+  const searchedBefore = sumOf(flaws.map((flaw) => savedProgress(flaw)?.searched.tried ?? 0));
+  let done = searchedBefore + sumOf(flaws.map((flaw) => lengthOf(savedProgress(flaw)?.done ?? [])));
   let planned = searchedBefore + sumOf(jobs.map(({ share }) => (share.to - share.from) * repeat));
   all.done += done;
   all.planned += planned;
-  const tell = (doing?: string): void =>
+  const notify = (doing?: string): void =>
     options.progress?.({
-      ...{ pattern: pattern.id, done, planned, all: { ...all } },
+      pattern: pattern.id,
+      done,
+      planned,
+      all: { ...all },
       ...defined({ doing }),
     });
-  return jobs.map(({ flaw, twins, share }, place) => ({
-    ...beforeOf(flaw),
-    ...{ target, pattern, flaw, twins, share, baseSeed, seeds, tries, overrides, guided, store, signal },
-    ...{ place, report, crashes: place === 0 },
-    keep(progress) {
+  return jobs.map(({ flaw, variants, share }, index) => ({
+    ...defined({ resume: savedProgress(flaw) }),
+    target,
+    pattern,
+    flaw,
+    variants,
+    share,
+    baseSeed,
+    seeds,
+    tries,
+    overrides,
+    guided,
+    store,
+    signal,
+    index,
+    state,
+    crashes: index === 0,
+    save(progress) {
       if (log === undefined) return;
       log.flaws[progressKey(pattern.id, flaw.name)] = progress;
       log.save();
     },
-    doing: tell,
-    tick(twin, runs) {
+    doing: notify,
+    tick(variant, runs) {
       done += runs;
       all.done += runs;
-      if (twin === 'flawed') planned += runs;
-      if (twin === 'flawed') all.planned += runs;
-      tell(`${flaw.name}: ${twin} variant`);
+      if (variant === 'flawed') planned += runs;
+      if (variant === 'flawed') all.planned += runs;
+      notify([flaw.name, variantLabel(flaw, variant)].filter((part) => part !== undefined).join(': '));
     },
   }));
 }
 
 const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, number) => sum + number, 0);
 
-function findingOf({ pattern, target, report }: Job, world: WorldKind): Finding {
+function findingOf({ pattern, target, state }: Job, world: WorldKind): Finding {
   return {
     pattern,
     target: target.name,
     world,
-    status: worstStatus(report.flaws.map(({ status }) => status)),
-    flaws: report.flaws,
-    milliseconds: performance.now() - (report.began ?? performance.now()),
+    status: worstStatus(state.flaws.map(({ status }) => status)),
+    flaws: state.flaws,
+    milliseconds: performance.now() - (state.startedAt ?? performance.now()),
   };
 }
 
@@ -279,17 +313,17 @@ async function inSimulator(
 ): Promise<void> {
   if (jobs.length === 0) return;
   const { registry, registryUrl, workers = defaultWorkers() } = options;
-  const tested = jobs.filter(({ twins }) => twins !== 'flawed');
+  const tested = jobs.filter(({ variants }) => variants !== 'flawed');
   const pool = sharingRuns(createPool({ workers, registryUrl, registry }), tested, options.overrides ?? {});
-  // Nothing real is at stake in the simulator: an interruption may stop runs where they are.
+  // Simulated runs hold no real resources, so an interruption can stop them immediately.
   const stop = (): void => void pool.close();
   signal.addEventListener('abort', stop);
   if (signal.aborted) stop();
   try {
-    // One more than there are threads, so that none is idle while the last batch of a flaw is under way.
+    // One more lane than threads, so that no thread idles during the last batch of a flaw.
     await inLanes(jobs, pool.width + 1, targetOf, async (job) => {
-      job.report.began ??= performance.now();
-      finish(job, await examine(pool, job));
+      job.state.startedAt ??= performance.now();
+      finish(job, await examine(createSimRunner(pool, job), job));
     });
   } finally {
     signal.removeEventListener('abort', stop);
@@ -297,12 +331,13 @@ async function inSimulator(
   }
 }
 
-async function inContainers(jobs: readonly Job[], options: SuiteOptions, finish: Finish): Promise<void> {
+async function inRealTime(jobs: readonly Job[], options: SuiteOptions, finish: Finish): Promise<void> {
   const { world, registry, parallel = 2, createDockerWorld, repeat = 1 } = options;
-  const createWorld = createDockerWorld === undefined ? {} : { createWorld: createDockerWorld };
+  const createWorld = defined({ createWorld: createDockerWorld });
   const isHeavy = ({ target }: Job): boolean => target.system?.isHeavy === true;
   await inLanesByWeight(jobs, parallel, isHeavy, async (job) => {
-    job.report.began ??= performance.now();
-    finish(job, await examineLive({ ...job, world, repeat, registries: registry, ...createWorld }));
+    job.state.startedAt ??= performance.now();
+    const runner = createLiveRunner({ ...job, world, repeat, registries: registry, ...createWorld });
+    finish(job, await examine(runner, job));
   });
 }

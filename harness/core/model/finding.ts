@@ -1,6 +1,8 @@
 /**
- * What a suite says of a pattern: not one verdict but the pair. The flawed variant must be convicted of the expected
- * anomaly and the fixed one acquitted; the finding decides the exit code.
+ * The results of a suite. A finding combines the runs of two variants: the buggy one must fail with the expected anomaly, and
+ * the fixed one must pass. Findings decide the exit code.
+ *
+ * These types are also the format of `result.json` and `--json`, so their field names must not change.
  */
 
 import { seedText } from '../util/random.ts';
@@ -9,91 +11,95 @@ import type { FailurePattern, FaultPlan, Flaw } from './target.ts';
 import type { Changes, History, Nanos, NodeId, ScheduledFault, VariantSettings, WorldKind } from './types.ts';
 import { together, type Validity, type Verdict, worst } from './verdict.ts';
 
+/** Shown to users as PASS (`reproduced`), FAIL (`not-reproduced`, `regressed`), INCONCLUSIVE (`unknown`) and ERROR (`crashed`). */
 export type FindingStatus = 'reproduced' | 'not-reproduced' | 'regressed' | 'unknown' | 'crashed';
 
-/** Identifies a run of a flaw. */
+/** Identifies one run of a flaw. */
 export interface RunId {
   readonly variant: 'flawed' | 'fixed';
   readonly seed: number;
 }
 
-/** One run, judged. */
+/** One run with its verdicts. */
 export interface RunResult {
   readonly seed: number;
+  /** The settings that the target ran with. */
   readonly variant: VariantSettings;
   readonly valid: Validity;
   readonly verdicts: readonly Verdict[];
-  /** Names of the anomalies, without repetition, sorted. */
+  /** The distinct anomaly names, sorted. */
   readonly anomalies: readonly string[];
+  /** When and why the flaw's signal fired. */
   readonly signal?: { readonly at: Nanos; readonly because: string };
   readonly operations: number;
-  /** Which share of the load's operations succeeded, from 0 to 1. */
+  /** The share of the load's operations that succeeded, from 0 to 1. */
   readonly served?: number;
   readonly faults: number;
-  /** Why the run cannot be called valid although no checker objects: a fault that did not take effect. */
+  /** Reasons why the run is inconclusive even if every checker passes, such as a fault that did not take effect. */
   readonly doubts: readonly string[];
-  /** Why it broke no rule and proves nothing all the same: too little succeeded, or no fault was injected. `valid` is `unknown` then. */
+  /** Why a run without violations proves nothing: too few operations succeeded, or no fault was injected. `valid` is then `unknown`. */
   readonly vacuous?: string;
-  /** Where the load was ended early, because it was convicted by then. */
+  /** When the load was stopped early because a violation had been found. */
   readonly stoppedAt?: Nanos;
+  /** The simulator's fingerprint of the execution. */
   readonly hash?: string;
-  /** How often the clients lied, where the flaw is that they do. */
+  /** How many operations were sabotaged. */
   readonly sabotaged?: number;
-  /** What the nodes marked, sorted. Simulator only. */
+  /** The marks that the nodes reached, sorted. Simulator only. */
   readonly marks?: readonly string[];
   readonly milliseconds: number;
-  /** Kept for the runs that the report shows. */
+  /** Kept only for the runs that the report shows. */
   readonly history?: History;
-  /** Where the history was stored, relative to the run's folder. */
+  /** The stored history, relative to the run's folder. */
   readonly file?: string;
-  /** What its nodes wrote, by their ids; files beside the history. */
+  /** The log file of each node, next to the history. */
   readonly logs?: Readonly<Record<NodeId, string>>;
-  /** Its faults, where they were guided from those of other runs (`harness/suite/search/corpus.ts`). */
+  /** The fault schedule, if it was not drawn from the seed, as in a guided search (`harness/suite/search/corpus.ts`). */
   readonly bred?: readonly ScheduledFault[];
-  /** The history that tells its faults, where the seed alone does not draw them: with it, it is replayed. */
+  /** The history file to replay, if the seed alone does not reproduce the run. */
   readonly toldBy?: string;
 }
 
-/** What a run is called: its seed, and whether that alone makes it again. */
+/** The run's seed, marked if the seed alone does not reproduce it. */
 export const runName = ({ seed, bred }: Pick<RunResult, 'seed' | 'bred'>): string =>
   `${seedText(seed)}${bred === undefined ? '' : ' (guided)'}`;
 
-/** The smallest run found that still fails as a run did. */
+/** The smallest run found that fails with the same anomaly as the original run. */
 export interface ShrunkRun {
-  /** Its run, with its history. */
+  /** The shrunk run, with its history. */
   readonly run: RunResult;
-  /** What the run that it came from had. */
+  /** The size of the original run. */
   readonly of: { readonly operations: number; readonly faults: number; readonly nodes: number };
   readonly nodes: number;
-  /** How many runs it took to find. */
+  /** How many runs shrinking took. */
   readonly runs: number;
-  /** False where the time for it was up: it may be smaller still. */
+  /** False if shrinking hit its limit, so that a smaller run may exist. */
   readonly finished: boolean;
-  /** Its futures from many of its moments on, where they were looked at: when did the failure become inevitable? */
+  /** Failure rates of runs forked at various moments. They show when the failure became inevitable. */
   readonly futures?: readonly FutureMoment[];
 }
 
-/** Of `of` futures that part from the run at `at`, so many fail with the same anomaly. */
+/** Of the `of` runs that were forked at `at`, `failed` ended in the same anomaly. */
 export interface FutureMoment {
   readonly at: Nanos;
   readonly failed: number;
   readonly of: number;
 }
 
-/** The first moment from which on at least so great a share of all futures fails, at every later moment too. */
+/** The first moment from which at least `share` of all forked runs fail, at that moment and every later one. */
 export function pointOfNoReturn(moments: readonly FutureMoment[], share = 0.95): Nanos | undefined {
   const last = moments.findLastIndex(({ failed, of }) => failed < share * of);
   return moments[last + 1]?.at;
 }
 
-/** What became of the flawed run when the document's resolution was applied at its signal. */
+/** The buggy run repeated with the pattern's resolution applied when the signal fired. */
 export interface ResolvedRun {
   readonly run: RunResult;
-  /** When it was applied. */
+  /** When the resolution was applied. */
   readonly at: Nanos;
-  /** How long it then took until all was well; absent where it did not help. */
+  /** The time from `at` to recovery. Absent if the system did not recover. */
   readonly took?: Nanos;
-  /** The same without it. */
+  /** The same time in the run without the resolution. */
   readonly without?: Nanos;
 }
 
@@ -104,88 +110,100 @@ export interface ClaimFinding {
   readonly measured?: string;
 }
 
-interface Runs {
+interface RunTotals {
   readonly tried: number;
   readonly operations: number;
   readonly faults: number;
 }
 
-/** What the runs of the flawed variant came to. */
-export interface Searched extends Runs {
-  /** Convicted as expected, and the signal fired where there is one. */
+/** The runs of the buggy variant. */
+export interface Searched extends RunTotals {
+  /** Failed with an expected anomaly, and the signal fired if the flaw has one. */
   readonly found?: RunResult;
-  /** Convicted as expected, but the signal stayed silent. */
+  /** Failed with an expected anomaly, but the signal did not fire. */
   readonly silent?: RunResult;
-  /** Convicted, but not of what was expected. */
+  /** Failed, but not with an expected anomaly. */
   readonly other?: RunResult;
   readonly last?: RunResult;
 }
 
-/** What the runs of the fixed variant came to. */
-export interface Acquitted extends Runs {
+/** The runs of the fixed variant. */
+export interface FixedRuns extends RunTotals {
+  /** The runs that failed. */
   readonly convicted: readonly RunResult[];
+  /** The runs that were inconclusive. */
   readonly unknown: readonly RunResult[];
-  /** Acquitted, but the signal fired. */
+  /** The runs that passed although the signal fired. */
   readonly alarmed: readonly RunResult[];
-  /** `RunResult.served` of the acquitted run in which it was least: an acquittal proves as much as there was to judge. */
+  /** The lowest `RunResult.served` of any passing run. The fewer operations succeed, the less a pass proves. */
   readonly leastServed?: number;
-  /** In how many of the runs each mark was reached. */
+  /** The number of runs that reached each mark. */
   readonly marks: Readonly<Record<string, number>>;
 }
 
-/** What a flaw's runs came to, on one machine or on several: a finding is concluded from it. */
+/** @deprecated Use `FixedRuns`. */
+export type Acquitted = FixedRuns;
+
+/** The runs of a flaw, on one machine or several. Its status is derived from this. */
 export interface FlawEvidence {
   readonly searched: Searched;
-  readonly acquitted: Acquitted;
-  /** What broke, as a sentence. */
+  /** The runs of the fixed variant. */
+  readonly acquitted: FixedRuns;
+  /** The fixed variant on the buggy variant's seed, if the report shows another run instead. */
+  readonly paired?: RunResult;
+  /** The message of the first unexpected error. */
   readonly crashed?: string;
+  /** The run that threw it, if a seed reproduces it. */
+  readonly crashedIn?: RunId;
   readonly interrupted: boolean;
 }
 
 export interface FlawFinding {
   readonly flaw: Flaw;
   readonly status: FindingStatus;
-  /** One sentence: why this status. */
+  /** The reason for the status, in one sentence. */
   readonly because: string;
-  /** The run that `because` refers to, if there is one. The printed replay command repeats it. */
+  /** The run that `because` refers to, unless the flaw passed. The printed replay command repeats it. */
   readonly decisiveRun?: RunId;
-  /** The first flawed run that was convicted, else the last tried. */
+  /** The first buggy run that failed, or else the last one. */
   readonly flawed?: RunResult;
-  /** The script of `flawed`, as small as it could be made. Simulator only. */
+  /** `flawed`, shrunk as far as possible. Simulator only. */
   readonly shrunk?: ShrunkRun;
   readonly resolved?: ResolvedRun;
-  /** Of the pattern's claims, what these runs say. */
+  /** What these runs show about the pattern's claims. */
   readonly claims?: readonly ClaimFinding[];
   readonly flawedTried: number;
-  /** The fixed run on the same seed as `flawed`, or the one that was convicted. */
+  /** The first fixed run that did not pass cleanly, or else the one on the same seed as `flawed`. */
   readonly fixed?: RunResult;
   readonly fixedTried: number;
-  /** Seeds on which the fixed variant was convicted. */
+  /** The seeds on which the fixed variant failed. */
   readonly fixedConvicted: readonly number[];
   readonly fixedUnknown: number;
-  /** Of the runs in which the fixed variant was acquitted: the least share of operations that succeeded, from 0 to 1. */
+  /** The lowest share of successful operations in any passing run of the fixed variant, from 0 to 1. */
   readonly leastServed?: number;
   readonly operations: number;
   readonly faults: number;
-  /** In how many runs of the fixed variant each mark was reached. Simulator only. */
+  /** The number of fixed runs that reached each mark. Simulator only. */
   readonly marks?: Readonly<Record<string, number>>;
-  /** Where it was asked for (`pitchpole stability`). Simulator only. */
+  /** Set by `pitchpole stability`. Simulator only. */
   readonly stability?: StabilityMap;
-  /** In a shard: what the others' is added to. */
+  /** Set in a shard, for `pitchpole merge`. */
   readonly evidence?: FlawEvidence;
 }
 
-/** What a target's marks came to over a whole suite (`Target.marks`). */
+/** How often a suite reached each of a target's marks (`Target.marks`). */
 export interface Coverage {
   readonly target: string;
   readonly marks: readonly {
     readonly name: string;
-    /** Runs of the fixed variants that reached it, and how many must. */
+    /** The number of fixed runs that reached the mark. */
     readonly runs: number;
+    /** The number that should reach it. */
     readonly wanted: number;
   }[];
 }
 
+/** The result of one pattern. */
 export interface Finding {
   readonly pattern: FailurePattern;
   readonly target: string;
@@ -193,31 +211,33 @@ export interface Finding {
   readonly status: FindingStatus;
   readonly flaws: readonly FlawFinding[];
   readonly milliseconds: number;
-  /** Why the pattern was not run here at all. */
+  /** Why the pattern was not run. */
   readonly skipped?: string;
-  /** It failed, which is known and no news until that day. */
+  /** Set if the failure is listed in `knownFailures` and has not expired. */
   readonly accepted?: { readonly until: string; readonly because?: string };
-  /** What a person changed for all of its runs, as flags: a replay needs them too. */
+  /** The user's overrides as command-line flags, which a replay needs. */
   readonly flags?: readonly string[];
-  /** The config file that was read, which may have made the target: a replay needs it too. */
+  /** The config file, which a replay needs because it may define the target. */
   readonly config?: string;
 }
 
-/** Which part of a suite is done here while other machines do the rest. */
+/** One part of a suite that is spread over several machines. */
 export interface Shard {
-  /** From 1. */
+  /** Starts at 1. */
   readonly index: number;
   readonly of: number;
 }
 
-/** What a person had asked for, beside patterns and seeds. */
+/** The options of a suite, other than patterns and seeds. */
 export interface Asked {
+  /** The variants that were run. */
   readonly twins: 'both' | 'flawed' | 'fixed';
   readonly guided: boolean;
+  /** `weather` is the fault plan. */
   readonly overrides: Changes & { readonly nemesis?: string; readonly weather?: readonly FaultPlan[] };
 }
 
-/** What a whole `pitchpole run` produced. */
+/** The result of `pitchpole run`. */
 export interface SuiteResult {
   readonly id: string;
   readonly version: string;
@@ -227,21 +247,21 @@ export interface SuiteResult {
   readonly findings: readonly Finding[];
   readonly milliseconds: number;
   readonly interrupted: boolean;
-  /** Of the targets that say what must be reached. Simulator only. */
+  /** For the targets that declare marks. Simulator only. */
   readonly coverage?: readonly Coverage[];
-  /** Versions, machine, image digests, flags: for the report's last section. */
+  /** Versions, machine, image digests and flags, for the last section of the report. */
   readonly environment: Readonly<Record<string, string>>;
-  /** Absent where it was no suite but a single run, such as a replay. */
+  /** Absent for a single run, such as a replay. */
   readonly asked?: Asked;
-  /** Of a part: which one, and the flaws (`pattern flaw`) that others do. */
+  /** Set in a shard. `elsewhere` lists the flaws (`pattern flaw`) that only other shards run. */
   readonly shard?: Shard & { readonly elsewhere: readonly string[] };
-  /** Of merged parts: those that were not there, each as a sentence. */
+  /** Set in a merged result: one sentence per missing shard. */
   readonly missing?: readonly string[];
 }
 
 export const shardText = ({ index, of }: Shard): string => `${index}/${of}`;
 
-/** Of several runs, or groups of them, the one that was served least; undefined where none tells. */
+/** The lowest of the shares that are known. */
 export function leastServed(shares: Iterable<number | undefined>): number | undefined {
   const known = [...shares].filter((share) => share !== undefined);
   return known.length === 0 ? undefined : Math.min(...known);
@@ -255,11 +275,17 @@ export function worstStatus(statuses: Iterable<FindingStatus>): FindingStatus {
   return severity[result] as FindingStatus;
 }
 
-/** Most runs of the fixed variant, which must hold, could not be judged: nothing is known of the flaw, and that is no pass. */
-export const isUnjudged = ({ status, fixedTried, fixedUnknown, flawed }: FlawFinding): boolean =>
+/** True if most runs were inconclusive. Nothing is known about the flaw then, which must not count as a pass. */
+export const isMostlyInconclusive = ({ status, fixedTried, fixedUnknown, flawed }: FlawFinding): boolean =>
   status === 'unknown' &&
   (fixedTried === 0 ? flawed === undefined || flawed.valid === 'unknown' : 2 * fixedUnknown > fixedTried);
 
-/** A run is as good as its worst verdict, and never better than `unknown` when a fault did not take effect. */
-export const judge = (verdicts: readonly Verdict[], doubts: readonly string[]): Validity =>
-  worst([together(verdicts), ...(doubts.length > 0 ? (['unknown'] as const) : [])]);
+/** The result of a run: its worst verdict, and at best `unknown` if there are warnings such as a fault without effect. */
+export const validityOf = (verdicts: readonly Verdict[], warnings: readonly string[]): Validity =>
+  worst([together(verdicts), ...(warnings.length > 0 ? (['unknown'] as const) : [])]);
+
+/** @deprecated Use `isMostlyInconclusive`. */
+export const isUnjudged = isMostlyInconclusive;
+
+/** @deprecated Use `validityOf`. */
+export const judge = validityOf;

@@ -1,201 +1,202 @@
-/**
- * A failure pattern: what the document says of a failure, the flaws that bring it about, and the scenario under which each must show.
- */
+/** A failure pattern: a kind of failure, the flaws that cause it, and the scenario in which each flaw must show. */
 import type { Rules } from './rules.ts';
 import type { History, Json, JsonObject, Nanos, VariantSettings, WorldKind } from './types.ts';
 import type { Checker } from './verdict.ts';
 
-/** `[min, max]`, drawn uniformly. */
+/** `[min, max]` in nanoseconds, drawn uniformly. */
 export type Range = readonly [min: Nanos, max: Nanos];
 
-/** A span of time: this long, drawn from a range, or drawn from shares of the run (0 to 1), for a fault plan that fits any run. */
+/** A duration: fixed, drawn from a range, or drawn as a share of the run (0 to 1) so that a fault plan fits runs of any length. */
 export type Span = Nanos | Range | { readonly share: readonly [min: number, max: number] };
 
 /**
- * What goes wrong and when, as data from which the seed draws the faults of a run: so it can stand in a config file, be
- * given as JSON on the command line, be stored, replayed and shrunk. A fault is a rule; the others say when and how often.
- * See `fault plan` for a shorter way to write them.
+ * Which faults to inject and when. The seed draws a run's schedule from it. It is plain data, so it can be written in a config
+ * file or as JSON on the command line, and can be stored, replayed and shrunk. The `faultPlan` helpers are a shorter way to write one.
  */
 export type FaultPlan =
   | FaultRule
-  /** `of` begins this long after the whole began. */
+  /** Starts `of` after a delay. */
   | { readonly at: Span; readonly of: FaultPlan }
-  /** `of` again and again: `every` after it began, or when it is over if that is later. */
+  /** Repeats `of`. The next repetition starts `every` after the previous one started, or when it ends if that is later. */
   | { readonly every: Span; readonly of: FaultPlan; readonly times?: number }
-  /** Each begins when the one before is over. */
+  /** Runs the plans one after another. */
   | { readonly sequence: readonly FaultPlan[] }
-  /** All begin together. */
+  /** Starts the plans at the same time. */
   | { readonly parallel: readonly FaultPlan[] }
-  /** One of them, by weight. */
+  /** Picks one plan by weight. */
   | { readonly mix: readonly (readonly [weight: number, of: FaultPlan])[] }
-  /** `of` begins at `from` and is ended at `to`, both counted from the beginning of the whole. */
+  /** Starts `of` at `from` and ends it at `to`, both relative to the start of this plan. */
   | { readonly during: readonly [from: Span, to: Span]; readonly of: FaultPlan }
-  /** Each is there with probability `keep` (0.5): many runs do without whole classes of faults (swarm testing, Groce et al. 2012). */
+  /** Includes each plan with probability `keep`, so many runs omit whole classes of faults (swarm testing, Groce et al. 2012). Default: 0.5. */
   | { readonly swarm: readonly FaultPlan[]; readonly keep?: number };
 
-/** A rule from which the seed draws faults: the first begins within `first`, lasts `lasts`, then a gap of `gap`. */
+/** One nemesis, injected once or repeatedly. */
 export interface FaultRule {
   readonly nemesis: string;
   readonly options?: JsonObject;
-  /** After the whole began (at once). */
+  /** The delay before the first fault. Default: 0. */
   readonly first?: Span;
+  /** The duration of each fault. */
   readonly lasts: Span;
-  /** Gap from the end of one to the start of the next; without it there is one. */
+  /** The time from the end of one fault to the start of the next. Without it, the fault is injected once. */
   readonly gap?: Span;
-  /** At most so many. */
+  /** The maximum number of faults. */
   readonly times?: number;
 }
 
-/** One run's worth of circumstances. */
+/** The load, faults and checkers of a run. Times are in nanoseconds. */
 export interface Scenario {
+  /** Default: the target's `defaultNodes`. */
   readonly nodes?: number;
   readonly workload: string;
   readonly workloadOptions?: JsonObject;
+  /** The number of clients. */
   readonly concurrency: number;
+  /** Operations per second, over all clients. */
   readonly rate: number;
+  /** The duration of the load. */
   readonly duration: Nanos;
-  /** Quiet time after the last heal, before the final reads. */
+  /** The quiet time between the last heal and the final reads. */
   readonly settle: Nanos;
-  /** How often every node is asked for its state. */
+  /** How often each node's state is sampled. */
   readonly observeEvery: Nanos;
-  /** Held against each step of each node, in the simulator; the checker `invariants` has to be among the checkers. */
+  /** Checked at every step of every node in the simulator. Requires the `invariants` checker. */
   readonly rules?: Rules;
   readonly faults: readonly FaultPlan[];
   /**
-   * After the load's time a majority of the nodes is healed, with all links among them; the others stay down or cut off. The
-   * load goes on for so long, and `checkers/availability/progress.ts` demands that the majority serves it (as TigerBeetle's VOPR does).
+   * Adds a liveness phase, as in TigerBeetle's VOPR. After `duration`, a majority of the nodes and the links between them are
+   * healed, while the other nodes stay down or isolated. The load continues for `within`, and the `progress` checker requires
+   * the majority to complete operations.
    */
   readonly liveness?: { readonly within: Nanos };
   /**
-   * The least share of the load's operations that must succeed for an acquittal to count (0.05). Where refusals are what is
-   * tested, as of a rate limiter, it may be 0.
+   * The minimum share of operations that must succeed for a run to pass. Use 0 to test a system whose job is to reject
+   * requests, such as a rate limiter. Default: 0.05.
    */
   readonly leastSuccess?: number;
-  /** Beyond the workload's own. */
+  /** Checkers in addition to the workload's own. */
   readonly checkers: readonly Checker[];
-  /** Settings for both variants that are not flaws, such as a small snapshot threshold. */
+  /** Target settings for both variants, such as a small snapshot threshold. */
   readonly settings?: VariantSettings;
-  /** What is drawn from the seed for each run, in place of the same above. */
+  /** Values that each run draws from its seed. They override the fields above. */
   readonly varied?: Varied;
 }
 
-/** Of each, one of these values. */
+/** Lists of values. Each run picks one value from each list. */
 export interface Varied {
-  /** Limits above all: in a run that reaches none, nothing shows of what happens there. */
+  /** Most useful for limits: a run that never reaches a limit does not test what happens there. */
   readonly settings?: Readonly<Record<string, readonly (string | number | boolean)[]>>;
   readonly workloadOptions?: Readonly<Record<string, readonly Json[]>>;
   readonly rate?: readonly number[];
   readonly concurrency?: readonly number[];
 }
 
-/** The document's "Detection" line as an alert over metrics and observations. */
+/** An alert on metrics and observations that should detect a failure. It must fire in the buggy variant and not in the fixed one. */
 export interface Signal {
   readonly name: string;
-  /** The detection line, quoted. */
+  /** The monitoring advice that the alert implements. */
   readonly quote: string;
-  /** The first moment at which it fires, with the figures; undefined when it stays silent. */
+  /** When the alert first fires and why, or undefined if it never does. */
   fires(history: History): { readonly at: Nanos; readonly because: string } | undefined;
 }
 
-/** The reference with one prevention taken away, and the circumstances under which that must show. */
+/** A deliberate bug: the reference implementation with one safeguard turned off, and a scenario that exposes it. */
 export interface Flaw {
   readonly name: string;
-  /** One line: which prevention is missing. */
+  /** One line that names the missing safeguard. */
   readonly about: string;
-  /** The switches that differ from the reference. */
+  /** The settings that differ from the reference. */
   readonly switches: VariantSettings;
   /**
-   * Names of anomalies, at least one of which must convict it. Empty for a control: nothing is missing, only the fixed
-   * variant is run, and it must be acquitted. For real systems, whose preventions we cannot take away.
+   * The buggy variant must fail with at least one of these anomalies. If the list is empty, this is a control: only the fixed
+   * variant is run, and it must pass.
    */
   readonly expect: readonly string[];
   readonly scenario: Scenario;
-  /** What differs in this world (time scales, mostly). */
+  /** Overrides for Docker, mostly longer times. */
   readonly inDocker?: Partial<Scenario>;
   readonly signal?: Signal;
-  /** Nothing of the target is taken away: the clients of the flawed variant lie (`harness/run/sabotage.ts`), and any conviction will do. */
+  /** The target is unchanged and the clients report wrong results instead (`harness/run/sabotage.ts`). Any anomaly counts. */
   readonly sabotage?: Sabotage;
-  /** Of a library. */
+  /** For a flaw of a third-party library. */
   readonly documentation?: Documentation;
 }
 
-/** What a library's documentation says of a flaw: it is a fault where that is broken, and else a property of the library. */
+/** What a library's documentation says about a behaviour. */
 export interface Documentation {
+  /** True if the behaviour contradicts the documentation and is therefore a bug. */
   readonly isBroken: boolean;
-  /** Word for word; absent where nothing is said. */
+  /** A literal quotation. Absent if the documentation says nothing. */
   readonly quote?: string;
-  /** Where, with the version. */
+  /** Where it is documented, including the version. */
   readonly source: string;
 }
 
-/** What lying clients do now and then. */
+/** A kind of wrong result that `--sabotage` injects in the clients. */
 export type Sabotage = 'stale-read' | 'lost-write' | 'double-write';
 
-/** Whether the flaw is found when a run is convicted of this. */
+/** Whether this anomaly counts as detecting the flaw. */
 export const isExpected = ({ expect, sabotage }: Pick<Flaw, 'expect' | 'sabotage'>, anomaly: string): boolean =>
   sabotage !== undefined || expect.includes(anomaly);
 
-/**
- * A trial of the reference alone: nothing is wrong with it, and it must be acquitted under circumstances that no flaw
- * asks for, such as a long drive under every fault. In findings it stands as a flaw without switches (`flawOf`).
- */
+/** A test without a deliberate bug: the target must pass the scenario. Findings list it as a flaw without switches (`flawOf`). */
 export interface Control {
   readonly name: string;
-  /** One line: what it is driven through. */
+  /** One line that describes the scenario. */
   readonly about: string;
   readonly scenario: Scenario;
+  /** Overrides for Docker, mostly longer times. */
   readonly inDocker?: Partial<Scenario>;
 }
 
-/** A control as the suite and the reports treat it: no switch differs, no anomaly is expected, no flawed variant is run. */
+/** Represents a control as a flaw with no switches and no expected anomaly. */
 export const flawOf = (control: Control): Flaw => ({ ...control, switches: {}, expect: [] });
 
-/** Quoted from the document, word for word. */
+/** A description of a failure, quoted from the pattern's source. Reports and `pitchpole explain` show it. */
 export interface DocumentCard {
-  /** Where, such as `M5: Consensus (P5), Common Failure Patterns, 1`. */
+  /** The place in the source, such as `M5: Consensus (P5), Common Failure Patterns, 1`. */
   readonly section: string;
   readonly symptoms: string;
   readonly causes?: string;
   readonly detection?: string;
   readonly prevention?: string;
   readonly resolution?: string;
-  /** The document's table "Failure Recovery Times", where the mechanism has a row. */
+  /** The times that the source gives, such as `5-15s`. Reports show them next to the measured ones. */
   readonly detectionTime?: string;
   readonly recoveryTime?: string;
 }
 
-/** What the document recommends against a failure. A run does it while the symptom lasts, and measures how long that takes to help. */
+/** A recommended response to a failure. An extra run applies it when the signal fires and measures the time to recovery. */
 export interface Resolution {
-  /** The document's words. */
+  /** The recommendation in the words of the pattern's source. */
   readonly quote: string;
-  /** One line: what is done here. */
+  /** One line that says what the run does. */
   readonly about: string;
-  /** The flaws that it is meant for, by name; all where nothing is said. */
+  /** The names of the flaws that it applies to. Default: all. */
   readonly flaws?: readonly string[];
-  /** From the moment of the signal on: `heal` ends all faults, a nemesis such as `operator` gives the nodes a command. */
+  /** `heal` ends all faults. A nemesis such as `operator` sends a command to the nodes. */
   readonly act: 'heal' | { readonly nemesis: string; readonly options?: JsonObject };
-  /** When all was well again after `since`; undefined where it never was. Without it: when clients were served again (`servedAgain`). */
+  /** When the system recovered after `since`, or undefined if it did not. Default: when client operations succeeded again. */
   recoveredAt?(history: History, since: Nanos): Nanos | undefined;
 }
 
-/** A statement of the document that these runs can speak to. */
+/** A statement of the pattern's source that its runs can confirm or refute. */
 export interface Claim {
   /** `mechanism/slug`. */
   readonly id: string;
-  /** The document's words. */
   readonly quote: string;
-  /** What was measured, and whether the document is right; undefined where these runs cannot tell. */
+  /** What was measured and whether the claim holds, or undefined if these runs cannot decide. */
   measure(runs: ShownRuns): { readonly measured: string; readonly holds: boolean } | undefined;
 }
 
-/** One run of each variant, as the report shows them. */
+/** The run of each variant that the report shows. */
 export interface ShownRuns {
   readonly flawed?: History;
   readonly fixed?: History;
 }
 
 export interface FailurePattern {
-  /** `mechanism/slug`. */
+  /** `target/slug`. */
   readonly id: string;
   readonly title: string;
   readonly card: DocumentCard;
@@ -205,6 +206,6 @@ export interface FailurePattern {
   readonly flaws: readonly Flaw[];
   readonly resolution?: Resolution;
   readonly claims?: readonly Claim[];
-  /** Runs of the reference that have no flawed variant. */
+  /** Tests that have no buggy variant. */
   readonly controls?: readonly Control[];
 }

@@ -1,9 +1,9 @@
 /**
- * In every suite a few of the crash points that `pitchpole crash` tries by the hundred: the fixed variant does one of its runs again,
- * with its own faults, and the power fails at an operation of its disks.
+ * A small sample of what `pitchpole crash` does, included in every suite: one run of the fixed variant is repeated with its
+ * own faults plus a power cut at a disk operation.
  *
- * One of each kind comes first. Of what a node writes most is alike, and what it writes seldom, such as a snapshot that is renamed, is
- * what is forgotten.
+ * One operation of each kind is tried first. Most writes are alike, and bugs hide in the rare ones, such as the rename of a
+ * snapshot.
  */
 import type { RunResult } from '../../core/model/finding.ts';
 import type { ScheduledFault } from '../../core/model/types.ts';
@@ -15,6 +15,7 @@ import { type CrashPointOfRun, crashPointsOf, kindOf } from './crash-points.ts';
 export interface CrashTrials {
   readonly kind: 'crash-trials';
   readonly tried: number;
+  /** The runs that failed. */
   readonly convicted: readonly RunResult[];
 }
 
@@ -35,25 +36,26 @@ export async function tryCrashes({
   run,
 }: CrashTrialOptions): Promise<CrashTrials | CrashResult> {
   const random = createRandom(seed).split('crash-trials');
-  let before: FullRunResult | CrashResult | undefined;
+  let original: FullRunResult | CrashResult | undefined;
   const alone = random.chance(0.5);
   const points = await crashPointsOf(
     async (createWorld) => {
-      before = await run({ createWorld });
+      original = await run({ createWorld });
     },
     { duration, alone },
   );
-  if (before === undefined || 'kind' in before) return before ?? { kind: 'crash-trials', tried: 0, convicted: [] };
-  const convicted: RunResult[] = [];
+  if (original === undefined || 'kind' in original)
+    return original ?? { kind: 'crash-trials', tried: 0, convicted: [] };
+  const failed: RunResult[] = [];
   const chosen = oneOfEach(random.shuffle(points)).slice(0, count);
   for (const point of chosen) {
-    const schedule = [...before.history.header.schedule, faultOf(point)].sort((a, b) => a.at - b.at);
+    const schedule = [...original.history.header.schedule, faultOf(point)].sort((a, b) => a.at - b.at);
     const result = await run({ schedule });
     if ('kind' in result) return result;
-    const { history: _, interrupted: __, ...told } = result;
-    if (told.valid === 'invalid') convicted.push(told);
+    const { history: _, interrupted: __, ...trial } = result;
+    if (trial.valid === 'invalid') failed.push(trial);
   }
-  return { kind: 'crash-trials', tried: chosen.length, convicted };
+  return { kind: 'crash-trials', tried: chosen.length, convicted: failed };
 }
 
 /** The first of each kind, then the second, and so on. */

@@ -1,9 +1,10 @@
 /**
- * Bits that may flip in what nodes have written: their disks' operations are recorded in one run, and each bit then flips in a run of its
- * own. What a node writes at a time is mostly a record or a page, so some of each kind are tried, in their first bytes one by one (that is
- * where lengths, numbers and checksums are) and evenly in the rest.
+ * Bit-flip testing. One run records all disk writes, and each chosen bit is then flipped in a run of its own. A write is
+ * usually one record or page, so a few writes of each kind are tried: every byte of the start, which holds lengths, sequence
+ * numbers and checksums, and evenly spaced bytes of the rest.
  *
- * It hits twice: when the record has just been written, and may be the last one, and when others lie behind it.
+ * Each bit is flipped at two times: just after the write, when the record may be the last one, and later, when other records
+ * follow it.
  */
 import type { Nanos } from '../../core/model/types.ts';
 import type { WorldFactory } from '../../run/run.ts';
@@ -12,54 +13,55 @@ import { createSimWorld } from '../../sim/world.ts';
 import { type DiskPoint, evenly, kindOf } from './crash-points.ts';
 
 export interface FlipPoints {
-  /** Bytes that were written while the load went on. */
+  /** The number of bytes written during the load. */
   readonly bytes: number;
   readonly chosen: readonly DiskPoint[];
 }
 
 export interface FlipPointOptions {
-  /** The length of the load: no fault hits later. */
+  /** The duration of the load. No fault is injected later. */
   readonly duration: Nanos;
   readonly most: number;
 }
 
 export const flipMoments = { 'just written': 5_000_000, 'written long before': 600_000_000 } as const;
 
-/** Fields at the beginning of a record are tried byte by byte as far as this. */
-const header = 16;
-/** In fewer bytes of a record there is no telling which of its fields were hit. */
-const fewest = 24;
+/** The number of bytes at the start of a record that are all tried. */
+const headerBytes = 16;
+/** The minimum number of flips per record. Fewer would miss some of its fields. */
+const minFlipsPerRecord = 24;
 /** How long the process is down. */
-const dark: Nanos = 300_000_000;
+const downtime: Nanos = 300_000_000;
 
 type Write = SeenDiskOperation & Required<Pick<SeenDiskOperation, 'offset' | 'length'>>;
 
-/** @param run makes the run once, in the world that it is given */
+/** @param run performs the run once, in the given world */
 export async function flipPointsOf(
   run: (createWorld: WorldFactory) => Promise<unknown>,
   { duration, most }: FlipPointOptions,
 ): Promise<FlipPoints> {
   const seen: SeenDiskOperation[] = [];
   await run((options) => createSimWorld({ ...options, diskOperation: (operation) => void seen.push(operation) }));
-  const writes = seen.filter((one): one is Write => one.at < duration && (one.length ?? 0) > 0);
+  const writes = seen.filter((operation): operation is Write => operation.at < duration && (operation.length ?? 0) > 0);
   const kinds = new Map<string, Write[]>();
   for (const write of writes) kinds.set(kindOf(write), [...(kinds.get(kindOf(write)) ?? []), write]);
   const share = most / Math.max(1, kinds.size);
   const moments = Object.entries(flipMoments);
-  const chosen = [...kinds.values()].flatMap((alike) => {
-    const hits = evenly(alike, Math.max(1, Math.floor(share / fewest / moments.length))).flatMap((write) =>
-      moments.flatMap(([moment, after]) => {
-        const at = write.at + after;
-        const file = at < duration ? whereabouts(seen, write, at) : undefined;
-        return file === undefined ? [] : [{ write, moment, at, file }];
-      }),
+  const chosen = [...kinds.values()].flatMap((similar) => {
+    const targets = evenly(similar, Math.max(1, Math.floor(share / minFlipsPerRecord / moments.length))).flatMap(
+      (write) =>
+        moments.flatMap(([moment, after]) => {
+          const at = write.at + after;
+          const file = at < duration ? fileNameAt(seen, write, at) : undefined;
+          return file === undefined ? [] : [{ write, moment, at, file }];
+        }),
     );
-    const each = Math.max(1, Math.floor(share / hits.length));
-    return hits.flatMap(({ write, moment, at, file }) =>
-      bytesOf(write.length, each).map((byte): DiskPoint => {
+    const flipsPerTarget = Math.max(1, Math.floor(share / targets.length));
+    return targets.flatMap(({ write, moment, at, file }) =>
+      bytesOf(write.length, flipsPerTarget).map((byte): DiskPoint => {
         const { node, operation } = write;
-        const options = { target: node, file: `^${literally(file)}$`, byte: write.offset + byte, unbounded: 'yes' };
-        const fault = { at, of: { nemesis: 'bit-flip', lasts: dark, options } };
+        const options = { target: node, file: `^${escapeRegExp(file)}$`, byte: write.offset + byte, unbounded: 'yes' };
+        const fault = { at, of: { nemesis: 'bit-flip', lasts: downtime, options } };
         return { node, operation, file: write.file, moment, at, fault };
       }),
     );
@@ -67,8 +69,8 @@ export async function flipPointsOf(
   return { bytes: writes.reduce((sum, { length }) => sum + length, 0), chosen };
 }
 
-/** What the file is called at that time in which this was written; undefined where it is gone. */
-function whereabouts(seen: readonly SeenDiskOperation[], write: Write, until: Nanos): string | undefined {
+/** The name that the written file has at `until`, or undefined if it no longer exists. */
+function fileNameAt(seen: readonly SeenDiskOperation[], write: Write, until: Nanos): string | undefined {
   let { file } = write;
   for (const { at, node, operation, file: other, from } of seen.slice(seen.indexOf(write) + 1)) {
     if (at > until) break;
@@ -79,10 +81,10 @@ function whereabouts(seen: readonly SeenDiskOperation[], write: Write, until: Na
   return file;
 }
 
-const literally = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+const escapeRegExp = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
 function bytesOf(length: number, most: number): readonly number[] {
   const all = Array.from({ length }, (_, byte) => byte);
-  const first = all.slice(0, Math.min(header, Math.ceil(most / 2)));
+  const first = all.slice(0, Math.min(headerBytes, Math.ceil(most / 2)));
   return [...first, ...evenly(all.slice(first.length), most - first.length)];
 }

@@ -13,43 +13,62 @@ const flaw: Flaw = {
   signal: { name: 'alert', quote: '', fires: () => undefined },
 };
 const run = (change: Partial<RunResult>): RunResult => ({
-  ...{ seed: 1, variant: {}, valid: 'valid', verdicts: [], anomalies: [], operations: 1, faults: 1, doubts: [] },
+  seed: 1,
+  variant: {},
+  valid: 'valid',
+  verdicts: [],
+  anomalies: [],
+  operations: 1,
+  faults: 1,
+  doubts: [],
   milliseconds: 1,
   ...change,
 });
 const signal = { at: 1, because: 'so' };
-const convicted = run({ valid: 'invalid', anomalies: ['lost-write'], signal });
-const nothing: Evidence = {
-  flawed: convicted,
-  ...{ flawedTried: 1, fixedTried: 9, convicted: [], unknown: [], alarmed: [], interrupted: false, asPlanned: true },
+const failed = run({ valid: 'invalid', anomalies: ['lost-write'], signal });
+const baseline: Evidence = {
+  flawed: failed,
+  flawedTried: 1,
+  fixedTried: 9,
+  convicted: [],
+  unknown: [],
+  alarmed: [],
+  interrupted: false,
+  asPlanned: true,
 };
 
 test.each<[string, Partial<Evidence>, string]>([
   ['as expected', {}, 'reproduced'],
-  ['never convicted', { flawed: run({}) }, 'not-reproduced'],
-  ['convicted of something else', { flawed: run({ valid: 'invalid', anomalies: ['other'] }) }, 'not-reproduced'],
+  ['never failed', { flawed: run({}) }, 'not-reproduced'],
+  ['failed with another anomaly', { flawed: run({ valid: 'invalid', anomalies: ['other'] }) }, 'not-reproduced'],
   ['silent signal', { flawed: run({ valid: 'invalid', anomalies: ['lost-write'] }) }, 'not-reproduced'],
   [
     'no signal before it was ended early',
     { flawed: run({ valid: 'invalid', anomalies: ['lost-write'], stoppedAt: 1 }) },
     'reproduced',
   ],
+  [
+    'silent signal in a replay',
+    { single: true, flawed: run({ valid: 'invalid', anomalies: ['lost-write'] }) },
+    'reproduced',
+  ],
+  ['inconclusive replay', { single: true, flawed: run({ valid: 'unknown' }) }, 'unknown'],
   ['false alarm', { alarmed: [run({ signal })] }, 'not-reproduced'],
   ['fixed variant unknown', { unknown: [run({ valid: 'unknown', doubts: ['no proof'] })] }, 'unknown'],
-  ['fixed variant convicted', { convicted: [convicted] }, 'regressed'],
+  ['fixed variant failed', { convicted: [failed] }, 'regressed'],
   ['crashed', { crashed: 'boom' }, 'crashed'],
   ['interrupted', { interrupted: true }, 'unknown'],
   ['interrupted before the flaw showed', { interrupted: true, flawed: run({}) }, 'unknown'],
-  ['interrupted after a conviction of the fixed variant', { interrupted: true, convicted: [convicted] }, 'regressed'],
+  ['interrupted after the fixed variant failed', { interrupted: true, convicted: [failed] }, 'regressed'],
   ['unknown and false alarm', { unknown: [run({})], alarmed: [run({ signal })] }, 'not-reproduced'],
-  ['convicted and crashed', { convicted: [convicted], crashed: 'boom' }, 'crashed'],
+  ['failed and crashed', { convicted: [failed], crashed: 'boom' }, 'crashed'],
 ])('%s', (_, change, status) => {
-  const conclusion = conclude(flaw, { ...nothing, ...change });
+  const conclusion = conclude(flaw, { ...baseline, ...change });
   expect(conclusion.status).toBe(status);
   expect(conclusion.because).not.toMatch(/undefined/);
 });
 
-test('what breaks first in the script is the reason among equals', () => {
-  const { because } = conclude(flaw, { ...nothing, flawed: run({}), alarmed: [run({ signal })] });
-  expect(because).toBe('the flawed variant was not convicted of lost-write in 1 seed');
+test('the buggy variant is the reason if both variants give the same status', () => {
+  const conclusion = conclude(flaw, { ...baseline, flawed: run({}), alarmed: [run({ signal })] });
+  expect(conclusion.run?.variant).toBe('flawed');
 });

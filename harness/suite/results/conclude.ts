@@ -1,166 +1,179 @@
 /**
- * What the runs of two variants come to: one status and one sentence. Pure, so that every status can be tested without
- * running anything.
+ * Derives a flaw's status, and the reason for it, from its runs. Every command gets its statuses from here.
  *
- * A signal that fires in the healthy variant makes the pattern not-reproduced, and not regressed: what was
- * guaranteed held, but the document's detection line did not tell the ill from the healthy.
+ * A signal that fires in the fixed variant gives `not-reproduced` rather than `regressed`: no guarantee was violated, but the alert
+ * cannot tell a healthy system from a broken one.
  */
 
-import { type FindingStatus, type RunResult, runName, worstStatus } from '../../core/model/finding.ts';
+import {
+  type FindingStatus,
+  type FixedRuns,
+  type RunId,
+  type RunResult,
+  runName,
+  worstStatus,
+} from '../../core/model/finding.ts';
 import { type Flaw, isExpected, type Sabotage } from '../../core/model/target.ts';
 import { abstentionsOf } from '../../core/model/verdict.ts';
+import { defined } from '../../core/util/defined.ts';
 import { isControl } from '../../run/run-config.ts';
-import { liesText } from '../../run/sabotage.ts';
+import { sabotageText } from '../../run/sabotage.ts';
 
-/** What is known of one flaw when its runs are done. */
-export interface Evidence {
-  /** The flawed run that says most: convicted with a signal, else convicted, else the last. Absent where it was not run. */
+/** What is known about a flaw after its runs. */
+export interface Evidence extends Pick<FixedRuns, 'convicted' | 'unknown' | 'alarmed'> {
+  /** The most informative run of the buggy variant (`bestOf`). Absent if that variant was not run. */
   readonly flawed?: RunResult;
   readonly flawedTried: number;
   readonly fixedTried: number;
-  /** Fixed runs that were convicted, could not be judged, or set the signal off. */
-  readonly convicted: readonly RunResult[];
-  readonly unknown: readonly RunResult[];
-  readonly alarmed: readonly RunResult[];
-  /** What broke, as a sentence. */
+  /** The message of the first unexpected error. */
   readonly crashed?: string;
+  readonly crashedIn?: RunId;
   readonly interrupted: boolean;
-  /** Why runs are lacking that another machine was to do. */
+  /** Why runs of another shard are missing. */
   readonly missing?: string;
-  /** Under the pattern's own faults and load. Under others nobody promised that the flaw shows. */
+  /** The runs used the pattern's own faults and load. Others are not guaranteed to trigger the flaw. */
   readonly asPlanned: boolean;
-  /** Runs share seeds. */
+  /** Each seed was run several times. */
   readonly repeated?: boolean;
+  /** One run on its own, such as a replay. Its result counts and its signal does not. */
+  readonly single?: boolean;
 }
 
 export interface Conclusion {
   readonly status: FindingStatus;
   readonly because: string;
+  /** The run that `because` refers to. */
+  readonly run?: RunId & Pick<RunResult, 'bred'>;
 }
 
-/** The worst that can be said, with its reason; among equals the first in the order of the script. */
+/** The worst status that applies. If several reasons have that status, the first one is given. */
 export function conclude(flaw: Flaw, evidence: Evidence): Conclusion {
-  const all = [...reasons(flaw, evidence)];
-  const status = worstStatus(all.map((reason) => reason.status));
-  return all.find((reason) => reason.status === status) ?? { status, because: praise(flaw, evidence) };
+  const all = [...problems(flaw, evidence)];
+  const status = worstStatus(all.map((problem) => problem.status));
+  return all.find((problem) => problem.status === status) ?? { status, because: passReason(flaw, evidence) };
 }
 
-function* reasons(flaw: Flaw, evidence: Evidence): Iterable<Conclusion> {
-  const { flawed, flawedTried, fixedTried, convicted, unknown, alarmed, crashed, interrupted, missing, asPlanned } =
-    evidence;
-  const tried = evidence.repeated === true ? `${fixedTried} runs` : seeds(fixedTried);
-  if (crashed !== undefined) yield { status: 'crashed', because: crashed };
-  const [first] = convicted;
-  if (first !== undefined) {
-    const where = `on ${convicted.length} of ${tried}, first ${runName(first)}`;
-    yield { status: 'regressed', because: `${fixedOf(flaw)} was convicted of ${first.anomalies.join(', ')} ${where}` };
+/** The run of the fixed variant that `conclude` would cite, or undefined if that variant passes. */
+export const suspectOf = ({ convicted, alarmed, unknown, tried }: FixedRuns): RunResult | undefined =>
+  convicted[0] ?? alarmed[0] ?? blockingRuns(unknown, tried)[0];
+
+/** The inconclusive runs that prevent a pass. Runs that merely prove nothing do so only if they are the majority. */
+function blockingRuns(inconclusive: readonly RunResult[], tried: number): readonly RunResult[] {
+  const unreliable = inconclusive.filter(({ vacuous }) => vacuous === undefined);
+  return unreliable.length === 0 && 2 * inconclusive.length > tried ? inconclusive : unreliable;
+}
+
+const idOf = (variant: RunId['variant'], { seed, bred }: RunResult) => ({ variant, seed, ...defined({ bred }) });
+
+function* problems(flaw: Flaw, evidence: Evidence): Iterable<Conclusion> {
+  const { flawed, fixedTried, convicted: failed, alarmed, crashed, interrupted, missing } = evidence;
+  const seedsOf = (runs: readonly RunResult[], first: RunResult): string =>
+    fixedTried === 1
+      ? `on seed ${runName(first)}`
+      : `on ${runs.length} of ${countOf(fixedTried, evidence)} (first: ${runName(first)})`;
+  if (crashed !== undefined) yield { status: 'crashed', because: crashed, ...defined({ run: evidence.crashedIn }) };
+  const [failure] = failed;
+  if (failure !== undefined) {
+    const because = `${subjectOf(flaw)}failed with ${failure.anomalies.join(', ')} ${seedsOf(failed, failure)}`;
+    yield { status: 'regressed', because, run: idOf('fixed', failure) };
   }
-  // The seeds that were not tried might have shown it.
-  if (flawed !== undefined && !interrupted) yield* reasonsOf(flaw, flawed, flawedTried, asPlanned);
+  // After an interruption, the seeds that were not tried might have triggered the flaw.
+  const missed = flawed === undefined || interrupted ? undefined : whyNotReproduced(flaw, flawed, evidence);
+  if (flawed !== undefined && missed !== undefined) yield { ...missed, run: idOf('flawed', flawed) };
   const [alarm] = alarmed;
-  if (alarm !== undefined) {
-    const where = `on ${alarmed.length} of ${tried}, first ${runName(alarm)}: ${alarm.signal?.because}`;
-    yield {
-      status: 'not-reproduced',
-      because: `the signal "${flaw.signal?.name}" fired in the fixed variant too, ${where}`,
-    };
+  if (alarm !== undefined && evidence.single !== true) {
+    const because = `the signal "${flaw.signal?.name}" fired in the fixed variant ${seedsOf(alarmed, alarm)}: ${alarm.signal?.because}`;
+    yield { status: 'not-reproduced', because, run: idOf('fixed', alarm) };
   }
   if (interrupted) yield { status: 'unknown', because: 'interrupted before all seeds were tried' };
   if (missing !== undefined) yield { status: 'unknown', because: `not all seeds were tried: ${missing}` };
-  const vacuous = unknown.filter(isVacuous);
-  const unsure = unknown.filter((run) => !isVacuous(run));
-  // Runs that prove nothing take nothing from the others, as long as these are the most.
-  const doubtful = unsure.length === 0 && 2 * vacuous.length > fixedTried ? vacuous : unsure;
-  const [doubt] = doubtful;
-  if (doubt !== undefined) {
-    const where = `on ${doubtful.length} of ${tried}, first ${runName(doubt)}`;
-    yield { status: 'unknown', because: `${fixedOf(flaw)} could not be judged ${where}: ${doubtOf(doubt)}` };
+  const blocking = blockingRuns(evidence.unknown, fixedTried);
+  const [inconclusive] = blocking;
+  if (inconclusive !== undefined) {
+    const subject = isControl(flaw) ? '' : `${subjectOf(flaw)}was `;
+    const because = `${subject}inconclusive ${seedsOf(blocking, inconclusive)}: ${whyInconclusive(inconclusive)}`;
+    yield { status: 'unknown', because, run: idOf('fixed', inconclusive) };
   }
 }
 
-const isVacuous = ({ vacuous }: RunResult): boolean => vacuous !== undefined;
-
-function* reasonsOf(flaw: Flaw, flawed: RunResult, tried: number, asPlanned: boolean): Iterable<Conclusion> {
-  if (flaw.sabotage !== undefined) {
-    yield* unnoticed(flaw.sabotage, flawed, tried);
-    return;
+function whyNotReproduced(flaw: Flaw, run: RunResult, evidence: Evidence): Conclusion | undefined {
+  const { flawedTried, asPlanned, single = false } = evidence;
+  if (flaw.sabotage !== undefined) return whyNotDetected(flaw.sabotage, run, flawedTried);
+  const kind = classify(run, flaw);
+  if (kind === 'found' || (kind === 'silent' && single)) return undefined;
+  const [expected, found, tried] = [flaw.expect.join(' or '), run.anomalies.join(', '), seeds(flawedTried)];
+  if (kind === 'silent') {
+    const because = `the buggy variant failed with ${found}, but the signal "${flaw.signal?.name}" did not fire (${tried} tried)`;
+    return { status: 'not-reproduced', because };
   }
-  const expected = flaw.expect.join(' or ');
-  const status = asPlanned ? 'not-reproduced' : 'unknown';
-  const where = asPlanned ? '' : ", under other faults or another load than the pattern's own";
-  switch (classify(flawed, flaw)) {
-    case 'found':
-      return;
-    case 'silent':
-      yield {
-        status: 'not-reproduced',
-        because: `the flawed variant was convicted of ${flawed.anomalies.join(', ')}, but the signal "${flaw.signal?.name}" stayed silent (${seeds(tried)} tried)`,
-      };
-      return;
-    case 'other':
-      yield {
-        status,
-        because: `the flawed variant was convicted of ${flawed.anomalies.join(', ')}, not of ${expected} (${seeds(tried)} tried)${where}`,
-      };
-      return;
-    case undefined: {
-      const doubt = flawed.valid === 'unknown' ? `; the last run could not be judged: ${doubtOf(flawed)}` : '';
-      yield {
-        status,
-        because: `the flawed variant was not convicted of ${expected} in ${seeds(tried)}${where}${doubt}`,
-      };
-    }
+  const status = asPlanned && !(single && run.valid === 'unknown') ? 'not-reproduced' : 'unknown';
+  const custom = asPlanned ? '' : '; custom faults or load may not trigger the bug';
+  if (kind === 'other') {
+    return {
+      status,
+      because: `the buggy variant failed with ${found} instead of ${expected} (${tried} tried)${custom}`,
+    };
   }
+  const last = run.valid === 'unknown' ? `; the last run was inconclusive: ${whyInconclusive(run)}` : '';
+  return { status, because: `the buggy variant did not fail with ${expected} on ${tried}${custom}${last}` };
 }
 
-function* unnoticed(sabotage: Sabotage, flawed: RunResult, tried: number): Iterable<Conclusion> {
-  if (flawed.valid === 'invalid') return;
-  const { sabotaged: count = 0 } = flawed;
-  const told = liesText(sabotage, count);
-  if (count === 0) yield { status: 'unknown', because: 'not tried: in this workload no client can lie so' };
-  else if (flawed.valid === 'unknown')
-    yield { status: 'unknown', because: `the last run, with ${told}, could not be judged: ${doubtOf(flawed)}` };
-  else yield { status: 'not-reproduced', because: `nobody noticed ${told} (the last of ${seeds(tried)} tried)` };
+function whyNotDetected(sabotage: Sabotage, run: RunResult, tried: number): Conclusion | undefined {
+  if (run.valid === 'invalid') return undefined;
+  const { sabotaged: count = 0 } = run;
+  if (count === 0) return { status: 'unknown', because: `not tried: ${requirements[sabotage]}` };
+  const what = sabotageText(sabotage, count);
+  return run.valid === 'unknown'
+    ? { status: 'unknown', because: `the last run, with ${what}, was inconclusive: ${whyInconclusive(run)}` }
+    : { status: 'not-reproduced', because: `no checker detected ${what} (the last of ${seeds(tried)} tried)` };
 }
 
-/** What a run of the flawed variant is worth to the search. */
+/** What a workload lacks if no operation could be sabotaged. */
+const requirements: Readonly<Record<Sabotage, string>> = {
+  'stale-read': 'this needs a `read` effect that is repeated with the same key and input and returns changing results',
+  'lost-write': 'this needs a `write` effect whose result is null, true or its own input',
+  'double-write': 'this needs a `write` effect that succeeds when it is sent again',
+};
+
+/** Classifies a failing run of the buggy variant as in `Searched`. Undefined if the run did not fail. */
 export function classify(run: RunResult, flaw: Flaw): 'found' | 'silent' | 'other' | undefined {
   if (run.valid !== 'invalid') return undefined;
   if (!run.anomalies.some((name) => isExpected(flaw, name))) return 'other';
-  // A run that was ended at its conviction may have been too short for the signal.
+  // A run that stopped at its first violation may have been too short for the signal.
   const isSilent = flaw.signal !== undefined && run.signal === undefined && run.stoppedAt === undefined;
   return isSilent ? 'silent' : 'found';
 }
 
-/** Why a run is neither valid nor invalid. */
-export const doubtOf = ({ doubts, verdicts, vacuous }: RunResult): string =>
+const whyInconclusive = ({ doubts, verdicts, vacuous }: RunResult): string =>
   vacuous ??
   doubts[0] ??
   verdicts.find(({ valid }) => valid === 'unknown')?.summary ??
   abstentionsOf(verdicts)[0] ??
-  'no reason was kept';
+  'no reason was recorded';
 
-function praise(flaw: Flaw, { flawed, fixedTried, unknown, repeated }: Evidence): string {
+function passReason(flaw: Flaw, evidence: Evidence): string {
+  const { flawed, fixedTried, unknown } = evidence;
+  if (flaw.sabotage !== undefined && flawed !== undefined) return detection(flaw.sabotage, flawed);
   const [first] = unknown;
-  const rest = first === undefined ? '' : ` (${unknown.length} more prove nothing: ${doubtOf(first)})`;
-  const acquitted =
-    fixedTried === 0
-      ? `${fixedOf(flaw)} was not run`
-      : `${fixedOf(flaw)} was acquitted ${repeated === true ? `in ${fixedTried - unknown.length} runs` : `on ${seeds(fixedTried - unknown.length)}`}${rest}`;
-  if (isControl(flaw)) return acquitted;
-  if (flaw.sabotage !== undefined && flawed !== undefined) return noticed(flaw.sabotage, flawed);
-  if (flawed === undefined) return `${acquitted}; the flawed variant was not run`;
-  return `without this prevention ${flawed.anomalies.join(', ')} at seed ${runName(flawed)}; ${acquitted}`;
+  const rest = first === undefined ? '' : ` (${unknown.length} more inconclusive: ${whyInconclusive(first)})`;
+  const result =
+    fixedTried === 0 ? 'was not run' : `passed on ${countOf(fixedTried - unknown.length, evidence)}${rest}`;
+  const fixed = `${subjectOf(flaw)}${result}`;
+  if (isControl(flaw) || flaw.sabotage !== undefined) return fixed;
+  if (flawed === undefined) return `${fixed}; the buggy variant was not run`;
+  return `the buggy variant failed with ${flawed.anomalies.join(', ')} on seed ${runName(flawed)}; ${fixed}`;
 }
 
-function noticed(sabotage: Sabotage, run: RunResult): string {
-  const by = run.verdicts.filter(({ valid }) => valid === 'invalid').map(({ checker }) => checker);
-  const what = liesText(sabotage, run.sabotaged ?? 0);
-  return `${by.join(' and ')} noticed ${what}: ${run.anomalies.join(', ')} at seed ${runName(run)}`;
+function detection(sabotage: Sabotage, run: RunResult): string {
+  const checkers = run.verdicts.filter(({ valid }) => valid === 'invalid').map(({ checker }) => checker);
+  const what = sabotageText(sabotage, run.sabotaged ?? 0);
+  return `${checkers.join(' and ')} detected ${what}: ${run.anomalies.join(', ')} on seed ${runName(run)}`;
 }
 
-/** Where nothing is taken away, nothing was fixed. */
-const fixedOf = (flaw: Flaw): string =>
-  flaw.sabotage === undefined ? (isControl(flaw) ? 'it' : 'the fixed variant') : 'it, with honest clients,';
+/** Starts a sentence about the fixed variant. A control has no variants, so its sentences have no subject. */
+const subjectOf = (flaw: Flaw): string =>
+  flaw.sabotage !== undefined ? 'without sabotage, the test ' : isControl(flaw) ? '' : 'the fixed variant ';
 
 const seeds = (count: number): string => `${count} ${count === 1 ? 'seed' : 'seeds'}`;
+
+const countOf = (count: number, { repeated }: Evidence): string => (repeated === true ? `${count} runs` : seeds(count));

@@ -1,79 +1,67 @@
-/** From the runs of one flaw to its finding: the same for a suite on one machine and for the parts of one that ran on several. */
+/** Turns the runs of one flaw into its finding, for a suite, a merged suite and a single run alike. */
 
-import type { Acquitted, FlawEvidence, FlawFinding, RunResult, Searched } from '../../core/model/finding.ts';
+import type { FlawEvidence, FlawFinding, RunResult } from '../../core/model/finding.ts';
 import type { Flaw } from '../../core/model/target.ts';
 import type { WorldKind } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
 import { isPlanned, type Overrides } from '../../run/run-config.ts';
-import { conclude } from './conclude.ts';
+import { conclude, type Evidence } from './conclude.ts';
+import { addFixedRuns, bestOf, fixedRunsOf } from './runs.ts';
 
-/** Under which circumstances the runs took place. */
-export interface FlawCircumstances {
+/** How the runs were configured. */
+export interface FlawContext extends Pick<Evidence, 'repeated' | 'single' | 'missing'> {
   readonly flaw: Flaw;
   readonly world: WorldKind;
   readonly overrides: Overrides;
   readonly guided: boolean;
   readonly baseSeed: number;
   readonly seeds: number;
-  /** Each seed was run several times. */
-  readonly repeated?: boolean;
 }
 
-/** The runs with what the report shows of them. */
+/** The totals of a flaw's runs, and the runs that the report shows. */
 export interface FlawRuns
   extends FlawEvidence,
     Pick<FlawFinding, 'flawed' | 'shrunk' | 'fixed' | 'resolved' | 'claims'> {}
 
-/** Which of the flawed runs says most. */
-export const bestOf = ({ found, silent, other, last }: Searched): RunResult | undefined =>
-  found ?? silent ?? other ?? last;
-
-/** Which of the fixed runs is to be looked at; undefined where all went well. */
-export const shownOf = ({ convicted, unknown, alarmed }: Acquitted): RunResult | undefined =>
-  convicted[0] ?? unknown[0] ?? alarmed[0];
-
-/** @param missing why not all runs are there, where a part of the suite is lost */
-export function findingOfFlaw(runs: FlawRuns, circumstances: FlawCircumstances, missing?: string): FlawFinding {
-  const { flaw, overrides, repeated = false } = circumstances;
-  const { searched, acquitted, crashed, interrupted, flawed, shrunk, fixed, resolved, claims } = runs;
-  const best = bestOf(searched);
-  const extra = fixed !== undefined && isExtra(runs, circumstances) ? [fixed] : [];
-  const convicted = [...acquitted.convicted, ...extra.filter(({ valid }) => valid === 'invalid')];
-  const unknown = [...acquitted.unknown, ...extra.filter(({ valid }) => valid === 'unknown')];
-  const alarmed = [
-    ...acquitted.alarmed,
-    ...extra.filter(({ valid, signal }) => valid === 'valid' && signal !== undefined),
-  ];
-  const fixedTried = acquitted.tried + extra.length;
-  const { status, because } = conclude(flaw, {
-    ...{ asPlanned: isPlanned(overrides), repeated },
-    ...{ flawedTried: searched.tried, fixedTried, convicted, unknown, alarmed, interrupted },
-    ...defined({ flawed: best, crashed, missing }),
+export function findingOfFlaw(runs: FlawRuns, context: FlawContext): FlawFinding {
+  const { flaw, overrides, repeated, single, missing } = context;
+  const { searched, acquitted, crashed, crashedIn, interrupted, flawed, shrunk, fixed, resolved, claims } = runs;
+  const extra = extraRun(runs, context);
+  const all = extra === undefined ? acquitted : addFixedRuns(acquitted, fixedRunsOf(extra));
+  const { status, because, run } = conclude(flaw, {
+    ...all,
+    flawedTried: searched.tried,
+    fixedTried: all.tried,
+    asPlanned: isPlanned(overrides),
+    interrupted,
+    ...defined({ flawed: bestOf(searched), crashed, crashedIn, repeated, single, missing }),
   });
-  const sum = (what: 'operations' | 'faults'): number =>
-    extra.reduce((total, run) => total + run[what], searched[what] + acquitted[what]);
+  // A guided run can only be replayed from its stored history.
+  const canReplay = run !== undefined && (run.bred === undefined || runs[run.variant]?.seed === run.seed);
   return {
     flaw,
     status,
     because,
+    ...(canReplay ? { decisiveRun: { variant: run.variant, seed: run.seed } } : {}),
     ...defined({ flawed, shrunk, fixed, resolved, claims }),
     flawedTried: searched.tried,
-    fixedTried,
-    fixedConvicted: convicted.map(({ seed }) => seed),
-    fixedUnknown: unknown.length,
+    fixedTried: all.tried,
+    fixedConvicted: all.convicted.map(({ seed }) => seed),
+    fixedUnknown: all.unknown.length,
     ...defined({ leastServed: acquitted.leastServed }),
-    operations: sum('operations'),
-    faults: sum('faults'),
+    operations: searched.operations + all.operations,
+    faults: searched.faults + all.faults,
     ...(Object.keys(acquitted.marks).length === 0 ? {} : { marks: acquitted.marks }),
   };
 }
 
 /**
- * In the simulator the fixed variant is shown on the seed that convicted the flawed one. That may lie beyond those that it was tried
- * on, or have been guided for the flawed one alone: then it was one run more.
+ * In the simulator, the fixed variant is also run on the seed on which the buggy one failed. That counts as an extra run if the
+ * seed is outside the fixed variant's range, or if the search was guided.
  */
-function isExtra({ searched, acquitted }: FlawRuns, { world, guided, baseSeed, seeds }: FlawCircumstances): boolean {
-  if (world !== 'sim' || acquitted.convicted.length > 0) return false;
+function extraRun(runs: FlawRuns, { world, guided, baseSeed, seeds }: FlawContext): RunResult | undefined {
+  const { searched, acquitted, fixed, paired = fixed } = runs;
   const best = bestOf(searched);
-  return best !== undefined && (guided || (best.seed - baseSeed) >>> 0 >= seeds);
+  if (world !== 'sim' || acquitted.convicted.length > 0 || best === undefined) return undefined;
+  return paired?.seed === best.seed && (guided || (best.seed - baseSeed) >>> 0 >= seeds) ? paired : undefined;
 }

@@ -7,13 +7,18 @@ import { folder, named, suite } from '../suite.fixture.ts';
 import type { SuiteOptions } from '../suite.ts';
 import { mergeShards } from './merge.ts';
 
-/** All that a finding says, but for what a clock or a folder decides. */
-const toldBy = (suite: SuiteResult): unknown => {
+/** The findings without times and paths. */
+const comparable = (suite: SuiteResult): unknown => {
   const plain = ({ findings, coverage }: Pick<SuiteResult, 'findings' | 'coverage'>): unknown => ({
     findings: findings.map((finding: Finding) => ({
-      ...{ pattern: finding.pattern.id, status: finding.status, skipped: finding.skipped },
-      flaws: finding.flaws.map(({ evidence: _, flaw, flawed, fixed, shrunk, ...told }) => ({
-        ...{ ...told, flaw: flaw.name, flawed: runOf(flawed), fixed: runOf(fixed) },
+      pattern: finding.pattern.id,
+      status: finding.status,
+      skipped: finding.skipped,
+      flaws: finding.flaws.map(({ evidence: _, flaw, flawed, fixed, shrunk, ...rest }) => ({
+        ...rest,
+        flaw: flaw.name,
+        flawed: runOf(flawed),
+        fixed: runOf(fixed),
         shrunk: shrunk === undefined ? undefined : { ...shrunk, run: runOf(shrunk.run) },
       })),
     })),
@@ -24,31 +29,31 @@ const toldBy = (suite: SuiteResult): unknown => {
 const runOf = (run: RunResult | undefined): unknown =>
   run && { seed: run.seed, hash: run.hash, valid: run.valid, anomalies: run.anomalies, file: run.file };
 
-/** As it comes from the machines: through a file each. */
+/** Runs each shard and passes its result through a file. */
 async function shardsOf(of: number, change: Partial<SuiteOptions> = {}): Promise<SuiteResult[]> {
-  const parts: SuiteResult[] = [];
+  const shards: SuiteResult[] = [];
   for (let index = 1; index <= of; index++) {
     const store = createStore(folder, `part-${index}`);
     store.saveResult(await suite([...patterns], { store, shard: { index, of }, ...change }));
-    parts.push(readSuite(store.folder, 'findings'));
+    shards.push(readSuite(store.folder, 'findings'));
   }
-  return parts;
+  return shards;
 }
 
-/** Quickly done, and with every outcome. */
+/** A quick suite that still has every status. */
 const short: Partial<SuiteOptions> = { seeds: 10, tries: 4, overrides: { duration: 1.5e9 } };
 
 test('a suite in eight shards merges into the findings of the whole suite with the same seed, and runs no seed twice', async () => {
   const whole = await suite([...patterns], short);
-  const parts = await shardsOf(8, short);
-  const merged = mergeShards(parts.toReversed(), { id: 'merged' });
-  expect(toldBy(merged)).toEqual(toldBy(whole));
+  const shards = await shardsOf(8, short);
+  const merged = mergeShards(shards.toReversed(), { id: 'merged' });
+  expect(comparable(merged)).toEqual(comparable(whole));
   expect(new Set(merged.findings.map(({ status }) => status)).size).toBe(5);
   expect(merged).toMatchObject({ id: 'merged', interrupted: false, baseSeed: whole.baseSeed, asked: whole.asked });
   expect([merged.shard, merged.missing]).toEqual([undefined, undefined]);
 
   for (const { title } of patterns.filter((pattern) => pattern !== named('crashed'))) {
-    const flaws = parts.flatMap(({ findings }) =>
+    const flaws = shards.flatMap(({ findings }) =>
       findings.filter(({ pattern }) => pattern.title === title).flatMap((finding) => finding.flaws),
     );
     expect(flaws.reduce((sum, { evidence }) => sum + (evidence?.acquitted.tried ?? 0), 0)).toBe(10);
@@ -56,7 +61,7 @@ test('a suite in eight shards merges into the findings of the whole suite with t
   }
 }, 120_000);
 
-test('a part that is missing is named, and what it was to do is unknown', async () => {
+test('a missing shard is named, and its tests are inconclusive', async () => {
   const [first, second, third] = await shardsOf(3, short);
   const unfinished = new Map([[3, 'shard 3/3 did not end']]);
   const merged = mergeShards([first, second] as SuiteResult[], { id: 'm', unfinished });
@@ -76,17 +81,17 @@ test('a part that is missing is named, and what it was to do is unknown', async 
   expect(reproduced?.because).toBe('not all seeds were tried: shard 3/3 did not end');
 });
 
-test('parts of different suites are refused, with what they differ in', async () => {
+test('shards of different suites are refused with the difference', async () => {
   const [first, second] = (await shardsOf(2, { ...short, seeds: 1, tries: 1 })) as [SuiteResult, SuiteResult];
   const merge = (other: SuiteResult) => mergeShards([first, other], { id: 'm' });
   expect(() => merge({ ...second, baseSeed: 1 })).toThrow('they differ in their base seed');
   expect(() => merge({ ...second, seeds: 9 })).toThrow('they differ in their number of seeds');
   expect(() => merge({ ...second, findings: second.findings.slice(1) })).toThrow('they differ in their patterns');
   const { shard: _, ...whole } = second;
-  expect(() => merge(whole)).toThrow('is no part of a suite');
+  expect(() => merge(whole)).toThrow('is not a shard');
 });
 
-test('seeds that hang on each other are not parted', () => {
+test('seeds that depend on each other stay on one shard', () => {
   const shares = [1, 2, 3].map((index) => createShares({ index, of: 3 }, true));
   expect([0, 1].map(() => shares.map((share) => share(10).to))).toEqual([
     [10, 0, 0],

@@ -1,106 +1,99 @@
 /**
- * The parts of a suite that ran on several machines, put together: the same findings as from one machine that had done it all.
- *
- * Nothing is judged anew. The runs of each flaw are counted together, and the finding is concluded from them as it always is.
+ * Merges the shards of a suite into the findings that a single machine would have produced. Nothing is checked again: the runs of
+ * each flaw are added up, and its status is derived as usual.
  */
 
 import {
-  type Acquitted,
   type Coverage,
   type Finding,
   type FlawFinding,
-  leastServed,
-  type Searched,
   type SuiteResult,
   shardText,
   worstStatus,
 } from '../../core/model/finding.ts';
+import type { Flaw } from '../../core/model/target.ts';
 import { defined } from '../../core/util/defined.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import { flawsOf } from '../../run/run-config.ts';
-import { addMarks } from '../search/coverage.ts';
 import { doneByOthers } from '../shard.ts';
-import { inSeedOrder } from '../workers/task.ts';
-import { type FlawRuns, findingOfFlaw, shownOf } from './flaw-finding.ts';
+import { type FlawRuns, findingOfFlaw } from './flaw-finding.ts';
 import { progressKey } from './progress.ts';
+import { compact, noSearch, sumFixedRuns } from './runs.ts';
 
-type Part = SuiteResult & Required<Pick<SuiteResult, 'shard' | 'asked'>>;
+type ShardResult = SuiteResult & Required<Pick<SuiteResult, 'shard' | 'asked'>>;
 
 export interface MergeOptions {
   readonly id: string;
-  /** What is known of parts that did not end, by their index: a sentence each. */
+  /** A sentence about each shard that did not finish, by index. */
   readonly unfinished?: ReadonlyMap<number, string>;
 }
 
 /**
- * @param parts in any order; at least one
- * @throws HarnessError where they are not of one suite
+ * @param results at least one, in any order
+ * @throws HarnessError if they are not shards of the same suite
  */
-export function mergeShards(parts: readonly SuiteResult[], { id, unfinished }: MergeOptions): SuiteResult {
-  const sorted = parts.map(asPart).toSorted((a, b) => a.shard.index - b.shard.index);
-  const first = sorted[0] as Part;
-  for (const part of sorted) refuseStranger(first, part);
-  const there = new Set(sorted.map(({ shard }) => shard.index));
-  const missing = Array.from({ length: first.shard.of }, (_, place) => place + 1)
-    .filter((index) => !there.has(index))
+export function mergeShards(results: readonly SuiteResult[], { id, unfinished }: MergeOptions): SuiteResult {
+  const shards = results.map(asShard).toSorted((a, b) => a.shard.index - b.shard.index);
+  const first = shards[0] as ShardResult;
+  for (const other of shards) refuseMismatch(first, other);
+  const present = new Set(shards.map(({ shard }) => shard.index));
+  const missing = Array.from({ length: first.shard.of }, (_, index) => index + 1)
+    .filter((index) => !present.has(index))
     .map((index) => unfinished?.get(index) ?? `shard ${shardText({ index, of: first.shard.of })} is missing`);
   const { shard: _, ...suite } = first;
-  const coverage = coverageOf(sorted);
+  const coverage = mergeCoverage(shards);
   return {
     ...suite,
     id,
-    findings: first.findings.map((finding) => mergeFinding(finding.pattern.id, sorted, missing)),
+    findings: first.findings.map((finding) => mergeFinding(finding.pattern.id, shards, missing)),
     ...(coverage.length === 0 ? {} : { coverage }),
-    milliseconds: Math.max(...sorted.map(({ milliseconds }) => milliseconds)),
-    interrupted: sorted.some(({ interrupted }) => interrupted),
+    milliseconds: Math.max(...shards.map(({ milliseconds }) => milliseconds)),
+    interrupted: shards.some(({ interrupted }) => interrupted),
     ...(missing.length === 0 ? {} : { missing }),
   };
 }
 
-function asPart(suite: SuiteResult): Part {
+function asShard(suite: SuiteResult): ShardResult {
   const { shard, asked } = suite;
   if (shard !== undefined && asked !== undefined) return { ...suite, shard, asked };
   throw new HarnessError({
     code: 'bad-input',
-    message: `The run ${suite.id} is no part of a suite: it was not made with --shard.`,
-    hint: 'Give the folders of runs that were.',
+    message: `Run ${suite.id} is not a shard.`,
+    hint: 'Pass the folders of runs that were started with --shard.',
   });
 }
 
-/** What decides the runs has to be the same for all of them. */
-function refuseStranger(first: Part, part: Part): void {
-  const kinds: Readonly<Record<string, (one: Part) => unknown>> = {
-    version: ({ version }) => version,
-    world: ({ world }) => world,
-    'base seed': ({ baseSeed }) => baseSeed,
-    'number of seeds': ({ seeds }) => seeds,
-    'number of shards': ({ shard }) => shard.of,
-    patterns: ({ findings }) => findings.map(({ pattern }) => pattern.id),
-    circumstances: ({ asked }) => asked,
-  };
-  const kind = Object.keys(kinds).find(
-    (name) => JSON.stringify(kinds[name]?.(first)) !== JSON.stringify(kinds[name]?.(part)),
+/** Everything that determines the runs must be the same in all shards. */
+const mustMatch: Readonly<Record<string, (result: ShardResult) => unknown>> = {
+  version: ({ version }) => version,
+  world: ({ world }) => world,
+  'base seed': ({ baseSeed }) => baseSeed,
+  'number of seeds': ({ seeds }) => seeds,
+  'number of shards': ({ shard }) => shard.of,
+  patterns: ({ findings }) => findings.map(({ pattern }) => pattern.id),
+  options: ({ asked }) => asked,
+};
+
+function refuseMismatch(first: ShardResult, other: ShardResult): void {
+  const mismatch = Object.entries(mustMatch).find(
+    ([, get]) => JSON.stringify(get(first)) !== JSON.stringify(get(other)),
   );
-  if (kind === undefined) return;
+  if (mismatch === undefined) return;
   throw new HarnessError({
     code: 'bad-input',
-    message: `The runs ${first.id} and ${part.id} are not of one suite: they differ in their ${kind}.`,
-    hint: 'Give each shard the same --seed and the same settings, and merge only those.',
+    message: `Runs ${first.id} and ${other.id} are not shards of the same suite: they differ in their ${mismatch[0]}.`,
+    hint: 'Run every shard with the same --seed and the same options.',
   });
 }
 
-function mergeFinding(pattern: string, parts: readonly Part[], missing: readonly string[]): Finding {
-  const all = parts.flatMap((part) =>
-    part.findings.filter((finding) => finding.pattern.id === pattern).map((finding) => ({ part, finding })),
-  );
-  const first = (all.find(({ finding }) => finding.skipped !== doneByOthers) ?? all[0])?.finding as Finding;
+function mergeFinding(pattern: string, shards: readonly ShardResult[], missing: readonly string[]): Finding {
+  const findings = shards.flatMap(({ findings }) => findings.filter((finding) => finding.pattern.id === pattern));
+  const first = (findings.find(({ skipped }) => skipped !== doneByOthers) ?? findings[0]) as Finding;
   const flaws = flawsOf(first.pattern).flatMap((flaw): FlawFinding[] => {
-    const found = all.flatMap(({ part, finding }) =>
-      finding.flaws.filter(({ flaw: { name } }) => name === flaw.name).map((its) => ({ part, its })),
-    );
-    if (found.length > 0) return [mergeFlaw(found, missing)];
-    const planned = parts.some(({ shard }) => shard.elsewhere.includes(progressKey(pattern, flaw.name)));
-    return planned ? [{ ...notRun, flaw, because: `it was not tried: ${missing.join(', ')}` }] : [];
+    const parts = findings.flatMap(({ flaws }) => flaws.filter((part) => part.flaw.name === flaw.name));
+    const isPlanned = shards.some(({ shard }) => shard.elsewhere.includes(progressKey(pattern, flaw.name)));
+    if (parts.length === 0 && !isPlanned) return [];
+    return [mergeFlaw(parts[0]?.flaw ?? flaw, parts, shards[0] as ShardResult, missing)];
   });
   if (flaws.length === 0) return first;
   const { skipped: _, ...finding } = first;
@@ -108,67 +101,67 @@ function mergeFinding(pattern: string, parts: readonly Part[], missing: readonly
     ...finding,
     status: worstStatus(flaws.map(({ status }) => status)),
     flaws,
-    milliseconds: all.reduce((sum, { finding: { milliseconds } }) => sum + milliseconds, 0),
+    milliseconds: findings.reduce((sum, { milliseconds }) => sum + milliseconds, 0),
   };
 }
 
-const notRun: Omit<FlawFinding, 'flaw' | 'because'> = {
-  status: 'unknown',
-  ...{ flawedTried: 0, fixedTried: 0, fixedConvicted: [], fixedUnknown: 0, operations: 0, faults: 0 },
-};
-
-interface PartOfFlaw {
-  readonly part: Part;
-  readonly its: FlawFinding;
-}
-
-function mergeFlaw(found: readonly PartOfFlaw[], missing: readonly string[]): FlawFinding {
-  const { part: suite, its: first } = found[0] as PartOfFlaw;
-  const { world, baseSeed, seeds, asked } = suite;
-  const evidence = found.flatMap(({ its }) => its.evidence ?? []);
-  // One of them alone has searched.
-  const searched = evidence.reduce<Searched>((all, one) => (one.searched.tried > 0 ? one.searched : all), nothing);
-  const acquitted = evidence.map((one) => one.acquitted).reduce((a, b) => sumOf(a, b, baseSeed));
-  const home = found.find(({ its }) => its.flawed !== undefined)?.its;
-  const wanted = world === 'sim' ? acquitted.convicted[0] : shownOf(acquitted);
-  const shown = found.find(({ its }) => wanted !== undefined && its.fixed?.seed === wanted.seed)?.its ?? home;
-  const fixed = shown?.fixed ?? found.find(({ its }) => its.fixed !== undefined)?.its.fixed;
-  // Each begins with its seed, and one machine alone would have come by the first.
-  const crashed = evidence.flatMap((one) => one.crashed ?? []).toSorted()[0];
+function mergeFlaw(
+  flaw: Flaw,
+  parts: readonly FlawFinding[],
+  { world, baseSeed, seeds, asked: { guided, overrides } }: ShardResult,
+  missing: readonly string[],
+): FlawFinding {
+  const evidence = parts.flatMap((part) => part.evidence ?? []);
+  // Only the flaw's home shard runs the buggy variant.
+  const searched = evidence.find((part) => part.searched.tried > 0)?.searched ?? noSearch;
+  const home = parts.find(({ flawed }) => flawed !== undefined);
+  const fixedRuns = evidence.map(({ acquitted }) => acquitted);
+  // Each message starts with its seed, so this is the crash that a single machine would have hit first.
+  const [crash] = evidence
+    .filter(({ crashed }) => crashed !== undefined)
+    .toSorted(({ crashed: a = '' }, { crashed: b = '' }) => Number(a > b) - Number(a < b));
   const runs: FlawRuns = {
-    ...{ searched, acquitted, interrupted: evidence.some(({ interrupted }) => interrupted) },
-    ...defined({ flawed: home?.flawed, shrunk: home?.shrunk, fixed, crashed }),
-    ...defined({ resolved: home?.resolved, claims: home?.claims }),
+    searched,
+    acquitted: compact(sumFixedRuns(fixedRuns, baseSeed)),
+    interrupted: evidence.some(({ interrupted }) => interrupted),
+    ...defined({ flawed: home?.flawed, shrunk: home?.shrunk, paired: home?.evidence?.paired ?? home?.fixed }),
+    ...defined({
+      resolved: home?.resolved,
+      claims: home?.claims,
+      crashed: crash?.crashed,
+      crashedIn: crash?.crashedIn,
+    }),
   };
-  const circumstances = { flaw: first.flaw, world, baseSeed, seeds, guided: asked.guided, overrides: asked.overrides };
-  // The one that has searched has seeds of the fixed variant too, unless that was not wanted.
-  const isWhole = acquitted.tried >= seeds || (searched.tried > 0 && acquitted.tried === 0);
-  return findingOfFlaw(runs, circumstances, missing.length === 0 || isWhole ? undefined : missing.join(', '));
+  // The home shard also has seeds of the fixed variant, unless that variant was not requested.
+  const isComplete = runs.acquitted.tried >= seeds || (searched.tried > 0 && runs.acquitted.tried === 0);
+  const reason = missing.join(', ') || (parts.length === 0 ? 'no shard finished this test' : undefined);
+  const context = {
+    flaw,
+    world,
+    baseSeed,
+    seeds,
+    guided,
+    overrides,
+    ...(isComplete ? {} : defined({ missing: reason })),
+  };
+  // Show the stored fixed run that the merged status refers to.
+  const stored = parts.flatMap(({ fixed }) => fixed ?? []);
+  const decisive = stored.find((fixed) => {
+    const { decisiveRun } = findingOfFlaw({ ...runs, fixed }, context);
+    return decisiveRun?.variant === 'fixed' && decisiveRun.seed === fixed.seed;
+  });
+  return findingOfFlaw({ ...runs, ...defined({ fixed: decisive ?? home?.fixed ?? stored[0] }) }, context);
 }
 
-const nothing = { tried: 0, operations: 0, faults: 0 };
-
-const sumOf = (a: Acquitted, b: Acquitted, baseSeed: number): Acquitted => ({
-  tried: a.tried + b.tried,
-  operations: a.operations + b.operations,
-  faults: a.faults + b.faults,
-  convicted: inSeedOrder(baseSeed, [...a.convicted, ...b.convicted]),
-  unknown: inSeedOrder(baseSeed, [...a.unknown, ...b.unknown]),
-  alarmed: inSeedOrder(baseSeed, [...a.alarmed, ...b.alarmed]),
-  ...defined({ leastServed: leastServed([a.leastServed, b.leastServed]) }),
-  marks: addMarks(a.marks, b.marks),
-});
-
-/** Each part has counted its own runs. */
-function coverageOf(parts: readonly Part[]): Coverage[] {
-  const all = parts.flatMap(({ coverage = [] }) => coverage);
+/** Each shard counted only its own runs. */
+function mergeCoverage(shards: readonly ShardResult[]): Coverage[] {
+  const all = shards.flatMap(({ coverage = [] }) => coverage);
   return [...new Set(all.map(({ target }) => target))].map((target) => {
-    const its = all.filter((one) => one.target === target).flatMap(({ marks }) => marks);
-    const names = [...new Set(its.map(({ name }) => name))];
+    const marks = all.filter((coverage) => coverage.target === target).flatMap((coverage) => coverage.marks);
     return {
       target,
-      marks: names.map((name) => {
-        const same = its.filter((mark) => mark.name === name);
+      marks: [...new Set(marks.map(({ name }) => name))].map((name) => {
+        const same = marks.filter((mark) => mark.name === name);
         return { name, wanted: same[0]?.wanted ?? 0, runs: same.reduce((sum, { runs }) => sum + runs, 0) };
       }),
     };

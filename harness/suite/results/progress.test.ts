@@ -8,7 +8,7 @@ import { createStore } from '../../histories/store.ts';
 import * as registry from '../../run/notebook.fixture.ts';
 import { notebook, patterns } from '../../run/notebook.fixture.ts';
 import { runSuite, type SuiteOptions, type SuiteProgress } from '../suite.ts';
-import { gapsOf, latestStopped, lengthOf, readProgress, type Stretches, withStretch } from './progress.ts';
+import { gapsOf, type Intervals, latestStopped, lengthOf, readProgress, withInterval } from './progress.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -16,8 +16,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-describe('stretches of seeds', () => {
-  test('those that touch become one, in whatever order they are done', () => {
+describe('intervals of seeds', () => {
+  test('adjacent intervals merge in any order', () => {
     const done = (
       [
         [20, 25],
@@ -25,13 +25,13 @@ describe('stretches of seeds', () => {
         [10, 20],
         [5, 10],
       ] as const
-    ).reduce<Stretches>(withStretch, []);
+    ).reduce<Intervals>(withInterval, []);
     expect(done).toEqual([[0, 25]]);
     expect(lengthOf(done)).toBe(25);
   });
 
-  test('the gaps are what is left to do', () => {
-    const done: Stretches = [
+  test('the gaps are the remaining seeds', () => {
+    const done: Intervals = [
       [5, 10],
       [20, 25],
     ];
@@ -48,16 +48,16 @@ describe('stretches of seeds', () => {
   });
 });
 
-/** Counts the runs of each variant, by the keeper's first start in each world. */
+/** Counts the runs of each variant. */
 function counted() {
   const runs = { flawed: 0, fixed: 0 };
-  const node: NodeFactory = (environment, variant) => {
-    const inner = notebook.node?.(environment, variant) as ReturnType<NodeFactory>;
+  const node: NodeFactory = (environment, settings) => {
+    const inner = notebook.node?.(environment, settings) as ReturnType<NodeFactory>;
     return {
       ...inner,
       start() {
-        // The keeper restarts; the last node is never hit.
-        if (environment.self === 'n3') runs[variant.sync === false ? 'flawed' : 'fixed']++;
+        // n1 restarts, but n3 starts exactly once per run.
+        if (environment.self === 'n3') runs[settings.sync === false ? 'flawed' : 'fixed']++;
         inner.start();
       },
     };
@@ -70,17 +70,22 @@ const named = (title: string): FailurePattern => patterns.find((pattern) => patt
 
 const suite = (target: Target, pattern: FailurePattern, change: Partial<SuiteOptions>) =>
   runSuite({
-    ...{ patterns: [{ target, pattern }], world: 'sim', baseSeed: 0x5eed, seeds: 45, overrides: { duration: 1.5e9 } },
-    ...{
-      store: createStore(folder, 'run', { resumes: true }),
-      registry: { ...registry, targets: { notebook: target } },
-    },
-    ...{ registryUrl: import.meta.url, workers: 0, version: '0', environment: {} },
+    patterns: [{ target, pattern }],
+    world: 'sim',
+    baseSeed: 0x5eed,
+    seeds: 45,
+    overrides: { duration: 1.5e9 },
+    store: createStore(folder, 'run', { resumes: true }),
+    registry: { ...registry, targets: { notebook: target } },
+    registryUrl: import.meta.url,
+    workers: 0,
+    version: '0',
+    environment: {},
     ...change,
   });
 
-describe('a suite that is stopped', () => {
-  test('goes on where it stopped: no seed is run again, and the finding is that of one that was never stopped', async () => {
+describe('an interrupted suite', () => {
+  test('resumes with the same finding as an uninterrupted one', async () => {
     const whole = await suite(notebook, named('regressed'), {});
     expect(existsSync(join(folder, 'run', 'progress.json'))).toBe(false);
 
@@ -104,16 +109,20 @@ describe('a suite that is stopped', () => {
     } = { milliseconds: 0, ...resumed.findings[0]?.flaws[0] };
     const expected = whole.findings[0]?.flaws[0];
     expect({ ...rest, flawed: flawed?.hash, fixed: fixed?.hash }).toEqual({
-      ...{
-        flaw: expected?.flaw,
-        status: 'regressed',
-        because: expected?.because,
-        fixedConvicted: expected?.fixedConvicted,
-      },
-      ...{ flawedTried: expected?.flawedTried, fixedTried: 45, fixedUnknown: 0 },
-      ...{ operations: expected?.operations, faults: expected?.faults, marks: expected?.marks },
+      flaw: expected?.flaw,
+      status: 'regressed',
+      because: expected?.because,
+      decisiveRun: expected?.decisiveRun,
+      fixedConvicted: expected?.fixedConvicted,
+      flawedTried: expected?.flawedTried,
+      fixedTried: 45,
+      fixedUnknown: 0,
+      operations: expected?.operations,
+      faults: expected?.faults,
+      marks: expected?.marks,
       leastServed: expected?.leastServed,
-      ...{ flawed: expected?.flawed?.hash, fixed: expected?.fixed?.hash },
+      flawed: expected?.flawed?.hash,
+      fixed: expected?.fixed?.hash,
     });
     const known = resume.flaws['notebook/regressed regressed'];
     expect(seen[0]?.all.before).toBe(lengthOf(known?.done ?? []) + (known?.searched.tried ?? 0));
@@ -122,29 +131,32 @@ describe('a suite that is stopped', () => {
     expect(existsSync(join(folder, 'run', 'progress.json'))).toBe(false);
   });
 
-  test('each seed of the fixed variant is run once over both halves, but for those of the guard', async () => {
+  test('runs each seed of the fixed variant once, apart from the determinism check', async () => {
     const { runs, target } = counted();
     const controller = new AbortController();
-    const change = { twins: 'fixed' } as const;
+    const change = { variants: 'fixed' } as const;
     await suite(target, named('reproduced'), {
-      ...{ ...change, signal: controller.signal },
+      ...change,
+      signal: controller.signal,
       progress: ({ all }) => all.done >= 15 && controller.abort(),
     });
     const resume = readProgress(join(folder, 'run'));
     const done = lengthOf(resume.flaws['notebook/reproduced unsynced']?.done ?? []);
     expect(done).toBeGreaterThanOrEqual(15);
-    // One of twenty is run twice.
+    // Every twentieth seed is run twice.
     expect(runs.fixed).toBe(done + Math.ceil(done / 20));
     const { findings } = await suite(target, named('reproduced'), { ...change, resume });
-    // And one is run once more, to be shown.
+    // One more run is recorded for the report.
     expect(runs.fixed).toBe(45 + 3 + 1);
     expect(findings[0]?.flaws[0]).toMatchObject({ status: 'reproduced', fixedTried: 45 });
   });
 
-  test('its file is small, however many seeds are done', async () => {
+  test('keeps its progress file small', async () => {
     const controller = new AbortController();
     await suite(notebook, named('alarmist'), {
-      ...{ seeds: 100_000, tries: 1, signal: controller.signal },
+      seeds: 100_000,
+      tries: 1,
+      signal: controller.signal,
       progress: ({ all }) => all.done >= 50 && controller.abort(),
     });
     const file = join(folder, 'run', 'progress.json');
@@ -153,16 +165,16 @@ describe('a suite that is stopped', () => {
   });
 });
 
-describe('what there is to go on with', () => {
-  test('the newest run that was stopped', () => {
+describe('finding a run to resume', () => {
+  test('picks the newest interrupted run', () => {
     expect(latestStopped(join(folder, 'nowhere'))).toBeUndefined();
     for (const id of ['a', 'b', 'c']) mkdirSync(join(folder, id));
     for (const id of ['a', 'b']) writeFileSync(join(folder, id, 'progress.json'), '{}');
     expect(latestStopped(folder)).toBe('b');
   });
 
-  test('a folder without it, and one with something else, are refused with a hint', () => {
-    expect(() => readProgress(folder)).toThrow(/holds nothing to go on with/);
+  test('refuses a missing or malformed progress file', () => {
+    expect(() => readProgress(folder)).toThrow(/cannot be resumed/);
     writeFileSync(join(folder, 'progress.json'), '{"version":1}');
     expect(() => readProgress(folder)).toThrow(/cannot be read: version/);
     writeFileSync(join(folder, 'progress.json'), '{"ver');

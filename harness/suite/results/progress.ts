@@ -1,32 +1,32 @@
 /**
- * How far a suite of the simulator has come, in its folder, so that it goes on after Ctrl-C, a crash or a power failure.
+ * Stores the progress of a simulated suite in `progress.json`, so that it can be resumed after Ctrl-C, a crash or a power
+ * failure. The field names are a stored format.
  *
- * Seeds that are done are kept as stretches, since workers finish out of order. There are never more
- * gaps than workers, so the file is as small after a hundred thousand seeds as after a hundred.
+ * Finished seeds are stored as intervals, because workers finish out of order. There are never more gaps than workers, so the
+ * file does not grow with the number of seeds.
  */
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { Shard } from '../../core/model/finding.ts';
+import type { Asked, Shard } from '../../core/model/finding.ts';
 import { HarnessError } from '../../core/util/errors.ts';
-import type { Overrides, VariantName } from '../../run/run-config.ts';
+import type { VariantName } from '../../run/run-config.ts';
 import type { Corpus } from '../search/corpus.ts';
 import type { AcquitResult, SearchResult } from '../workers/task.ts';
 
-/** What was run, and for each flaw what came of it so far. */
+/** The suite's options, and each flaw's results so far. */
 export interface Progress {
   readonly version: string;
   readonly baseSeed: number;
   readonly seeds: number;
+  /** The variants to run. */
   readonly twins: 'both' | VariantName;
-  readonly overrides: Overrides;
-  /** Runs were guided. */
+  readonly overrides: Asked['overrides'];
+  /** The search is guided. */
   readonly breed?: boolean;
-  /** The clients lied. */
   readonly sabotage?: boolean;
-  /** The part of a suite that it was. */
   readonly shard?: Shard;
-  /** Ids, in the order in which they are run. */
+  /** Pattern IDs, in the order in which they run. */
   readonly patterns: readonly string[];
   /** By `progressKey`. */
   readonly flaws: Readonly<Record<string, FlawProgress>>;
@@ -35,24 +35,24 @@ export interface Progress {
 export interface FlawProgress {
   readonly searched: SearchResult;
   readonly acquitted: AcquitResult;
-  /** Which seeds the fixed variant has had. */
-  readonly done: Stretches;
-  /** What each variant's search has learnt, where runs are guided. */
+  /** The finished seeds of the fixed variant. */
+  readonly done: Intervals;
+  /** The corpus of each variant in a guided search. */
   readonly broods?: Partial<Readonly<Record<VariantName, Corpus>>>;
 }
 
-/** Counting from the base seed: ascending, apart from each other, each without its end. */
-export type Stretches = readonly (readonly [from: number, to: number])[];
+/** Ascending, disjoint, half-open intervals, counted from the base seed. */
+export type Intervals = readonly (readonly [from: number, to: number])[];
 
 export const progressKey = (pattern: string, flaw: string): string => `${pattern} ${flaw}`;
 
-/** How many seeds lie in them. */
-export const lengthOf = (stretches: Stretches): number => stretches.reduce((sum, [from, to]) => sum + to - from, 0);
+/** The number of seeds in the intervals. */
+export const lengthOf = (intervals: Intervals): number => intervals.reduce((sum, [from, to]) => sum + to - from, 0);
 
-/** With one more, which none of the others may overlap. */
-export function withStretch(stretches: Stretches, added: readonly [from: number, to: number]): Stretches {
+/** Adds an interval, which must not overlap the others. */
+export function withInterval(intervals: Intervals, added: readonly [from: number, to: number]): Intervals {
   const merged: [number, number][] = [];
-  for (const [from, to] of [...stretches, added].toSorted((a, b) => a[0] - b[0])) {
+  for (const [from, to] of [...intervals, added].toSorted((a, b) => a[0] - b[0])) {
     const last = merged.at(-1);
     if (last?.[1] === from) last[1] = to;
     else merged.push([from, to]);
@@ -60,36 +60,36 @@ export function withStretch(stretches: Stretches, added: readonly [from: number,
   return merged;
 }
 
-/** What of `[begin, end)` is not in them. */
-export function gapsOf(stretches: Stretches, end: number, begin = 0): Stretches {
+/** The parts of `[begin, end)` that the intervals do not cover. */
+export function gapsOf(intervals: Intervals, end: number, begin = 0): Intervals {
   const gaps: [number, number][] = [];
   let from = begin;
-  for (const [start, over] of stretches) {
+  for (const [start, stop] of intervals) {
     if (start > from) gaps.push([from, Math.min(start, end)]);
-    from = over;
+    from = stop;
   }
   if (from < end) gaps.push([from, end]);
   return gaps;
 }
 
 const fileName = 'progress.json';
-const savedEvery = 1000;
+const saveIntervalMs = 1000;
 
 export interface ProgressFile {
-  /** Writes now and then, at once where `now` is said. */
+  /** Writes at most once a second, or immediately if `now` is set. */
   save(progress: Progress, now?: boolean): void;
-  /** The suite is done: there is nothing to go on with. */
+  /** Called when the suite has finished. */
   remove(): void;
 }
 
 export function createProgressFile(folder: string): ProgressFile {
   const file = join(folder, fileName);
-  let saved = Number.NEGATIVE_INFINITY;
+  let savedAt = Number.NEGATIVE_INFINITY;
   return {
     save(progress, now = false) {
-      if (!now && performance.now() - saved < savedEvery) return;
-      saved = performance.now();
-      // Whole or not at all, whenever the process dies.
+      if (!now && performance.now() - savedAt < saveIntervalMs) return;
+      savedAt = performance.now();
+      // Write and rename, so that the file is complete whenever the process dies.
       writeFileSync(`${file}.part`, `${JSON.stringify(progress)}\n`);
       renameSync(`${file}.part`, file);
     },
@@ -99,7 +99,7 @@ export function createProgressFile(folder: string): ProgressFile {
   };
 }
 
-/** The newest run under a root that was stopped on its way. */
+/** The newest interrupted run under a root folder. */
 export function latestStopped(root: string): string | undefined {
   if (!existsSync(root)) return undefined;
   return readdirSync(root)
@@ -108,14 +108,14 @@ export function latestStopped(root: string): string | undefined {
     .at(-1);
 }
 
-/** @throws HarnessError `bad-input` where the folder holds nothing to go on with. */
+/** @throws HarnessError `bad-input` if the folder has no readable progress file. */
 export function readProgress(folder: string): Progress {
   const file = join(folder, fileName);
   if (!existsSync(file)) {
     throw new HarnessError({
       code: 'bad-input',
-      message: `\`${folder}\` holds nothing to go on with: there is no \`${fileName}\` in it.`,
-      hint: 'Only runs of the simulator that were stopped on their way can be resumed.',
+      message: `\`${folder}\` cannot be resumed: it has no \`${fileName}\`.`,
+      hint: 'Only interrupted simulator runs can be resumed.',
     });
   }
   try {

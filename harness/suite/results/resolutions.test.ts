@@ -7,7 +7,7 @@ import * as registered from '../../run/notebook.fixture.ts';
 import { notebook, patternOf, patterns } from '../../run/notebook.fixture.ts';
 import { suite } from '../suite.fixture.ts';
 
-/** Of the flawed variant the signal fires as soon as the lights went out for the first time. */
+/** In the buggy variant, the signal fires just after the first power cut. */
 const flaw: Flaw = {
   ...(patterns[0].flaws[0] as Flaw),
   signal: {
@@ -25,7 +25,7 @@ const pattern: FailurePattern = {
   resolution: { quote: 'Turn on the light', about: 'all faults are healed', act: 'heal' },
   claims: [
     { id: 'a', quote: 'acknowledged is kept', measure: () => ({ measured: 'it is not', holds: false }) },
-    { id: 'b', quote: 'nobody can tell', measure: () => undefined },
+    { id: 'b', quote: 'undecidable', measure: () => undefined },
     {
       id: 'c',
       quote: 'both are there',
@@ -50,7 +50,7 @@ test('the resolution is applied when the signal fires, and its effect and the cl
   expect(resolved?.took).toBeLessThan(resolved?.without ?? Number.POSITIVE_INFINITY);
   expect(claims).toEqual([
     { id: 'a', quote: 'acknowledged is kept', status: 'refuted', measured: 'it is not' },
-    { id: 'b', quote: 'nobody can tell', status: 'unknown' },
+    { id: 'b', quote: 'undecidable', status: 'unknown' },
     { id: 'c', quote: 'both are there', status: 'confirmed', measured: 'flawed fixed' },
   ]);
 });
@@ -68,9 +68,9 @@ test('a resolution that is meant for other flaws is not applied', async () => {
   expect(resolved).toBeUndefined();
 });
 
-test('clients are served again from when most calls of each second succeed', () => {
+test('recovery starts when most calls of every second succeed', () => {
   const calls = (from: number, to: number, make: typeof ok | typeof info) =>
-    Array.from({ length: (to - from) / 10 }, (_, place) => from + 10 * place).map((at) =>
+    Array.from({ length: (to - from) / 10 }, (_, index) => from + 10 * index).map((at) =>
       make === ok ? ok('read', null, 1, at, at + 5) : info('read', null, at, at + 5),
     );
   const operations = [...calls(0, 1000, info), ...calls(1000, 3000, ok)];

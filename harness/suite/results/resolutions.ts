@@ -1,6 +1,6 @@
 /**
- * What the document says of a pattern, beside what its runs show: does the recommended resolution help, and how fast; and are
- * its claims right? Neither changes the status: a refuted claim is a finding of its own.
+ * Tests what a pattern's source says: whether the recommended resolution helps and how fast, and whether its claims hold.
+ * Neither affects the status.
  */
 
 import { servedAgain } from '../../core/measure/series.ts';
@@ -10,7 +10,7 @@ import type { Nanos, ScheduledFault } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
 import type { Planned } from '../workers/task.ts';
 
-/** The flawed run once more, in which the resolution is applied when the signal fires, and stays to the end of the load. */
+/** Plans a repeat of the buggy run in which the resolution is applied when the signal fires and stays until the end of the load. */
 export function appliedAt(
   { resolution }: FailurePattern,
   flawed: RunResult | undefined,
@@ -31,7 +31,7 @@ function scheduleWith(
   duration: Nanos,
   schedule: readonly ScheduledFault[],
 ): readonly ScheduledFault[] {
-  // At the end, so that all others keep the random numbers that they had.
+  // Appended last, so that the other faults keep their random streams.
   if (act !== 'heal')
     return [...schedule, { nemesis: act.nemesis, options: act.options ?? {}, at, lasts: duration - at }];
   return schedule
@@ -39,7 +39,7 @@ function scheduleWith(
     .filter(({ lasts }) => lasts > 0);
 }
 
-/** What the report says of both, made of the runs that it shows. */
+/** Evaluates the resolution and the claims on the runs that the report shows. */
 export function documented(
   pattern: FailurePattern,
   { flawed, fixed, resolved }: Readonly<Record<'flawed' | 'fixed' | 'resolved', RunResult | undefined>>,

@@ -13,11 +13,11 @@ const plan = {
   ],
 };
 
-/** Every tenth run comes by something new. */
+/** Every tenth run discovers a new path. */
 const pathsAt = (run: number): number[] => (run % 10 === 0 ? [1, run + 2] : [1]);
 
-/** Lives through so many runs, told in batches of this size. */
-function live(mutator: Mutator, runs: number, size: number): (string | undefined)[] {
+/** Simulates a search in batches of `size` and returns its schedules. */
+function simulate(mutator: Mutator, runs: number, size: number): (string | undefined)[] {
   const schedules: (string | undefined)[] = [];
   for (let first = 0; first < runs; ) {
     const end = Math.min(first + size, runs, mutator.endOf(first));
@@ -32,17 +32,17 @@ function live(mutator: Mutator, runs: number, size: number): (string | undefined
 const generation = createMutator(7, plan).endOf(0);
 const text = (mutator: Mutator, run: number): string | undefined => JSON.stringify(mutator.scheduleOf(run));
 
-describe('breeding', () => {
-  test('the first generation is drawn afresh, then most runs are guided, and most of them have faults of their own', () => {
-    const schedules = live(createMutator(7, plan), 400, generation);
+describe('mutation', () => {
+  test('the first generation is drawn from seeds, and most later runs get distinct mutated schedules', () => {
+    const schedules = simulate(createMutator(7, plan), 400, generation);
     expect(schedules.slice(0, generation)).toEqual(Array(generation).fill(undefined));
     const later = schedules.slice(generation);
-    const bred = later.filter((schedule) => schedule !== undefined);
-    expect(bred.length / later.length).toBeCloseTo(0.8, 1);
-    expect(new Set(bred).size).toBeGreaterThan(bred.length / 2);
+    const mutated = later.filter((schedule) => schedule !== undefined);
+    expect(mutated.length / later.length).toBeCloseTo(0.8, 1);
+    expect(new Set(mutated).size).toBeGreaterThan(mutated.length / 2);
   });
 
-  test('where nothing new is come by, none is guided', () => {
+  test('without new paths, no run is mutated', () => {
     const mutator = createMutator(7, plan);
     for (let first = 0; first < 5 * generation; first += generation) mutator.learn(first, Array(generation).fill([]));
     expect(mutator.corpus.parents).toEqual([]);
@@ -51,9 +51,9 @@ describe('breeding', () => {
     );
   });
 
-  test('the same runs are guided however they are batched, and in whatever order batches of a generation are told', () => {
-    const expected = live(createMutator(7, plan), 10 * generation, generation);
-    expect(live(createMutator(7, plan), 10 * generation, 7)).toEqual(expected);
+  test('schedules do not depend on the size or order of batches', () => {
+    const expected = simulate(createMutator(7, plan), 10 * generation, generation);
+    expect(simulate(createMutator(7, plan), 10 * generation, 7)).toEqual(expected);
     const mutator = createMutator(7, plan);
     for (let first = 0; first < 10 * generation; first += generation) {
       const runs = Array.from({ length: generation }, (_, index) => first + index);
@@ -63,11 +63,11 @@ describe('breeding', () => {
     }
   });
 
-  test('what it has learnt is data, from which another goes on in the middle of a generation', () => {
-    const expected = live(createMutator(7, plan), 10 * generation, generation);
+  test('a stored corpus resumes in the middle of a generation', () => {
+    const expected = simulate(createMutator(7, plan), 10 * generation, generation);
     const before = createMutator(7, plan);
     const stopped = 6 * generation + 5;
-    live(before, stopped, generation);
+    simulate(before, stopped, generation);
     const after = createMutator(7, plan, JSON.parse(JSON.stringify(before.corpus)));
     const rest = Array.from({ length: generation - 5 }, (_, index) => stopped + index);
     expect(rest.map((run) => text(after, run))).toEqual(expected.slice(stopped, 7 * generation));
@@ -75,7 +75,7 @@ describe('breeding', () => {
     expect(text(after, 7 * generation + 3)).toBe(expected[7 * generation + 3]);
   });
 
-  test('who found what is still the rarest has the most children', () => {
+  test('the run with the rarest path has the most children', () => {
     const mutator = createMutator(7, plan);
     // All take path 1, and one of them path 2 as well.
     const paths = Array.from({ length: generation }, (_, run) => (run === 9 ? [1, 2] : [1]));
@@ -85,12 +85,12 @@ describe('breeding', () => {
       2 * generation,
       Array.from({ length: generation }, (_, run) => [1000 + run]),
     );
-    const mothers = mutator.corpus.parents.slice(3).flatMap(({ from }) => (from === undefined ? [] : [from[0]]));
-    expect(mothers.filter((place) => place === 1).length).toBeGreaterThan(0.7 * mothers.length);
+    const firstParents = mutator.corpus.parents.slice(3).flatMap(({ from }) => (from === undefined ? [] : [from[0]]));
+    expect(firstParents.filter((index) => index === 1).length).toBeGreaterThan(0.7 * firstParents.length);
   });
 
-  test('a guided schedule keeps to its fault plan: nothing lasts longer, comes sooner or overlaps what it may not', () => {
-    const schedules = live(createMutator(3, plan), 1000, generation).flatMap((text) =>
+  test('a mutated schedule stays within the durations and gaps of its fault plan', () => {
+    const schedules = simulate(createMutator(3, plan), 1000, generation).flatMap((text) =>
       text ? [JSON.parse(text)] : [],
     );
     expect(schedules.length).toBeGreaterThan(300);
@@ -111,7 +111,7 @@ describe('breeding', () => {
   });
 });
 
-test('paths are steps from mark to mark, counted to the power of two', () => {
+test('paths are pairs of consecutive marks, with counts bucketed by powers of two', () => {
   expect(pathsOf([])).toEqual([]);
   expect(pathsOf(['a', 'b'])).toHaveLength(2);
   expect(pathsOf(['b', 'a'])).not.toEqual(pathsOf(['a', 'b']));

@@ -1,8 +1,8 @@
 /**
- * A search that learns: a run that comes by something new has children, whose faults are drawn almost as its own were.
+ * Coverage-guided search. A run that reaches a new path joins the corpus, and later runs mutate its fault schedule.
  *
- * What is mutated is not the schedule but the numbers it is drawn from. So a guided schedule is always one
- * that its fault plan could have brought, and whatever a scenario spares its target, its children spare it too.
+ * The mutation changes the random numbers that a schedule is drawn from, not the schedule itself. So a mutated schedule is
+ * always one that the fault plan could have produced, and stays within the scenario's limits.
  */
 
 import type { Scenario } from '../../core/model/target.ts';
@@ -12,79 +12,79 @@ import { createRandom, hashLabel, type Random } from '../../core/util/random.ts'
 import { seedOf } from '../../run/run-config.ts';
 import { type Draws, drawSchedule } from '../../run/schedule.ts';
 
-/** All that a search has learnt: small, and enough to go on with after an interruption. Runs are counted from the base seed. */
+/** The state of a search, which `progress.json` stores. Runs are counted from the base seed. */
 export interface Corpus {
-  /** In how many runs each path was taken (`pathsOf`). */
+  /** The number of runs that took each path (`pathsOf`). */
   readonly times: readonly (readonly [path: number, runs: number])[];
-  /** In the order in which they came. */
+  /** In order of discovery. */
   readonly parents: readonly Parent[];
-  /** The paths of the runs of the generation under way. */
+  /** The paths of each finished run of the current generation. */
   readonly young: Readonly<Record<number, readonly number[]>>;
 }
 
 interface Parent {
   readonly run: number;
-  /** Its own parents, by their places; absent where its faults were drawn afresh. */
+  /** The indices of its own parents. Absent if its schedule was drawn from the seed. */
   readonly from?: Pair;
-  /** The paths that it was the first to take. */
+  /** The paths that it discovered. */
   readonly found: readonly number[];
 }
 
 type Pair = readonly [number, number];
 
 export interface Mutator {
-  /** Where the generation of this run ends: what comes behind it cannot be planned before all of the generation are done. */
+  /** The end of this run's generation. Later runs cannot be planned until the whole generation has finished. */
   endOf(run: number): number;
-  /** The faults of a guided run; undefined where its seed draws them. */
+  /** The run's mutated schedule, or undefined if it is drawn from the seed. */
   scheduleOf(run: number): readonly ScheduledFault[] | undefined;
-  /** The paths of these runs, told in any order. */
+  /** Records the paths of consecutive runs. Batches may arrive in any order. */
   learn(first: number, paths: readonly (readonly number[])[]): void;
   readonly corpus: Corpus;
 }
 
-/** So many runs are planned at a time, whoever does them and however fast: the same runs with any number of workers. */
-const generation = 20;
-/** The others are drawn afresh: where nothing new is near, it is elsewhere. */
+/** Runs are planned in generations of a fixed size, so the search does not depend on the number of workers. */
+const generationSize = 20;
+/** The share of runs that are mutated. The rest explore from scratch. */
 const corpusShare = 0.8;
-/** Of so many the one becomes a parent whose discovery is the rarest still. */
-const suitors = 5;
-const mostMutations = 4;
+/** Tournament selection: of this many candidates, the one with the rarest path becomes a parent. */
+const tournamentSize = 5;
+const maxMutations = 4;
 
 export function createMutator(
   baseSeed: number,
   { faults, duration }: Pick<Scenario, 'faults' | 'duration'>,
-  before: Corpus = { times: [], parents: [], young: {} },
+  saved: Corpus = { times: [], parents: [], young: {} },
 ): Mutator {
-  const times = new Map(before.times);
-  const parents = [...before.parents];
-  const young = new Map(Object.entries(before.young).map(([run, paths]) => [Number(run), paths]));
-  const known = new Map<number, Numbers>();
+  const times = new Map(saved.times);
+  const parents = [...saved.parents];
+  const young = new Map(Object.entries(saved.young).map(([run, paths]) => [Number(run), paths]));
+  const cache = new Map<number, Numbers>();
 
-  const rarity = (place: number): number =>
-    Math.min(...(parents[place] as Parent).found.map((path) => times.get(path) as number));
+  const rarity = (index: number): number =>
+    Math.min(...(parents[index] as Parent).found.map((path) => times.get(path) as number));
   const choose = (random: Random): number =>
-    Array.from({ length: suitors }, () => random.int(0, parents.length - 1)).reduce((best, place) =>
-      rarity(place) < rarity(best) ? place : best,
+    Array.from({ length: tournamentSize }, () => random.int(0, parents.length - 1)).reduce((best, index) =>
+      rarity(index) < rarity(best) ? index : best,
     );
-  /** The same throughout a generation. */
+  /** The result does not change within a generation. */
   const pairOf = (run: number): Pair | undefined => {
     const random = createRandom(seedOf(baseSeed, run)).split('parents');
     return parents.length > 0 && random.chance(corpusShare) ? [choose(random), choose(random)] : undefined;
   };
-  const numbersOf = (place: number): Numbers => {
-    const { run, from } = parents[place] as Parent;
-    const numbers = known.get(place) ?? conceive(run, from).numbers;
-    known.set(place, numbers);
+  const numbersOf = (index: number): Numbers => {
+    const { run, from } = parents[index] as Parent;
+    const numbers = cache.get(index) ?? generate(run, from).numbers;
+    cache.set(index, numbers);
     return numbers;
   };
-  const conceive = (run: number, from: Pair | undefined): { schedule: ScheduledFault[]; numbers: Numbers } => {
+  const generate = (run: number, from: Pair | undefined): { schedule: ScheduledFault[]; numbers: Numbers } => {
     const random = createRandom(seedOf(baseSeed, run));
-    const told = from && mutate(numbersOf(from[0]), numbersOf(from[1]), random.split('mutations'));
+    const given = from && mutate(numbersOf(from[0]), numbersOf(from[1]), random.split('mutations'));
     const numbers = new Map<string, number>();
-    const schedule = drawSchedule(faults, duration, retold(random.split('schedule'), '', told, numbers));
+    const schedule = drawSchedule(faults, duration, replayedDraws(random.split('schedule'), '', given, numbers));
     return { schedule, numbers };
   };
-  const grow = (): void => {
+  const finishGeneration = (): void => {
     const generation = [...young]
       .toSorted(([a], [b]) => a - b)
       .map(([run, paths]) => ({ run, paths, from: pairOf(run) }));
@@ -97,14 +97,14 @@ export function createMutator(
   };
 
   return {
-    endOf: (run) => run - (run % generation) + generation,
+    endOf: (run) => run - (run % generationSize) + generationSize,
     scheduleOf(run) {
       const pair = pairOf(run);
-      return pair === undefined ? undefined : conceive(run, pair).schedule;
+      return pair === undefined ? undefined : generate(run, pair).schedule;
     },
     learn(first, paths) {
-      for (const [index, its] of paths.entries()) young.set(first + index, its);
-      if (young.size === generation) grow();
+      for (const [index, runPaths] of paths.entries()) young.set(first + index, runPaths);
+      if (young.size === generationSize) finishGeneration();
     },
     get corpus() {
       return { times: [...times], parents: [...parents], young: Object.fromEntries(young) };
@@ -112,10 +112,7 @@ export function createMutator(
   };
 }
 
-/**
- * What a run came by: which mark followed which, and how often, to the power of two (as AFL counts the branches of a
- * program). Told as hashes, since there are many.
- */
+/** The paths of a run: hashes of each pair of consecutive marks and its count, bucketed by powers of two as AFL counts branches. */
 export function pathsOf(trail: readonly string[]): number[] {
   const times = new Map<string, number>();
   for (const [index, mark] of trail.entries()) {
@@ -125,21 +122,21 @@ export function pathsOf(trail: readonly string[]): number[] {
   return [...times].map(([step, count]) => hashLabel(31 - Math.clz32(count), step));
 }
 
-/** Each number in [0, 1) that a schedule was drawn from, by the stream it came from and its place there. */
+/** The numbers in [0, 1) that a schedule was drawn from, by stream and position. */
 type Numbers = ReadonlyMap<string, number>;
 
-/** Gives the numbers that it is told, and others where it is told none; keeps them all. */
-function retold(own: Draws, stream: string, told: Numbers | undefined, kept: Map<string, number>): Draws {
-  let place = 0;
+/** Returns the given numbers where there are any and fresh ones otherwise, and records all of them in `used`. */
+function replayedDraws(own: Draws, stream: string, given: Numbers | undefined, used: Map<string, number>): Draws {
+  let index = 0;
   return {
     unit() {
       const drawn = own.unit();
-      const name = `${stream}#${place++}`;
-      const number = told?.get(name) ?? drawn;
-      kept.set(name, number);
+      const name = `${stream}#${index++}`;
+      const number = given?.get(name) ?? drawn;
+      used.set(name, number);
       return number;
     },
-    split: (label) => retold(own.split(label), `${stream}/${label}`, told, kept),
+    split: (label) => replayedDraws(own.split(label), `${stream}/${label}`, given, used),
   };
 }
 
@@ -147,19 +144,19 @@ function mutate(parent: Numbers, other: Numbers, random: Random): Numbers {
   const numbers = new Map(parent);
   const names = [...numbers.keys()];
   if (names.length === 0) return numbers;
-  for (let left = random.int(1, mostMutations); left > 0; left--) {
+  for (let left = random.int(1, maxMutations); left > 0; left--) {
     const name = random.pick(names);
     const kind = random.unit();
-    // A fault comes a little sooner or later, or lasts a little longer.
+    // Shift a fault's time or duration slightly.
     if (kind < 0.4) numbers.set(name, nudged(numbers.get(name) as number, random));
-    // Another fault, another target, or a whole class of faults that comes or stays away.
+    // Redraw: a different fault or target, or a class of faults turned on or off.
     else if (kind < 0.8) numbers.set(name, random.unit());
-    // A part of the fault plan is the other parent's.
+    // Crossover: take one part of the fault plan from the other parent.
     else {
       const streams = name.slice(0, name.indexOf('#')).split('/');
       const part = streams.slice(0, random.int(2, streams.length)).join('/');
-      for (const [its, number] of other) {
-        if (its.startsWith(`${part}/`) || its.startsWith(`${part}#`)) numbers.set(its, number);
+      for (const [key, number] of other) {
+        if (key.startsWith(`${part}/`) || key.startsWith(`${part}#`)) numbers.set(key, number);
       }
     }
   }

@@ -20,13 +20,20 @@ const pattern = patterns.find(({ title }) => title === 'reproduced') as FailureP
 const run = async (given: Target, all: readonly FailurePattern[] = [pattern]) => {
   const target = { ...given, patterns: all };
   return runSuite({
-    ...{ patterns: [{ target, pattern }], world: 'sim', baseSeed: 7, seeds: 4, workers: 0, version: '0' },
-    ...{ store: createStore(folder, 'run'), registry: { ...registry, targets: { notebook: target } } },
-    ...{ registryUrl: import.meta.url, environment: {} },
+    patterns: [{ target, pattern }],
+    world: 'sim',
+    baseSeed: 7,
+    seeds: 4,
+    workers: 0,
+    version: '0',
+    store: createStore(folder, 'run'),
+    registry: { ...registry, targets: { notebook: target } },
+    registryUrl: import.meta.url,
+    environment: {},
   });
 };
 
-test('a suite counts the runs of the fixed variant that came by each mark, once each, and the flawed one not at all', async () => {
+test('counts each run of the fixed variant once per mark, and ignores the buggy variant', async () => {
   const { coverage, findings } = await run({ ...notebook, marks: { restarted: 3, hurried: 1, drowned: 1 } });
   expect(findings[0]?.flaws[0]?.flawed?.marks).toEqual(['hurried', 'restarted']);
   expect(coverage).toEqual([
@@ -41,11 +48,11 @@ test('a suite counts the runs of the fixed variant that came by each mark, once 
   ]);
 });
 
-test('where only some of its patterns were run, nothing is demanded', async () => {
+test('there is no coverage if only some patterns were run', async () => {
   expect((await run({ ...notebook, marks: { restarted: 3 } }, patterns)).coverage).toBeUndefined();
 });
 
-test('a target that demands nothing, or of which no fixed variant was run, has no coverage', async () => {
+test('there is no coverage without declared marks or without fixed runs', async () => {
   expect((await run(notebook)).coverage).toBeUndefined();
   expect(coverageOf([{ ...notebook, marks: { restarted: 1 } }], [])).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** One run under many fault plans: what a worker makes of each is told in few words, since there are thousands. */
+/** Runs one seed under many fault plans. There may be thousands, so each result is kept small. */
 import type { RunResult } from '../../core/model/finding.ts';
 import type { FaultPlan } from '../../core/model/target.ts';
 import type { FullRunResult } from '../../run/run.ts';
@@ -6,12 +6,12 @@ import type { CrashResult } from '../workers/task.ts';
 
 export interface FaultPlansResult {
   readonly kind: 'fault-plans';
-  /** In their order. */
+  /** In the order of the plans. */
   readonly runs: readonly PlanOutcome[];
 }
 
 export interface PlanOutcome extends Pick<RunResult, 'valid' | 'anomalies' | 'doubts'> {
-  /** Why faults were not done. */
+  /** Why faults were skipped. */
   readonly skipped: readonly string[];
 }
 
@@ -24,9 +24,9 @@ export async function tryFaultPlans(
     const result = await run(plan);
     if ('kind' in result) return result;
     const { valid, anomalies, verdicts, history } = result;
-    // Where a checker has seen too little, its words are all there is.
-    const unsure = verdicts.filter((verdict) => verdict.valid === 'unknown').map(({ summary }) => summary);
-    const doubts = result.doubts.length > 0 ? result.doubts : unsure;
+    // Without a warning, the summaries of the inconclusive checkers are the only explanation.
+    const inconclusive = verdicts.filter((verdict) => verdict.valid === 'unknown').map(({ summary }) => summary);
+    const doubts = result.doubts.length > 0 ? result.doubts : inconclusive;
     const skipped = history.faults.flatMap((fault) =>
       fault.skipped === undefined ? [] : `${fault.nemesis}: ${fault.skipped}`,
     );

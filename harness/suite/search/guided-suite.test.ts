@@ -17,35 +17,37 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Its flaw shows in a run of a few hundred. */
+/** Its flaw shows in one of a few hundred runs. */
 const seldom = patterns.find(({ title }) => title === 'seldom') as FailurePattern;
 
 async function guidedSuite(change: Partial<SuiteOptions> = {}): Promise<FlawFinding> {
   const { findings } = await runSuite({
-    ...{ patterns: [{ target: notebook, pattern: seldom }], world: 'sim', baseSeed: 0x5eed, seeds: 50, tries: 2000 },
-    ...{
-      guided: true,
-      store: createStore(folder, 'run', { resumes: true }),
-      registry,
-      workers: 0,
-      version: '0',
-      environment: {},
-    },
+    patterns: [{ target: notebook, pattern: seldom }],
+    world: 'sim',
+    baseSeed: 0x5eed,
+    seeds: 50,
+    tries: 2000,
+    guided: true,
+    store: createStore(folder, 'run', { resumes: true }),
+    registry,
+    workers: 0,
+    version: '0',
+    environment: {},
     registryUrl: new URL('../../run/notebook.fixture.ts', import.meta.url).href,
     ...change,
   });
   return findings[0]?.flaws[0] as FlawFinding;
 }
 
-/** All that does not depend on how fast it went. */
-const told = ({ flawed, fixed, shrunk, ...rest }: FlawFinding) => ({
+/** The finding without anything that depends on timing. */
+const comparable = ({ flawed, fixed, shrunk, ...rest }: FlawFinding) => ({
   ...rest,
   hashes: [flawed?.hash, fixed?.hash, shrunk?.run.hash],
   bred: flawed?.bred,
 });
 
-describe('a suite that draws', () => {
-  test('finds what fresh seeds find, in a run whose faults no seed draws, and its history replays it', async () => {
+describe('a guided suite', () => {
+  test('finds the flaw with a mutated schedule, which its history replays', async () => {
     const { status, flawed, because } = await guidedSuite();
     expect(status).toBe('reproduced');
     expect(flawed?.bred).toBeDefined();
@@ -59,15 +61,15 @@ describe('a suite that draws', () => {
   });
 
   test('does the same runs with any number of threads', async () => {
-    expect(told(await guidedSuite({ workers: 2 }))).toEqual(told(await guidedSuite()));
+    expect(comparable(await guidedSuite({ workers: 2 }))).toEqual(comparable(await guidedSuite()));
   });
 
-  test('does the same runs when it is stopped on its way and gone on with', async () => {
+  test('does the same runs when it is interrupted and resumed', async () => {
     const whole = await guidedSuite();
     const controller = new AbortController();
     await guidedSuite({ signal: controller.signal, progress: ({ all }) => all.done >= 70 && controller.abort() });
     const resume = readProgress(join(folder, 'run'));
     expect(resume.breed).toBe(true);
-    expect(told(await guidedSuite({ resume }))).toEqual(told(whole));
+    expect(comparable(await guidedSuite({ resume }))).toEqual(comparable(whole));
   });
 });

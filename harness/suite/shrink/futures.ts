@@ -1,42 +1,41 @@
 /**
- * The point of no return: a run that failed is led into other futures, from many of its moments, and what share of them
- * fails is told over time. Where it comes to nearly all, the failure had become inevitable.
+ * Finds when a failure became inevitable. The failing run is forked at many moments, and the share of forks that still fail is
+ * measured for each moment.
  *
- * The faults and what the clients ask stay as they were told. What differs is luck alone: delays, drawn
- * timeouts, what survives of a sector.
+ * The faults and the operations stay the same. Only chance differs: delays, random timeouts, and which sectors survive a power
+ * cut.
  */
 import type { FutureMoment } from '../../core/model/finding.ts';
 import type { Nanos } from '../../core/model/types.ts';
-import { runScript, type SeededScript } from './seeded-script.ts';
-import type { ShrinkOptions } from './shrink.ts';
+import { runScript, type ScriptSetup, type SeededScript } from './seeded-script.ts';
 
 export interface FuturesOptions {
-  /** How many moments, evenly over the run (40). */
+  /** The number of evenly spaced moments. Default: 40. */
   readonly moments?: number;
-  /** How many futures of each (25). */
+  /** The number of forks per moment. Default: 25. */
   readonly futures?: number;
   readonly signal?: AbortSignal;
   progress?(done: number, of: number): void;
 }
 
-/** @param until when the run failed, or ended; nothing is decided after that. */
+/** @param until when the run failed or ended */
 export async function futuresOf(
-  options: Omit<ShrinkOptions, 'history'>,
+  options: ScriptSetup & { readonly anomaly: string },
   seeded: SeededScript,
   until: Nanos,
   { moments = 40, futures = 25, signal, progress }: FuturesOptions = {},
 ): Promise<readonly FutureMoment[]> {
-  const told: FutureMoment[] = [];
-  for (let place = 0; place < moments; place++) {
-    const at = Math.round((until * place) / (moments - 1));
+  const results: FutureMoment[] = [];
+  for (let index = 0; index < moments; index++) {
+    const at = Math.round((until * index) / (moments - 1));
     let failed = 0;
     for (let salt = 1; salt <= futures; salt++) {
-      if (signal?.aborted === true) return told;
+      if (signal?.aborted === true) return results;
       const run = await runScript({ ...options, fork: { at, salt } }, seeded);
       if (run.valid === 'invalid' && run.anomalies.includes(options.anomaly)) failed++;
-      progress?.(place * futures + salt, moments * futures);
+      progress?.(index * futures + salt, moments * futures);
     }
-    told.push({ at, failed, of: futures });
+    results.push({ at, failed, of: futures });
   }
-  return told;
+  return results;
 }

@@ -1,8 +1,8 @@
 /** Delta debugging of a list (Zeller & Hildebrandt 2002). */
 
 /**
- * The smallest list found such that `fails` still holds, by leaving out ever smaller stretches; `fails` is known to hold for
- * `items`. At the end no single item can be left out, unless `fails` has begun to refuse everything.
+ * Removes ever smaller chunks from `items` as long as `fails` still holds. `fails` must hold for `items`. No single item can
+ * be removed from the result, unless `fails` started to reject everything.
  */
 export async function minimize<T>(
   items: readonly T[],

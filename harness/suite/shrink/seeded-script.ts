@@ -1,76 +1,75 @@
-/** A script with all else that makes it a run, and how it is run: what shrinking and the search for a cause work on. */
+/** A script together with everything else that determines a run. Shrinking and forking work on these. */
 
 import type { Json, Nanos, ScheduledFault, Script, VariantSettings } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
-import { type FullRunResult, type RunOptions, runOnce } from '../../run/run.ts';
+import { type WithFormerNames, withCurrentNames } from '../../run/deprecated.ts';
+import { type FullRunResult, type RunConfig, runOnce } from '../../run/run.ts';
 import { variantOf } from '../../run/run-config.ts';
 
-/** Of the run that failed: the scenario's checkers, settle time and nodes count, and not its faults or load. */
-export type Circumstances = Pick<
-  RunOptions,
-  'target' | 'pattern' | 'flaw' | 'twin' | 'scenario' | 'variant' | 'changed' | 'registries'
+/** The configuration of the failing run. Its scenario provides the checkers and the settle time, but not the faults or the load. */
+export type ScriptSetup = Pick<
+  RunConfig,
+  'target' | 'pattern' | 'flaw' | 'variant' | 'scenario' | 'settings' | 'changed' | 'registries' | 'fork'
 >;
 
-/** One candidate: everything that makes a run but the target. */
+/** One candidate of the shrinker. */
 export interface SeededScript {
   readonly seed: number;
   readonly nodes: number;
   readonly schedule: readonly ScheduledFault[];
-  readonly story: Script;
-  /** Nodes stand still in the middle of a handler now and then. */
+  readonly script: Script;
+  /** Nodes occasionally stall in the middle of a handler. */
   readonly stalls?: boolean;
-  /** Settings, where some that the seed drew are the scenario's again. */
-  readonly variant?: VariantSettings;
+  /** Overrides the setup's settings, to reset values that the seed drew. */
+  readonly settings?: VariantSettings;
 }
 
-/** Settings that the seed drew otherwise than the scenario has them, each with its usual value. */
+/** The settings for which the seed drew a value other than the scenario's, each with the scenario's value. */
 export function drawnSettings(
-  { target, flaw, scenario, twin = 'flawed' }: Circumstances,
-  variant: VariantSettings,
+  { target, flaw, scenario, variant = 'flawed' }: ScriptSetup,
+  settings: VariantSettings,
 ): readonly (readonly [name: string, usual: Json])[] {
   if (flaw === undefined) return [];
-  const usual = variantOf(target, flaw, scenario, twin);
+  const usual = variantOf(target, flaw, scenario, variant);
   return Object.keys(scenario.varied?.settings ?? {}).flatMap((name) => {
     const value = usual[name];
-    return value === undefined || value === variant[name] ? [] : [[name, value] as const];
+    return value === undefined || value === settings[name] ? [] : [[name, value] as const];
   });
 }
 
-/** The first moment by which all that proves the anomaly had happened; undefined where that is not told, or came after the load. */
+/** The first moment at which the proof of the anomaly is complete. Undefined if the anomaly has no time or an operation never returned. */
 export function failedAt({ verdicts, history }: FullRunResult, anomaly: string): Nanos | undefined {
   let first = Number.POSITIVE_INFINITY;
   for (const { name, at, operations } of verdicts.flatMap(({ anomalies }) => anomalies)) {
     if (name !== anomaly) continue;
     const ends = operations.map((index) => history.operations[index]?.returnedAt ?? Number.POSITIVE_INFINITY);
     const end = Math.max(at ?? 0, ...ends);
-    // One nanosecond more, so that what happened at that moment still belongs to the load.
+    // One nanosecond later, so that a load that ends then still includes that moment.
     if (end > 0) first = Math.min(first, end + 1);
   }
   return first === Number.POSITIVE_INFINITY ? undefined : first;
 }
 
-/** Runs a script on the options' target: what was told, and nothing else. */
+/** Runs exactly the script's operations and faults in the simulator. */
 export function runScript(
-  {
-    target,
-    pattern,
-    flaw,
-    twin,
-    scenario,
-    variant,
-    changed,
-    registries,
-    fork,
-  }: Circumstances & Pick<RunOptions, 'fork'>,
-  { seed, nodes, schedule, story, stalls = false, variant: settings }: SeededScript,
+  setup: WithFormerNames<ScriptSetup>,
+  seeded: SeededScript,
   sink?: (line: string) => void,
 ): Promise<FullRunResult> {
+  const { target, pattern, flaw, variant, scenario, settings, changed, registries, fork } =
+    withCurrentNames<ScriptSetup>(setup);
+  const { seed, nodes, schedule, script, stalls = false } = seeded;
   return runOnce({
     target,
-    ...defined({ pattern, flaw, twin }),
     scenario: { ...scenario, nodes },
-    ...{ variant: settings ?? variant, seed, world: 'sim', registries, schedule, story, stalls },
-    ...defined({ changed, fork }),
+    settings: seeded.settings ?? settings,
+    seed,
+    world: 'sim',
+    registries,
+    schedule,
+    script,
+    stalls,
+    ...defined({ pattern, flaw, variant, changed, fork }),
     ...(sink === undefined ? {} : { sink, messages: true }),
   });
 }

@@ -9,16 +9,16 @@ import { variantOf } from '../../run/run-config.ts';
 import { scriptOf } from '../../run/script.ts';
 import { minimize } from './minimize.ts';
 import { runScript } from './seeded-script.ts';
-import { type ShrinkOptions, shrink } from './shrink.ts';
+import { type ShrinkConfig, shrink } from './shrink.ts';
 
 const registries = { workloads, nemeses };
 const pattern = patterns[0] as FailurePattern;
 const flaw = pattern.flaws[0] as Flaw;
 const base = { target: notebook, pattern, flaw, scenario, registries };
-const variant = (twin: 'flawed' | 'fixed') => variantOf(notebook, flaw, scenario, twin);
+const settingsOf = (variant: 'flawed' | 'fixed') => variantOf(notebook, flaw, scenario, variant);
 
-const runSeed = (seed: number, twin: 'flawed' | 'fixed'): Promise<FullRunResult> =>
-  runOnce({ ...base, variant: variant(twin), seed, world: 'sim' });
+const runSeed = (seed: number, variant: 'flawed' | 'fixed'): Promise<FullRunResult> =>
+  runOnce({ ...base, settings: settingsOf(variant), seed, world: 'sim' });
 
 /** The first seed that loses a number. */
 async function failing(): Promise<FullRunResult> {
@@ -29,27 +29,27 @@ async function failing(): Promise<FullRunResult> {
   throw new Error('the flawed notebook lost nothing');
 }
 
-const optionsFor = (history: History): ShrinkOptions => ({
+const optionsFor = (history: History): ShrinkConfig => ({
   ...base,
-  variant: variant('flawed'),
+  settings: settingsOf('flawed'),
   history,
   anomaly: 'lost-write',
   limitMs: 60_000,
 });
 
 describe('shrink', () => {
-  it('leaves one write, one read and one power cut of a notebook that lost some of hundreds', async () => {
+  it('reduces hundreds of operations to one write, one read and one power cut', async () => {
     const run = await failing();
     const shrunk = await shrink(optionsFor(run.history));
     expect(run.operations).toBeGreaterThan(100);
     expect(shrunk?.finished).toBe(true);
-    expect(shrunk?.seeded.story.operations.map(({ action }) => action).sort()).toEqual(['add', 'read']);
+    expect(shrunk?.seeded.script.operations.map(({ action }) => action).sort()).toEqual(['add', 'read']);
     expect(shrunk?.seeded.schedule).toHaveLength(1);
     expect(shrunk?.seeded.nodes).toBe(1);
     expect(shrunk?.run.anomalies).toEqual(['lost-write']);
   });
 
-  it('takes drawn settings back to the usual ones, but for those that it needs', async () => {
+  it('resets drawn settings, except those that the failure needs', async () => {
     const varied = { settings: { sync: [false], colour: ['red'] } };
     const usual = {
       ...flaw,
@@ -58,11 +58,11 @@ describe('shrink', () => {
     };
     const { history } = await failing();
     const drawn = { ...history.header.variant, sync: false, colour: 'red' };
-    const options = { ...optionsFor(history), flaw: usual, scenario: usual.scenario, variant: drawn };
+    const options = { ...optionsFor(history), flaw: usual, scenario: usual.scenario, settings: drawn };
     expect((await shrink(options))?.run.variant).toMatchObject({ sync: false, colour: 'blue' });
   });
 
-  it('tells the same script with the same bytes each time', async () => {
+  it('is deterministic', async () => {
     const { history } = await failing();
     const digest = async (): Promise<string> => {
       const shrunk = await shrink(optionsFor(history));
@@ -73,9 +73,9 @@ describe('shrink', () => {
     expect(await digest()).toBe(await digest());
   });
 
-  it('says nothing of a run that does not fail', async () => {
+  it('returns nothing for a run that does not fail', async () => {
     const { history } = await runSeed(1, 'fixed');
-    const options = { ...optionsFor(history), variant: variant('fixed') };
+    const options = { ...optionsFor(history), settings: settingsOf('fixed') };
     expect(await shrink(options)).toBeUndefined();
   });
 
@@ -87,23 +87,23 @@ describe('shrink', () => {
   });
 });
 
-describe('storyOf', () => {
-  it('asks what the history asked, of the same nodes, in the same order', async () => {
+describe('scriptOf', () => {
+  it('repeats the same operations on the same nodes in the same order', async () => {
     const { history } = await runSeed(3, 'fixed');
     const script = scriptOf(history, scenario.duration);
-    const told = await runScript(
-      { ...base, variant: variant('fixed') },
-      { seed: 3, nodes: 3, schedule: history.header.schedule, story: script },
+    const scripted = await runScript(
+      { ...base, settings: settingsOf('fixed') },
+      { seed: 3, nodes: 3, schedule: history.header.schedule, script },
     );
-    const asked = ({ operations }: History) =>
+    const invocations = ({ operations }: History) =>
       operations.filter(({ phase }) => phase === 'main').map(({ node, action, input }) => `${action} ${input} ${node}`);
-    expect(asked(told.history)).toEqual(asked(history));
-    expect(told.valid).toBe('valid');
+    expect(invocations(scripted.history)).toEqual(invocations(history));
+    expect(scripted.valid).toBe('valid');
   });
 });
 
 describe('minimize', () => {
-  it('finds exactly what is needed, where all of it is needed together', async () => {
+  it('finds exactly the items that are needed together', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.integer({ min: 0, max: 60 }),
@@ -119,7 +119,7 @@ describe('minimize', () => {
     );
   });
 
-  it('leaves nothing that could be left out alone, where one of several is enough', async () => {
+  it('leaves no removable item if there are several minimal sets', async () => {
     const fails = async (rest: readonly number[]) => rest.filter((item) => item % 3 === 0).length >= 2;
     const kept = await minimize(
       Array.from({ length: 40 }, (_, index) => index),

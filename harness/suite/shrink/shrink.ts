@@ -1,43 +1,51 @@
 /**
- * From a run that failed to the smallest run that still fails with the same anomaly: fewer faults, fewer operations,
- * fewer nodes, less time (delta debugging, Zeller & Hildebrandt 2002). In the simulator, where a run takes milliseconds.
+ * Shrinks a failing run to the smallest one that still fails with the same anomaly: fewer faults, operations and nodes, and less time
+ * (delta debugging, Zeller & Hildebrandt 2002). Simulator only, where a run takes milliseconds.
  *
- * What is left out changes everything after it, since the draws of the network fall on other messages.
- * So nothing is concluded from a part: each candidate is run, and only a run that fails counts. A candidate that does not
- * fail gets a few other seeds before it is given up, once none fails at the first try any more: a script that fails for any
- * luck is as good.
+ * Removing anything changes all later events, because the network's random numbers then apply to different messages. So every
+ * candidate is run, and only an actual failure counts. In a second pass, a candidate that does not fail is also tried on a few
+ * other seeds: a script that fails on any seed is just as useful.
  */
 import { createHash } from 'node:crypto';
-import type {
-  History,
-  Nanos,
-  Operation,
-  ScheduledFault,
-  ScriptOperation,
-  VariantSettings,
-} from '../../core/model/types.ts';
+import type { History, Nanos, Script } from '../../core/model/types.ts';
 import { assert } from '../../core/util/errors.ts';
+import { type WithFormerNames, withCurrentNames } from '../../run/deprecated.ts';
 import type { FullRunResult } from '../../run/run.ts';
 import { variantOf } from '../../run/run-config.ts';
 import { scriptOf } from '../../run/script.ts';
-import { minimize } from './minimize.ts';
-import { type Circumstances, drawnSettings, failedAt, runScript, type SeededScript } from './seeded-script.ts';
+import { runScript, type ScriptSetup, type SeededScript } from './seeded-script.ts';
+import {
+  endedAt,
+  keepEvidence,
+  removeFaults,
+  removeNodes,
+  removeOperations,
+  removeStalls,
+  resetSettings,
+  type Search,
+  type Step,
+  shortenFaults,
+  shortenLoad,
+} from './steps.ts';
 
-export interface ShrinkOptions extends Circumstances {
-  /** The run that failed. */
+export interface ShrinkConfig extends ScriptSetup {
+  /** The history of the failing run. */
   readonly history: History;
-  /** What must still be found, by name. */
+  /** The name of the anomaly to preserve. */
   readonly anomaly: string;
-  /** When it was there in that run (`failedAt`): what came later is left out first of all. */
+  /** When the anomaly was complete (`failedAt`). Everything after it is removed first. */
   readonly until?: Nanos;
-  /** How long to go on, in milliseconds of the wall clock (for ever). The best so far is the answer. */
+  /** The wall-clock limit, after which the best result so far is returned. Default: none. */
   readonly limitMs?: number;
-  /** The same in runs, for an answer that does not depend on the machine. */
+  /** The same limit in runs, for a result that does not depend on the machine. Default: none. */
   readonly mostRuns?: number;
   readonly signal?: AbortSignal;
-  /** Told after each candidate. */
+  /** Called whenever a smaller failing run is found. */
   progress?(state: ShrinkProgress): void;
 }
+
+/** @deprecated Use `ShrinkConfig`. */
+export type ShrinkOptions = WithFormerNames<ShrinkConfig>;
 
 export interface ShrinkProgress {
   readonly runs: number;
@@ -47,250 +55,137 @@ export interface ShrinkProgress {
 }
 
 export interface Shrunk {
-  readonly seeded: SeededScript;
+  readonly seeded: SeededScript & {
+    /** @deprecated Use `script`. */
+    readonly story: Script;
+  };
   /** The run of the script. */
   readonly run: FullRunResult;
   readonly runs: number;
   readonly milliseconds: number;
-  /** False where the limit came first: it may be smaller still. */
+  /** False if the limit was reached, so that a smaller run may exist. */
   readonly finished: boolean;
 }
 
-interface Failing {
-  readonly seeded: SeededScript;
-  readonly run: FullRunResult;
-}
+/** The number of other seeds that a candidate gets in the second pass. */
+const secondPassSeeds = 2;
+/** The number of other seeds that the unshrunk script gets. */
+const initialSeeds = 20;
 
-/** Seeds that a candidate gets at last, beyond its own. Before that, another candidate is the better use of a run. */
-const otherSeeds = 2;
+const firstSteps = [removeStalls, resetSettings, keepEvidence];
+const loadFirst = [...firstSteps, shortenLoad, removeFaults, removeOperations, removeNodes, shortenFaults];
+const loadLast = [...firstSteps, removeOperations, removeFaults, removeNodes, shortenFaults, shortenLoad];
 
-/** Without it, a run that fails however short it is would be halved for ever. */
-const finestStep: Nanos = 1_000_000;
-
-/** Undefined where the told run does not fail as the generated one did, on any of a few seeds. */
-export async function shrink(options: ShrinkOptions): Promise<Shrunk | undefined> {
-  const quick = await search(options, false);
-  if (quick === undefined || !(await failsWithoutFlaw(options, quick.seeded))) return quick;
-  // It has left out what a checker relies on, such as one of the last reads. That is rare, so only now is every candidate run twice.
-  const { limitMs = Number.POSITIVE_INFINITY } = options;
-  const careful = await search({ ...options, limitMs: limitMs - quick.milliseconds }, true);
+/** Returns undefined if the run no longer fails as a script, on any of a few seeds. */
+export async function shrink(given: ShrinkOptions): Promise<Shrunk | undefined> {
+  const config = withCurrentNames<ShrinkConfig>(given);
+  const quick = await search(config, false);
+  if (quick === undefined || !(await failsWithoutFlaw(config, quick.seeded))) return quick;
+  // Shrinking removed something that a checker relies on, such as a final read. This is rare, so only now is each candidate run twice.
+  const { limitMs = Number.POSITIVE_INFINITY } = config;
+  const careful = await search({ ...config, limitMs: limitMs - quick.milliseconds }, true);
   if (careful === undefined) return quick;
   return { ...careful, runs: quick.runs + careful.runs, milliseconds: quick.milliseconds + careful.milliseconds };
 }
 
-/** A script that convicts the fixed variant too shows nothing of the flaw. */
-async function failsWithoutFlaw(options: ShrinkOptions, seeded: SeededScript): Promise<boolean> {
-  const { target, flaw, scenario, twin } = options;
-  if (flaw === undefined || twin !== 'flawed') return false;
-  const unswitched = Object.entries(seeded.variant ?? options.variant).filter(([name]) => !(name in flaw.switches));
-  const variant = { ...variantOf(target, flaw, scenario, 'fixed'), ...Object.fromEntries(unswitched) };
-  const { valid } = await runScript({ ...options, twin: 'fixed' }, { ...seeded, variant });
+/** A script on which the fixed variant fails too does not demonstrate the flaw. */
+async function failsWithoutFlaw(setup: ScriptSetup, seeded: SeededScript): Promise<boolean> {
+  const { target, flaw, scenario, variant } = setup;
+  if (flaw === undefined || variant !== 'flawed') return false;
+  const others = Object.entries(seeded.settings ?? setup.settings).filter(([name]) => !(name in flaw.switches));
+  const settings = { ...variantOf(target, flaw, scenario, 'fixed'), ...Object.fromEntries(others) };
+  const { valid } = await runScript({ ...setup, variant: 'fixed' }, { ...seeded, settings });
   return valid === 'invalid';
 }
 
-/** @param needsFlaw only scripts count that do not convict the fixed variant */
-async function search(options: ShrinkOptions, needsFlaw: boolean): Promise<Shrunk | undefined> {
-  const began = performance.now();
-  const {
-    history,
-    scenario,
-    target,
-    limitMs = Number.POSITIVE_INFINITY,
-    mostRuns = Number.POSITIVE_INFINITY,
-    signal,
-  } = options;
-  let runs = 0;
-  let best: Failing | undefined;
-  let luck = 0;
-  /** What did not fail: each round of steps comes by many of the candidates of the one before. */
-  const inVain = new Set<string>();
-  const late = (): boolean => runs >= mostRuns || performance.now() - began > limitMs || signal?.aborted === true;
+interface Failure {
+  readonly seeded: SeededScript;
+  readonly run: FullRunResult;
+}
 
-  const fails = async (candidate: SeededScript, others = luck): Promise<boolean> => {
-    for (let extra = 0; extra <= others; extra++) {
-      if (best !== undefined && late()) return false;
-      const seeded = { ...candidate, seed: (candidate.seed + extra) >>> 0 };
-      const name = digestOf(seeded);
-      if (inVain.has(name)) continue;
+/** @param needsFlaw accepts only scripts on which the fixed variant does not fail */
+async function search(config: ShrinkConfig, needsFlaw: boolean): Promise<Shrunk | undefined> {
+  const startedAt = performance.now();
+  const { anomaly, limitMs = Number.POSITIVE_INFINITY, mostRuns = Number.POSITIVE_INFINITY, signal } = config;
+  let runs = 0;
+  let best: Failure | undefined;
+  let extraSeeds = 0;
+  /** Candidates that did not fail. Each round proposes many of the previous round's again. */
+  const rejected = new Set<string>();
+  const isOutOfBudget = (): boolean =>
+    runs >= mostRuns || performance.now() - startedAt > limitMs || signal?.aborted === true;
+
+  const fails = async (candidate: SeededScript, otherSeeds = extraSeeds): Promise<boolean> => {
+    for (let offset = 0; offset <= otherSeeds; offset++) {
+      if (best !== undefined && isOutOfBudget()) return false;
+      const seeded = { ...candidate, seed: (candidate.seed + offset) >>> 0 };
+      const digest = digestOf(seeded);
+      if (rejected.has(digest)) continue;
       runs++;
-      const run = await attempt(seeded);
-      const shows = run?.valid === 'invalid' && run.anomalies.includes(options.anomaly);
-      if (shows && !(needsFlaw && (await failsWithoutFlaw(options, seeded)))) {
+      const pending = runScript(config, seeded);
+      // The original run must be possible. A smaller one need not be: a fault may name a node that was removed.
+      const run = await (best === undefined ? pending : pending.catch(() => undefined));
+      const hasAnomaly = run?.valid === 'invalid' && run.anomalies.includes(anomaly);
+      if (hasAnomaly && !(needsFlaw && (await failsWithoutFlaw(config, seeded)))) {
         best = { seeded, run };
-        const { nodes, schedule, story } = seeded;
-        options.progress?.({ runs, nodes, faults: schedule.length, operations: story.operations.length });
+        const { nodes, schedule, script } = seeded;
+        config.progress?.({ runs, nodes, faults: schedule.length, operations: script.operations.length });
         return true;
       }
-      inVain.add(name);
+      rejected.add(digest);
     }
     return false;
   };
-  /** The run that was given must be possible; a smaller one need not be (a fault names a node that is gone). */
-  const attempt = (seeded: SeededScript): Promise<FullRunResult | undefined> =>
-    best === undefined ? runScript(options, seeded) : runScript(options, seeded).catch(() => undefined);
-  const found = (): Failing => {
-    assert(best !== undefined, 'nothing is shrunk before the whole script has failed');
+  const smallest = (): Failure => {
+    assert(best !== undefined, 'shrinking starts only after the whole script has failed');
     return best;
   };
-  const now = (): SeededScript => found().seeded;
-
-  const whole: SeededScript = {
-    seed: history.header.seed,
-    nodes: history.header.nodes.length,
-    schedule: history.header.schedule.map((fault, stream) => ({ ...fault, stream: fault.stream ?? stream })),
-    story: history.header.story ?? scriptOf(history, scenario.duration),
-    stalls: history.header.stalls === true,
-    variant: options.variant,
-  };
-  const { until = Number.POSITIVE_INFINITY } = options;
-  const begun = until < whole.story.duration && (await fails(endedAt(whole, until), 0));
-  if (!begun && !(await fails(whole, 20))) return undefined;
-  const first = found();
-  await descendTwice([
-    withoutStalls,
-    usualSettings,
-    onlyNamed,
-    shorten,
-    fewerFaults,
-    fewerOperations,
-    fewerNodes,
-    shorterFaults,
-  ]);
-  if (isLong(now()) && !late()) {
-    const long = found();
-    best = first;
-    await descendTwice([
-      withoutStalls,
-      usualSettings,
-      onlyNamed,
-      fewerOperations,
-      fewerFaults,
-      fewerNodes,
-      shorterFaults,
-      shorten,
-    ]);
-    if (sizeOf(long.seeded) < sizeOf(now())) best = long;
-  }
-  const { seeded, run } = found();
-  return { seeded, run, runs, milliseconds: performance.now() - began, finished: !late() };
-
-  /** In haste, then with patience. */
-  async function descendTwice(steps: readonly (() => Promise<unknown>)[]): Promise<void> {
-    for (luck = 0; luck <= otherSeeds; luck += otherSeeds) await descend(steps);
-  }
-
-  /** Takes these steps in turn until none of them makes it smaller. */
-  async function descend(steps: readonly (() => Promise<unknown>)[]): Promise<void> {
-    for (let size = Number.POSITIVE_INFINITY; sizeOf(now()) < size && !late(); ) {
-      size = sizeOf(now());
-      for (const step of steps) await step();
-    }
-  }
-
-  async function withoutStalls(): Promise<void> {
-    if (now().stalls === true) await fails({ ...now(), stalls: false });
-  }
-
-  /** Limits that the seed drew are left out too, but for those without which it does not fail. */
-  async function usualSettings(): Promise<void> {
-    const { variant = options.variant } = now();
-    const drawn = drawnSettings(options, variant);
-    const usual = (kept: readonly (typeof drawn)[number][]): VariantSettings =>
-      Object.fromEntries(drawn.filter((one) => !kept.includes(one)).map(([name, value]) => [name, value]));
-    if (drawn.length > 0) await minimize(drawn, (kept) => fails({ ...now(), variant: { ...variant, ...usual(kept) } }));
-  }
-
-  function fewerFaults(): Promise<unknown> {
-    return minimize(now().schedule, (schedule) => fails({ ...now(), schedule }));
-  }
-
-  function fewerOperations(): Promise<unknown> {
-    const { operations: all } = now().story;
-    return minimize(all, (operations) => fails({ ...now(), story: { ...now().story, operations } }));
-  }
-
-  /** Often those that the verdict names are enough, or those of their keys, and a hundred others go at one stroke. */
-  async function onlyNamed(): Promise<void> {
-    const named = namedBy(found().run, options.anomaly);
-    if (named.length === 0) return;
-    const keys = new Set(named.map(({ key }) => key));
-    const isNamed = (one: ScriptOperation): boolean => named.some((other) => isSame(one, other));
-    for (const keeps of [isNamed, ({ key }: ScriptOperation) => keys.has(key)]) {
-      const { operations: all, duration } = now().story;
-      const operations = all.filter(keeps);
-      if (operations.length < all.length && (await fails({ ...now(), story: { duration, operations } }))) return;
-    }
-  }
-
-  /**
-   * Ends the load earlier: where the anomaly was there, then at half the time, then tries less. Faults and operations behind the
-   * end go with it.
-   */
-  async function shorten(): Promise<void> {
-    let end: Nanos = 0;
-    while (end < now().story.duration) {
-      end = failedAt(found().run, options.anomaly) ?? Number.POSITIVE_INFINITY;
-      if (end >= now().story.duration || !(await fails(endedAt(now(), end), 0))) break;
-    }
-    // It fails at the very end: that it would do so earlier as well is worth a run only when runs have become short.
-    if (end === now().story.duration && luck === 0) return;
-    for (let step = now().story.duration / 2; step > Math.max(now().story.duration / 16, finestStep); ) {
-      const duration = Math.round(now().story.duration - step);
-      if (duration <= 0 || !(await fails(endedAt(now(), duration), 0))) step /= 2;
-    }
-  }
-
-  async function fewerNodes(): Promise<void> {
-    for (let nodes = 1; nodes < now().nodes; nodes++) {
-      const names = Object.keys(target.roles(nodes));
-      const fits = ({ node }: ScriptOperation): boolean => node === undefined || names.includes(node);
-      const operations = now().story.operations.map((one) => (fits(one) ? one : withoutNode(one)));
-      if (await fails({ ...now(), nodes, story: { ...now().story, operations } })) return;
-    }
-  }
-
-  async function shorterFaults(): Promise<void> {
-    for (let index = 0; index < now().schedule.length; index++) {
-      for (const share of [0.25, 0.5]) {
-        const fault = now().schedule[index] as ScheduledFault;
-        const lasts = Math.round(fault.lasts * share);
-        if (await fails({ ...now(), schedule: now().schedule.with(index, { ...fault, lasts }) }, 0)) break;
+  const current = (): SeededScript => smallest().seeded;
+  const currentRun = (): FullRunResult => smallest().run;
+  const state: Search = { setup: config, anomaly, current, currentRun, extraSeeds: () => extraSeeds, fails };
+  /** Repeats the steps until none makes progress: first on one seed per candidate, then on several. */
+  const descend = async (steps: readonly Step[]): Promise<void> => {
+    for (extraSeeds of [0, secondPassSeeds]) {
+      for (let size = Number.POSITIVE_INFINITY; sizeOf(current()) < size && !isOutOfBudget(); ) {
+        size = sizeOf(current());
+        for (const step of steps) await step(state);
       }
     }
+  };
+
+  const original = originalOf(config);
+  const { until = Number.POSITIVE_INFINITY } = config;
+  const failsEarly = until < original.script.duration && (await fails(endedAt(original, until), 0));
+  if (!failsEarly && !(await fails(original, initialSeeds))) return undefined;
+  const start = smallest();
+  await descend(loadFirst);
+  // Shortening the load first may end it at the only moment at which the script still fails. Every operation is then needed for
+  // its timing, so a result that is too long to read gets a second attempt in a different order.
+  if (isLong(current()) && !isOutOfBudget()) {
+    const firstResult = smallest();
+    best = start;
+    await descend(loadLast);
+    if (sizeOf(firstResult.seeded) < sizeOf(current())) best = firstResult;
   }
+  const { seeded, run } = smallest();
+  const milliseconds = performance.now() - startedAt;
+  return { seeded: { ...seeded, story: seeded.script }, run, runs, milliseconds, finished: !isOutOfBudget() };
 }
 
-/**
- * Who ends the load first may end it at the only moment at which that script still fails, and then every operation is needed
- * for its timing: a script that is longer than a person reads is worth another way down.
- */
-const isLong = ({ story, schedule }: SeededScript): boolean => story.operations.length >= 10 || schedule.length >= 3;
+const originalOf = ({ history, scenario, settings }: ShrinkConfig): SeededScript => ({
+  seed: history.header.seed,
+  nodes: history.header.nodes.length,
+  schedule: history.header.schedule.map((fault, stream) => ({ ...fault, stream: fault.stream ?? stream })),
+  script: history.header.story ?? scriptOf(history, scenario.duration),
+  stalls: history.header.stalls === true,
+  settings,
+});
 
-/** The operations that prove it. */
-const namedBy = ({ verdicts, history }: FullRunResult, anomaly: string): readonly Operation[] =>
-  verdicts
-    .flatMap(({ anomalies }) => anomalies)
-    .filter(({ name }) => name === anomaly)
-    .flatMap(({ operations }) => operations.flatMap((index) => history.operations[index] ?? []));
+const isLong = ({ script, schedule }: SeededScript): boolean => script.operations.length >= 10 || schedule.length >= 3;
 
-const isSame = (one: ScriptOperation, other: Operation): boolean =>
-  one.process === other.process && one.action === other.action && one.key === other.key && one.input === other.input;
-
-/** Tells one candidate from another; the operations of a long one would fill the memory. */
+/** Identifies a candidate without keeping its operations in memory. */
 const digestOf = (candidate: SeededScript): string =>
   createHash('sha1').update(JSON.stringify(candidate)).digest('base64');
 
-const sizeOf = ({ nodes, schedule, story, stalls }: SeededScript): number =>
-  nodes + schedule.length + story.operations.length + Number(stalls) + story.duration / 1e12;
-
-function endedAt(seeded: SeededScript, duration: Nanos): SeededScript {
-  const schedule = seeded.schedule
-    .filter(({ at }) => at < duration)
-    .map((fault) => ({ ...fault, lasts: Math.min(fault.lasts, duration - fault.at) }));
-  const operations = seeded.story.operations.filter(({ at, phase }) => phase === 'final' || at < duration);
-  return { ...seeded, schedule, story: { duration, operations } };
-}
-
-function withoutNode({ node: _, ...operation }: ScriptOperation): ScriptOperation {
-  return operation;
-}
+const sizeOf = ({ nodes, schedule, script, stalls }: SeededScript): number =>
+  nodes + schedule.length + script.operations.length + Number(stalls) + script.duration / 1e12;

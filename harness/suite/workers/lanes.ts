@@ -1,38 +1,41 @@
 /**
- * Work that is done several at a time, in lanes. Whoever is done with one piece goes on with the next of its kind, so that
- * different kinds are under way together: threads then stay with the code that is compiled for them (`pool.ts`).
+ * Processes work in concurrent lanes. A lane prefers the next item of the same kind, so that different kinds run side by side
+ * and each thread stays on code that it has already compiled (`pool.ts`).
  */
 
-/** One piece in each lane at a time. The first error stops the others from beginning, and is thrown when those under way ended. */
+/**
+ * Each lane processes one item at a time. After an error no new item starts, and the error is thrown once the running items
+ * have finished.
+ */
 export async function inLanes<T>(
-  pieces: readonly T[],
+  items: readonly T[],
   lanes: number,
-  kindOf: (piece: T) => unknown,
-  work: (piece: T) => Promise<void>,
+  kindOf: (item: T) => unknown,
+  work: (item: T) => Promise<void>,
 ): Promise<void> {
-  const queue = [...pieces];
-  /** Of each lane, what it does now or did last. */
+  const queue = [...items];
+  /** The kind of each lane's current or last item. */
   const kinds: unknown[] = [];
   const next = (lane: number): T | undefined => {
-    const own = queue.findIndex((piece) => kindOf(piece) === kinds[lane]);
-    const place = own >= 0 ? own : queue.findIndex((piece) => !kinds.includes(kindOf(piece)));
-    const [piece] = queue.splice(Math.max(0, place), 1);
-    if (piece !== undefined) kinds[lane] = kindOf(piece);
-    return piece;
+    const own = queue.findIndex((item) => kindOf(item) === kinds[lane]);
+    const index = own >= 0 ? own : queue.findIndex((item) => !kinds.includes(kindOf(item)));
+    const [item] = queue.splice(Math.max(0, index), 1);
+    if (item !== undefined) kinds[lane] = kindOf(item);
+    return item;
   };
-  await pulling(lanes, next, work);
+  await drain(lanes, next, work);
 }
 
-async function pulling<T>(
+async function drain<T>(
   lanes: number,
   next: (lane: number) => T | undefined,
-  work: (piece: T) => Promise<void>,
+  work: (item: T) => Promise<void>,
 ): Promise<void> {
   const failures: unknown[] = [];
   const pull = async (lane: number): Promise<void> => {
-    for (let piece = next(lane); piece !== undefined && failures.length === 0; piece = next(lane)) {
+    for (let item = next(lane); item !== undefined && failures.length === 0; item = next(lane)) {
       try {
-        await work(piece);
+        await work(item);
       } catch (error) {
         failures.push(error);
       }
@@ -42,7 +45,10 @@ async function pulling<T>(
   if (failures.length > 0) throw failures[0];
 }
 
-/** In their order, but heavy ones only in the first lane. That begins with them, so that the others do the light ones meanwhile. */
+/**
+ * Processes items in order, except that only the first lane takes heavy items. It starts with them while the other lanes do
+ * the light ones.
+ */
 export async function inLanesByWeight<T>(
   items: readonly T[],
   lanes: number,
@@ -51,5 +57,5 @@ export async function inLanesByWeight<T>(
 ): Promise<void> {
   const heavy = lanes > 1 ? items.filter(isHeavy) : [];
   const light = items.filter((item) => !heavy.includes(item));
-  await pulling(lanes, (lane) => (lane === 0 ? heavy.shift() : undefined) ?? light.shift(), work);
+  await drain(lanes, (lane) => (lane === 0 ? heavy.shift() : undefined) ?? light.shift(), work);
 }

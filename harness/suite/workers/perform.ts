@@ -1,216 +1,204 @@
-/**
- * How a worker does its tasks: many runs of one variant, or one run for the report.
- *
- * No line of a history is written for the many runs that nobody will look at; the few that are shown
- * are run again, from their seed.
- */
+/** Executes tasks in the simulator. Only `record` and `shrink` return a history. */
 
+import type { FixedRuns } from '../../core/model/finding.ts';
 import { isExpected } from '../../core/model/target.ts';
 import { defined } from '../../core/util/defined.ts';
 import { messageOf } from '../../core/util/errors.ts';
 import { firstDifference } from '../../run/first-difference.ts';
-import { findFlaw, type NamedFlaw, type Registries, type Registry } from '../../run/registry.ts';
-import { type FullRunResult, type RunOptions, runOnce } from '../../run/run.ts';
-import { askedWrongly, circumstancesOf, judgedUnder, scenarioOf, type VariantName } from '../../run/run-config.ts';
+import { findFlaw, type NamedFlaw, type Registry } from '../../run/registry.ts';
+import { type FullRunResult, type RunConfig, runOnce } from '../../run/run.ts';
+import {
+  flawUnder,
+  isUsageError,
+  type Overrides,
+  runConfigOf,
+  scenarioOf,
+  type VariantName,
+} from '../../run/run-config.ts';
 import { tryCrashes } from '../crash/crash-trials.ts';
-import { classify } from '../results/conclude.ts';
+import { addSearches, compact, fixedRunsOf, noSearch, searchOf, sumFixedRuns } from '../results/runs.ts';
 import { pathsOf } from '../search/corpus.ts';
 import { tryFaultPlans } from '../search/fault-plans.ts';
 import { failedAt, runScript } from '../shrink/seeded-script.ts';
-import { type ShrinkOptions, shrink } from '../shrink/shrink.ts';
-import { serve } from '../stability.ts';
-import {
-  type AcquitResult,
-  acquittalOf,
-  type Batch,
-  type CrashResult,
-  joined,
-  type Planned,
-  type SearchResult,
-  type Task,
-  type TaskBase,
-  type TaskResult,
-} from './task.ts';
+import { shrink } from '../shrink/shrink.ts';
+import { measureRecovery } from '../stability.ts';
+import type { Batch, CrashResult, Planned, Task, TaskResult } from './task.ts';
 
-/** Never rejects for what a run did; only for names that the registry does not have. */
+/** A task's flaw with its names resolved. */
+interface Context {
+  readonly named: NamedFlaw;
+  readonly overrides: Overrides;
+  readonly registry: Registry;
+}
+
+/** An error in a run is returned as a `CrashResult`. Rejects if the registry does not have the task's flaw. */
 export async function perform(task: Task, registry: Registry): Promise<TaskResult> {
   const found = findFlaw(registry, task);
   if (found === undefined) {
     throw new Error(`the registry has no flaw ${task.flaw} of ${task.pattern} of ${task.target}`);
   }
-  const named = { ...found, flaw: judgedUnder(task.overrides, found.flaw) };
+  const { overrides } = task;
+  const named = { ...found, flaw: flawUnder(overrides, found.flaw) };
+  const context: Context = { named, overrides, registry };
   switch (task.kind) {
     case 'search':
-      return search(task, named, registry);
+      return search(context, task);
     case 'acquit':
-      return acquit(task, named, registry);
-    case 'show':
-      return show(task, named, registry);
+      return verify(context, task);
+    case 'record':
+      return record(context, task);
     case 'fault-plans':
-      return tryFaultPlans(task.plans, (plan) => {
-        const base = { ...task, overrides: { ...task.overrides, weather: plan } };
-        return runVariant(task.twin, task, named, base, registry);
-      });
+      return tryFaultPlans(task.plans, (faultPlan) =>
+        runVariant({ ...context, overrides: { ...overrides, faultPlan } }, task.variant, task),
+      );
     case 'crash-trials':
-      return crashTrials(task, named, registry);
+      return crashTrials(context, task);
     case 'shrink':
-      return shrinkFlawed(task, named, registry);
+      return shrinkFailure(context, task);
     case 'stability':
-      return serve(named, task.twin, task.seed, task.plan, task.overrides, registry);
+      return measureRecovery(named, task.variant, task.seed, task.plan, overrides, registry);
   }
 }
 
 type TaskOf<K extends Task['kind']> = Extract<Task, { readonly kind: K }>;
 
-async function search(task: TaskOf<'search'>, named: NamedFlaw, registry: Registry): Promise<TaskResult> {
-  let total: SearchResult = { kind: 'search', tried: 0, operations: 0, faults: 0 };
-  const paths = pathsWanted(task);
-  for (const seed of task.seeds) {
-    const run = await runGuarded('flawed', seed, named, task, registry, paths);
+async function search(context: Context, batch: Batch): Promise<TaskResult> {
+  let total = noSearch;
+  const paths = pathsFor(batch);
+  for (const seed of batch.seeds) {
+    const run = await runChecked(context, 'flawed', seed, batch, paths);
     if ('kind' in run) return run;
     const { history: _, interrupted: __, ...result } = run;
-    const { tried, operations, faults } = total;
-    total = {
-      ...total,
-      tried: tried + 1,
-      operations: operations + result.operations,
-      faults: faults + result.faults,
-      last: result,
-      ...defined({ paths }),
-    };
-    const conviction = classify(result, named.flaw);
-    if (conviction === 'found') return { ...total, found: result };
-    if (conviction !== undefined && total[conviction] === undefined) total = { ...total, [conviction]: result };
+    total = addSearches(total, searchOf(result, context.named.flaw));
+    if (total.found !== undefined) break;
   }
-  return total;
+  return { kind: 'search', ...total, ...defined({ paths }) };
 }
 
-async function acquit(task: TaskOf<'acquit'>, named: NamedFlaw, registry: Registry): Promise<TaskResult> {
-  const runs: AcquitResult[] = [];
+async function verify(context: Context, task: TaskOf<'acquit'>): Promise<TaskResult> {
+  const { named, overrides, registry } = context;
+  const runs: FixedRuns[] = [];
   const alike = task.alike?.map((names) => ({
-    ...named,
-    ...findFlaw(registry, names),
-    runs: [] as [number, AcquitResult][],
+    flaw: flawUnder(overrides, (findFlaw(registry, names) ?? named).flaw),
+    runs: [] as [number, FixedRuns][],
   }));
-  const paths = pathsWanted(task);
+  const paths = pathsFor(task);
   for (const seed of task.seeds) {
-    const run = await runGuarded('fixed', seed, named, task, registry, paths);
+    const run = await runChecked(context, 'fixed', seed, task, paths);
     if ('kind' in run) return run;
     const { history, interrupted: _, ...result } = run;
-    runs.push(acquittalOf(result));
-    const { signal: __, ...unsignalled } = result;
+    runs.push(fixedRunsOf(result));
+    const { signal: __, ...withoutSignal } = result;
     for (const other of alike ?? []) {
       try {
-        const signal = judgedUnder(task.overrides, other.flaw).signal?.fires(history);
-        other.runs.push([seed, acquittalOf({ ...unsignalled, ...defined({ signal }) })]);
+        const signal = other.flaw.signal?.fires(history);
+        other.runs.push([seed, fixedRunsOf({ ...withoutSignal, ...defined({ signal }) })]);
       } catch {
-        // Its signal is broken, and no other's: that flaw does the run itself, and tells.
+        // Only the other flaw's signal is broken. That flaw will run this seed itself and report the error.
       }
     }
   }
-  return { ...joined(runs), ...defined({ paths, alike: alike?.map((other) => other.runs) }) };
+  return {
+    kind: 'acquit',
+    ...compact(sumFixedRuns(runs)),
+    ...defined({ paths, alike: alike?.map(({ runs }) => runs) }),
+  };
 }
 
-/** The list that they go into, where anybody draws from them. */
-const pathsWanted = ({ bred }: Batch): number[][] | undefined => (bred === undefined ? undefined : []);
+/** Only a guided search collects paths. */
+const pathsFor = ({ bred }: Batch): number[][] | undefined => (bred === undefined ? undefined : []);
 
-async function show(task: TaskOf<'show'>, named: NamedFlaw, registry: Registry): Promise<TaskResult> {
-  const { twin, hash } = task;
+async function record(context: Context, task: TaskOf<'record'>): Promise<TaskResult> {
+  const { variant, hash } = task;
   const lines: string[] = [];
-  const run = await runVariant(twin, task, named, task, registry, { sink: (line) => lines.push(line) });
+  const run = await runVariant(context, variant, task, { sink: (line) => lines.push(line), messages: true });
   if ('kind' in run) return run;
   const { interrupted: _, ...result } = run;
   const differs =
-    hash === undefined || hash === run.hash ? undefined : await compare(twin, task, named, task, registry);
-  return { kind: 'show', run: result, lines, ...defined({ differs }) };
+    hash === undefined || hash === run.hash ? undefined : await describeDifference(context, variant, task);
+  return { kind: 'record', run: result, lines, ...defined({ differs }) };
 }
 
-async function crashTrials(task: TaskOf<'crash-trials'>, named: NamedFlaw, registry: Registry): Promise<TaskResult> {
-  const { seed, count, overrides } = task;
+async function crashTrials(context: Context, { seed, count }: TaskOf<'crash-trials'>): Promise<TaskResult> {
+  const { named, overrides, registry } = context;
   if (!Object.hasOwn(registry.nemeses, 'crash-point')) return { kind: 'crash-trials', tried: 0, convicted: [] };
-  // Limits were fitted to the pattern's own faults, and a crash is one more.
-  const base = { ...task, overrides: { ...overrides, otherFaults: true } };
+  // Limits are tuned to the pattern's own faults, and the crash is an additional one.
+  const withCrash = { ...context, overrides: { ...overrides, otherFaults: true } };
   return tryCrashes({
-    ...{ seed, count, duration: scenarioOf(named.flaw, 'sim', overrides).duration },
+    seed,
+    count,
+    duration: scenarioOf(named.flaw, 'sim', overrides).duration,
     run: ({ schedule, createWorld }) =>
-      runVariant('fixed', { seed, ...defined({ bred: schedule }) }, named, base, registry, defined({ createWorld })),
+      runVariant(withCrash, 'fixed', { seed, ...defined({ bred: schedule }) }, defined({ createWorld })),
   });
 }
 
-async function shrinkFlawed(task: TaskOf<'shrink'>, named: NamedFlaw, registries: Registries): Promise<TaskResult> {
-  const { overrides, mostRuns } = task;
-  const before = await runVariant('flawed', task, named, task, registries);
-  if ('kind' in before) return before;
-  const anomaly = before.anomalies.find((name) => isExpected(named.flaw, name));
+async function shrinkFailure(context: Context, task: TaskOf<'shrink'>): Promise<TaskResult> {
+  const { named, overrides, registry } = context;
+  const original = await runVariant(context, 'flawed', task);
+  if ('kind' in original) return original;
+  const anomaly = original.anomalies.find((name) => isExpected(named.flaw, name));
   if (anomaly === undefined) return { kind: 'shrink', lines: [] };
-  const until = failedAt(before, anomaly);
-  const options: ShrinkOptions = {
-    ...circumstancesOf(named, 'flawed', 'sim', overrides),
-    ...{ registries, history: before.history, variant: before.variant, anomaly, mostRuns },
-    ...defined({ until }),
-  };
-  const shrunk = await shrink(options);
+  const { history, operations, faults } = original;
+  const setup = { ...runConfigOf(named, 'flawed', 'sim', overrides), registries: registry, settings: original.variant };
+  const until = failedAt(original, anomaly);
+  const shrunk = await shrink({ ...setup, history, anomaly, mostRuns: task.maxRuns, ...defined({ until }) });
   if (shrunk === undefined) return { kind: 'shrink', lines: [] };
   const { seeded, runs, finished } = shrunk;
   const lines: string[] = [];
-  const { interrupted: _, ...run } = await runScript(options, seeded, (line) => lines.push(line));
-  const of = { operations: before.operations, faults: before.faults, nodes: before.history.header.nodes.length };
+  const { interrupted: _, ...run } = await runScript(setup, seeded, (line) => lines.push(line));
+  const of = { operations, faults, nodes: history.header.nodes.length };
   return { kind: 'shrink', shrunk: { run, of, nodes: seeded.nodes, runs, finished }, lines };
 }
 
-/** Some seeds are run twice: what differs then was not drawn from the seed, and nothing that was found can be replayed. */
-async function runGuarded(
-  twin: VariantName,
+/** Runs one seed of a batch, twice if the batch asks for a determinism check. */
+async function runChecked(
+  context: Context,
+  variant: VariantName,
   seed: number,
-  named: NamedFlaw,
-  task: TaskOf<'search' | 'acquit'>,
-  registries: Registries,
+  batch: Batch,
   paths: number[][] | undefined,
 ): Promise<FullRunResult | CrashResult> {
-  const bred = task.bred?.[seed];
-  const planned: Planned = bred === undefined ? { seed } : { seed, bred };
+  const plan: Planned = { seed, ...defined({ bred: batch.bred?.[seed] }) };
   const marked = (trail: readonly string[]): void => void paths?.push(pathsOf(trail));
-  const run = await runVariant(twin, planned, named, task, registries, paths === undefined ? {} : { marked });
-  if ('kind' in run || !task.twice?.includes(seed)) return run;
-  const again = await runVariant(twin, planned, named, task, registries);
+  const run = await runVariant(context, variant, plan, paths === undefined ? {} : { marked });
+  if ('kind' in run || !batch.twice?.includes(seed)) return run;
+  const again = await runVariant(context, variant, plan);
   if ('kind' in again || again.hash === run.hash) return run;
-  return { kind: 'crash', seed, message: await compare(twin, planned, named, task, registries) };
+  return crashOf(variant, plan, await describeDifference(context, variant, plan));
 }
 
-/** In one sentence where two executions part that should have been one. */
-async function compare(
-  twin: VariantName,
-  planned: Planned,
-  named: NamedFlaw,
-  base: TaskBase,
-  registries: Registries,
-): Promise<string> {
-  const difference = await firstDifference((createWorld) =>
-    runVariant(twin, planned, named, base, registries, { createWorld }),
-  );
-  return `the ${twin} variant gave another execution the second time; ${difference}`;
+async function describeDifference(context: Context, variant: VariantName, plan: Planned): Promise<string> {
+  const difference = await firstDifference((createWorld) => runVariant(context, variant, plan, { createWorld }));
+  return `the run is not deterministic; ${difference}`;
 }
+
+const crashOf = (variant: VariantName, { seed, bred }: Planned, message: string): CrashResult => ({
+  kind: 'crash',
+  seed,
+  message,
+  ...(bred === undefined ? { variant } : {}),
+});
 
 async function runVariant(
-  twin: VariantName,
-  { seed, bred }: Planned,
-  named: NamedFlaw,
-  { overrides }: TaskBase,
-  registries: Registries,
-  { sink, createWorld, marked }: Pick<RunOptions, 'sink' | 'createWorld' | 'marked'> = {},
+  { named, overrides, registry }: Context,
+  variant: VariantName,
+  plan: Planned,
+  hooks: Pick<RunConfig, 'sink' | 'messages' | 'createWorld' | 'marked'> = {},
 ): Promise<FullRunResult | CrashResult> {
+  const { seed, bred: schedule } = plan;
   try {
     const run = await runOnce({
-      ...circumstancesOf(named, twin, 'sim', overrides),
-      ...{ seed, registries },
+      ...runConfigOf(named, variant, 'sim', overrides),
+      seed,
+      registries: registry,
       stopEarly: overrides.stopEarly ?? false,
-      ...defined({ schedule: bred }),
-      ...(sink === undefined ? {} : { sink, messages: true }),
-      ...defined({ createWorld, marked }),
+      ...defined({ schedule }),
+      ...hooks,
     });
-    return bred === undefined ? run : { ...run, bred };
+    return schedule === undefined ? run : { ...run, bred: schedule };
   } catch (error) {
-    const refused = askedWrongly(error, overrides) ? { refused: { message: error.message, hint: error.hint } } : {};
-    return { kind: 'crash', seed, message: messageOf(error), ...refused };
+    const crash = crashOf(variant, plan, messageOf(error));
+    return isUsageError(error, overrides) ? { ...crash, refused: { message: error.message, hint: error.hint } } : crash;
   }
 }

@@ -1,7 +1,4 @@
-/**
- * Worker threads that run tasks, or none at all: with no workers the tasks are done here, which starts sooner and can be
- * stepped through.
- */
+/** A pool of worker threads. With zero workers, tasks run on the main thread, which starts faster and is easier to debug. */
 import { availableParallelism } from 'node:os';
 import type { Worker } from 'node:worker_threads';
 import type { Registry } from '../../run/registry.ts';
@@ -11,44 +8,44 @@ import { startThread } from './thread.ts';
 import type { WorkerAnswer, WorkerData } from './worker.ts';
 
 export interface Pool {
-  /** How many tasks are done at the same time. */
+  /** The number of tasks that run concurrently. */
   readonly width: number;
   /**
-   * Of one target in the order in which they come.
+   * Tasks of the same target start in order.
    *
-   * @throws when the pool is closed, or when the worker died of the task.
+   * @throws if the pool is closed, or if the worker dies during the task.
    */
   run(task: Task): Promise<TaskResult>;
-  /** Stops at once, whatever is under way. Idempotent. */
+  /** Stops all workers immediately. Idempotent. */
   close(): Promise<void>;
 }
 
 export const defaultWorkers = (): number => availableParallelism();
 
 export interface PoolOptions {
-  /** 0: no threads. */
+  /** 0 runs tasks on the main thread. */
   readonly workers: number;
-  /** Address of the module that workers import. */
+  /** The URL of the registry module that workers import. */
   readonly registryUrl: string;
-  /** The same, for tasks that are done here. */
+  /** The same registry, for tasks on the main thread. */
   readonly registry: Registry;
 }
 
 export const createPool = (options: PoolOptions): Pool =>
   options.workers === 0 ? createInline(options.registry) : createThreads(options);
 
-interface Errand {
+interface PendingTask {
   readonly task: Task;
   readonly resolve: (result: TaskResult) => void;
   readonly reject: (error: Error) => void;
 }
 
 function createThreads({ workers, registryUrl }: PoolOptions): Pool {
-  const queue: Errand[] = [];
+  const queue: PendingTask[] = [];
   const idle: Worker[] = [];
-  const busy = new Map<Worker, Errand>();
+  const busy = new Map<Worker, PendingTask>();
   const all = new Set<Worker>();
-  /** Whose code each has run last. */
+  /** The target that each worker ran last. */
   const targets = new Map<Worker, string>();
   let closed = false;
   let isAssigning = false;
@@ -57,19 +54,19 @@ function createThreads({ workers, registryUrl }: PoolOptions): Pool {
     const worker = startWorker({ registry: registryUrl });
     all.add(worker);
     worker.on('message', (answer: WorkerAnswer) => {
-      const errand = busy.get(worker);
+      const pending = busy.get(worker);
       busy.delete(worker);
       idle.push(worker);
-      if ('result' in answer) errand?.resolve(answer.result);
-      else errand?.reject(new Error(answer.error));
+      if ('result' in answer) pending?.resolve(answer.result);
+      else pending?.reject(new Error(answer.error));
       assignSoon();
     });
-    // A worker dies of what nobody caught; its errand fails, and another takes its place.
-    worker.on('error', (error) => lose(worker, error instanceof Error ? error : new Error(String(error))));
-    worker.on('exit', () => lose(worker, new Error('the worker thread ended')));
+    // An uncaught error kills the worker. Its task fails, and a new worker replaces it.
+    worker.on('error', (error) => removeWorker(worker, error instanceof Error ? error : new Error(String(error))));
+    worker.on('exit', () => removeWorker(worker, new Error('the worker thread ended')));
     idle.push(worker);
   };
-  const lose = (worker: Worker, error: Error): void => {
+  const removeWorker = (worker: Worker, error: Error): void => {
     if (!all.delete(worker)) return;
     targets.delete(worker);
     if (idle.includes(worker)) idle.splice(idle.indexOf(worker), 1);
@@ -77,7 +74,7 @@ function createThreads({ workers, registryUrl }: PoolOptions): Pool {
     busy.delete(worker);
     assignSoon();
   };
-  /** When whoever was told of a result has said what comes next, since that is of the same target. */
+  /** Deferred, so that the receiver of a result can first queue its next task, which is for the same target. */
   const assignSoon = (): void => {
     if (isAssigning) return;
     isAssigning = true;
@@ -87,25 +84,25 @@ function createThreads({ workers, registryUrl }: PoolOptions): Pool {
     });
   };
   /**
-   * Each thread compiles what it runs anew, and in a short suite that costs as much as the runs. So it stays with a target as long
-   * as there is anything to do for it.
+   * Each thread compiles a target's code separately, which in a short suite costs as much as the runs. So a worker stays with
+   * its target while that target has tasks.
    */
-  const errandFor = (worker: Worker): Errand => {
+  const nextTaskFor = (worker: Worker): PendingTask => {
     const own = queue.findIndex(({ task }) => task.target === targets.get(worker));
     const others = new Set(targets.values());
-    const place = own >= 0 ? own : queue.findIndex(({ task }) => !others.has(task.target));
-    const [errand] = queue.splice(Math.max(0, place), 1);
-    return errand as Errand;
+    const index = own >= 0 ? own : queue.findIndex(({ task }) => !others.has(task.target));
+    const [pending] = queue.splice(Math.max(0, index), 1);
+    return pending as PendingTask;
   };
   const assign = (): void => {
     while (queue.length > 0 && !closed) {
       if (idle.length === 0 && all.size < workers) addWorker();
       const worker = idle.pop();
       if (worker === undefined) return;
-      const errand = errandFor(worker);
-      targets.set(worker, errand.task.target);
-      busy.set(worker, errand);
-      worker.postMessage(errand.task);
+      const pending = nextTaskFor(worker);
+      targets.set(worker, pending.task.target);
+      busy.set(worker, pending);
+      worker.postMessage(pending.task);
     }
   };
 
@@ -128,7 +125,7 @@ function createThreads({ workers, registryUrl }: PoolOptions): Pool {
   };
 }
 
-/** In megabytes. A run is many small objects that die young: with room for them, a simulated second costs a third less. */
+/** A run allocates many short-lived objects. A large young generation makes simulation a third faster. */
 const resourceLimits = { maxYoungGenerationSizeMb: 128 };
 
 function startWorker(workerData: WorkerData): Worker {

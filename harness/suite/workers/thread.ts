@@ -1,14 +1,12 @@
 /**
- * Starts a worker thread from a module of ours.
- *
- * From the sources (tsx, vitest) a thread begins with a line of JavaScript that fetches tsx, since
- * Node 20 reads no TypeScript.
+ * Starts a worker thread from one of our modules. Node 20 cannot load TypeScript, so when running from source the thread first
+ * registers tsx.
  */
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { type ResourceLimits, Worker } from 'node:worker_threads';
 
-/** @param module its address, with the ending that the asking module has itself */
+/** @param module the module's URL, with the same extension as the calling module */
 export function startThread(module: URL, workerData: unknown, resourceLimits: ResourceLimits): Worker {
   const options = { workerData, resourceLimits };
   if (module.href.endsWith('.js')) return new Worker(module, options);

@@ -1,7 +1,4 @@
-/**
- * What runs in each worker thread: it imports the registry whose address comes with its start, and does as it is told,
- * one task at a time. A file of its own, because a thread is started from a file.
- */
+/** The entry point of a worker thread: imports the registry and performs one task at a time. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { messageOf } from '../../core/util/errors.ts';
 import type { Registry } from '../../run/registry.ts';
@@ -9,14 +6,14 @@ import { perform } from './perform.ts';
 import type { Task, TaskResult } from './task.ts';
 
 export interface WorkerData {
-  /** Address of a module that exports `targets`, `workloads` and `nemeses`. */
+  /** The URL of a module that exports `targets`, `workloads` and `nemeses`. */
   readonly registry: string;
 }
 
 export type WorkerAnswer = { readonly result: TaskResult } | { readonly error: string };
 
 const { registry } = workerData as WorkerData;
-// Not awaited here: whoever is told of a task must be listening already.
+// Not awaited, because the listener must be registered before the first task arrives.
 const loading = import(registry) as Promise<Registry>;
 
 parentPort?.on('message', (task: Task) => {

@@ -1,15 +1,15 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { FailurePattern } from '../core/model/target.ts';
-import type { World, WorldOptions } from '../core/model/world.ts';
-import { HarnessError } from '../core/util/errors.ts';
-import { readHistory } from '../histories/store.ts';
-import { notebook } from '../run/notebook.fixture.ts';
-import { createSimWorld } from '../sim/world.ts';
-import { folder, named, suite } from './suite.fixture.ts';
-import type { SuiteOptions } from './suite.ts';
+import type { FailurePattern } from '../../core/model/target.ts';
+import type { World, WorldOptions } from '../../core/model/world.ts';
+import { HarnessError } from '../../core/util/errors.ts';
+import { readHistory } from '../../histories/store.ts';
+import { notebook } from '../../run/notebook.fixture.ts';
+import { createSimWorld } from '../../sim/world.ts';
+import { folder, named, suite } from '../suite.fixture.ts';
+import type { SuiteOptions } from '../suite.ts';
 
-describe('in containers (here: the simulator in their place)', () => {
+describe('the live runner, with the simulator standing in for Docker', () => {
   const live = { ...notebook, worlds: ['sim', 'docker'] } as const;
   const run = (name: string, change: Partial<SuiteOptions> = {}) => {
     const pattern: FailurePattern = { ...named(name), worlds: ['docker'] };
@@ -22,7 +22,7 @@ describe('in containers (here: the simulator in their place)', () => {
     });
   };
 
-  test('the flawed variant gets few seeds, the fixed one the seed that convicted; histories are on disk as they grew', async () => {
+  test('runs the fixed variant on the failing seed, and stores the histories', async () => {
     const { findings } = await run('reproduced', { tries: 20 });
     const flaw = findings[0]?.flaws[0];
     expect(flaw).toMatchObject({ status: 'reproduced', fixedTried: 1 });
@@ -32,12 +32,12 @@ describe('in containers (here: the simulator in their place)', () => {
     expect(history.header.world).toBe('docker');
   });
 
-  test('it gives up after its tries', async () => {
+  test('gives up after its tries', async () => {
     const { findings } = await run('harmless', { tries: 3 });
     expect(findings[0]?.flaws[0]).toMatchObject({ status: 'not-reproduced', flawedTried: 3, fixedTried: 1 });
   });
 
-  test('no containers at all is no finding but an error', async () => {
+  test('throws if Docker is not available', async () => {
     const missing = () => {
       throw new HarnessError({ code: 'missing', message: 'no engine', hint: 'start one' });
     };
@@ -62,14 +62,15 @@ describe('in containers (here: the simulator in their place)', () => {
     expect(flaw).toMatchObject({ status: 'unknown', because: expect.stringContaining('pitchpole doctor --clean') });
   });
 
-  test('what breaks in one run is a crash of that pattern', async () => {
+  test('an error in one run is a crash of that pattern', async () => {
     const breaking = () => {
       throw new Error('the volume is full');
     };
     const { findings } = await run('reproduced', { createDockerWorld: breaking });
     expect(findings[0]?.flaws[0]).toMatchObject({
       status: 'crashed',
-      because: 'seed 0x00005eed of the flawed variant: the volume is full',
+      because: 'seed 0x00005eed, buggy variant: the volume is full',
+      decisiveRun: { variant: 'flawed', seed: 0x5eed },
     });
   });
 });

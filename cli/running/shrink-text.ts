@@ -1,0 +1,83 @@
+/** The output of `pitchpole shrink`. */
+import { Chalk } from 'chalk';
+import { formatDuration } from '../../harness/core/measure/format.ts';
+import { type FutureMoment, pointOfNoReturn, type ShrunkRun } from '../../harness/core/model/finding.ts';
+import type { Json, Nanos, Operation, ScheduledFault } from '../../harness/core/model/types.ts';
+import type { FullRunResult } from '../../harness/run/run.ts';
+import type { VariantName } from '../../harness/run/run-config.ts';
+import type { Screen } from '../../reports/reporter.ts';
+
+/** The format of `--json`. */
+export interface ShrinkSummary extends Pick<ShrunkRun, 'runs' | 'finished' | 'futures'> {
+  readonly anomaly: string;
+  /** The variant. */
+  readonly twin: VariantName;
+  readonly seed: number;
+  readonly before: ShrunkRun['of'];
+  readonly after: ShrunkRun['of'];
+  readonly milliseconds: number;
+  readonly pointOfNoReturn?: Nanos | null;
+  readonly file: string;
+  readonly replay: string;
+  readonly report: string | undefined;
+  /** The settings that the seed drew and the failure needs. */
+  readonly settings: Readonly<Record<string, { readonly drawn: Json | undefined; readonly usual: Json }>>;
+}
+
+export function shrinkText(
+  summary: ShrinkSummary,
+  { history, verdicts }: FullRunResult,
+  level: Screen['colors'],
+): string {
+  const { bold, dim, red } = new Chalk({ level });
+  const { before, after, anomaly, futures, report } = summary;
+  const events = [
+    ...history.operations.map((operation) => ({ at: operation.calledAt, text: operationText(operation) })),
+    ...history.header.schedule.map((fault, index) => ({
+      at: fault.at,
+      text: faultText(fault, history.faults[index]?.what),
+    })),
+  ].sort((a, b) => a.at - b.at);
+  const because = verdicts.flatMap(({ anomalies }) => anomalies).find(({ name }) => name === anomaly)?.because;
+  const sizes = (['operations', 'faults', 'nodes'] as const).map((what) => `${after[what]} of ${before[what]} ${what}`);
+  const unfinished = summary.finished ? '' : '; stopped at --limit, so a smaller run may exist';
+  const lines = [
+    `${red(anomaly)} in ${bold(sizes.join(', '))}`,
+    dim(`${summary.runs} runs in ${formatDuration(summary.milliseconds * 1e6)}${unfinished}`),
+    ...Object.entries(summary.settings).map(
+      ([name, { drawn, usual }]) => `needs ${name} = ${JSON.stringify(drawn)} (default: ${JSON.stringify(usual)})`,
+    ),
+    '',
+    ...events.map(({ at, text }) => `  ${secondsText(at).padStart(10)}  ${text}`),
+    '',
+    ...(because === undefined ? [] : [because, '']),
+    ...(futures === undefined ? [] : [inevitabilityText(futures), '']),
+    `replay   ${summary.replay}`,
+    ...(report === undefined ? [] : [`report   ${report}`]),
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+function inevitabilityText(futures: readonly FutureMoment[]): string {
+  const at = pointOfNoReturn(futures);
+  const [first] = futures;
+  const atStart = first === undefined ? '' : ` Of the runs forked at the start, ${first.failed} of ${first.of} fail.`;
+  if (at === undefined)
+    return `The failure never became inevitable: some runs forked at the very end still pass.${atStart}`;
+  return `Inevitable from ${secondsText(at)} on: nearly all runs forked after that fail.${atStart}`;
+}
+
+const secondsText = (at: Nanos): string => `${(at / 1e9).toFixed(3)} s`;
+
+function operationText({ process, node, action, key, input, completion, returnedAt }: Operation): string {
+  const parameters = [key, input]
+    .filter((part) => part !== undefined && part !== null)
+    .map((part) => JSON.stringify(part));
+  const result =
+    completion.type === 'ok' ? JSON.stringify(completion.output) : `${completion.type}: ${completion.error}`;
+  const when = returnedAt === undefined ? 'never returned' : `at ${secondsText(returnedAt)}`;
+  return `client ${process} → ${node}  ${action}(${parameters.join(', ')}) → ${result}, ${when}`;
+}
+
+const faultText = ({ nemesis, lasts }: ScheduledFault, what: string | undefined): string =>
+  `${nemesis} for ${secondsText(lasts)}${what === undefined || what === '' ? '' : `: ${what}`}`;

@@ -1,0 +1,226 @@
+/**
+ * Runs a flaw in the simulator, in batches on a pool of workers. Histories are not kept; the few runs that the report shows are
+ * repeated with everything recorded.
+ *
+ * Repeating those runs, and every twentieth of the others, is also the determinism check. If a repeated run has a different hash,
+ * no result can be replayed, and the flaw ends in an error.
+ */
+
+import { join } from 'node:path';
+import type { FixedRuns, RunResult, Searched, ShrunkRun } from '../../core/model/finding.ts';
+import { defined } from '../../core/util/defined.ts';
+import { HarnessError, messageOf } from '../../core/util/errors.ts';
+import { seedText } from '../../core/util/random.ts';
+import { historyName } from '../../histories/store.ts';
+import { isPlanned, scenarioOf, seedOf, type VariantName } from '../../run/run-config.ts';
+import type { Crash, ExamineOptions, Runner } from '../examine.ts';
+import { type FlawProgress, gapsOf, withInterval } from '../results/progress.ts';
+import { addFixedRuns, addSearches, compact, noFixedRuns, noSearch } from '../results/runs.ts';
+import { createMutator, type Mutator } from '../search/corpus.ts';
+import type { Pool } from '../workers/pool.ts';
+import type { Batch, Planned, Task, TaskBase, TaskResult } from '../workers/task.ts';
+
+export interface SimOptions extends ExamineOptions {
+  /** Also tries a few crash points of the fixed variant (`crash-trials.ts`). */
+  readonly crashes: boolean;
+  /** Mutates the schedules of runs that reach new paths (`corpus.ts`). */
+  readonly guided: boolean;
+  /** The progress of an interrupted suite to continue from. */
+  readonly resume?: FlawProgress;
+  /** Called after each batch. */
+  save(progress: FlawProgress): void;
+}
+
+/** The target duration of a batch: long enough to make messaging cheap, short enough to keep the progress display moving. */
+const batchMilliseconds = 400;
+const maxBatchSize = 25;
+/** One in this many seeds is run twice. */
+const determinismCheckEvery = 20;
+const seedsPerCrashPoint = 5;
+/** Stop after this many fixed runs have not passed. More would add nothing but time and memory. */
+const maxProblemRuns = 1000;
+
+/** The state that the steps of one flaw share. */
+interface Session {
+  readonly pool: Pool;
+  readonly options: SimOptions;
+  readonly base: TaskBase;
+  progress: FlawProgress;
+  crash?: Crash;
+}
+
+export function createSimRunner(pool: Pool, options: SimOptions): Runner {
+  const { target, pattern, flaw, overrides, baseSeed, share } = options;
+  const session: Session = {
+    pool,
+    options,
+    base: { target: target.name, pattern: pattern.id, flaw: flaw.name, overrides },
+    progress: options.resume ?? {
+      searched: { kind: 'search', ...noSearch },
+      acquitted: { kind: 'acquit', ...noFixedRuns },
+      done: [],
+    },
+  };
+  return {
+    search: () => search(session),
+    async verify(searching) {
+      const [runs] = await Promise.all([verify(session), searching]);
+      return withCrashPoints(session, runs);
+    },
+    // A fixed run may come from a crash point, which is configured differently, so only the buggy run's hash is compared.
+    record: (variant, run) => record(session, variant, run, variant === 'flawed' ? defined({ hash: run.hash }) : {}),
+    pair: async (buggy) =>
+      share.isHome ? record(session, 'fixed', buggy ?? { seed: seedOf(baseSeed, 0) }) : undefined,
+    resolve: (plan) => record(session, 'flawed', plan, { name: 'resolved' }),
+    shrink: (failure) => shrink(session, failure),
+    crash: () => session.crash,
+  };
+}
+
+const canContinue = ({ crash, options }: Session): boolean => crash === undefined && !options.signal.aborted;
+
+/**
+ * Returns undefined if the task was interrupted or crashed. A crash is recorded in the session.
+ *
+ * @throws HarnessError if one of the user's overrides is invalid.
+ */
+async function attempt(session: Session, task: Task): Promise<TaskResult | undefined> {
+  if (!canContinue(session)) return undefined;
+  try {
+    const result = await session.pool.run(task);
+    if (result.kind !== 'crash') return result;
+    if (result.refused !== undefined) throw new HarnessError({ code: 'bad-usage', ...result.refused });
+    recordCrash(session, result.seed, result.message, result.variant);
+  } catch (error) {
+    if (error instanceof HarnessError) throw error;
+    if (!session.options.signal.aborted) session.crash ??= { crashed: messageOf(error) };
+  }
+  return undefined;
+}
+
+function recordCrash(session: Session, seed: number, message: string, variant: VariantName | undefined): void {
+  const crashed = `seed ${seedText(seed)}: ${message}`;
+  session.crash ??= variant === undefined ? { crashed } : { crashed, crashedIn: { variant, seed } };
+}
+
+function saveProgress(session: Session, variant: VariantName, update: Partial<FlawProgress>, mutator?: Mutator): void {
+  const corpora = mutator && { broods: { ...session.progress.broods, [variant]: mutator.corpus } };
+  session.progress = { ...session.progress, ...update, ...corpora };
+  session.options.save(session.progress);
+}
+
+async function search(session: Session): Promise<Searched> {
+  const { baseSeed, tries, tick } = session.options;
+  const mutator = mutatorOf(session, 'flawed');
+  let total = session.progress.searched;
+  let size = 2;
+  while (total.tried < tries && total.found === undefined) {
+    const first = total.tried;
+    const end = Math.min(first + size, tries, mutator?.endOf(first) ?? tries);
+    const batch = batchOf(baseSeed, first, end - first, mutator);
+    const startedAt = performance.now();
+    // The first seed is usually the one that the report shows, which is repeated anyway.
+    const result = await attempt(session, {
+      kind: 'search',
+      ...session.base,
+      ...batch,
+      ...(first === 0 && { twice: [] }),
+    });
+    if (result?.kind !== 'search') break;
+    mutator?.learn(first, result.paths ?? []);
+    size = nextSize(size, result.tried, performance.now() - startedAt);
+    tick('flawed', result.tried);
+    total = { kind: 'search', ...addSearches(total, result) };
+    saveProgress(session, 'flawed', { searched: total }, mutator);
+  }
+  return total;
+}
+
+async function verify(session: Session): Promise<FixedRuns> {
+  const { baseSeed, share, tick } = session.options;
+  const mutator = mutatorOf(session, 'fixed');
+  let size = 5;
+  let { acquitted: total, done } = session.progress;
+  const needsMore = (): boolean =>
+    canContinue(session) && total.convicted.length + total.unknown.length + total.alarmed.length < maxProblemRuns;
+  const runGaps = async (gaps: { from: number; readonly to: number }[]): Promise<void> => {
+    for (let gap = gaps[0]; gap !== undefined && needsMore(); gap = gaps[0]) {
+      const { from } = gap;
+      const batch = batchOf(baseSeed, from, Math.min(size, gap.to - from), mutator);
+      gap.from += batch.seeds.length;
+      if (gap.from === gap.to) gaps.shift();
+      const startedAt = performance.now();
+      const result = await attempt(session, { kind: 'acquit', ...session.base, ...batch });
+      if (result?.kind !== 'acquit') return;
+      size = nextSize(size, result.tried, performance.now() - startedAt);
+      tick('fixed', result.tried);
+      mutator?.learn(from, result.paths ?? []);
+      total = { kind: 'acquit', ...compact(addFixedRuns(total, result, baseSeed)) };
+      done = withInterval(done, [from, from + result.tried]);
+      saveProgress(session, 'fixed', { acquitted: total, done }, mutator);
+    }
+  };
+  for (let end = share.from; end < share.to && needsMore(); ) {
+    end = Math.min(share.to, mutator?.endOf(end) ?? share.to);
+    const gaps = gapsOf(done, end, share.from).map(([from, to]) => ({ from, to }));
+    await Promise.all(Array.from({ length: session.pool.width }, () => runGaps(gaps)));
+  }
+  return total;
+}
+
+/** If no seed failed, tries a few crash points. They do not count as runs. */
+async function withCrashPoints(session: Session, runs: FixedRuns): Promise<FixedRuns> {
+  const { baseSeed, seeds, share, overrides, crashes } = session.options;
+  const count = Math.floor(seeds / seedsPerCrashPoint);
+  if (!crashes || !share.isHome || !isPlanned(overrides) || count === 0 || runs.convicted.length > 0) return runs;
+  const result = await attempt(session, { kind: 'crash-trials', ...session.base, seed: seedOf(baseSeed, 0), count });
+  return result?.kind === 'crash-trials' ? { ...runs, convicted: result.convicted } : runs;
+}
+
+/** Performs one run with everything recorded, and stores its history. */
+async function record(
+  session: Session,
+  variant: VariantName,
+  { seed, bred }: Planned,
+  { hash, name = variant }: { readonly hash?: string; readonly name?: string } = {},
+): Promise<RunResult | undefined> {
+  const { pattern, flaw, store } = session.options;
+  const result = await attempt(session, { kind: 'record', ...session.base, variant, seed, ...defined({ bred, hash }) });
+  if (result?.kind !== 'record') return undefined;
+  if (result.differs !== undefined) recordCrash(session, seed, result.differs, variant);
+  const file = historyName(pattern, flaw, name);
+  store.saveHistory(file, result.lines);
+  return { ...result.run, file, ...(bred === undefined ? {} : { toldBy: join(store.folder, file) }) };
+}
+
+/** Returns undefined if the run no longer fails as a script. */
+async function shrink(session: Session, { seed, bred }: RunResult): Promise<ShrunkRun | undefined> {
+  const { pattern, flaw, seeds, store } = session.options;
+  // A quick suite must stay quick. After 30 runs a script is either small or needs hundreds more, which `pitchpole shrink` does.
+  const maxRuns = Math.min(Math.max(30, seeds), 200);
+  const result = await attempt(session, { kind: 'shrink', ...session.base, seed, ...defined({ bred }), maxRuns });
+  if (result?.kind !== 'shrink' || result.shrunk === undefined) return undefined;
+  const file = historyName(pattern, flaw, 'shrunk');
+  store.saveHistory(file, result.lines);
+  return { ...result.shrunk, run: { ...result.shrunk.run, file, toldBy: join(store.folder, file) } };
+}
+
+function batchOf(baseSeed: number, first: number, count: number, mutator: Mutator | undefined): Batch {
+  const seeds = Array.from({ length: count }, (_, index) => seedOf(baseSeed, first + index));
+  const twice = seeds.filter((_, index) => (first + index) % determinismCheckEvery === 0);
+  if (mutator === undefined) return { seeds, twice };
+  const schedules = seeds.flatMap((seed, index) => {
+    const schedule = mutator.scheduleOf(first + index);
+    return schedule === undefined ? [] : [[seed, schedule] as const];
+  });
+  return { seeds, twice, bred: Object.fromEntries(schedules) };
+}
+
+function mutatorOf({ options, progress }: Session, variant: VariantName): Mutator | undefined {
+  const { guided, baseSeed, flaw, overrides } = options;
+  return guided ? createMutator(baseSeed, scenarioOf(flaw, 'sim', overrides), progress.broods?.[variant]) : undefined;
+}
+
+/** The elapsed time includes waiting in the queue. That only makes batches smaller than necessary. */
+const nextSize = (size: number, runs: number, milliseconds: number): number =>
+  Math.max(1, Math.min(maxBatchSize, 2 * size, Math.round((batchMilliseconds * runs) / Math.max(1, milliseconds))));
