@@ -1,4 +1,4 @@
-// All checkers by name, as makers: most take options, and have a default for each. A new one is a file and a line.
+// The factories of all general checkers, by name. To add a checker, write its file and add a line here.
 
 import { answered } from './availability/answered.ts';
 import { availability } from './availability/availability.ts';

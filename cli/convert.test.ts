@@ -1,4 +1,4 @@
-/** What `convert` writes: the same verdict when it is read again, and what Knossos and elle-cli take. */
+/** A converted history keeps its verdict and can be read by Knossos and elle-cli. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,30 +16,30 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const registry = (): Promise<Registry> =>
   Promise.resolve({ targets: {}, workloads: {}, nemeses: {}, checkers: {} } as unknown as Registry);
-const judged = (bytes: Uint8Array): Promise<CheckResult> => judge(bytes, 'x', {}, registry);
+const checked = (bytes: Uint8Array): Promise<CheckResult> => judge(bytes, 'x', {}, registry);
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-async function converted(bytes: Uint8Array, to: string, key?: string): Promise<{ text: string; said: string }> {
+async function converted(bytes: Uint8Array, to: string, key?: string): Promise<{ text: string; stderr: string }> {
   writeFileSync(join(folder, 'from'), bytes);
-  let said = '';
+  let stderr = '';
   const screen = { live: false, columns: 100, colors: 0 as const, now: () => 0 };
   const context = {
     version: '0',
     stdout: { ...screen, write: () => undefined },
-    stderr: { ...screen, write: (text: string) => (said += text) },
+    stderr: { ...screen, write: (text: string) => (stderr += text) },
     variables: {},
     folder,
     signal: new AbortController().signal,
   };
   await convert(context, 'from', { to, output: 'to', ...(key === undefined ? {} : { key }) });
-  return { text: readFileSync(join(folder, 'to'), 'utf8'), said };
+  return { text: readFileSync(join(folder, 'to'), 'utf8'), stderr };
 }
 
 const op = (process: number, type: string, f: string, value: string): string =>
   `{:process ${process}, :type :${type}, :f :${f}, :value ${value}}\n`;
 
-/** What its format means differently from Jepsen's: a read of nil after a write, and a failed cas that would have fitted. */
-const telling: readonly (readonly [string, string])[] = [
+/** Histories whose verdict depends on how their format interprets a read of nil, a failed cas, a drain or keys. */
+const ambiguous: readonly (readonly [string, string])[] = [
   [
     'a read of nothing in an old log',
     ['0\t:invoke\t:write\t1', '0\t:ok\t:write\t1', '0\t:invoke\t:read\tnil', '0\t:ok\t:read\tnil']
@@ -76,26 +76,26 @@ const telling: readonly (readonly [string, string])[] = [
 ];
 
 describe('keeps the verdict', () => {
-  const all = [...specimens(), ...telling.map(([name, text]) => ({ name, bytes: bytesOf(text) }))];
+  const all = [...specimens(), ...ambiguous.map(([name, text]) => ({ name, bytes: bytesOf(text) }))];
 
   it.each(['edn', 'jsonl'])('as %s, and back again', async (to) => {
     for (const { name, bytes } of all) {
-      const { verdict, because } = await judged(bytes);
+      const { verdict, because } = await checked(bytes);
       if (to === 'edn' && /plume|awdit|dbcop/.test(name)) {
         await expect(converted(bytes, to)).rejects.toThrow('no times');
         continue;
       }
       const { text } = await converted(bytes, to);
-      expect([name, await judged(bytesOf(text))]).toMatchObject([name, { verdict, because }]);
+      expect([name, await checked(bytesOf(text))]).toMatchObject([name, { verdict, because }]);
       const again = await converted(bytesOf(text), to === 'edn' ? 'jsonl' : 'edn').catch(() => undefined);
       if (again !== undefined)
-        expect([name, await judged(bytesOf(again.text))]).toMatchObject([name, { verdict, because }]);
+        expect([name, await checked(bytesOf(again.text))]).toMatchObject([name, { verdict, because }]);
     }
   });
 });
 
-/** `n0 add 4`: a node, an action, what it was given, and what it answered; `=` before a last read. */
-function ours(workload: string, lines: readonly string[]): Uint8Array {
+/** Each line is `node action input output key`. `=` marks a final read. */
+function pitchpoleHistory(workload: string, lines: readonly string[]): Uint8Array {
   const nodes = ['n0', 'n1'];
   const header = { t: 'header', pitchpole: 1, target: 'x', world: 'process', seed: 1, variant: {}, nodes, workload };
   const all: unknown[] = [{ ...header, concurrency: 2, model: shipped.workloads[workload]?.model, schedule: [] }];
@@ -118,8 +118,8 @@ function ours(workload: string, lines: readonly string[]): Uint8Array {
   return bytesOf(`${[...all, { t: 'end', at: 1000 }].map((line) => JSON.stringify(line)).join('\n')}\n`);
 }
 
-describe('a history of ours keeps its verdict', () => {
-  const cases: Readonly<Record<string, readonly [innocent: readonly string[], guilty: readonly string[]]>> = {
+describe('a pitchpole history keeps its verdict', () => {
+  const cases: Readonly<Record<string, readonly [correct: readonly string[], buggy: readonly string[]]>> = {
     register: [
       ['n0 write 1 null a', 'n0 write 5 null b', 'n1 read null 1 a'],
       ['n0 write 1 null a', 'n0 write 5 null b', 'n1 read null null a'],
@@ -132,7 +132,7 @@ describe('a history of ours keeps its verdict', () => {
       ['n0 append 1 null a', 'n1 =read null [1] a'],
       ['n0 append 1 null a', 'n1 =read null [] a'],
     ],
-    // Late is not lost here.
+    // A stale read is not a loss in this workload.
     set: [
       ['n0 add 1 null a', 'n0 add 2 null b', 'n1 read null [] a', 'n1 =read null [1] a', 'n1 =read null [2] b'],
       ['n0 add 1 null a', 'n0 add 2 null b', 'n1 =read null [] a', 'n1 =read null [2] b'],
@@ -172,43 +172,46 @@ describe('a history of ours keeps its verdict', () => {
     ],
   };
 
-  it.each(Object.entries(cases))('%s', async (workload, [innocent, guilty]) => {
+  it.each(Object.entries(cases))('%s', async (workload, [correct, buggy]) => {
     for (const [lines, verdict] of [
-      [innocent, 'valid'],
-      [guilty, 'invalid'],
+      [correct, 'valid'],
+      [buggy, 'invalid'],
     ] as const) {
-      const bytes = ours(workload, lines);
+      const bytes = pitchpoleHistory(workload, lines);
       const all = () => Promise.resolve(shipped);
       expect(await judge(bytes, 'x', {}, all)).toMatchObject({ verdict });
       for (const to of ['edn', 'jsonl']) {
-        const { text, said } = await converted(bytes, to);
+        const { text, stderr } = await converted(bytes, to);
         expect([to, await judge(bytesOf(text), 'x', {}, all)]).toMatchObject([to, { verdict }]);
-        expect(said).not.toContain('EDN cannot represent');
+        expect(stderr).not.toContain('EDN cannot represent');
       }
     }
   });
 
-  it('or it is said that it cannot', async () => {
+  it('or a warning says that it does not', async () => {
     const held = { token: 1, ttlMs: 600, waitedMs: 0 };
     const twice = ['n0', 'n1'].map((node) => `${node} acquire 600 ${JSON.stringify(held)} a`);
-    const { said } = await converted(ours('lock', [...twice, 'n1 write 1 null a', 'n1 =read null [] a']), 'edn');
-    expect(said).toContain('is invalid, but the converted history is unreadable');
+    const { stderr } = await converted(
+      pitchpoleHistory('lock', [...twice, 'n1 write 1 null a', 'n1 =read null [] a']),
+      'edn',
+    );
+    expect(stderr).toContain('is invalid, but the converted history is unreadable');
   });
 });
 
 describe('independent keys', () => {
-  const bytes = bytesOf(telling.at(-1)?.[1] ?? '');
+  const bytes = bytesOf(ambiguous.at(-1)?.[1] ?? '');
 
-  it('are tagged where there are several, so that no reader of one object takes the pairs for values', async () => {
-    const { text, said } = await converted(bytes, 'edn');
+  it('are tagged if there are several, so that pairs are not read as values', async () => {
+    const { text, stderr } = await converted(bytes, 'edn');
     expect(text).toContain(':f :write, :value #jepsen.independent/tuple ["a" 1]');
-    expect(said).toContain('There are 2 independent keys');
-    expect(said).toContain('--key a');
+    expect(stderr).toContain('There are 2 independent keys');
+    expect(stderr).toContain('--key a');
   });
 
-  it('one of them is written as the object that it is', async () => {
-    const { text, said } = await converted(bytes, 'edn', 'b');
-    expect(said).toBe('');
+  it('--key writes one key as a single object', async () => {
+    const { text, stderr } = await converted(bytes, 'edn', 'b');
+    expect(stderr).toBe('');
     expect(text).toBe(
       '{:index 0, :time 2, :type :invoke, :process 0, :f :read, :value nil}\n{:index 1, :time 3, :type :ok, :process 0, :f :read, :value 2}\n',
     );

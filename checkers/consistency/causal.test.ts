@@ -3,24 +3,24 @@ import { expect, test } from 'vitest';
 import { type Draft, historyOf, info, names, ok } from '../lib/history.fixture.ts';
 import { causal } from './causal.ts';
 
-const judge = (...operations: readonly Draft[]) => causal().check(historyOf({ operations }));
+const check = (...operations: readonly Draft[]) => causal().check(historyOf({ operations }));
 const read = (key: string, value: number | null, at: number, process = 0) =>
   ok('read', null, value, at, at + 1, { process, key });
 const write = (key: string, value: number, at: number, process = 0) =>
   ok('write', value, null, at, at + 1, { process, key });
 
-test('an answer that is seen before its question is convicted, though no session and no key alone shows it', () => {
+test('detects an effect seen before its cause, which no single session or key shows', () => {
   const question = write('question', 1, 0, 0);
   const answer = [read('question', 1, 10, 1), write('answer', 1, 20, 1)];
-  expect(judge(question, ...answer, read('answer', 1, 30, 2), read('question', 1, 40, 2)).valid).toBe('valid');
-  expect(names(judge(question, ...answer, read('answer', 1, 30, 2), read('question', null, 40, 2)))).toEqual([
+  expect(check(question, ...answer, read('answer', 1, 30, 2), read('question', 1, 40, 2)).valid).toBe('valid');
+  expect(names(check(question, ...answer, read('answer', 1, 30, 2), read('question', null, 40, 2)))).toEqual([
     'noncausal',
   ]);
 });
 
-test('without an answered read, or with operations that are none of a register, it is unknown', () => {
-  expect(judge(write('k', 1, 0), info('read', null, 5, 6, { key: 'k' })).valid).toBe('unknown');
-  expect(judge(ok('cas', [1, 2], null, 0, 1, { key: 'k' })).valid).toBe('unknown');
+test('is unknown without a successful read, or with other actions', () => {
+  expect(check(write('k', 1, 0), info('read', null, 5, 6, { key: 'k' })).valid).toBe('unknown');
+  expect(check(ok('cas', [1, 2], null, 0, 1, { key: 'k' })).valid).toBe('unknown');
 });
 
 interface Step {
@@ -30,7 +30,7 @@ interface Step {
   readonly reads: boolean;
 }
 
-/** One order of all writes, in which each read has the last of those that its client can have heard of. */
+/** Brute force: is there an order of all writes in which each read returns the last write in its causal past? */
 function isCausal(steps: readonly Step[]): boolean {
   const before = steps.map(() => new Set<number>());
   for (let changed = true; changed; ) {
@@ -41,7 +41,7 @@ function isCausal(steps: readonly Step[]): boolean {
         const wrote = step.reads && !other.reads && other.key === step.key && other.value === step.value;
         return wrote || (other.process === step.process && place < at) ? [place] : [];
       });
-      for (const place of direct.flatMap((one) => [one, ...(before[one] ?? [])])) {
+      for (const place of direct.flatMap((earlier) => [earlier, ...(before[earlier] ?? [])])) {
         if (own.has(place)) continue;
         own.add(place);
         changed = true;
@@ -63,9 +63,9 @@ function isCausal(steps: readonly Step[]): boolean {
 const orders = (all: readonly number[]): readonly (readonly number[])[] =>
   all.length === 0
     ? [[]]
-    : all.flatMap((one) => orders(all.filter((other) => other !== one)).map((rest) => [one, ...rest]));
+    : all.flatMap((first) => orders(all.filter((other) => other !== first)).map((rest) => [first, ...rest]));
 
-test('agrees with a search through all orders of writes', () => {
+test('agrees with a brute-force search over write orders', () => {
   const step = fc.record({
     process: fc.nat(2),
     key: fc.constantFrom('a', 'b'),
@@ -84,7 +84,7 @@ test('agrees with a search through all orders of writes', () => {
       });
       const exists = steps.every(({ reads, key, value }) => !reads || value === 0 || written.has(`${key} ${value}`));
       if (!exists || !steps.some(({ reads }) => reads)) return;
-      const { valid } = judge(
+      const { valid } = check(
         ...steps.map(({ reads, key, value, process }, at) =>
           reads ? read(key, value === 0 ? null : value, at * 10, process) : write(key, value, at * 10, process),
         ),

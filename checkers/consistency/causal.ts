@@ -1,8 +1,8 @@
 /**
- * Causal consistency of registers, all keys together: whoever has seen a write has also seen what its writer had seen, and in the end
- * there is one order of all writes. Stronger than the session guarantees, which speak of one key and one client at a time.
+ * Checks causal consistency across all registers: a client that sees a write also sees everything that its writer had seen, and
+ * all writes converge to one order. This is stronger than the session guarantees, which cover one key and one client at a time.
  *
- * Each operation is taken for a transaction of its own, and elle-ts decides. Values must be unique for their key.
+ * Each operation is passed to elle-ts as its own transaction. Values must be unique per key.
  */
 import type { History, Operation } from '../../harness/core/model/types.ts';
 import { type Checker, unknown, type Verdict } from '../../harness/core/model/verdict.ts';
@@ -14,13 +14,12 @@ export const causal = (): Checker => ({
   name,
   check(history: History): Verdict {
     const { operations } = history;
-    const stranger = operations.find(({ action }) => action !== 'read' && action !== 'write');
-    if (stranger !== undefined)
-      return unknown(name, `causal consistency is judged of reads and writes, not of ${stranger.action}`);
+    const other = operations.find(({ action }) => action !== 'read' && action !== 'write');
+    if (other !== undefined) return unknown(name, `this checker supports only reads and writes, not ${other.action}`);
     if (!operations.some(({ action, completion }) => action === 'read' && completion.type === 'ok'))
-      return unknown(name, 'no read was answered');
-    const judge = transactional({ workload: 'rw-register', consistency: 'causal' });
-    const verdict = judge.check({ ...history, operations: operations.map(asTransaction) });
+      return unknown(name, 'no read succeeded');
+    const checker = transactional({ workload: 'rw-register', consistency: 'causal' });
+    const verdict = checker.check({ ...history, operations: operations.map(asTransaction) });
     const anomalies = verdict.anomalies.map((anomaly) => ({ ...anomaly, name: 'noncausal' }));
     return { ...verdict, checker: name, anomalies };
   },

@@ -1,9 +1,9 @@
 /**
- * Sets that converge: what was acknowledged is at every node in the end, and nothing is there that nobody added. For the
- * workloads `broadcast` and `g-set`.
+ * Checks that replicated sets converge, for the `broadcast` and `g-set` workloads: every acknowledged value ends up on every
+ * node, and no node has a value that was never added.
  *
- * Only each node's last read of the final phase counts against a missing value. Before that it may be on
- * its way; a node that answered none of them is not judged, and leaves the verdict unknown.
+ * A value counts as missing only in a node's last final read, because it may still be in transit before that. A node without
+ * a successful final read makes the verdict unknown.
  */
 
 import type { History, Json, NodeId, Operation } from '../../harness/core/model/types.ts';
@@ -12,12 +12,12 @@ import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 
 const name = 'convergence';
-/** Anomalies of one kind that are told one by one; the rest are counted. */
-const told = 5;
+/** Anomalies of one kind that are listed. The rest are only counted. */
+const maxListed = 5;
 
-export const convergence = (): Checker => ({ name, check: judge });
+export const convergence = (): Checker => ({ name, check });
 
-function judge({ header, operations }: History): Verdict {
+function check({ header, operations }: History): Verdict {
   const adds = new Map<string, Operation>();
   for (const operation of operations) if (operation.action !== 'read') adds.set(textOf(operation.input), operation);
   const reads = operations.flatMap((operation): Read[] => {
@@ -25,18 +25,18 @@ function judge({ header, operations }: History): Verdict {
     if (action !== 'read' || completion.type !== 'ok' || !Array.isArray(completion.output)) return [];
     return [{ operation, values: completion.output.map(textOf) }];
   });
-  const lasts = new Map<NodeId, Read>();
-  for (const read of reads) if (read.operation.phase === 'final') lasts.set(read.operation.node, read);
+  const finalReads = new Map<NodeId, Read>();
+  for (const read of reads) if (read.operation.phase === 'final') finalReads.set(read.operation.node, read);
 
-  const missing = missingValues(adds, lasts);
-  const strange = strangeValues(adds, reads);
+  const missing = missingValues(adds, [...finalReads.values()]);
+  const unexpected = unexpectedValues(adds, reads);
   const acknowledged = [...adds.values()].filter(({ completion }) => completion.type === 'ok').length;
-  const silent = header.nodes.filter((node) => !lasts.has(node));
-  const text = `${acknowledged} acknowledged, ${missing.length} not everywhere in the end, ${strange.length} read that must not be`;
-  const anomalies = [...missing.slice(0, told), ...strange.slice(0, told)];
-  const details = { acknowledged, missing: missing.length, strange: strange.length, silent };
+  const silent = header.nodes.filter((node) => !finalReads.has(node));
+  const text = `${acknowledged} acknowledged, ${missing.length} missing from final reads, ${unexpected.length} unexpected`;
+  const anomalies = [...missing.slice(0, maxListed), ...unexpected.slice(0, maxListed)];
+  const details = { acknowledged, missing: missing.length, strange: unexpected.length, silent };
   if (anomalies.length > 0) return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`, details);
-  if (silent.length > 0) return unknown(name, `${text}; ${silent.join(', ')} answered no last read`, details);
+  if (silent.length > 0) return unknown(name, `${text}; no final read from ${silent.join(', ')}`, details);
   if (acknowledged === 0) return unknown(name, 'nothing was acknowledged', details);
   return valid(name, text, details);
 }
@@ -48,50 +48,50 @@ interface Read {
 
 const textOf = (value: Json): string => JSON.stringify(value);
 
-function missingValues(adds: ReadonlyMap<string, Operation>, lasts: ReadonlyMap<NodeId, Read>): Anomaly[] {
-  const held = [...lasts.values()].map(({ operation, values }) => ({ operation, values: new Set(values) }));
-  if (held.length === 0) return [];
-  return [...adds].flatMap(([value, { index, node, completion, returnedAt }]): Anomaly[] => {
+function missingValues(adds: ReadonlyMap<string, Operation>, finalReads: readonly Read[]): Anomaly[] {
+  const sets = finalReads.map(({ operation, values }) => ({ operation, values: new Set(values) }));
+  return [...adds].flatMap(([value, { index, node, input, completion, returnedAt }]): Anomaly[] => {
     if (completion.type !== 'ok') return [];
-    const without = held.filter(({ values }) => !values.has(value)).map(({ operation }) => operation);
-    if (without.length === 0) return [];
-    const everywhere = without.length === held.length;
-    const where = everywhere
-      ? `none of the ${held.length} nodes`
-      : `not ${without.map((read) => read.node).join(', ')}`;
+    const lacking = sets.filter(({ values }) => !values.has(value)).map(({ operation }) => operation);
+    if (lacking.length === 0) return [];
+    const isLost = lacking.length === sets.length;
+    const nodes = isLost ? 'every node' : lacking.map((read) => read.node).join(', ');
     return [
       {
-        name: everywhere ? 'lost-write' : 'not-converged',
-        because: `${value} was acknowledged by ${node} (operation ${index}), and ${where} had it in the end.`,
-        operations: [index, ...without.map((read) => read.index)],
+        name: isLost ? 'lost-write' : 'not-converged',
+        because: `${isLost ? 'Lost write' : 'Not converged'}: ${node} acknowledged ${value} (operation ${index}), but it is missing from the final read of ${nodes}.`,
+        operations: [index, ...lacking.map((read) => read.index)],
+        values: [input],
         ...defined({ at: returnedAt }),
       },
     ];
   });
 }
 
-/** Values that nobody had added when they were read, or that are there twice. */
-function strangeValues(adds: ReadonlyMap<string, Operation>, reads: readonly Read[]): Anomaly[] {
-  const seen = new Set<string>();
+/** Values that were read before any add of them, or that appear twice in one read. Each is reported once. */
+function unexpectedValues(adds: ReadonlyMap<string, Operation>, reads: readonly Read[]): Anomaly[] {
+  const reported = new Set<string>();
   return reads.flatMap(({ operation, values }): Anomaly[] => {
     const { index, node, returnedAt } = operation;
-    const at = returnedAt === undefined ? {} : { at: returnedAt };
-    const here = new Set<string>();
+    const seen = new Set<string>();
     return values.flatMap((value): Anomaly[] => {
-      const doubled = here.has(value);
-      here.add(value);
-      const add = adds.get(value);
-      const possible = add !== undefined && add.completion.type !== 'fail' && add.calledAt <= (returnedAt ?? 0);
-      if ((possible && !doubled) || seen.has(value)) return [];
+      const isDuplicate = seen.has(value);
       seen.add(value);
-      if (doubled) {
-        const because = `${value} is in the set of ${node} more than once (operation ${index}).`;
-        return [{ name: 'duplicated-write', because, operations: [index], ...at }];
+      const add = adds.get(value);
+      const isExplained = add !== undefined && add.completion.type !== 'fail' && add.calledAt <= (returnedAt ?? 0);
+      if ((isExplained && !isDuplicate) || reported.has(value)) return [];
+      reported.add(value);
+      const evidence = { values: [JSON.parse(value) as Json], ...defined({ at: returnedAt }) };
+      if (isDuplicate) {
+        const because = `Duplicate write: ${node} returned ${value} more than once (operation ${index}).`;
+        return [{ name: 'duplicated-write', because, operations: [index], ...evidence }];
       }
-      const why =
-        add === undefined ? 'nobody added it' : `it had not been added then, or was refused (operation ${add.index})`;
-      const because = `${node} read ${value} (operation ${index}), but ${why}.`;
-      return [{ name: 'phantom-read', because, operations: [index, ...(add === undefined ? [] : [add.index])], ...at }];
+      const reason =
+        add === undefined ? 'no client added it' : `its add (operation ${add.index}) failed or had not begun`;
+      const because = `Phantom read: ${node} returned ${value} (operation ${index}), but ${reason}.`;
+      return [
+        { name: 'phantom-read', because, operations: add === undefined ? [index] : [index, add.index], ...evidence },
+      ];
     });
   });
 }

@@ -1,4 +1,4 @@
-/** Whoever was told something said the same. For the workload `echo`. */
+/** Checks that each reply repeats its request, for the `echo` workload. */
 
 import type { Anomaly, Checker } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
@@ -11,22 +11,21 @@ export const echoes = (): Checker => ({
   check({ operations }) {
     const answered = operations.filter(({ action, completion }) => action === 'echo' && completion.type === 'ok');
     const anomalies = answered.flatMap(({ index, node, input, completion, returnedAt }): Anomaly[] => {
-      const [said, heard] = [
-        JSON.stringify(input),
-        JSON.stringify(completion.type === 'ok' ? completion.output : null),
-      ];
-      if (said === heard) return [];
+      const output = completion.type === 'ok' ? completion.output : null;
+      const [request, reply] = [JSON.stringify(input), JSON.stringify(output)];
+      if (request === reply) return [];
       return [
         {
           name: 'wrong-echo',
-          because: `${node} was told ${said} and said ${heard}.`,
+          because: `Wrong echo: ${node} replied to ${request} with ${reply}.`,
           operations: [index],
+          values: [input, output],
           ...defined({ at: returnedAt }),
         },
       ];
     });
     const text = `${answered.length} echoes, ${anomalies.length} wrong`;
     if (anomalies.length > 0) return invalid(name, anomalies.slice(0, 10), `${text}. ${anomalies[0]?.because}`);
-    return answered.length === 0 ? unknown(name, 'nobody answered') : valid(name, text);
+    return answered.length === 0 ? unknown(name, 'no echo succeeded') : valid(name, text);
   },
 });

@@ -23,12 +23,12 @@ describe('a register', () => {
     expect(names(verdict)).toEqual(['stale-read']);
     const [anomaly] = verdict.anomalies;
     expect(anomaly?.operations).toEqual([2, 1]);
-    expect(anomaly?.because).toBe('stale read: n3 returned k0 = 1 after 2 had replaced it.');
+    expect(anomaly?.because).toBe('Stale read: n3 returned k0 = 1 after 2 had replaced it.');
     const faults = [fault('pause', ['n3'], 5, 8), fault('partition', ['n3'], 30, 60), fault('kill', ['n1'], 45, 60)];
     const under = (all: typeof faults) =>
       linearizable({ model: 'cas-register' }).check(historyOf({ operations: stale, faults: all })).anomalies[0]
         ?.because;
-    expect(under(faults)).toBe('stale read: n3 returned k0 = 1 after 2 had replaced it, during the fault `partition`.');
+    expect(under(faults)).toBe('Stale read: n3 returned k0 = 1 after 2 had replaced it, during the fault `partition`.');
     const cut = { ...fault('partition', ['n3'], 30, 60), what: '{n1 n2} | {n3}' };
     expect(under([cut])).toContain('after 2 had replaced it, while cut off from n1 and n2.');
     expect(under(faults.slice(0, 1))).toContain('replaced it, after the fault `pause`.');
@@ -39,7 +39,7 @@ describe('a register', () => {
     expect(anomaly?.counterexample?.blocked[0]?.operation).toBe(2);
   });
 
-  test('the same read is legal while the write is still under way', () => {
+  test('the same read is legal while the write is pending', () => {
     const verdict = check([
       ok('write', 1, null, 0, 10),
       ok('write', 2, null, 20, 45, { process: 1 }),
@@ -52,7 +52,7 @@ describe('a register', () => {
     expect(names(check([ok('write', 1, null, 0, 10), ok('read', null, null, 20, 30)]))).toEqual(['stale-read']);
   });
 
-  test('a read of a value that nobody wrote is not linearizable, and not called stale', () => {
+  test('a read of a value that was never written is nonlinearizable, not stale', () => {
     expect(names(check([ok('write', 1, null, 0, 10), ok('read', null, 7, 20, 30)]))).toEqual(['nonlinearizable']);
   });
 
@@ -68,7 +68,7 @@ describe('a register', () => {
     );
   });
 
-  test('a failed cas did not happen and proves nothing; as an observation it convicts', () => {
+  test('a failed cas is ignored, but is a violation in cas-register-observed', () => {
     const history = [ok('write', 1, null, 0, 10), fail('cas', [1, 2], 20, 30, {}, 'precondition')];
     expect(check(history).valid).toBe('valid');
     expect(check(history, 'cas-register-observed').valid).toBe('invalid');
@@ -79,12 +79,12 @@ describe('a register', () => {
     const before = ok('write', 1, null, 0, 10);
     expect(check([before, unknownWrite, ok('read', null, 1, 40, 50)]).valid).toBe('valid');
     expect(check([before, unknownWrite, ok('read', null, 1, 40, 50), ok('read', null, 2, 60, 70)]).valid).toBe('valid');
-    // But not be undone once it was seen.
+    // It cannot be undone after it was read.
     const undone = check([before, unknownWrite, ok('read', null, 2, 40, 50), ok('read', null, 1, 60, 70)]);
     expect(names(undone)).toEqual(['stale-read']);
   });
 
-  test('a write that was never answered is unknown too', () => {
+  test('a write that never returned has an unknown outcome too', () => {
     const operations = [ok('write', 1, null, 0, 10), open('write', 2, 20, { process: 1 }), ok('read', null, 2, 40, 50)];
     expect(check(operations).valid).toBe('valid');
   });
@@ -100,7 +100,7 @@ describe('a register', () => {
     );
   });
 
-  test('keys are objects of their own: one convicted, the other not accused', () => {
+  test('keys are independent: only the invalid one is reported', () => {
     const verdict = check([
       ok('write', 1, null, 0, 10, { key: 'a' }),
       ok('read', null, null, 20, 30, { key: 'b' }),
@@ -111,8 +111,8 @@ describe('a register', () => {
   });
 });
 
-describe('what cannot be judged is unknown', () => {
-  test('no model, a model that does not exist, an action that the model does not know', () => {
+describe('the verdict is unknown', () => {
+  test('without a model, with an unknown model, or with an unsupported action', () => {
     const history = historyOf({ operations: [ok('write', 1, null, 0, 10)] });
     expect(linearizable().check(history).valid).toBe('unknown');
     expect(linearizable({ model: 'tree' }).check(history).summary).toContain('tree');
@@ -120,12 +120,12 @@ describe('what cannot be judged is unknown', () => {
     expect(check([ok('append', 1, null, 0, 10)]).summary).toContain('`append`');
   });
 
-  test('the header names the model where the checker does not', () => {
+  test('unless the header names the model', () => {
     const operations = [ok('write', 1, null, 0, 10), ok('read', null, null, 20, 30)];
     expect(linearizable().check(historyOf({ operations, header: { model: 'register' } })).valid).toBe('invalid');
   });
 
-  test('a spent budget', () => {
+  test('if the budget runs out', () => {
     const operations = Array.from({ length: 40 }, (_, i) => ok('write', i % 3, null, 0, 1000, { process: i }));
     const reads = Array.from({ length: 40 }, (_, i) => ok('read', null, i % 3, 0, 1000, { process: 40 + i }));
     const verdict = check([...operations, ...reads, ok('read', null, 9, 1001, 1002)], 'cas-register', {
@@ -176,7 +176,7 @@ describe('other objects', () => {
   });
 });
 
-/** Tries every order of what returned, with every choice of the unknown ones: small histories only. */
+/** Brute force for small histories: tries every order with every subset of the indefinite operations. */
 function hasOrder(operations: readonly Operation[], state: unknown, left: readonly Operation[] = operations): boolean {
   const mustReturn = left.filter(({ completion }) => completion.type === 'ok');
   if (mustReturn.length === 0) return true;
@@ -193,7 +193,7 @@ function hasOrder(operations: readonly Operation[], state: unknown, left: readon
   });
 }
 
-test('agrees with trying every order, on small histories with few values, open operations and failures', () => {
+test('agrees with brute force on small histories with few values, open operations and failures', () => {
   const value = fc.integer({ min: 1, max: 3 });
   const operation = fc.record({
     kind: fc.constantFrom('read', 'write', 'cas'),
@@ -205,7 +205,7 @@ test('agrees with trying every order, on small histories with few values, open o
   });
   fc.assert(
     fc.property(fc.array(operation, { maxLength: 7 }), (drafts) => {
-      // Times are made distinct: at equal times the checker claims less than an order of events would.
+      // Times are distinct, because the checker treats equal times as concurrent.
       const operations = drafts.map(({ kind, value: written, from, at, lasts, end }, i): Draft => {
         const called = at + i / 100;
         const returned = at + lasts + i / 100 + 0.005;

@@ -1,30 +1,30 @@
 /**
- * The adapter of porcupine-ts: is there one order, key by key, that explains what every operation returned?
+ * Checks linearizability with porcupine-ts: for each key, one order of the operations must explain all results.
  *
- * The anomaly is called `stale-read` only where the operation that cannot follow is a read of a value
- * that the object had really held before; whatever else has no order is `nonlinearizable`. Whoever expects a conviction
- * should expect both, since a lost write and a stale read can look alike to the next reader.
+ * The anomaly is `stale-read` if the blocked operation is a read of a value that the object held earlier, and `nonlinearizable`
+ * otherwise. A pattern should expect both names, because a lost write can look like a stale read.
  */
 
 import { type Fault, type History, type Json, type Operation, unknownNode } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Watch } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
+import { append } from '../models/collections.ts';
 import type { ModelAdapter, Refutation } from '../models/model-adapter.ts';
 import { models } from '../models/models.ts';
 
 export interface LinearizableOptions {
-  /** One of `models`; where absent, the one that the history's header names. */
+  /** The name of the model, such as `cas-register`. Default: the model in the history's header. */
   readonly model?: string;
-  /** What the object holds at first, where the model lets it be said; default: what the model says. */
+  /** The initial value of the object, for models that have one. Default: the model's, which is null for a register. */
   readonly initial?: Json;
-  /** Actions that this model does not know, and that another checker judges. */
+  /** Actions to ignore because another checker covers them. Default: none. */
   readonly except?: readonly string[];
-  /** Puts the evidence into the details: for what is valid one legal order of each key, for what is not a minimal core. */
+  /** Add the evidence to the verdict's details: a legal order per key if valid, a minimal core if invalid. Default: false. */
   readonly certificate?: boolean;
-  /** How many configurations to look at over all keys, before the answer is `unknown`. */
+  /** The number of search configurations, over all keys, after which the verdict is unknown. Default: 4,000,000. */
   readonly configurations?: number;
-  /** Wall-clock limit as well; off by default, since with it a slow machine may get another answer. */
+  /** A wall-clock limit per key, in milliseconds. It makes the verdict depend on the machine's speed. Default: no limit. */
   readonly milliseconds?: number;
 }
 
@@ -34,25 +34,21 @@ export const linearizable = (options: LinearizableOptions = {}): Checker => ({
   name,
   check(history) {
     const modelName = options.model ?? history.header.model;
-    if (modelName === undefined) return unknown(name, 'no model: neither the checker nor the history names one');
-    const usual = Object.hasOwn(models, modelName) ? models[modelName] : undefined;
-    if (usual === undefined) {
-      return unknown(name, `no model \`${modelName}\`; there are ${Object.keys(models).join(', ')}`);
+    if (modelName === undefined)
+      return unknown(name, 'no model: set the `model` option or use a workload that has one');
+    const base = Object.hasOwn(models, modelName) ? models[modelName] : undefined;
+    if (base === undefined) {
+      return unknown(name, `no model \`${modelName}\`; the models are ${Object.keys(models).join(', ')}`);
     }
-    const model = options.initial === undefined ? usual : usual.startingWith?.(options.initial);
-    if (model === undefined) return unknown(name, `the model ${modelName} has no initial value that could be another`);
+    const model = options.initial === undefined ? base : base.startingWith?.(options.initial);
+    if (model === undefined) return unknown(name, `the model ${modelName} has no configurable initial value`);
     const { except = [] } = options;
-    const stranger = history.operations.find(
-      ({ action }) => !model.actions.includes(action) && !except.includes(action),
-    );
-    if (stranger !== undefined) {
-      return unknown(
-        name,
-        `the model ${modelName} does not know the action \`${stranger.action}\` of operation ${stranger.index}`,
-      );
+    const other = history.operations.find(({ action }) => !model.actions.includes(action) && !except.includes(action));
+    if (other !== undefined) {
+      return unknown(name, `the model ${modelName} has no action \`${other.action}\` (operation ${other.index})`);
     }
-    if (history.operations.length === 0) return valid(name, 'no operations, so nothing to put in order');
-    return judge(history, modelName, model, options);
+    if (history.operations.length === 0) return valid(name, 'no operations to check');
+    return checkKeys(history, modelName, model, options);
   },
   watch(header) {
     const modelName = options.model ?? header.model;
@@ -61,42 +57,42 @@ export const linearizable = (options: LinearizableOptions = {}): Checker => ({
   },
 });
 
-/** Keys never touch each other, so each has a watch of its own. */
+/** Keys are independent, so each has its own watch. */
 function watchByKey(model: ModelAdapter): Watch {
   const watches = new Map<string | undefined, Watch>();
-  const of = ({ key, action }: Operation): Watch | undefined => {
+  const watchFor = ({ key, action }: Operation): Watch | undefined => {
     if (!model.actions.includes(action)) return undefined;
-    const known = watches.get(key) ?? model.watch();
-    watches.set(key, known);
-    return known;
+    const watch = watches.get(key) ?? model.watch();
+    watches.set(key, watch);
+    return watch;
   };
-  const told = (event: 'called' | 'returned') => (operation: Operation) => {
-    const message = of(operation)?.[event](operation);
-    return message === undefined ? undefined : `${where(operation.key)}${message}`;
+  const forward = (event: 'called' | 'returned') => (operation: Operation) => {
+    const message = watchFor(operation)?.[event](operation);
+    return message === undefined ? undefined : `${keyPrefix(operation.key)}${message}`;
   };
-  return { called: told('called'), returned: told('returned') };
+  return { called: forward('called'), returned: forward('returned') };
 }
 
 const defaultConfigurations = 4_000_000;
 
-function judge(history: History, modelName: string, model: ModelAdapter, options: LinearizableOptions) {
+function checkKeys(history: History, modelName: string, model: ModelAdapter, options: LinearizableOptions) {
   const { except = [] } = options;
-  const judged = history.operations.filter(({ action }) => !except.includes(action));
-  const groups = byKey(judged);
+  const included = history.operations.filter(({ action }) => !except.includes(action));
+  const groups = byKey(included);
   const anomalies: Anomaly[] = [];
   const undecided: string[] = [];
   const orders: Json[] = [];
   const cores: Json[] = [];
-  let left = options.configurations ?? defaultConfigurations;
+  let remaining = options.configurations ?? defaultConfigurations;
   const budgetOf = (configurations: number) => ({
     configurations,
     ...defined({ milliseconds: options.milliseconds }),
   });
   for (const [key, operations] of groups) {
-    const result = left > 0 ? model.check(operations, budgetOf(left), options.certificate) : undefined;
-    left -= result?.configurations ?? 0;
+    const result = remaining > 0 ? model.check(operations, budgetOf(remaining), options.certificate) : undefined;
+    remaining -= result?.configurations ?? 0;
     if (result === undefined || result.verdict === 'unknown') {
-      undecided.push(`${where(key)}${result?.reason ?? 'the budget was spent on other keys'}`);
+      undecided.push(`${keyPrefix(key)}${result?.reason ?? 'the budget was spent on other keys'}`);
     } else if (result.verdict === 'invalid') {
       anomalies.push(anomalyOf(history, modelName, key, result.refutation));
       cores.push({ ...defined({ key }), operations: result.refutation.core });
@@ -107,7 +103,7 @@ function judge(history: History, modelName: string, model: ModelAdapter, options
       }
     }
   }
-  const counted = `${judged.length} operations on ${groups.size} ${groups.size === 1 ? 'key' : 'keys'}`;
+  const counted = `${included.length} operations on ${groups.size} ${groups.size === 1 ? 'key' : 'keys'}`;
   const certificate = anomalies.length > 0 ? { cores } : { orders };
   const details = {
     model: modelName,
@@ -127,26 +123,22 @@ function judge(history: History, modelName: string, model: ModelAdapter, options
   return valid(name, `${counted}: linearizable as ${modelName}`, details);
 }
 
-/** Smallest first: a short history that is wrong is the easiest to read. Without a key all are one object. */
+/** Smallest group first, because a short counterexample is the easiest to read. Operations without a key form one group. */
 function byKey(operations: readonly Operation[]): ReadonlyMap<string | undefined, readonly Operation[]> {
   const groups = new Map<string | undefined, Operation[]>();
-  for (const operation of operations) {
-    const group = groups.get(operation.key);
-    if (group) group.push(operation);
-    else groups.set(operation.key, [operation]);
-  }
+  for (const operation of operations) append(groups, operation.key, operation);
   return new Map([...groups].sort(([, a], [, b]) => a.length - b.length));
 }
 
-const where = (key: string | undefined): string => (key === undefined ? '' : `${key}: `);
+const keyPrefix = (key: string | undefined): string => (key === undefined ? '' : `${key}: `);
 
-/** The checker knows processes; which node one asked is half of the script. */
+/** porcupine-ts knows only processes, so the node is added to its message. */
 const withNode = (message: string, operation: Operation | undefined): string =>
   operation === undefined || operation.node === unknownNode
     ? message
     : message.replace(' cannot be explained', ` at ${operation.node} cannot be explained`);
 
-/** What happened, for whoever does not know the checker's words; undefined where it was no read. */
+/** Describes a wrong read in plain terms. Returns undefined for other operations. */
 function wrongRead(
   history: History,
   { message, stale }: Pick<Refutation, 'message' | 'stale'>,
@@ -157,34 +149,56 @@ function wrongRead(
   const { key, node, process, completion } = operation;
   const isKnown = node !== unknownNode;
   if (!stale && !isKnown) return undefined;
-  const who = isKnown ? `${node} returned` : `client ${process} got`;
-  const read = `${who} ${key === undefined ? '' : `${key} = `}${JSON.stringify(completion.output)}`;
-  // Where many writes went on at once it may be any of a long list.
+  const reader = isKnown ? `${node} returned` : `client ${process} got`;
+  const read = `${reader} ${key === undefined ? '' : `${key} = `}${JSON.stringify(completion.output)}`;
+  // With many concurrent writes, the list of possible values is too long to print.
   const isLong = current.endsWith('among others') || current.split(' or ').length > 2;
   const context = faultAt(history, operation);
-  if (!stale) return `${read}${context}, though it ${current.includes(' or ') ? 'could only be' : 'was'} ${current}.`;
-  return `stale read: ${read} after ${isLong ? 'later values' : current} had replaced it${context}.`;
+  if (!stale) {
+    return `Not linearizable: ${read}${context}, though it ${current.includes(' or ') ? 'could only be' : 'was'} ${current}.`;
+  }
+  return `Stale read: ${read} after ${isLong ? 'later values' : current} had replaced it${context}.`;
 }
 
-/** The last fault at that node which had begun by then. It may have nothing to do with it; mostly it has. */
+/** Mentions the latest fault on the operation's node. It is usually the cause, but that is not proven. */
 function faultAt({ faults }: History, { node, calledAt, returnedAt = calledAt }: Operation): string {
   const begun = faults.filter(({ from, skipped }) => skipped === undefined && from <= returnedAt);
-  const isUnderWay = ({ until }: Fault): boolean => until === undefined || until >= calledAt;
-  const missed = begun.filter(isUnderWay).map((fault) => cutOffFrom(fault, node));
+  const isActive = ({ until }: Fault): boolean => until === undefined || until >= calledAt;
+  const missed = begun.filter(isActive).map((fault) => cutOffFrom(fault, node));
   const others = missed.findLast((nodes) => nodes !== undefined);
   if (others !== undefined) return `, while cut off from ${others}`;
   const last = begun
     .filter(({ nodes }) => nodes.includes(node))
-    .reduce<Fault | undefined>((one, other) => (one === undefined || other.from > one.from ? other : one), undefined);
+    .reduce<Fault | undefined>(
+      (latest, fault) => (latest === undefined || fault.from > latest.from ? fault : latest),
+      undefined,
+    );
   if (last === undefined) return '';
-  return `, ${isUnderWay(last) ? 'during' : 'after'} the fault \`${last.nemesis}\``;
+  return `, ${isActive(last) ? 'during' : 'after'} the fault \`${last.nemesis}\``;
 }
 
-/** Of a partition such as `{n1} | {n2 n3}`, whom a node could not reach. */
+/** The nodes that `node` could not reach during a partition such as `{n1} | {n2 n3}`. */
 function cutOffFrom({ what }: Fault, node: string): string | undefined {
   const sides = /^\{([^{}]*)\} \| \{([^{}]*)\}/.exec(what)?.slice(1) ?? [];
   const own = sides.findIndex((side) => side.split(' ').includes(node));
   return own < 0 ? undefined : sides[1 - own]?.replaceAll(' ', ', ').replace(/, (?=[^,]*$)/, ' and ');
+}
+
+/** For a read of a collection, the acknowledged elements that it lacks. Otherwise the default, the inputs, is right. */
+function staleValues({ operations }: History, { stuck }: Refutation): readonly Json[] | undefined {
+  const read = operations[stuck];
+  if (read?.action !== 'read' || read.completion.type !== 'ok' || !Array.isArray(read.completion.output))
+    return undefined;
+  const seen = new Set(read.completion.output.map((value: Json) => JSON.stringify(value)));
+  const missing = operations.filter(
+    ({ action, key, input, completion, returnedAt = Infinity }) =>
+      (action === 'add' || action === 'append') &&
+      key === read.key &&
+      completion.type === 'ok' &&
+      returnedAt < read.calledAt &&
+      !seen.has(JSON.stringify(input)),
+  );
+  return missing.length === 0 ? undefined : missing.slice(0, 10).map(({ input }) => input);
 }
 
 function anomalyOf(history: History, model: string, key: string | undefined, refutation: Refutation): Anomaly {
@@ -194,9 +208,9 @@ function anomalyOf(history: History, model: string, key: string | undefined, ref
   const at = operation?.returnedAt;
   return {
     name: stale ? 'stale-read' : 'nonlinearizable',
-    because: wrongRead(history, refutation, operation) ?? `${where(key)}${withNode(message, operation)}.`,
+    because: wrongRead(history, refutation, operation) ?? `${keyPrefix(key)}${withNode(message, operation)}.`,
     operations: [stuck, ...(lastChange && lastChange.operation !== stuck ? [lastChange.operation] : [])],
-    ...defined({ at }),
+    ...defined({ at, values: staleValues(history, refutation) }),
     counterexample: {
       ...defined({ key }),
       model,

@@ -53,7 +53,7 @@ describe('rows', () => {
       ],
       'duplicate-entry',
     ],
-  ] as const)('is %s where the index says %j', (verdict, output, anomaly) => {
+  ] as const)('is %s if the index returns %j', (verdict, output, anomaly) => {
     const { valid, anomalies } = rows().check(
       historyOf({ operations: [...kept, find(output as unknown as Json, 6, 7)] }),
     );
@@ -61,12 +61,12 @@ describe('rows', () => {
     expect(anomalies?.[0]?.name).toBe(anomaly);
   });
 
-  test('a write that nobody answered may have been done or not, and one that failed was not', () => {
+  test('an indefinite write may be visible, and a failed one must not be', () => {
     const lost = info('write', 9, 6, 7, { key: 'a', process: 3 });
-    const judged = (operations: Parameters<typeof historyOf>[0]['operations']) =>
+    const check = (operations: Parameters<typeof historyOf>[0]['operations']) =>
       rows().check(historyOf({ operations: operations ?? [] })).valid;
     expect(
-      judged([
+      check([
         ...kept,
         lost,
         find(
@@ -80,7 +80,7 @@ describe('rows', () => {
       ]),
     ).toBe('valid');
     expect(
-      judged([
+      check([
         ...kept,
         lost,
         find(
@@ -94,7 +94,7 @@ describe('rows', () => {
       ]),
     ).toBe('valid');
     expect(
-      judged([
+      check([
         ...kept,
         fail('write', 9, 6, 7, { key: 'a' }),
         find(
@@ -109,11 +109,11 @@ describe('rows', () => {
     ).toBe('invalid');
   });
 
-  test('without an answered search nobody knows', () => {
+  test('is unknown without a successful search', () => {
     expect(rows().check(historyOf({ operations: kept })).valid).toBe('unknown');
   });
 
-  test('what a row may have held is what some order of all its writes says', () => {
+  test('possibleValues agrees with brute force', () => {
     const random = createRandom(7);
     for (let round = 0; round < 400; round++) {
       const writes = Array.from({ length: random.int(0, 5) }, (_, value) => {
@@ -131,7 +131,7 @@ describe('rows', () => {
 
 type Timed = Parameters<typeof possibleValues>[0][number];
 
-/** By trying every order that keeps to real time. */
+/** Tries every order that respects real time. */
 function lastBeforeTheRead(left: readonly Timed[], last: Timed['value'] = null, seen = new Set<Timed['value']>()) {
   for (const next of left) {
     if (left.some((other) => other !== next && other.returnedAt < next.calledAt)) continue;

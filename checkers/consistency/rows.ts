@@ -1,31 +1,31 @@
 /**
- * Rows that are found by the value of a column: does the index say what the table held? Every search is held against all that may
- * have been written to each row by then, so a search that runs beside a write may see either, and a lost answer counts as both.
+ * Checks that a secondary index agrees with its table, for the `rows` workload. Each search is compared with every value that
+ * each row may have had at the time, so a concurrent write, or one with an unknown outcome, may or may not be visible.
  *
- * It reads the actions of the workload `rows`. `missing-entry`: the index does not know a row that the table has;
- * `stale-entry`: it leads to a value that the row no longer had; `phantom-entry`: to one that was never written.
+ * `missing-entry`: the index lacks a row of the table. `stale-entry`: it returns a value that the row no longer had.
+ * `phantom-entry`: it returns a value that was never written.
  */
 import type { History, Json, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
 
 const name = 'rows';
 
-/** What a row held: null where it was not there. */
+/** The value of a row, or null if the row does not exist. */
 type Value = number | null;
 
 interface Write {
   readonly value: Value;
   readonly calledAt: number;
-  /** Never, where nobody knows whether it was done. */
+  /** Infinity if the outcome is unknown. */
   readonly returnedAt: number;
 }
 
-/** What a row may have held at some moment between `from` and `to`: whatever was not certainly replaced before. */
+/** The values that a row may have had between `from` and `to`: all that had not certainly been overwritten. */
 export function possibleValues(writes: readonly Write[], from: number, to: number): readonly Value[] {
-  const over = writes.filter(({ returnedAt }) => returnedAt < from);
+  const completed = writes.filter(({ returnedAt }) => returnedAt < from);
   const candidates = [{ value: null, returnedAt: Number.NEGATIVE_INFINITY }, ...writes.filter((w) => w.calledAt <= to)];
   return candidates
-    .filter(({ returnedAt }) => !over.some(({ calledAt }) => calledAt > returnedAt))
+    .filter(({ returnedAt }) => !completed.some(({ calledAt }) => calledAt > returnedAt))
     .map(({ value }) => value);
 }
 
@@ -33,10 +33,10 @@ export const rows = (): Checker => ({
   name,
   check({ operations }: History): Verdict {
     const searches = operations.filter(({ action, completion }) => action === 'find' && completion.type === 'ok');
-    if (searches.length === 0) return unknown(name, 'no search was answered');
+    if (searches.length === 0) return unknown(name, 'no search succeeded');
     const writes = writesByRow(operations);
-    const anomalies = searches.flatMap((search) => judge(search, writes));
-    const text = `${searches.length} searches by the index over ${writes.size} rows, ${anomalies.length} wrong entries`;
+    const anomalies = searches.flatMap((search) => checkSearch(search, writes));
+    const text = `${searches.length} index searches over ${writes.size} rows, ${anomalies.length} wrong entries`;
     return anomalies.length > 0 ? invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`) : valid(name, text);
   },
 });
@@ -53,14 +53,16 @@ function writesByRow(operations: readonly Operation[]): ReadonlyMap<string, read
   return writes;
 }
 
-function judge(search: Operation, writes: ReadonlyMap<string, readonly Write[]>): Anomaly[] {
+function checkSearch(search: Operation, writes: ReadonlyMap<string, readonly Write[]>): Anomaly[] {
   const { completion, input, index, node, calledAt, returnedAt = Number.POSITIVE_INFINITY } = search;
   const [from, to] = input as readonly [number, number];
   const found = entriesIn(completion.type === 'ok' ? completion.output : null);
-  const anomaly = (kind: string, what: string): Anomaly => ({
+  const anomaly = (kind: keyof typeof titles, row: string, problem: string): Anomaly => ({
     name: kind,
-    because: `The search for ${from} to ${to} at ${node} (operation ${index}) ${what}.`,
+    because: `${titles[kind]}: the search for ${from} to ${to} at ${node} (operation ${index}) ${problem}.`,
     operations: [index],
+    keys: [row],
+    values: [row],
     ...(Number.isFinite(returnedAt) ? { at: returnedAt } : {}),
   });
   const anomalies: Anomaly[] = [];
@@ -68,24 +70,32 @@ function judge(search: Operation, writes: ReadonlyMap<string, readonly Write[]>)
   let last = Number.NEGATIVE_INFINITY;
   for (const [value, row] of found) {
     const written = writes.get(row) ?? [];
-    if (value < last) anomalies.push(anomaly('out-of-order', `has ${value} of ${row} behind ${last}`));
+    if (value < last) anomalies.push(anomaly('out-of-order', row, `returned ${row} with ${value} after ${last}`));
     last = value;
-    if (seen.has(row)) anomalies.push(anomaly('duplicate-entry', `has two entries for ${row}`));
+    if (seen.has(row)) anomalies.push(anomaly('duplicate-entry', row, `returned ${row} twice`));
     seen.add(row);
     if (value < from || value > to || !written.some((write) => write.value === value && write.calledAt <= returnedAt)) {
-      anomalies.push(anomaly('phantom-entry', `found ${row} with ${value}, which it never had`));
+      anomalies.push(anomaly('phantom-entry', row, `found ${row} with ${value}, which it never had`));
     } else if (!possibleValues(written, calledAt, returnedAt).includes(value)) {
-      anomalies.push(anomaly('stale-entry', `found ${row} with ${value}, which it no longer had`));
+      anomalies.push(anomaly('stale-entry', row, `found ${row} with ${value}, which it no longer had`));
     }
   }
   for (const [row, written] of writes) {
     if (seen.has(row)) continue;
     const possible = possibleValues(written, calledAt, returnedAt);
     if (possible.some((value) => value === null || value < from || value > to)) continue;
-    anomalies.push(anomaly('missing-entry', `did not find ${row}, which had ${possible.join(' or ')}`));
+    anomalies.push(anomaly('missing-entry', row, `did not find ${row}, which had ${possible.join(' or ')}`));
   }
   return anomalies;
 }
+
+const titles = {
+  'out-of-order': 'Out of order',
+  'duplicate-entry': 'Duplicate entry',
+  'phantom-entry': 'Phantom entry',
+  'stale-entry': 'Stale entry',
+  'missing-entry': 'Missing entry',
+} as const;
 
 const entriesIn = (output: Json): readonly (readonly [value: number, row: string])[] =>
   Array.isArray(output) ? (output as unknown as readonly (readonly [number, string])[]) : [];

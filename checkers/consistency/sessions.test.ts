@@ -3,47 +3,47 @@ import { expect, test } from 'vitest';
 import { type Draft, historyOf, info, names, ok } from '../lib/history.fixture.ts';
 import { sessions } from './sessions.ts';
 
-const judge = (...operations: readonly Draft[]) => sessions().check(historyOf({ operations }));
+const check = (...operations: readonly Draft[]) => sessions().check(historyOf({ operations }));
 const read = (value: number | null, from: number, process = 0, key = 'k') =>
   ok('read', null, value, from, from + 1, { process, key });
 const write = (value: number, from: number, process = 0, key = 'k') =>
   ok('write', value, null, from, from + 1, { process, key });
 
-test('a client that only ever moves on to newer versions is acquitted, also on a lagging replica', () => {
-  expect(judge(write(1, 0), write(2, 10), read(1, 20, 1), read(2, 30, 1), read(2, 40, 0)).valid).toBe('valid');
+test('a client that only moves to newer versions passes, even on a lagging replica', () => {
+  expect(check(write(1, 0), write(2, 10), read(1, 20, 1), read(2, 30, 1), read(2, 40, 0)).valid).toBe('valid');
 });
 
-test('two clients that see two writes in opposite orders are convicted: there is no order of versions', () => {
-  const verdict = judge(write(1, 0, 8), write(2, 0, 9), read(1, 10, 0), read(2, 20, 0), read(2, 10, 1), read(1, 20, 1));
+test('detects two clients that see two writes in opposite orders', () => {
+  const verdict = check(write(1, 0, 8), write(2, 0, 9), read(1, 10, 0), read(2, 20, 0), read(2, 10, 1), read(1, 20, 1));
   expect(names(verdict)).toEqual(['no-monotonic-reads']);
   expect(verdict.anomalies[0]?.operations).toHaveLength(4);
 });
 
-test('a client that reads nothing after it has written is convicted by that alone', () => {
-  expect(names(judge(write(1, 0), read(null, 10)))).toEqual(['no-read-your-writes']);
+test('detects a client that reads null after its own write', () => {
+  expect(names(check(write(1, 0), read(null, 10)))).toEqual(['no-read-your-writes']);
 });
 
-test('a guarantee that was not asked for is not held against the system', () => {
+test('checks only the requested guarantees', () => {
   const history = historyOf({ operations: [write(1, 0), read(null, 10)] });
   expect(sessions({ guarantees: ['monotonic-reads'] }).check(history).valid).toBe('unknown');
 });
 
-test('a write whose fate is unknown promises its client nothing', () => {
+test('a write with an unknown outcome constrains nothing', () => {
   const lost = info('write', 1, 0, 5, { process: 0, key: 'k' });
-  expect(judge(lost, read(null, 10), read(null, 20)).valid).toBe('unknown');
+  expect(check(lost, read(null, 10), read(null, 20)).valid).toBe('unknown');
 });
 
-test('where a value was written twice a read tells nothing, and the answer is unknown', () => {
-  expect(judge(write(1, 0), write(1, 10), read(1, 20)).valid).toBe('unknown');
+test('is unknown if a value was written twice', () => {
+  expect(check(write(1, 0), write(1, 10), read(1, 20)).valid).toBe('unknown');
 });
 
-test('agrees with a search through all orders of versions', () => {
+test('agrees with a brute-force search over version orders', () => {
   const step = fc.record({
     process: fc.nat(2),
     reads: fc.boolean(),
     value: fc.nat(3),
   });
-  let convicted = 0;
+  let rejected = 0;
   fc.assert(
     fc.property(fc.array(step, { maxLength: 9 }), (steps) => {
       const written = new Set<number>();
@@ -70,11 +70,11 @@ test('agrees with a search through all orders of versions', () => {
           return fine;
         });
       });
-      const verdict = judge(...operations).valid;
-      if (!possible) convicted++;
+      const verdict = check(...operations).valid;
+      if (!possible) rejected++;
       expect(verdict === 'invalid').toBe(!possible);
     }),
     { seed: 7, numRuns: 2000 },
   );
-  expect(convicted).toBeGreaterThan(200);
+  expect(rejected).toBeGreaterThan(200);
 });

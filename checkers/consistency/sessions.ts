@@ -1,10 +1,9 @@
 /**
- * The four session guarantees (Terry et al., PDIS 1994) on registers, key by key: what one client has read or written is not
- * undone for it, whichever replica it asks next.
+ * Checks the four session guarantees (Terry et al., PDIS 1994) on each register: a client never goes back to a version older
+ * than one that it read or wrote, whichever replica it uses next.
  *
- * Each guarantee says of two operations of a session which version is the newer one. Replicas may disagree for a while, but
- * there is one order of versions in the end; where the guarantees together ask for a cycle, at least one of them was broken.
- * Values must be unique for their key, or a read does not tell which write it saw.
+ * Each guarantee orders the versions of two operations in a session. Replicas may lag, but there is one order of versions, so a
+ * cycle proves that a guarantee was violated. Values must be unique per key, so that each read identifies its write.
  */
 import type { History, Json, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
@@ -19,7 +18,7 @@ export const sessionGuarantees = [
 export type SessionGuarantee = (typeof sessionGuarantees)[number];
 
 export interface SessionOptions {
-  /** All four where absent. */
+  /** The guarantees to check. Default: all four. */
   readonly guarantees?: readonly SessionGuarantee[];
 }
 
@@ -28,32 +27,28 @@ const name = 'sessions';
 export const sessions = ({ guarantees = sessionGuarantees }: SessionOptions = {}): Checker => ({
   name,
   check: ({ operations }: History): Verdict => {
-    const known = ['read', 'write', 'cas'];
-    const stranger = operations.find(({ action }) => !known.includes(action));
-    if (stranger !== undefined)
-      return unknown(name, `sessions are judged on registers, which have no ${stranger.action}`);
+    const other = operations.find(({ action }) => !['read', 'write', 'cas'].includes(action));
+    if (other !== undefined)
+      return unknown(name, `this checker supports only read, write and cas, not ${other.action}`);
     const anomalies: Anomaly[] = [];
     let steps = 0;
-    for (const its of byKey(operations)) {
-      const key = its[0]?.key ?? 'the register';
-      const repeated = valueWrittenTwice(its);
+    for (const group of byKey(operations)) {
+      const key = group[0]?.key ?? 'the register';
+      const repeated = valueWrittenTwice(group);
       if (repeated !== undefined)
-        return unknown(
-          name,
-          `${repeated} was written to ${key} more than once, so a read does not tell which write it saw`,
-        );
-      const orders = ordersOf(its, guarantees);
+        return unknown(name, `${repeated} was written to ${key} more than once, so a read does not identify its write`);
+      const orders = ordersOf(group, guarantees);
       steps += orders.length;
       const cycle = shortestCycle(orders);
-      if (cycle !== undefined) anomalies.push(told(key, cycle));
+      if (cycle !== undefined) anomalies.push(anomalyOf(key, cycle));
     }
     if (anomalies.length > 0) return invalid(name, anomalies, anomalies[0]?.because ?? '');
-    if (steps === 0) return unknown(name, 'no client touched a key twice');
+    if (steps === 0) return unknown(name, 'no client accessed a key twice');
     return valid(name, `${steps} steps within sessions, each to the same version or a newer one`);
   },
 });
 
-/** `before` is an older version than `after`: this session has moved from the one to the other. */
+/** A session moved from version `before` to version `after`, so `before` must be older. */
 interface Order {
   readonly before: string;
   readonly after: string;
@@ -63,15 +58,15 @@ interface Order {
 
 const textOf = (value: Json | undefined): string => JSON.stringify(value ?? null);
 
-/** What a register says that was never written. */
+/** The value of a register that was never written. */
 const initial = textOf(null);
 
 const writtenBy = ({ action, input }: Operation): string =>
   textOf(action === 'cas' ? (input as readonly Json[])[1] : input);
 
-function valueWrittenTwice(its: readonly Operation[]): string | undefined {
+function valueWrittenTwice(group: readonly Operation[]): string | undefined {
   const seen = new Set([initial]);
-  for (const operation of its) {
+  for (const operation of group) {
     if (operation.action === 'read' || operation.completion.type === 'fail') continue;
     const value = writtenBy(operation);
     if (seen.has(value)) return value;
@@ -80,7 +75,7 @@ function valueWrittenTwice(its: readonly Operation[]): string | undefined {
   return undefined;
 }
 
-function ordersOf(its: readonly Operation[], guarantees: readonly SessionGuarantee[]): Order[] {
+function ordersOf(group: readonly Operation[], guarantees: readonly SessionGuarantee[]): Order[] {
   const orders: Order[] = [];
   const lastRead = new Map<number, Operation>();
   const lastWrite = new Map<number, Operation>();
@@ -94,7 +89,7 @@ function ordersOf(its: readonly Operation[], guarantees: readonly SessionGuarant
     if (from !== undefined && before !== after && guarantees.includes(guarantee))
       orders.push({ before, after, guarantee, operations: [from, to] });
   };
-  for (const operation of its) {
+  for (const operation of group) {
     const { process, action, completion } = operation;
     const read = lastRead.get(process);
     const write = lastWrite.get(process);
@@ -110,20 +105,20 @@ function ordersOf(its: readonly Operation[], guarantees: readonly SessionGuarant
     const value = writtenBy(operation);
     if (read !== undefined) add('writes-follow-reads', read, operation, seenBy(read), value);
     if (write !== undefined) add('monotonic-writes', write, operation, writtenBy(write), value);
-    // A write whose fate is unknown is promised nothing: it may never have happened.
+    // A write with an unknown outcome may never have happened, so it constrains nothing later.
     if (completion.type === 'ok') lastWrite.set(process, operation);
   }
-  // Nothing is older than a register that was never written: to come from there is always right.
+  // The initial value is older than every other, so moving away from it is always legal.
   return orders.filter(({ before }) => before !== initial);
 }
 
 const seenBy = ({ completion }: Operation): string => textOf(completion.type === 'ok' ? completion.output : null);
 
-/** Breadth first from each version; histories have few versions a key. */
+/** Searches breadth-first from each version, which is fast enough because a key has few versions. */
 function shortestCycle(orders: readonly Order[]): readonly Order[] | undefined {
-  // Back to the beginning is a cycle by itself.
-  const forgotten = orders.find(({ after }) => after === initial);
-  if (forgotten !== undefined) return [forgotten];
+  // Returning to the initial value is a violation by itself.
+  const reset = orders.find(({ after }) => after === initial);
+  if (reset !== undefined) return [reset];
   const from = new Map<string, Order[]>();
   for (const order of orders) {
     const known = from.get(order.before);
@@ -138,15 +133,15 @@ function shortestCycle(orders: readonly Order[]): readonly Order[] | undefined {
   return best;
 }
 
-/** The shortest one through this version that has fewer steps than `most`. */
+/** The shortest cycle through `start` with fewer than `limit` steps. */
 function cycleThrough(
   start: string,
   from: ReadonlyMap<string, readonly Order[]>,
-  most: number,
+  limit: number,
 ): readonly Order[] | undefined {
   const reached = new Map<string, Order>();
   let front = [start];
-  for (let length = 1; length < most && front.length > 0; length++) {
+  for (let length = 1; length < limit && front.length > 0; length++) {
     const next: string[] = [];
     for (const order of front.flatMap((version) => from.get(version) ?? [])) {
       if (order.after === start) {
@@ -163,17 +158,18 @@ function cycleThrough(
   return undefined;
 }
 
-function told(key: string, cycle: readonly Order[]): Anomaly {
+function anomalyOf(key: string, cycle: readonly Order[]): Anomaly {
   const steps = cycle.map(
     ({ before, after, guarantee, operations: [first, second] }) =>
-      `${after} after ${before} (process ${first.process}, operations ${first.index} and ${second.index}: ${guarantee})`,
+      `${after} after ${before} (client ${first.process}, operations ${first.index} and ${second.index}: ${guarantee})`,
   );
   const broken = new Set(cycle.map(({ guarantee }) => guarantee));
   const operations = [...new Set(cycle.flatMap((order) => order.operations.map(({ index }) => index)))];
   const only = broken.size === 1 ? [...broken][0] : undefined;
   return {
     name: only === undefined ? 'broken-session' : `no-${only}`,
-    because: `Clients saw versions of ${key} in orders that contradict each other: ${steps.join('; ')}.`,
+    because: `Session guarantee violated: clients saw versions of ${key} in contradictory orders: ${steps.join('; ')}.`,
     operations,
+    values: [...new Set(cycle.flatMap(({ before, after }) => [before, after]))].map((text) => JSON.parse(text) as Json),
   };
 }

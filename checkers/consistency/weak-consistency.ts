@@ -1,9 +1,8 @@
 /**
- * What a history may still have where it is not linearizable: sequential consistency, and for registers regular and safe
- * reads (see porcupine-ts, which has the definitions and their papers).
+ * Checks levels below linearizability: sequential consistency, and regular and safe registers. porcupine-ts has the definitions
+ * and their sources.
  *
- * Sequential consistency is a property of all keys together, so it is asked of the whole history, while
- * the others are asked key by key.
+ * Sequential consistency does not compose, so it is checked on all keys together. The other levels are checked per key.
  */
 import {
   checkRegular,
@@ -15,18 +14,21 @@ import {
 } from 'pitchpole/porcupine-ts';
 import type { History, Json, Operation } from '../../harness/core/model/types.ts';
 import { type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
+import { append } from '../models/collections.ts';
 import { models } from '../models/models.ts';
 
-/** From the strongest; `sequential` and `regular` are not comparable. */
+/** Strongest first. `sequential` and `regular` are not comparable. */
 export const weakerLevels = ['sequential', 'regular', 'safe'] as const;
 export type WeakerLevel = (typeof weakerLevels)[number];
 
 export interface WeakerOptions {
+  /** The level to check. Required. */
   readonly level: WeakerLevel;
-  /** One of `models`. */
+  /** The name of the model, such as `register`. Required. */
   readonly model: string;
-  /** What the object holds at first; default: what the model says. */
+  /** The initial value of the object. Default: the model's. */
   readonly initial?: Json;
+  /** The search budget for `sequential`, in configurations. Default: that of porcupine-ts. */
   readonly configurations?: number;
 }
 
@@ -36,27 +38,27 @@ export const weaker = (options: WeakerOptions): Checker => ({
 });
 
 function sequential({ operations }: History, { model: name, initial, configurations }: WeakerOptions): Verdict {
-  const usual = Object.hasOwn(models, name) ? models[name] : undefined;
-  const adapter = initial === undefined ? usual : usual?.startingWith?.(initial);
-  const stranger = operations.find(({ action }) => adapter?.actions.includes(action) !== true);
-  if (adapter === undefined || stranger !== undefined) {
-    return unknown('sequential', `the model ${name} does not know ${stranger?.action ?? 'such a history'}`);
+  const base = Object.hasOwn(models, name) ? models[name] : undefined;
+  const adapter = initial === undefined ? base : base?.startingWith?.(initial);
+  const other = operations.find(({ action }) => adapter?.actions.includes(action) !== true);
+  if (adapter === undefined || other !== undefined) {
+    return unknown('sequential', `the model ${name} does not support ${other?.action ?? 'this history'}`);
   }
   const keyOf = (index: number): string => operations[index]?.key ?? '';
   const hasKeys = operations.some(({ key }) => key !== undefined);
-  return adapter.ask(operations, (model, asked, indices): Verdict => {
-    const keyed = asked.map((one, at) => ({ ...one, input: { key: keyOf(indices[at] ?? -1), input: one.input } }));
+  return adapter.ask(operations, (model, calls, indices): Verdict => {
+    const keyed = calls.map((call, at) => ({ ...call, input: { key: keyOf(indices[at] ?? -1), input: call.input } }));
     const options = { budget: { configurations } };
-    const result = hasKeys ? checkSequential(perKey(model), keyed, options) : checkSequential(model, asked, options);
+    const result = hasKeys ? checkSequential(perKey(model), keyed, options) : checkSequential(model, calls, options);
     if (result.verdict === 'unknown') return unknown('sequential', result.reason);
-    if (result.verdict === 'valid') return valid('sequential', `${asked.length} operations: sequentially consistent`);
+    if (result.verdict === 'valid') return valid('sequential', `${calls.length} operations: sequentially consistent`);
     const { message, blocked } = result.counterexample;
     const stuck = blocked.map(({ operation }) => indices[operation] ?? -1);
     return invalid('sequential', [{ name: 'nonsequential', because: message, operations: stuck }], message);
   });
 }
 
-/** One such object for each key. */
+/** Lifts a model to one independent object per key. */
 const perKey = <S, I, O>(model: Model<S, I, O>): Model<S, { readonly key: string; readonly input: I }, O> => ({
   name: model.name,
   init: model.init,
@@ -71,45 +73,40 @@ const perKey = <S, I, O>(model: Model<S, I, O>): Model<S, { readonly key: string
 });
 
 function register({ operations }: History, { level, initial = null }: WeakerOptions): Verdict {
-  const stranger = operations.find(({ action }) => action !== 'read' && action !== 'write');
-  if (stranger !== undefined)
-    return unknown(level, `${level} is a property of registers, and does not know ${stranger.action}`);
-  const judge = level === 'regular' ? checkRegular : checkSafe;
-  const anomalies = [...byKey(operations.filter(({ completion }) => completion.type !== 'fail'))].flatMap((its) =>
-    judge<Json>(its.map(registerOperation), { initial }).violations.map(({ read, overwrittenBy, message }) => ({
+  const other = operations.find(({ action }) => action !== 'read' && action !== 'write');
+  if (other !== undefined) return unknown(level, `${level} registers have only reads and writes, not ${other.action}`);
+  const check = level === 'regular' ? checkRegular : checkSafe;
+  const anomalies = [...byKey(operations.filter(({ completion }) => completion.type !== 'fail'))].flatMap((group) =>
+    check<Json>(group.map(registerOperation), { initial }).violations.map(({ read, overwrittenBy, message }) => ({
       name: level === 'regular' ? 'irregular-read' : 'unsafe-read',
       because: message,
-      operations: [read, ...(overwrittenBy === undefined ? [] : [overwrittenBy])].map((at) => its[at]?.index ?? -1),
+      operations: [read, ...(overwrittenBy === undefined ? [] : [overwrittenBy])].map((at) => group[at]?.index ?? -1),
     })),
   );
   const counted = `${operations.length} operations`;
   const [first] = anomalies;
   return first === undefined
-    ? valid(level, `${counted}: reads as of a ${level} register`)
+    ? valid(level, `${counted}: a ${level} register`)
     : invalid(
         level,
         anomalies,
-        `${counted}: ${anomalies.length} reads that no ${level} register gives. ${first.because}`,
+        `${counted}: ${anomalies.length} reads are impossible in a ${level} register. ${first.because}`,
       );
 }
 
-/** The operations of each key, in their order. */
+/** Groups operations by key, and keeps their order. */
 export function byKey(operations: readonly Operation[]): Iterable<readonly Operation[]> {
   const groups = new Map<string | undefined, Operation[]>();
-  for (const operation of operations) {
-    const group = groups.get(operation.key);
-    if (group) group.push(operation);
-    else groups.set(operation.key, [operation]);
-  }
+  for (const operation of operations) append(groups, operation.key, operation);
   return groups.values();
 }
 
 export function registerOperation({ process, action, input, calledAt, returnedAt, completion }: Operation) {
-  const asked: RegisterInput<Json> = action === 'read' ? { action } : { action: 'write', value: input };
+  const call: RegisterInput<Json> = action === 'read' ? { action } : { action: 'write', value: input };
   const returned = completion.type === 'ok' && returnedAt !== undefined;
   return {
     process,
-    input: asked,
+    input: call,
     call: calledAt,
     ...(returned ? { return: returnedAt, output: completion.output } : {}),
   };

@@ -11,8 +11,8 @@ test('an empty history is valid', () => {
   expect(check([]).valid).toBe('valid');
 });
 
-describe('lost', () => {
-  test('acknowledged, and in none of the last reads', () => {
+describe('a lost write', () => {
+  test('is an acknowledged value that no final read has', () => {
     const verdict = check([
       ok('append', 1, null, 0, 10, key),
       ok('append', 2, null, 20, 30, { ...key, node: 'n2' }),
@@ -24,17 +24,17 @@ describe('lost', () => {
     expect(verdict.anomalies[0]?.because).toContain('n2');
   });
 
-  test('not by a read during the load, though no other follows: a replica may lag', () => {
+  test('is not proven by a read in the main phase, because a replica may lag', () => {
     const read = ok('read', null, [], 20, 30, { ...key, phase: 'main' });
     expect(check([ok('append', 1, null, 0, 10, key), read]).valid).toBe('unknown');
   });
 
-  test('by the node to which the client was sent on', () => {
+  test('is attributed to the node that the client was redirected to', () => {
     const { summary } = check([ok('add', 1, { by: 'n5' }, 0, 10, key), ok('read', null, [], 100, 110, final)]);
     expect(summary).toContain('n5 acknowledged 1');
   });
 
-  test('not when one of the last reads has it: another was stale, and that is another checker’s business', () => {
+  test('is not reported if one final read has the value', () => {
     const verdict = check([
       ok('append', 1, null, 0, 10, key),
       ok('read', null, [], 100, 110, { ...final, node: 'n1' }),
@@ -43,7 +43,7 @@ describe('lost', () => {
     expect(verdict.valid).toBe('valid');
   });
 
-  test('not when the outcome was unknown or the run ended before it', () => {
+  test('is not reported if the outcome is unknown or the operation is open', () => {
     const verdict = check([
       info('append', 1, 0, 10, key),
       open('append', 2, 20, key),
@@ -52,11 +52,11 @@ describe('lost', () => {
     expect(verdict.valid).toBe('valid');
   });
 
-  test('not when the write was refused', () => {
+  test('is not reported if the write failed', () => {
     expect(check([fail('append', 1, 0, 10, key), ok('read', null, [], 100, 110, final)]).valid).toBe('valid');
   });
 
-  test('each key by itself', () => {
+  test('is checked per key', () => {
     const verdict = check([
       ok('append', 1, null, 0, 10, { key: 'a' }),
       ok('append', 2, null, 0, 10, { key: 'b' }),
@@ -66,26 +66,26 @@ describe('lost', () => {
     expect(names(verdict)).toEqual(['lost-write', 'phantom-read']);
   });
 
-  test('members of a set too', () => {
+  test('is detected in sets too', () => {
     const history = [ok('add', 1, null, 0, 10, key), ok('add', 2, null, 0, 10, key)];
     expect(names(check([...history, ok('read', null, [2], 100, 110, final)]))).toEqual(['lost-write']);
     expect(check([...history, ok('read', null, [2, 1], 100, 110, final)]).valid).toBe('valid');
   });
 });
 
-describe('unknown', () => {
-  test('when nobody looked again after the acknowledgement', () => {
+describe('the verdict is unknown', () => {
+  test('if no read follows the acknowledgement', () => {
     expect(check([ok('append', 1, null, 0, 10, key)]).valid).toBe('unknown');
     expect(check([ok('read', null, [], 0, 5, key), ok('append', 1, null, 6, 10, key)]).valid).toBe('unknown');
   });
 
-  test('when the last reads got no answer', () => {
+  test('if the final reads did not succeed', () => {
     expect(check([ok('append', 1, null, 0, 10, key), info('read', null, 100, 110, final)]).valid).toBe('unknown');
   });
 });
 
-describe('never written', () => {
-  test('a value that nobody wrote, that was refused, or that was not yet asked for', () => {
+describe('a phantom read', () => {
+  test('is a value whose write is missing, failed, or had not begun', () => {
     expect(names(check([ok('read', null, [7], 0, 10, final)]))).toEqual(['phantom-read']);
     expect(names(check([fail('append', 7, 0, 5, key), ok('read', null, [7], 10, 20, final)]))).toEqual([
       'phantom-read',
@@ -98,7 +98,7 @@ describe('never written', () => {
     expect(names(check(early))).toEqual(['phantom-read']);
   });
 
-  test('not a write under way, nor one of unknown outcome', () => {
+  test('is not reported for a pending or indefinite write', () => {
     expect(
       check([
         ok('append', 7, null, 0, 50, key),
@@ -110,8 +110,8 @@ describe('never written', () => {
   });
 });
 
-describe('doubled', () => {
-  test('a value that was written once and is there twice, even of unknown outcome', () => {
+describe('a duplicate', () => {
+  test('is a value that appears twice after one write, even an indefinite one', () => {
     expect(
       names(
         check([
@@ -126,20 +126,20 @@ describe('doubled', () => {
     ]);
   });
 
-  test('not one that was written twice', () => {
+  test('is not reported if the value was written twice', () => {
     const twice = [ok('append', 7, null, 0, 5, key), ok('append', 7, null, 6, 9, key)];
     expect(check([...twice, ok('read', null, [7, 7], 10, 20, final)]).valid).toBe('valid');
   });
 });
 
-test('counts every loss and tells the first few', () => {
+test('counts every loss and lists the first few', () => {
   const appends = Array.from({ length: 20 }, (_, i) => ok('append', i, null, i, i + 0.5, key));
   const verdict = check([...appends, ok('read', null, [], 100, 110, final)]);
   expect(verdict.details).toMatchObject({ acknowledged: 20, lost: 20 });
   expect(verdict.anomalies).toHaveLength(5);
 });
 
-test('convicts exactly when something was dropped, doubled or invented', () => {
+test('fails exactly if a value was dropped, duplicated or invented', () => {
   const write = fc.constantFrom('ok', 'info', 'fail');
   fc.assert(
     fc.property(
@@ -170,8 +170,8 @@ test('convicts exactly when something was dropped, doubled or invented', () => {
   );
 });
 
-describe('of an asynchronous primary', () => {
-  /** One write every 10 ms by a primary of 600 ms; the next one comes then. What is in no last read was lost. */
+describe('with asynchronous replication', () => {
+  /** A primary acknowledges one write every 10 ms and is replaced after 600 ms. Values missing from the final read are lost. */
   const run = (lost: (value: number) => boolean) => {
     const values = Array.from({ length: 60 }, (_, value) => value);
     return historyOf({
@@ -183,18 +183,18 @@ describe('of an asynchronous primary', () => {
       events: [note('n1', 'leader', { term: 1 }, 0), note('n2', 'leader', { term: 2 }, 600)],
     });
   };
-  const judge = (lost: (value: number) => boolean) => dataLoss({ lossWithinMs: 100 }).check(run(lost)).valid;
+  const validity = (lost: (value: number) => boolean) => dataLoss({ lossWithinMs: 100 }).check(run(lost)).valid;
 
-  test('the newest writes may be lost at a failover, as far as the bound goes, and no others', () => {
+  test('a failover may lose only the writes within the bound', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 59 }), (value) => {
-        expect(judge((one) => one === value)).toBe(value >= 49 ? 'valid' : 'invalid');
+        expect(validity((written) => written === value)).toBe(value >= 49 ? 'valid' : 'invalid');
       }),
       { seed: 5 },
     );
   });
 
-  test('nothing may be lost of a primary that nobody followed', () => {
+  test('nothing may be lost without a failover', () => {
     const history = run((value) => value === 59);
     expect(dataLoss({ lossWithinMs: 100 }).check({ ...history, events: [] }).valid).toBe('invalid');
   });

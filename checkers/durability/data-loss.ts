@@ -1,199 +1,209 @@
 /**
- * Acknowledged, then gone; read, though never written; there twice. For workloads that only add unique values (`append`,
- * `add`) and read everything back.
+ * Detects lost writes, phantom reads and duplicates, for workloads that only add unique values (`append`, `add`) and read all
+ * of them back.
  *
- * A value counts as lost only against reads that were called after its acknowledgement and that lie in
- * its future for good. One read that misses it is a stale read; lost is what even the last reads do not have. So the
- * reads after everything is healed decide, and a key without one is `unknown`, not valid.
+ * A single read that misses a value may just be stale. A value is lost only if every final read lacks it and at least one of
+ * them began after its acknowledgement. A key without such a read makes the verdict unknown.
  */
 import { milliseconds } from '../../harness/core/model/define.ts';
 import type { History, Json, JsonObject, Operation } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
+import { append } from '../models/collections.ts';
 import { lossAtFailover } from './loss-at-failover.ts';
 
 const name = 'data-loss';
-/** Anomalies told one by one for each key and kind; the rest are counted. */
-const told = 5;
+/** Anomalies that are listed for each key and kind. The rest are only counted. */
+const maxListed = 5;
 
 export interface DataLossOptions {
-  /** What asynchronous replication promises: of a deposed primary no more is lost than it acknowledged in its last so many ms. */
+  /**
+   * For asynchronous replication: a failover may lose the writes that the old primary acknowledged within this many milliseconds
+   * of its last acknowledgement. Default: no loss is tolerated.
+   */
   readonly lossWithinMs?: number;
 }
 
 export const dataLoss = (options: DataLossOptions = {}): Checker => ({
   name,
-  check: (history) => judge(history, options),
+  check: (history) => check(history, options),
 });
 
-interface Count {
+interface Counts {
   acknowledged: number;
   lost: number;
-  /** Of those lost: as many as a failover may cost. */
-  excused: number;
+  /** Lost values that a failover explains. */
+  tolerated: number;
   phantoms: number;
   duplicated: number;
-  /** Outcome unknown to the client, but there in the end. */
+  /** Values with an unknown outcome that are in a final read. */
   recovered: number;
-  /** Acknowledged values that no later read can speak for. */
+  /** Acknowledged values with no final read after them. */
   unread: number;
 }
 
-function judge(history: History, { lossWithinMs }: DataLossOptions): Verdict {
+function check(history: History, { lossWithinMs }: DataLossOptions): Verdict {
   const mayBeLost = lossWithinMs === undefined ? () => false : lossAtFailover(history, milliseconds(lossWithinMs));
-  const keys = new Map<string, Operation[]>();
+  const byKey = new Map<string, Operation[]>();
   for (const operation of history.operations) {
-    if (!['append', 'add', 'read'].includes(operation.action)) continue;
-    const key = operation.key ?? '';
-    const group = keys.get(key);
-    if (group) group.push(operation);
-    else keys.set(key, [operation]);
+    if (['append', 'add', 'read'].includes(operation.action)) append(byKey, operation.key ?? '', operation);
   }
-  const anomalies: Anomaly[] = [];
-  const count: Count = { acknowledged: 0, lost: 0, excused: 0, phantoms: 0, duplicated: 0, recovered: 0, unread: 0 };
-  for (const [key, operations] of keys) judgeKey(key, operations, { anomalies, count, mayBeLost });
-  const { acknowledged, lost, phantoms, duplicated, recovered, unread } = count;
-  const text = `${acknowledged} acknowledged, ${lost} lost, ${phantoms} never written, ${duplicated} doubled, ${recovered} of unknown outcome found`;
-  const { excused, ...counted } = count;
-  const details = { ...counted, ...(lossWithinMs === undefined ? {} : { excused }), keys: keys.size };
+  const counts: Counts = {
+    acknowledged: 0,
+    lost: 0,
+    tolerated: 0,
+    phantoms: 0,
+    duplicated: 0,
+    recovered: 0,
+    unread: 0,
+  };
+  const anomalies = [...byKey].flatMap(([key, operations]) => {
+    const index = indexKey(key, operations);
+    const listed = new Map<string, number>();
+    return [...findLosses(index, counts, mayBeLost), ...findExtraValues(index, counts)].filter((anomaly) => {
+      const count = (listed.get(anomaly.name) ?? 0) + 1;
+      listed.set(anomaly.name, count);
+      return count <= maxListed;
+    });
+  });
+  const { tolerated, ...others } = counts;
+  const { acknowledged, lost, phantoms, duplicated, recovered, unread } = others;
+  const text = `${acknowledged} acknowledged, ${lost} lost, ${phantoms} never written, ${duplicated} duplicated, ${recovered} of unknown outcome found`;
+  const details = { ...others, ...(lossWithinMs === undefined ? {} : { excused: tolerated }), keys: byKey.size };
   if (anomalies.length > 0) return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`, details);
-  if (unread > 0)
-    return unknown(name, `${text}; ${unread} acknowledged values were never looked for afterwards`, details);
+  if (unread > 0) return unknown(name, `${text}; no final read followed ${unread} acknowledged values`, details);
   return valid(name, text, details);
 }
 
 interface Read {
   readonly operation: Operation;
   readonly values: readonly Json[];
-  readonly keys: ReadonlySet<string>;
+  readonly ids: ReadonlySet<string>;
+}
+
+/** The operations on one key. Values are identified by their JSON text. */
+interface KeyIndex {
+  /** ` in k0` for messages, or empty if there are no keys. */
+  readonly inKey: string;
+  readonly writes: ReadonlyMap<string, readonly Operation[]>;
+  /** The successful reads, in call order. */
+  readonly reads: readonly Read[];
 }
 
 const idOf = (value: Json): string => JSON.stringify(value);
 
-interface Judgement {
-  readonly anomalies: Anomaly[];
-  readonly count: Count;
-  readonly mayBeLost: (write: Operation) => boolean;
-}
-
-function judgeKey(key: string, operations: readonly Operation[], { anomalies, count, mayBeLost }: Judgement): void {
+function indexKey(key: string, operations: readonly Operation[]): KeyIndex {
   const writes = new Map<string, Operation[]>();
   const reads: Read[] = [];
   for (const operation of operations) {
     const { action, input, completion } = operation;
-    if (action !== 'read') {
-      const id = idOf(input);
-      writes.set(id, [...(writes.get(id) ?? []), operation]);
-    } else if (completion.type === 'ok' && Array.isArray(completion.output)) {
+    if (action !== 'read') append(writes, idOf(input), operation);
+    else if (completion.type === 'ok' && Array.isArray(completion.output)) {
       const values: readonly Json[] = completion.output;
-      reads.push({ operation, values, keys: new Set(values.map(idOf)) });
+      reads.push({ operation, values, ids: new Set(values.map(idOf)) });
     }
   }
   reads.sort((a, b) => a.operation.calledAt - b.operation.calledAt);
-  const shown: Record<string, number> = {};
-  const tell = (anomaly: Anomaly): void => {
-    shown[anomaly.name] = (shown[anomaly.name] ?? 0) + 1;
-    if ((shown[anomaly.name] as number) <= told) anomalies.push(anomaly);
-  };
-  const inKey = key === '' ? '' : ` in ${key}`;
+  return { inKey: key === '' ? '' : ` in ${key}`, writes, reads };
+}
 
-  const finals = lastReads(reads);
-  for (const [id, asked] of writes) {
+function* findLosses(
+  { inKey, writes, reads }: KeyIndex,
+  counts: Counts,
+  mayBeLost: (write: Operation) => boolean,
+): Generator<Anomaly> {
+  const finals = finalReads(reads);
+  for (const [id, attempts] of writes) {
     const acknowledgedAt = Math.min(
-      ...asked.map(({ completion, returnedAt }) =>
-        completion.type === 'ok' && returnedAt !== undefined ? returnedAt : Number.POSITIVE_INFINITY,
-      ),
+      ...attempts.map(({ completion, returnedAt = Infinity }) => (completion.type === 'ok' ? returnedAt : Infinity)),
     );
-    const there = finals.some(({ keys }) => keys.has(id));
-    if (acknowledgedAt === Number.POSITIVE_INFINITY) {
-      if (there && asked.some(({ completion }) => completion.type === 'info')) count.recovered++;
+    const isPresent = finals.some(({ ids }) => ids.has(id));
+    if (acknowledgedAt === Infinity) {
+      if (isPresent && attempts.some(({ completion }) => completion.type === 'info')) counts.recovered++;
       continue;
     }
-    count.acknowledged++;
-    // A read during the load that misses it may just be stale.
-    const judges = finals.filter(({ operation }) => operation.calledAt >= acknowledgedAt && operation.phase !== 'main');
-    if (judges.length === 0) {
-      if (!there) count.unread++;
+    counts.acknowledged++;
+    if (isPresent) continue;
+    // A read during the main phase may just be stale.
+    const later = finals.filter(({ operation }) => operation.calledAt >= acknowledgedAt && operation.phase !== 'main');
+    const last = later.at(-1)?.operation;
+    if (last === undefined) {
+      counts.unread++;
       continue;
     }
-    if (there) continue;
-    const seenBefore = reads.findLast(({ keys }) => keys.has(id));
-    const witness = judges.at(-1) as Read;
-    const write = asked.find(({ completion }) => completion.type === 'ok') as Operation;
-    count.lost++;
+    const write = attempts.find(({ completion }) => completion.type === 'ok') as Operation;
+    counts.lost++;
     if (mayBeLost(write)) {
-      count.excused++;
+      counts.tolerated++;
       continue;
     }
-    tell({
+    const seenBy = reads.findLast(({ ids }) => ids.has(id))?.operation.index;
+    const seen = seenBy === undefined ? '' : ` and operation ${seenBy} read it`;
+    const missingFrom = later.length > 1 ? `all ${later.length} final reads, the last` : 'the final read';
+    yield {
       name: 'lost-write',
-      because: `${acknowledgerOf(write)} acknowledged ${id}${inKey} (operation ${write.index})${
-        seenBefore ? `, operation ${seenBefore.operation.index} saw it` : ''
-      }, and in the end it is gone: ${witness.operation.node} does not have it (operation ${witness.operation.index})${
-        judges.length > 1 ? `, nor does any other of ${judges.length} last reads` : ''
-      }.`,
-      operations: [write.index, ...(seenBefore ? [seenBefore.operation.index] : []), witness.operation.index],
+      because: `Lost write: ${acknowledgerOf(write)} acknowledged ${id}${inKey} (operation ${write.index})${seen}, but it is missing from ${missingFrom} at ${last.node} (operation ${last.index}).`,
+      operations: [write.index, ...(seenBy === undefined ? [] : [seenBy]), last.index],
+      values: [write.input],
       at: acknowledgedAt,
-    });
+    };
   }
+}
 
+/** Finds phantoms and duplicates. Each value is reported once. */
+function* findExtraValues({ inKey, writes, reads }: KeyIndex, counts: Counts): Generator<Anomaly> {
   const phantoms = new Set<string>();
-  const doubled = new Set<string>();
-  for (const { operation, values, keys } of reads) {
-    for (const id of keys) {
-      if (phantoms.has(id)) continue;
-      const asked = writes.get(id);
-      const possible = asked?.some(
-        ({ completion, calledAt }) => completion.type !== 'fail' && calledAt <= (operation.returnedAt as number),
+  const duplicates = new Set<string>();
+  for (const { operation, values, ids } of reads) {
+    const { index, node, returnedAt } = operation;
+    const evidence = (id: string) => ({ values: [JSON.parse(id) as Json], ...defined({ at: returnedAt }) });
+    for (const id of ids) {
+      const attempts = writes.get(id);
+      const isExplained = attempts?.some(
+        ({ completion, calledAt }) => completion.type !== 'fail' && calledAt <= (returnedAt as number),
       );
-      if (possible) continue;
+      if (isExplained || phantoms.has(id)) continue;
       phantoms.add(id);
-      count.phantoms++;
-      const why =
-        asked === undefined
-          ? 'nobody wrote it'
-          : asked.every(({ completion }) => completion.type === 'fail')
-            ? `its write (operation ${asked[0]?.index}) was refused${reasonOf(asked[0])}`
-            : `its write (operation ${asked[0]?.index}) had not begun`;
-      tell({
-        name: 'phantom-read',
-        because: `${id} was read${inKey} by operation ${operation.index} at ${operation.node}, but ${why}.`,
-        operations: [operation.index, ...(asked ? [(asked[0] as Operation).index] : [])],
-        ...defined({ at: operation.returnedAt }),
-      });
+      counts.phantoms++;
+      const because = `Phantom read: ${node} returned ${id}${inKey} (operation ${index}), but ${whyImpossible(attempts ?? [])}.`;
+      const operations = attempts?.[0] === undefined ? [index] : [index, attempts[0].index];
+      yield { name: 'phantom-read', because, operations, ...evidence(id) };
     }
-    if (keys.size === values.length) continue;
-    const seen = new Map<string, number>();
-    for (const value of values) seen.set(idOf(value), (seen.get(idOf(value)) ?? 0) + 1);
-    for (const [id, times] of seen) {
-      const asked = writes.get(id)?.filter(({ completion }) => completion.type !== 'fail') ?? [];
-      if (times < 2 || times <= asked.length || doubled.has(id)) continue;
-      doubled.add(id);
-      count.duplicated++;
-      tell({
-        name: 'duplicated-write',
-        because: `${id} is ${times} times${inKey} in operation ${operation.index} at ${operation.node}, but was written ${asked.length === 1 ? 'once' : `${asked.length} times`}.`,
-        operations: [operation.index, ...asked.map(({ index }) => index)],
-        ...defined({ at: operation.returnedAt }),
-      });
+    if (ids.size === values.length) continue;
+    const occurrences = new Map<string, number>();
+    for (const id of values.map(idOf)) occurrences.set(id, (occurrences.get(id) ?? 0) + 1);
+    for (const [id, times] of occurrences) {
+      const attempts = writes.get(id)?.filter(({ completion }) => completion.type !== 'fail') ?? [];
+      if (times < 2 || times <= attempts.length || duplicates.has(id)) continue;
+      duplicates.add(id);
+      counts.duplicated++;
+      const written = attempts.length === 1 ? 'once' : `${attempts.length} times`;
+      const because = `Duplicate write: ${node} returned ${id} ${times} times${inKey} (operation ${index}), but it was written ${written}.`;
+      const operations = [index, ...attempts.map((write) => write.index)];
+      yield { name: 'duplicated-write', because, operations, ...evidence(id) };
     }
   }
 }
 
-/** A client that was sent on to another node says so in its output: `{ by: 'n2' }`. */
+function whyImpossible(attempts: readonly Operation[]): string {
+  const [first] = attempts;
+  if (first === undefined) return 'no client wrote it';
+  const { index, completion } = first;
+  if (completion.type !== 'fail' || attempts.some((write) => write.completion.type !== 'fail')) {
+    return `its write (operation ${index}) had not begun`;
+  }
+  return `its write (operation ${index}) failed${completion.error === '' ? '' : `: ${completion.error}`}`;
+}
+
+/** A client that was redirected records the acknowledging node in its output: `{ by: 'n2' }`. */
 function acknowledgerOf({ node, completion }: Operation): string {
   const by = completion.type === 'ok' ? (completion.output as JsonObject | null)?.by : undefined;
   return typeof by === 'string' ? by : node;
 }
 
-const reasonOf = (write: Operation | undefined): string =>
-  write?.completion.type === 'fail' && write.completion.error !== '' ? `: ${write.completion.error}` : '';
-
-/** The reads after all was healed; where there are none, the last one. */
-function lastReads(reads: readonly Read[]): readonly Read[] {
+/** The reads of the final phase, or the last read if there are none. */
+function finalReads(reads: readonly Read[]): readonly Read[] {
   const finals = reads.filter(({ operation }) => operation.phase === 'final');
-  if (finals.length > 0) return finals;
-  const last = reads.at(-1);
-  return last === undefined ? [] : [last];
+  return finals.length > 0 ? finals : reads.slice(-1);
 }

@@ -25,6 +25,6 @@ test.each([
   expect(effects().check(historyOf({ operations })).anomalies[0]?.name).toBe(anomaly);
 });
 
-test('nobody knows where the effects were not read', () => {
+test('is unknown if the effects were not read', () => {
   expect(effects().check(historyOf({ operations: [publish(1, 0, 1)] })).valid).toBe('unknown');
 });

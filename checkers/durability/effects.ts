@@ -1,11 +1,11 @@
 /**
- * Effects of events: each published event has had exactly one, and those of one key came in the order in which they were published. Of two that
- * were published at the same time either may be first; one that nobody acknowledged may have had an effect or not.
- *
- * It reads the actions of the workload `publish`.
+ * Checks exactly-once, ordered event handling, for the `publish` workload. Each acknowledged event must have exactly one effect,
+ * and the events of a key must be handled in the order in which they were published. Concurrent events may be handled in either
+ * order, and an unacknowledged event may have no effect.
  */
 import type { History, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
+import { append } from '../models/collections.ts';
 
 const name = 'effects';
 
@@ -15,29 +15,28 @@ export const effects = (): Checker => ({
   name,
   check({ operations }: History): Verdict {
     const published = operations.filter(({ action }) => action === 'publish');
-    const lists = lastReads(operations);
-    if (lists === undefined) return unknown(name, 'what was done was not read at the end');
-    const places = new Map<number, number[]>();
-    for (const [place, [, id]] of lists.flat().entries()) places.set(id, [...(places.get(id) ?? []), place]);
-    const counted = published.flatMap((operation): Anomaly[] => {
-      const times = places.get(operation.input as number)?.length ?? 0;
-      const what = `Event ${operation.input} of ${operation.key} (operation ${operation.index})`;
-      const { index, completion } = operation;
-      if (times > 1)
-        return [{ name: 'duplicate-effect', because: `${what} was handled ${times} times.`, operations: [index] }];
-      if (times > 0 || completion.type !== 'ok') return [];
-      return [
-        { name: 'lost-event', because: `${what} was published, and nothing was done about it.`, operations: [index] },
-      ];
+    const lists = effectsByNode(operations);
+    if (lists === undefined) return unknown(name, 'the effects were not read at the end');
+    const positions = new Map<number, number[]>();
+    for (const [position, [, id]] of lists.flat().entries()) append(positions, id, position);
+    const miscounted = published.flatMap(({ index, key, input, completion }): Anomaly[] => {
+      const times = positions.get(input as number)?.length ?? 0;
+      if (times === 1 || (times === 0 && completion.type !== 'ok')) return [];
+      const event = `event ${input} of ${key} (operation ${index})`;
+      const [kind, because] =
+        times > 1
+          ? ['duplicate-effect', `Duplicate effect: ${event} was handled ${times} times.`]
+          : ['lost-event', `Lost event: ${event} was published but never handled.`];
+      return [{ name: kind, because, operations: [index], values: [input] }];
     });
-    const anomalies = [...counted, ...reordered(published, places)];
-    const text = `${published.length} events, ${places.size} of them handled, ${anomalies.length} wrongly`;
+    const anomalies = [...miscounted, ...reordered(published, positions)];
+    const text = `${published.length} events, ${positions.size} handled, ${anomalies.length} anomalies`;
     return anomalies.length > 0 ? invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`) : valid(name, text);
   },
 });
 
-/** What each node has done, by its last answered read; undefined where one of them never answered. */
-function lastReads(operations: readonly Operation[]): readonly (readonly Effect[])[] | undefined {
+/** The effects in each node's last successful read. Undefined if a node has no successful read. */
+function effectsByNode(operations: readonly Operation[]): readonly (readonly Effect[])[] | undefined {
   const reads = new Map<string, readonly Effect[] | undefined>();
   for (const { action, node, completion } of operations) {
     if (action !== 'effects') continue;
@@ -47,29 +46,23 @@ function lastReads(operations: readonly Operation[]): readonly (readonly Effect[
   return lists.length === 0 || lists.includes(undefined) ? undefined : (lists as readonly (readonly Effect[])[]);
 }
 
-/** Pairs of one key of which the later was published after the earlier was acknowledged, and handled before it. */
-function reordered(published: readonly Operation[], places: ReadonlyMap<number, readonly number[]>): Anomaly[] {
-  const byKey = new Map<string, { operation: Operation; place: number }[]>();
+/** Finds events that were handled before an event of the same key that was acknowledged before they were published. */
+function reordered(published: readonly Operation[], positions: ReadonlyMap<number, readonly number[]>): Anomaly[] {
+  const byKey = new Map<string, { operation: Operation; position: number }[]>();
   for (const operation of published) {
-    const place = places.get(operation.input as number)?.[0];
-    if (place === undefined) continue;
-    const { key = '' } = operation;
-    byKey.set(key, [...(byKey.get(key) ?? []), { operation, place }]);
+    const position = positions.get(operation.input as number)?.[0];
+    if (position !== undefined) append(byKey, operation.key ?? '', { operation, position });
   }
   return [...byKey.values()].flatMap((events) => {
-    const handled = events.toSorted((a, b) => a.place - b.place);
-    // Whoever comes before somebody who had already been acknowledged when it was published has overtaken it.
-    return handled.flatMap(({ operation }, index): Anomaly[] => {
-      const overtaken = handled
-        .slice(index + 1)
-        .find(
-          ({ operation: { completion, returnedAt = Number.POSITIVE_INFINITY } }) =>
-            completion.type === 'ok' && returnedAt < operation.calledAt,
-        );
-      if (overtaken === undefined) return [];
-      const [late, early] = [operation, overtaken.operation];
-      const because = `Event ${late.input} of ${late.key} was handled before event ${early.input}, which was published before it.`;
-      return [{ name: 'reordered-events', because, operations: [early.index, late.index] }];
+    const handled = events.toSorted((a, b) => a.position - b.position).map(({ operation }) => operation);
+    return handled.flatMap((later, position): Anomaly[] => {
+      const earlier = handled
+        .slice(position + 1)
+        .find(({ completion, returnedAt = Infinity }) => completion.type === 'ok' && returnedAt < later.calledAt);
+      if (earlier === undefined) return [];
+      const because = `Reordered events: event ${later.input} of ${later.key} was handled before event ${earlier.input}, which was published first.`;
+      const operations = [earlier.index, later.index];
+      return [{ name: 'reordered-events', because, operations, values: [earlier.input, later.input] }];
     });
   });
 }

@@ -12,7 +12,7 @@ const scan = (pairs: readonly (readonly [number, number])[], from = 0): Draft =>
 const assign = (start: number, at: number, process = 1): Draft =>
   ok('assign', ['a'], { a: start }, at, at + 5, { process });
 
-test('a log that was read in its order, to its end, is valid', () => {
+test('a log that is polled in order to its end is valid', () => {
   const verdict = check(
     send(10, 0, 0),
     send(11, 1, 10),
@@ -26,7 +26,7 @@ test('a log that was read in its order, to its end, is valid', () => {
   expect(verdict.valid).toBe('valid');
 });
 
-test('offsets may be sparse, and sends of unknown outcome may be there', () => {
+test('offsets may be sparse, and indefinite sends may appear', () => {
   const unsure = info('send', 12, 15, 20, { key: 'a', process: 3 });
   const verdict = check(
     send(10, 0, 0),
@@ -41,22 +41,22 @@ test('offsets may be sparse, and sends of unknown outcome may be there', () => {
   expect(verdict.valid).toBe('valid');
 });
 
-describe('lost', () => {
-  test('acknowledged, never polled, and somebody polled behind it', () => {
+describe('lost writes', () => {
+  test('an acknowledged message is lost if only a later one was polled', () => {
     const verdict = check(send(10, 0, 0), send(11, 1, 10), poll([[1, 11]], 20));
     expect(names(verdict)).toEqual(['lost-write']);
   });
 
-  test('not known while nobody polled behind it: then nothing is known at all', () => {
+  test('the verdict is unknown if no later message was polled', () => {
     expect(check(send(10, 0, 0), send(11, 1, 10), scan([[0, 10]])).valid).toBe('unknown');
   });
 
-  test('nothing was acknowledged, so nothing was shown', () => {
+  test('the verdict is unknown if nothing was acknowledged', () => {
     expect(check(info('send', 1, 0, 5, { key: 'a' })).valid).toBe('unknown');
   });
 });
 
-describe('reported as damaged', () => {
+describe('damaged messages', () => {
   const report = ok(
     'poll',
     { a: 0 },
@@ -73,11 +73,11 @@ describe('reported as damaged', () => {
   const operations = [send(10, 0, 0), send(11, 1, 10), report];
   const damaged = fault('bit-flip', ['n1'], 100, 200, { mayKill: ['disk-rot'], options: { bits: 1 } });
 
-  test('an acknowledged message may be, where a fault has damaged the disk', () => {
+  test('are tolerated after a disk fault', () => {
     expect(kafka().check(historyOf({ operations, faults: [damaged] })).valid).toBe('valid');
   });
 
-  test('without such a fault, or beyond what it can have damaged, it is lost', () => {
+  test('are lost without a disk fault, or beyond what it explains', () => {
     expect(names(kafka().check(historyOf({ operations })))).toEqual(['lost-write']);
     const both = ok(
       'poll',
@@ -99,7 +99,7 @@ describe('reported as damaged', () => {
   });
 });
 
-describe('what stands where', () => {
+describe('offsets and messages', () => {
   test('one offset with two messages', () => {
     const verdict = check(send(10, 0, 0), poll([[0, 11]], 20), send(11, 0, 0, 2));
     expect(names(verdict)).toContain('inconsistent-offsets');
@@ -116,7 +116,7 @@ describe('what stands where', () => {
     expect(names(verdict)).toEqual(['duplicate-write']);
   });
 
-  test('a message that nobody sent, or whose send was refused', () => {
+  test('a message that was never sent, or whose send failed', () => {
     expect(
       names(
         check(
@@ -144,7 +144,7 @@ describe('what stands where', () => {
   });
 });
 
-describe('the way of one client', () => {
+describe('a client', () => {
   const sent = [send(10, 0, 0), send(11, 1, 10), send(12, 2, 20)];
   const all = scan([
     [0, 10],
@@ -156,18 +156,18 @@ describe('the way of one client', () => {
     expect(names(check(...sent, poll([[1, 11]], 30), poll([[0, 10]], 40), all))).toEqual(['nonmonotonic-poll']);
   });
 
-  test('may not leave out what exists between two polls', () => {
+  test('may not skip a message between two polls', () => {
     const verdict = check(...sent, poll([[0, 10]], 30), poll([[2, 12]], 40), all);
     expect(names(verdict)).toEqual(['poll-skip']);
     expect(verdict.anomalies[0]).toMatchObject({ keys: ['a'], values: [11] });
   });
 
-  test('may do both after an assign, and another client may do as it likes', () => {
+  test('may do both after an assign, and is independent of other clients', () => {
     expect(check(...sent, poll([[1, 11]], 30), assign(0, 35), poll([[0, 10]], 40), all).valid).toBe('valid');
     expect(check(...sent, poll([[1, 11]], 30), poll([[0, 10]], 40, 2), all).valid).toBe('valid');
   });
 
-  test('may not go back, nor leave out, within one poll', () => {
+  test('may not go back or skip within one poll', () => {
     expect(
       names(
         check(
@@ -200,11 +200,11 @@ describe('the way of one client', () => {
     ).toEqual(['poll-skip']);
   });
 
-  test('begins where it asked to begin', () => {
+  test('must start at the requested offset', () => {
     expect(names(check(...sent, all, scan([[2, 12]], 1)))).toEqual(['poll-skip']);
   });
 
-  test('sends to rising offsets', () => {
+  test('must get increasing offsets for its sends', () => {
     expect(
       names(
         check(
@@ -228,7 +228,7 @@ describe('committed offsets', () => {
     [1, 11],
   ]);
 
-  test('nobody begins behind what was committed', () => {
+  test('an assign must not start beyond the committed offset', () => {
     expect(names(check(...sent, commit(0, 20), assign(2, 30, 2), all))).toEqual(['invented-commit']);
     expect(check(...sent, commit(1, 20), assign(2, 30, 2), all).valid).toBe('valid');
   });
@@ -238,23 +238,23 @@ describe('committed offsets', () => {
   });
 });
 
-describe('no longer kept', () => {
+describe('retention', () => {
   const gone = (expired: number, pairs: readonly (readonly [number, number])[]): Draft =>
     ok('poll', { a: 0 }, { a: [[expired, { expired: true }], ...pairs] }, 900, 910, { phase: 'final', process: 9 });
-  const judge = (retains: number | undefined, ...operations: readonly Draft[]) =>
+  const checkRetaining = (retains: number | undefined, ...operations: readonly Draft[]) =>
     kafka(retains === undefined ? {} : { retains }).check(historyOf({ operations }));
   const sent = [send(10, 0, 0), send(11, 1, 10), send(12, 2, 20)];
 
-  test('old messages may be, and who says so leads nobody past them', () => {
-    expect(judge(1, ...sent, gone(1, [[2, 12]])).valid).toBe('valid');
+  test('may drop old messages if the poll reports them as expired', () => {
+    expect(checkRetaining(1, ...sent, gone(1, [[2, 12]])).valid).toBe('valid');
   });
 
-  test('newer ones, or any where all are to be kept, are lost', () => {
-    expect(names(judge(2, ...sent, gone(1, [[2, 12]])))).toEqual(['lost-write']);
-    expect(names(judge(undefined, ...sent, gone(1, [[2, 12]])))).toEqual(['lost-write']);
+  test('loses messages that had to be retained', () => {
+    expect(names(checkRetaining(2, ...sent, gone(1, [[2, 12]])))).toEqual(['lost-write']);
+    expect(names(checkRetaining(undefined, ...sent, gone(1, [[2, 12]])))).toEqual(['lost-write']);
   });
 
-  test('who says nothing has led its reader past them', () => {
-    expect(names(judge(1, ...sent, scan([[2, 12]])))).toContain('poll-skip');
+  test('causes a skip if the poll does not report it', () => {
+    expect(names(checkRetaining(1, ...sent, scan([[2, 12]])))).toContain('poll-skip');
   });
 });

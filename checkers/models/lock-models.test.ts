@@ -6,13 +6,13 @@ const verdict = (model: string, operations: readonly Draft[]) =>
   linearizable({ model }).check(historyOf({ operations })).valid;
 
 describe('locks', () => {
-  test('who failed to acquire says nothing; whom a free lock refused convicts it', () => {
+  test('a failed acquire is ignored, but a free lock must not return false', () => {
     expect(verdict('mutex', [fail('try-acquire', null, 0, 10)])).toBe('valid');
     expect(verdict('mutex', [ok('try-acquire', null, false, 0, 10)])).toBe('invalid');
     expect(verdict('mutex', [ok('acquire', null, null, 0, 10), ok('try-acquire', null, false, 20, 30)])).toBe('valid');
   });
 
-  test('the owner is the input, else the process', () => {
+  test('the owner is the input, or else the process', () => {
     const twice = (first: Partial<Draft>, second: Partial<Draft>) => [
       { ...ok('acquire', null, null, 0, 10), ...first },
       { ...ok('acquire', null, null, 20, 30), ...second },
@@ -22,7 +22,7 @@ describe('locks', () => {
     expect(verdict('reentrant-lock', twice({ process: 1, input: 'a' }, { process: 2, input: 'a' }))).toBe('valid');
   });
 
-  test('a token that does not grow convicts a fenced lock', () => {
+  test('a fenced lock must return increasing tokens', () => {
     const tokens = (first: number, second: number) => [
       ok('acquire', 'a', first, 0, 10),
       ok('release', 'a', null, 20, 30),
@@ -41,7 +41,7 @@ describe('locks', () => {
 });
 
 describe('multi-register', () => {
-  test('a read of nil was not seen, and registers are 0 at first', () => {
+  test('ignores a read of nil, and starts at 0', () => {
     const read = (value: number | null) => ok('txn', [['read', 'x', null]], [['read', 'x', value]], 20, 30);
     const write = [['write', 'x', 1]];
     expect(verdict('multi-register', [read(0)])).toBe('valid');

@@ -1,8 +1,8 @@
 /**
- * Locks and semaphores in the words of a history. An owner is the operation's input where that is a name, else its process.
+ * Model adapters for locks and semaphores. The owner is the operation's input if that is a string or number, otherwise its process.
  *
- * `fail` and an answer of `false` are two things. Whoever failed (gave up waiting, lost the connection and
- * knows that nothing happened) says nothing about the lock; whom the lock answered `false` saw that it was not to be had.
+ * A failure differs from an output of `false`. A failed operation, such as one that gave up waiting, reveals nothing about the
+ * lock. An output of `false` observed that the lock was unavailable.
  */
 import {
   type FencedLockInput,
@@ -32,40 +32,40 @@ const ownerOf = ({ input, process }: Operation): string | number =>
 
 const semaphoreOf = (permits: number): ModelAdapter =>
   adapter<Readonly<Record<string, number>>, SemaphoreInput, boolean>({
-    about: `${permits} ${permits === 1 ? 'permit' : 'permits'} that anybody may give back; the input says how many at once, else 1`,
+    about: `${permits} ${permits === 1 ? 'permit' : 'permits'} that any client may release; the input is the number of permits (default: 1)`,
     actions: ['acquire', 'try-acquire', 'release'],
     model: semaphore({ permits }),
-    say(operation) {
+    translate(operation) {
       if (failed(operation)) return undefined;
       const { input } = operation;
-      const asked = typeof input === 'number' ? { permits: input } : {};
-      return { input: { action: lockAction(operation), ...asked }, ...refusal(operation) };
+      const count = typeof input === 'number' ? { permits: input } : {};
+      return { input: { action: lockAction(operation), ...count }, ...refusal(operation) };
     },
   });
 
 export const lockModels = {
   mutex: adapter<string | number | null, MutexInput, boolean>({
-    about: 'a lock that anybody may release',
+    about: 'a lock that any client may release',
     actions: ['acquire', 'try-acquire', 'release'],
     model: mutex(),
-    say: (operation) =>
+    translate: (operation) =>
       failed(operation) ? undefined : { input: { action: lockAction(operation) }, ...refusal(operation) },
   }),
   'reentrant-lock': adapter<ReentrantLockState, ReentrantLockInput, boolean>({
-    about: 'a lock that its holder may acquire again; the owner is the input, else the process',
+    about: 'a lock that its holder may acquire again; the owner is the input or the process',
     actions: ['acquire', 'try-acquire', 'release'],
     model: reentrantLock(),
-    say: (operation) =>
+    translate: (operation) =>
       failed(operation)
         ? undefined
         : { input: { action: lockAction(operation), owner: ownerOf(operation) }, ...refusal(operation) },
   }),
   semaphore: semaphoreOf(2),
   'fenced-lock': adapter<FencedLockState, FencedLockInput, number | boolean>({
-    about: 'a lock whose every acquisition has a larger token, its output; the owner is the input, else the process',
+    about: 'a lock that returns a larger fencing token for each acquisition; the owner is the input or the process',
     actions: ['acquire', 'try-acquire', 'release'],
     model: fencedLock(),
-    say(operation) {
+    translate(operation) {
       if (failed(operation)) return undefined;
       const input = { action: lockAction(operation), owner: ownerOf(operation) };
       const { completion } = operation;

@@ -1,12 +1,12 @@
 /**
- * How one of porcupine's models is asked about a history, and how its answer is said in the history's own indices: what
- * every adapter of `models.ts` and `lock-models.ts` is made of.
+ * Connects a porcupine-ts model to histories: translates operations for the model, and translates its results back to the
+ * history's indices.
  *
- * An operation with an unknown outcome has no return here, whenever its client stopped waiting.
+ * An operation with an unknown outcome has no return, because it may take effect after its client stopped waiting.
  */
 import {
-  type Operation as Asked,
   type Budget,
+  type Operation as Call,
   checkOperations,
   type Model,
   type Result,
@@ -15,13 +15,13 @@ import {
 import type { Json, Operation } from '../../harness/core/model/types.ts';
 import type { Watch } from '../../harness/core/model/verdict.ts';
 
-/** What the checker answers, with every operation named by its index in the history and every state as text. */
+/** The result of a check. Operations are indices into the history, and states are text. */
 type ModelResult =
   | { readonly verdict: 'valid'; readonly configurations: number; readonly orders: readonly Order[] }
   | { readonly verdict: 'unknown'; readonly reason: string; readonly configurations: number }
   | { readonly verdict: 'invalid'; readonly configurations: number; readonly refutation: Refutation };
 
-/** One legal order of the operations of one partition; lost operations that had no effect are absent. */
+/** A legal order for one partition. Indefinite operations that had no effect are omitted. */
 interface Order {
   readonly partition: string | undefined;
   readonly order: readonly number[];
@@ -33,126 +33,122 @@ export interface Refutation {
   readonly stations: readonly { readonly operation: number; readonly state: string; readonly changed: boolean }[];
   readonly state: string;
   readonly blocked: readonly { readonly operation: number; readonly why: string }[];
-  /** The smallest run that is still wrong (`Counterexample.core` of porcupine-ts), where the core was asked for; else all operations. */
+  /** A minimal invalid subset (`Counterexample.core` of porcupine-ts) if one was requested, otherwise all operations. */
   readonly core: readonly number[];
-  /** The stuck operation is a read, and what it returned is what the object once held, and no longer did. */
+  /** Whether the blocked operation is a read of an earlier state of the object. */
   readonly stale: boolean;
 }
 
 export interface ModelAdapter {
   readonly about: string;
   readonly actions: readonly string[];
-  /**
-   * Operations of one key, or of the whole history where the model itself partitions. A core is many checks more, so only who
-   * shows it asks for it.
-   */
+  /** Checks the operations of one key, or all operations if the model partitions them. Computing a core takes many more checks. */
   check(operations: readonly Operation[], budget: Budget, core?: boolean): ModelResult;
-  /** Hands the operations to somebody else, in the words of the model and with the index of each: for other questions. */
-  ask<R>(operations: readonly Operation[], question: Question<R>): R;
-  /** Looks on at the operations of one key, or of the whole history where the model itself partitions. */
+  /** Passes the model, the translated operations and their indices to another kind of check. */
+  ask<R>(operations: readonly Operation[], check: Check<R>): R;
+  /** Checks operations incrementally during a run. */
   watch(): Watch;
-  /** The same object with another value at first; absent where it has no value that could be another. */
+  /** The same adapter with another initial value. Absent if the model has no configurable initial value. */
   startingWith?(initial: Json): ModelAdapter;
 }
 
-export type Question<R> = <S, I, O>(
-  model: Model<S, I, O>,
-  asked: readonly Asked<I, O>[],
-  indices: readonly number[],
-) => R;
+export type Check<R> = <S, I, O>(model: Model<S, I, O>, calls: readonly Call<I, O>[], indices: readonly number[]) => R;
 
-interface Words<S, I, O> {
+interface Definition<S, I, O> {
   readonly about: string;
   readonly actions: readonly string[];
   readonly model: Model<S, I, O>;
-  /** Undefined: the operation says nothing and is left out. `output` undefined: it returned, and nothing was seen. */
-  say(operation: Operation): { readonly input: I; readonly output?: O | undefined } | undefined;
-  /** The output of a read, as the state in which it would be right. */
+  /** Returns undefined to drop the operation. An undefined `output` means that it returned without observing anything. */
+  translate(operation: Operation): { readonly input: I; readonly output?: O | undefined } | undefined;
+  /** The state in which a read would return this output. */
   stateOf?(output: O): S;
-  /** The model with another value at first, where it has one. */
+  /** The model with another initial value. */
   startingWith?(initial: Json): Model<S, I, O>;
 }
 
-export const adapter = <S, I, O>(words: Words<S, I, O>): ModelAdapter => {
-  const { startingWith } = words;
-  if (startingWith === undefined) return withModel(words);
+export const adapter = <S, I, O>(definition: Definition<S, I, O>): ModelAdapter => {
+  const { startingWith } = definition;
+  if (startingWith === undefined) return withModel(definition);
   return {
-    ...withModel(words),
-    startingWith: (initial) => adapter({ ...words, model: startingWith(initial) }),
+    ...withModel(definition),
+    startingWith: (initial) => adapter({ ...definition, model: startingWith(initial) }),
   };
 };
 
-const withModel = <S, I, O>({ about, actions, model, say, stateOf }: Words<S, I, O>): ModelAdapter => {
-  /** A plain list, not a call back with it: called back to different places the loop is compiled anew each time. */
-  const put = (operations: readonly Operation[]): { readonly asked: Asked<I, O>[]; readonly indices: number[] } => {
-    const asked: Asked<I, O>[] = [];
+const withModel = <S, I, O>({ about, actions, model, translate, stateOf }: Definition<S, I, O>): ModelAdapter => {
+  // Returns a list instead of taking a callback, because V8 would recompile the loop for each different callback.
+  const translateAll = (
+    operations: readonly Operation[],
+  ): { readonly calls: Call<I, O>[]; readonly indices: number[] } => {
+    const calls: Call<I, O>[] = [];
     const indices: number[] = [];
     for (const operation of operations) {
-      const said = say(operation);
-      if (said === undefined) continue;
+      const translated = translate(operation);
+      if (translated === undefined) continue;
       const { process, calledAt, returnedAt, completion } = operation;
-      // An unknown outcome may take effect at any later time, whenever the client stopped waiting for it.
       const known = completion.type !== 'info' && returnedAt !== undefined;
-      asked.push({
+      calls.push({
         process,
-        input: said.input,
+        input: translated.input,
         call: calledAt,
-        ...(known ? { output: said.output, return: returnedAt } : {}),
+        ...(known ? { output: translated.output, return: returnedAt } : {}),
       });
       indices.push(operation.index);
     }
-    return { asked, indices };
+    return { calls, indices };
   };
   return {
     about,
     actions,
     check(operations, budget, core = false) {
-      const { asked, indices } = put(operations);
-      const result = checkOperations(model, asked, { budget, explain: core ? 'core' : 'brief' });
-      return translate(model, asked, indices, result, stateOf);
+      const { calls, indices } = translateAll(operations);
+      const result = checkOperations(model, calls, { budget, explain: core ? 'core' : 'brief' });
+      return toResult(model, calls, indices, result, stateOf);
     },
-    watch: () => watching(model, say),
-    ask(operations, question) {
-      const { asked, indices } = put(operations);
-      return question(model, asked, indices);
+    watch: () => watchModel(model, translate),
+    ask(operations, check) {
+      const { calls, indices } = translateAll(operations);
+      return check(model, calls, indices);
     },
   };
 };
 
 /**
- * Who looks on is to save time. Where many lost operations may have come in any order, one return can take seconds; then the
- * checker of the whole history, who sees what was read later, is quicker.
+ * The search budget of a watch, which exists only to save time. With many indefinite operations, one return can take seconds.
+ * Checking the whole history is then faster, because it can use later reads.
  */
-const mostWatched = 5_000;
+const watchBudget = 5_000;
 
 /**
- * The same words, told one by one. What an operation asks is said before anybody knows what becomes of it; one that fails
- * or says nothing is then as good as lost, which convicts less than to leave it out, and never more.
+ * Feeds operations to the model as they happen. A call is passed on before its outcome is known, so an operation that turns out
+ * to be dropped is treated as indefinite. That can miss a violation but never reports a false one.
  */
-function watching<S, I, O>(model: Model<S, I, O>, say: Words<S, I, O>['say']): Watch {
-  const watcher = watch(model, { configurations: mostWatched });
+function watchModel<S, I, O>(model: Model<S, I, O>, translate: Definition<S, I, O>['translate']): Watch {
+  const watcher = watch(model, { configurations: watchBudget });
   const open = new Set<number>();
   return {
     called(operation) {
-      const said = say({ ...operation, completion: { type: 'ok', output: null } });
-      if (said === undefined) return undefined;
+      const translated = translate({ ...operation, completion: { type: 'ok', output: null } });
+      if (translated === undefined) return undefined;
       open.add(operation.index);
-      return watcher.call(operation.process, said.input, operation.calledAt)?.message;
+      return watcher.call(operation.process, translated.input, operation.calledAt)?.message;
     },
     returned(operation) {
       if (!open.delete(operation.index)) return undefined;
       const { process, completion, returnedAt } = operation;
-      const said = completion.type === 'info' ? undefined : say(operation);
-      const told =
-        said === undefined ? watcher.lose(process, returnedAt) : watcher.return(process, said.output, returnedAt);
-      return told?.message;
+      const translated = completion.type === 'info' ? undefined : translate(operation);
+      const violation =
+        translated === undefined
+          ? watcher.lose(process, returnedAt)
+          : watcher.return(process, translated.output, returnedAt);
+      return violation?.message;
     },
   };
 }
 
-function translate<S, I, O>(
+function toResult<S, I, O>(
   model: Model<S, I, O>,
-  asked: readonly Asked<I, O>[],
+  calls: readonly Call<I, O>[],
   indices: readonly number[],
   result: Result<S>,
   stateOf: ((output: O) => S) | undefined,
@@ -166,14 +162,14 @@ function translate<S, I, O>(
   }
   const { counterexample, configurations } = result;
   const key = (state: S): string => JSON.stringify(model.key ? model.key(state) : state);
-  const inWords = (state: S): string => model.describeState?.(state) ?? JSON.stringify(state);
+  const describe = (state: S): string => model.describeState?.(state) ?? JSON.stringify(state);
   const past = [key(model.init)];
   const steps = counterexample.linearization.map(({ operation, state }) => {
     const changed = key(state) !== past.at(-1);
     if (changed) past.push(key(state));
-    return { operation: indexOf(operation), state: inWords(state), changed };
+    return { operation: indexOf(operation), state: describe(state), changed };
   });
-  const stuck = asked[counterexample.stuck];
+  const stuck = calls[counterexample.stuck];
   const readsState =
     stuck?.output !== undefined && stateOf !== undefined && model.readOnly?.(stuck.input, stuck.output);
   const seen = readsState ? key(stateOf(stuck.output as O)) : undefined;
@@ -185,7 +181,7 @@ function translate<S, I, O>(
       message: counterexample.message,
       stuck: indexOf(counterexample.stuck),
       stations: steps,
-      state: inWords(counterexample.state),
+      state: describe(counterexample.state),
       blocked: counterexample.blocked.map(({ operation, because }) => ({
         operation: indexOf(operation),
         why: because,
@@ -196,7 +192,7 @@ function translate<S, I, O>(
   };
 }
 
-/** A read without an answer says nothing; an answer is what was seen. */
+/** Translates a read. A read that did not succeed is dropped. */
 export const readOf = <I>(input: I, { completion }: Operation): { input: I; output: Json } | undefined =>
   completion.type === 'ok' ? { input, output: completion.output } : undefined;
 

@@ -1,9 +1,8 @@
 /**
- * How a history's operations are said in the words of each of porcupine's models: which actions the model knows, what a
- * failed one means, and when a read was of a past that the object had really had.
+ * The models that `linearizable` can check. Each adapter lists its actions and translates operations for porcupine-ts.
  *
- * A failed operation is left out, for it did not happen, except in `cas-register-observed`, where a
- * failed cas is a sight of another value. Histories exist whose verdict depends on it.
+ * A failed operation had no effect and is dropped. The exception is `cas-register-observed`, in which a failed cas observed
+ * another value. Some histories get different verdicts under the two readings.
  */
 import {
   type AppendListInput,
@@ -35,7 +34,7 @@ const casAdapter = (about: string, failedCas: 'nothing' | 'observation'): ModelA
     model: casRegister<Json>({ initial: null, failedCas }),
     startingWith: (initial) => casRegister<Json>({ initial, failedCas }),
     stateOf: (output) => output,
-    say(operation) {
+    translate(operation) {
       const { action, input, completion } = operation;
       if (action === 'read') return readOf({ action }, operation);
       if (action === 'write') return failed(operation) ? undefined : { input: { action, value: input } };
@@ -45,27 +44,27 @@ const casAdapter = (about: string, failedCas: 'nothing' | 'observation'): ModelA
     },
   });
 
-/** By the name that a workload, a history's header and `--model` use. */
+/** By the names used in workloads, history headers and `--model`. */
 export const models: Readonly<Record<string, ModelAdapter>> = {
   register: adapter<Json, RegisterInput<Json>, Json>({
-    about: 'one value, read and written; null at first',
+    about: 'a single value that is read and written; initially null',
     actions: ['read', 'write'],
     model: register<Json>({ initial: null }),
     startingWith: (initial) => register<Json>({ initial }),
     stateOf: (output) => output,
-    say(operation) {
+    translate(operation) {
       if (operation.action === 'read') return readOf({ action: 'read' }, operation);
       return failed(operation) ? undefined : { input: { action: 'write', value: operation.input } };
     },
   }),
-  'cas-register': casAdapter('a register with compare-and-set; a failed cas did not happen', 'nothing'),
-  'cas-register-observed': casAdapter('the same; a failed cas saw another value than it expected', 'observation'),
+  'cas-register': casAdapter('a register with compare-and-set; a failed cas had no effect', 'nothing'),
+  'cas-register-observed': casAdapter('like cas-register, but a failed cas observed another value', 'observation'),
   'append-list': adapter<readonly Json[], AppendListInput<Json>, readonly Json[] | number>({
-    about: 'a list that grows at its end; empty at first',
+    about: 'an append-only list; initially empty',
     actions: ['append', 'read'],
     model: appendList<Json>(),
     stateOf: (output) => (typeof output === 'number' ? [] : output),
-    say(operation) {
+    translate(operation) {
       if (operation.action === 'append') {
         return failed(operation) ? undefined : { input: { action: 'append', value: operation.input } };
       }
@@ -74,11 +73,11 @@ export const models: Readonly<Record<string, ModelAdapter>> = {
     },
   }),
   set: adapter<readonly Json[], SetInput<Json>, readonly Json[] | boolean>({
-    about: 'a set of values; empty at first',
+    about: 'a set of values; initially empty',
     actions: ['add', 'remove', 'read'],
     model: set<Json>(),
     stateOf: (output) => (typeof output === 'boolean' ? [] : output),
-    say(operation) {
+    translate(operation) {
       const { action, input } = operation;
       if (action === 'add' || action === 'remove')
         return failed(operation) ? undefined : { input: { action, value: input } };
@@ -87,10 +86,10 @@ export const models: Readonly<Record<string, ModelAdapter>> = {
     },
   }),
   'key-value': adapter<string, KeyValueInput, string>({
-    about: 'strings under keys, with append; empty at first',
+    about: 'strings under keys, with append; initially empty',
     actions: ['get', 'put', 'append'],
     model: keyValue(),
-    say(operation) {
+    translate(operation) {
       const { action, input, key = '' } = operation;
       if (action === 'get') {
         const read = readOf({ action, key } as const, operation);
@@ -101,10 +100,10 @@ export const models: Readonly<Record<string, ModelAdapter>> = {
     },
   }),
   counter: adapter<number, CounterInput, number>({
-    about: 'a number that is added to; 0 at first',
+    about: 'a counter; initially 0',
     actions: ['add', 'read'],
     model: counter(),
-    say(operation) {
+    translate(operation) {
       if (operation.action === 'add') {
         return failed(operation) ? undefined : { input: { action: 'add', by: Number(operation.input ?? 1) } };
       }
@@ -114,10 +113,10 @@ export const models: Readonly<Record<string, ModelAdapter>> = {
   }),
   log: adapter<readonly Json[], LogInput<Json>, Json | number>({
     about:
-      'an ordered log: an append is told its offset, a read of an offset its value, null beyond the end; empty at first',
+      'an ordered log: an append returns its offset, and a read returns the value at an offset or null; initially empty',
     actions: ['append', 'read'],
     model: log<Json>(),
-    say(operation) {
+    translate(operation) {
       const { action, input, completion } = operation;
       if (action === 'read') return readOf({ action, at: Number(input) }, operation);
       if (failed(operation)) return undefined;
@@ -128,11 +127,11 @@ export const models: Readonly<Record<string, ModelAdapter>> = {
   ...queueModels,
   ...lockModels,
   'multi-register': adapter<Readonly<Record<string, Json>>, MultiRegisterInput<Json>, readonly (Json | undefined)[]>({
-    about: 'registers read and written together, each 0 at first; a read of nil was not seen',
+    about: 'registers that are accessed in transactions; initially 0; a read of nil is ignored',
     actions: ['txn', 'transaction'],
     model: multiRegister<Json>({ initial: {}, otherwise: 0 }),
     startingWith: (otherwise) => multiRegister<Json>({ initial: {}, otherwise }),
-    say({ input, completion }) {
+    translate({ input, completion }) {
       if (completion.type === 'fail') return undefined;
       const steps = list(input).map((step) => {
         const [word, key, value = null] = list(step);

@@ -14,13 +14,13 @@ describe.each([
   const take = (values: readonly (number | null)[]) =>
     values.map((value, i) => ok(remove, null, value, 100 + 20 * i, 110 + 20 * i));
 
-  test('gives its values in its own order, and then null', () => {
+  test('returns its values in order, and then null', () => {
     expect(verdict(model, [...put, ...take([...rightOrder, null])])).toBe('valid');
     expect(verdict(model, [...put, ...take([...rightOrder.toReversed(), null])])).toBe('invalid');
     expect(verdict(model, [...put, ...take([...rightOrder.slice(1), null])])).toBe('invalid');
   });
 
-  test('says nothing to whom it failed, and may have lost a value to whom nobody heard of again', () => {
+  test('ignores a failed removal, and may lose a value to an indefinite one', () => {
     const rest = take(rightOrder.slice(1));
     expect(verdict(model, [...put, fail(remove, null, 80, 90), ...rest])).toBe('invalid');
     expect(verdict(model, [...put, open(remove, null, 80, { process: 1 }), ...rest])).toBe('valid');

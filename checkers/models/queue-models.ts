@@ -1,8 +1,7 @@
 /**
- * Queues, stacks and priority queues in the words of a history. What was taken is the output, null where nothing was.
+ * Model adapters for queues, stacks and priority queues. The output of a removal is the element.
  *
- * To take from an empty queue is a success here, with null for output. Whoever *failed* to take did not
- * look at the queue, and says nothing about it.
+ * Removing from an empty collection succeeds with the output null. A failed removal reveals nothing about the collection.
  */
 import {
   type PriorityQueueInput,
@@ -18,7 +17,7 @@ import { adapter, failed, type ModelAdapter } from './model-adapter.ts';
 const taken = ({ completion }: Operation): { output?: Json } =>
   completion.type === 'ok' ? { output: completion.output } : {};
 
-/** Only numbers and strings have an order that everybody agrees on. */
+/** Only numbers and strings have a natural order. Other values are ordered by their JSON text. */
 const ranked = (value: Json): number | string =>
   typeof value === 'number' || typeof value === 'string' ? value : JSON.stringify(value);
 
@@ -27,7 +26,7 @@ export const queueModels: Readonly<Record<string, ModelAdapter>> = {
     about: 'first in, first out; a dequeue of an empty queue returns null',
     actions: ['enqueue', 'dequeue'],
     model: queue<Json>(),
-    say(operation) {
+    translate(operation) {
       const { action, input } = operation;
       if (failed(operation)) return undefined;
       return action === 'enqueue'
@@ -39,7 +38,7 @@ export const queueModels: Readonly<Record<string, ModelAdapter>> = {
     about: 'last in, first out; a pop of an empty stack returns null',
     actions: ['push', 'pop'],
     model: stack<Json>(),
-    say(operation) {
+    translate(operation) {
       const { action, input } = operation;
       if (failed(operation)) return undefined;
       return action === 'push'
@@ -48,10 +47,10 @@ export const queueModels: Readonly<Record<string, ModelAdapter>> = {
     },
   }),
   'priority-queue': adapter<readonly (number | string)[], PriorityQueueInput<number | string>, number | string | null>({
-    about: 'smallest first; an extract from an empty one returns null',
+    about: 'smallest first; an extract from an empty queue returns null',
     actions: ['insert', 'extract'],
     model: priorityQueue<number | string>(),
-    say(operation) {
+    translate(operation) {
       const { action, input } = operation;
       if (failed(operation)) return undefined;
       if (action === 'insert') return { input: { action, value: ranked(input) } };

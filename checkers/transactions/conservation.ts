@@ -1,15 +1,16 @@
 /**
- * Conservation of a total: transfers move amounts and make none, so every read of all accounts at once has the same sum. A read
- * that saw half of a transfer, or a snapshot that was taken while one was under way, has another (read skew).
+ * Checks that transfers conserve the total: every read of all accounts must have the same sum. A read that sees only one side of
+ * a transfer has a different sum (read skew).
  */
 import type { History, Json, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
 
 export interface ConservationOptions {
-  /** What the sum is; where absent, what the first read says. */
+  /** The expected sum of all balances. Default: the sum in the first read. */
   readonly total?: number;
-  /** The actions that read all accounts. */
+  /** The actions that read all accounts. Default: `read` and `snapshot`. */
   readonly reads?: readonly string[];
+  /** Whether a balance may be negative. Default: true. */
   readonly mayBeNegative?: boolean;
 }
 
@@ -27,16 +28,19 @@ export const conservation = ({
       return balances === undefined ? [] : [{ operation, balances }];
     });
     const expected = total ?? (seen[0] === undefined ? undefined : sum(seen[0].balances));
-    if (expected === undefined) return unknown(name, 'no read of the accounts was answered');
+    if (expected === undefined) return unknown(name, 'no read of the accounts succeeded');
     const anomalies = seen.flatMap(({ operation: { index, node, returnedAt }, balances }): Anomaly[] => {
       const at = returnedAt === undefined ? {} : { at: returnedAt };
-      const found = sum(balances);
-      const wrong = found !== expected ? `has a total of ${found}, not ${expected}` : undefined;
-      const negative = !mayBeNegative && balances.some((balance) => balance < 0) ? 'has a negative balance' : undefined;
-      const what = wrong ?? negative;
-      if (what === undefined) return [];
-      const because = `The read of all accounts at ${node} (operation ${index}) ${what}.`;
-      return [{ name: wrong === undefined ? 'negative-balance' : 'wrong-total', because, operations: [index], ...at }];
+      const actual = sum(balances);
+      const read = `the read of all accounts at ${node} (operation ${index})`;
+      if (actual !== expected) {
+        const because = `Wrong total: ${read} has a total of ${actual}, not ${expected}.`;
+        return [{ name: 'wrong-total', because, operations: [index], ...at }];
+      }
+      const negative = mayBeNegative ? [] : balances.filter((balance) => balance < 0);
+      if (negative.length === 0) return [];
+      const because = `Negative balance: ${read} has a balance of ${negative[0]}.`;
+      return [{ name: 'negative-balance', because, operations: [index], values: negative, ...at }];
     });
     const text = `${seen.length} reads of all accounts, ${anomalies.length} of them wrong`;
     if (anomalies.length > 0) return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`);
@@ -46,7 +50,7 @@ export const conservation = ({
 
 const sum = (balances: readonly number[]): number => balances.reduce((all, balance) => all + balance, 0);
 
-/** An object of balances, a list of them, or a list of `[account, balance]`. */
+/** Accepts an object of balances, a list of balances, or a list of `[account, balance]`. */
 function balancesIn({ completion }: Operation): readonly number[] | undefined {
   if (completion.type !== 'ok' || typeof completion.output !== 'object' || completion.output === null) return undefined;
   const values = Object.values(completion.output as Readonly<Record<string, Json>>).map((value) =>

@@ -1,9 +1,9 @@
 /**
- * Which levels transactions over registers or lists have kept: by the anomalies that a graph of dependencies shows, by the
- * orders that weak levels infer, and where both are silent by the search for an order.
+ * Decides which isolation levels a history of register or list transactions satisfies. It uses the anomalies in the dependency
+ * graph, then the orders that weak levels imply, and finally a search for an order.
  *
- * A level that nothing was found against has not been kept for that. It is valid with an order that proves
- * it, invalid with a contradiction, and else unknown.
+ * The absence of anomalies does not prove a level. The verdict is valid with a proof, invalid with a contradiction, and unknown
+ * otherwise.
  */
 import {
   type Anomaly,
@@ -25,36 +25,46 @@ import {
 import { withLastReader } from './last-reader.ts';
 
 export interface LevelResult extends Result {
-  /** The committed transactions in the order that proves the level, where one was looked for. */
+  /** The committed transactions in an order that proves the level, if a search was needed. */
   readonly order?: readonly number[] | undefined;
 }
 
-/** What `checkWeak` decides, and the lost updates that the graph shows; with sessions only `causal`. */
+/** Levels that `checkWeak` and the graph's lost updates decide. Only `causal` includes sessions. */
 const weak = [
-  ...['read-uncommitted', 'read-committed', 'monotonic-atomic-view', 'read-atomic', 'update-atomic'],
-  ...['causal-cerone', 'causal'],
+  'read-uncommitted',
+  'read-committed',
+  'monotonic-atomic-view',
+  'read-atomic',
+  'update-atomic',
+  'causal-cerone',
+  'causal',
 ];
 
-/** What the graph decides of lists, whose reads tell the order of the writes. */
 const serial = ['strict-serializable', 'strong-session-serializable', 'serializable'];
-const ofLists = [
-  ...[...weak, ...serial, 'repeatable-read', 'strong-read-uncommitted', 'strong-read-committed'],
-  ...['strong-session-read-uncommitted', 'strong-session-read-committed'],
+/** Levels that the graph decides for lists, whose reads reveal the order of the writes. */
+const listLevels = [
+  ...weak,
+  ...serial,
+  'repeatable-read',
+  'strong-read-uncommitted',
+  'strong-read-committed',
+  'strong-session-read-uncommitted',
+  'strong-session-read-committed',
 ];
-/** And of lists that were read to their end. */
-const ofWholeLists = [
+/** Levels that the graph decides for lists whose final state was read. */
+const completeListLevels = [
   ...serial,
   'strong-snapshot-isolation',
   'strong-session-snapshot-isolation',
   'snapshot-isolation',
 ];
 
-/** To find the strongest levels that are left is worth less than to decide the one that was asked for. */
-const curiosity = 40_000_000;
-/** With more transactions it takes seconds. */
-const mostForCuriosity = 2_000;
+/** The search budget for levels other than the requested one. */
+const probeBudget = 40_000_000;
+/** With more transactions, probing other levels takes seconds. */
+const maxProbedTransactions = 2_000;
 
-export function judgeRegisters(
+export function checkRegisterLevels(
   transactions: readonly Transaction<RegisterOp>[],
   level: string,
   options: RegisterOptions = {},
@@ -62,44 +72,45 @@ export function judgeRegisters(
   const { initialValue } = options;
   const graph = checkRegister(transactions, { ...options, consistency: [level] });
   if (graph.verdict === 'unknown') return graph;
-  return settled(graph, level, {
+  return settle(graph, level, {
     unseen: unseenByGraph(transactions, initialValue),
     decided: weak,
-    decide: (one) => decide(one, (name) => decideRegister(transactions, name, { initialValue })),
+    decide: (candidate) => decide(candidate, (name) => decideRegister(transactions, name, { initialValue })),
     refute: () => refuteByKeys(transactions, level, initialValue),
-    wonder: (one) => decideRegister(transactions, one, { initialValue, work: curiosity }),
+    probe: (candidate) => decideRegister(transactions, candidate, { initialValue, work: probeBudget }),
   });
 }
 
-export function judgeLists(transactions: readonly Transaction<AppendOp>[], level: string): LevelResult {
+export function checkListLevels(transactions: readonly Transaction<AppendOp>[], level: string): LevelResult {
   const graph = checkListAppend(transactions, { consistency: [level] });
-  // What is strict-serializable has kept all levels.
+  // A history without anomalies is strict-serializable, which implies every level.
   if (graph.verdict === 'unknown' || graph.anomalyTypes.length === 0) return graph;
-  const isLarge = transactions.length > mostForCuriosity;
+  const isLarge = transactions.length > maxProbedTransactions;
   const missed = isLarge && !weak.includes(level) ? [] : missedAppends(transactions);
   if (typeof missed === 'string' && graph.verdict === 'valid' && weak.slice(2).includes(level)) {
     return { ...graph, verdict: 'unknown', reason: missed };
   }
-  return settled(graph, level, {
+  return settle(graph, level, {
     unseen: typeof missed === 'string' ? [] : missed,
-    decided: ofLists,
-    decide(one) {
-      if (keeps(graph.anomalyTypes, one, serial)) return { verdict: 'valid' };
-      const whole = checkListAppend(withLastReader(transactions), { consistency: [one] });
-      if (whole.verdict === 'valid' && keeps(whole.anomalyTypes, one, ofWholeLists)) return { verdict: 'valid' };
-      return decide(one, (name) => decideListAppend(transactions, name));
+    decided: listLevels,
+    decide(candidate) {
+      if (isImplied(graph.anomalyTypes, candidate, serial)) return { verdict: 'valid' };
+      const whole = checkListAppend(withLastReader(transactions), { consistency: [candidate] });
+      if (whole.verdict === 'valid' && isImplied(whole.anomalyTypes, candidate, completeListLevels))
+        return { verdict: 'valid' };
+      return decide(candidate, (name) => decideListAppend(transactions, name));
     },
-    wonder: (one) =>
-      isLarge ? { verdict: 'unknown', reason: '' } : decideListAppend(transactions, one, { work: curiosity }),
+    probe: (candidate) =>
+      isLarge ? { verdict: 'unknown', reason: '' } : decideListAppend(transactions, candidate, { work: probeBudget }),
   });
 }
 
-/** Whether one of these levels was kept, and with it the one that is asked about. */
-function keeps(anomalyTypes: readonly string[], level: string, exact: readonly string[]): boolean {
+/** Whether the history satisfies one of the `exact` levels that implies `level`. */
+function isImplied(anomalyTypes: readonly string[], level: string, exact: readonly string[]): boolean {
   const needed = [...forbidden([level])];
-  return exact.some((one) => {
-    const breaks = forbidden([one]);
-    return needed.every((type) => breaks.has(type)) && !anomalyTypes.some((type) => breaks.has(type));
+  return exact.some((candidate) => {
+    const prohibited = forbidden([candidate]);
+    return needed.every((type) => prohibited.has(type)) && !anomalyTypes.some((type) => prohibited.has(type));
   });
 }
 
@@ -107,74 +118,79 @@ type Decided =
   | Exclude<Decision, { verdict: 'valid' }>
   | { readonly verdict: 'valid'; readonly order?: readonly number[] };
 
-interface Ways {
-  /** What the graph of dependencies does not see. */
+interface Strategies {
+  /** Anomalies that the dependency graph does not show. */
   readonly unseen: readonly Anomaly[];
   /** The levels that are decided without a search. */
   readonly decided: readonly string[];
   decide(level: string): Decided;
-  /** Where the search was given up. */
+  /** Tried if the search runs out of budget. */
   refute?(): Decided | undefined;
-  wonder(level: string): Decided;
+  /** Like `decide`, with the smaller budget for levels that were not requested. */
+  probe(level: string): Decided;
 }
 
-function settled(graph: Result, level: string, { unseen, decided, decide: ask, refute, wonder }: Ways): LevelResult {
+function settle(
+  graph: Result,
+  level: string,
+  { unseen, decided, decide: search, refute, probe }: Strategies,
+): LevelResult {
   const anomalies = [...graph.anomalies, ...unseen.filter(({ type }) => !graph.anomalyTypes.includes(type))];
   const types = new Set([...graph.anomalyTypes, ...anomalies.map(({ type }) => type)]);
-  const breaks = forbidden([level]);
-  const isBroken = () => graph.verdict === 'invalid' || [...types].some((type) => breaks.has(type));
+  const prohibited = forbidden([level]);
+  const isBroken = () => graph.verdict === 'invalid' || [...types].some((type) => prohibited.has(type));
 
-  let asked: Decided | undefined;
+  let requested: Decided | undefined;
   if (!isBroken() && !decided.includes(level)) {
-    asked = ask(level);
-    if (asked.verdict === 'unknown') asked = refute?.() ?? asked;
-    if (asked.verdict === 'invalid') {
-      types.add(asked.anomaly.type);
-      anomalies.push(asked.anomaly);
+    requested = search(level);
+    if (requested.verdict === 'unknown') requested = refute?.() ?? requested;
+    if (requested.verdict === 'invalid') {
+      types.add(requested.anomaly.type);
+      anomalies.push(requested.anomaly);
     }
   }
-  // Adya's G-update is found beside others and never by itself, so it has no name in `anomalyTypes`.
-  const besides = [...graph.not, ...graph.alsoNot].includes('update-serializable') ? ['G-update'] : [];
-  // The strongest levels that are left are looked at in turn, until each of them stands.
-  const known = new Set(asked === undefined ? decided : [...decided, level]);
-  for (let open = asked?.verdict !== 'unknown'; open; ) {
+  // Adya's G-update occurs only together with other anomalies, so `anomalyTypes` does not list it.
+  const implied = [...graph.not, ...graph.alsoNot].includes('update-serializable') ? ['G-update'] : [];
+  // Probe the strongest remaining levels until none of them can be refuted.
+  const known = new Set(requested === undefined ? decided : [...decided, level]);
+  for (let open = requested?.verdict !== 'unknown'; open; ) {
     open = false;
-    for (const one of ruledOut([...types, ...besides]).strongest) {
-      if (known.has(one)) continue;
-      known.add(one);
-      const decision = wonder(one);
+    for (const candidate of ruledOut([...types, ...implied]).strongest) {
+      if (known.has(candidate)) continue;
+      known.add(candidate);
+      const decision = probe(candidate);
       if (decision.verdict !== 'invalid') continue;
       types.add(decision.anomaly.type);
       open = true;
     }
   }
-  const verdict = isBroken() ? 'invalid' : asked?.verdict === 'unknown' ? 'unknown' : 'valid';
+  const verdict = isBroken() ? 'invalid' : requested?.verdict === 'unknown' ? 'unknown' : 'valid';
   const { not } = ruledOut(types);
-  const all = ruledOut([...types, ...besides]);
+  const all = ruledOut([...types, ...implied]);
   return {
     ...graph,
     not,
-    alsoNot: [...all.not, ...all.alsoNot].filter((one) => !not.includes(one)).sort(),
+    alsoNot: [...all.not, ...all.alsoNot].filter((candidate) => !not.includes(candidate)).sort(),
     strongest: all.strongest,
     verdict,
-    ...(verdict === 'unknown' && asked?.verdict === 'unknown' ? { reason: asked.reason } : {}),
-    ...(asked?.verdict === 'valid' && asked.order !== undefined ? { order: asked.order } : {}),
+    ...(verdict === 'unknown' && requested?.verdict === 'unknown' ? { reason: requested.reason } : {}),
+    ...(requested?.verdict === 'valid' && requested.order !== undefined ? { order: requested.order } : {}),
     anomalies: [
-      ...anomalies.filter(({ type }) => breaks.has(type)),
-      ...anomalies.filter(({ type }) => !breaks.has(type)),
+      ...anomalies.filter(({ type }) => prohibited.has(type)),
+      ...anomalies.filter(({ type }) => !prohibited.has(type)),
     ],
     anomalyTypes: [...types].sort(),
   };
 }
 
-function decide(level: string, ask: (level: string) => Decision): Decision {
-  if (level !== 'monotonic-snapshot-read') return ask(level);
-  const stronger = ask('snapshot-isolation');
+function decide(level: string, search: (level: string) => Decision): Decision {
+  if (level !== 'monotonic-snapshot-read') return search(level);
+  const stronger = search('snapshot-isolation');
   if (stronger.verdict === 'valid') return stronger;
-  return { verdict: 'unknown', reason: 'it is only proven where snapshot-isolation holds as well' };
+  return { verdict: 'unknown', reason: 'it can be proven only if snapshot-isolation holds too' };
 }
 
-/** Whoever has seen two writes of a key orders them: of that the graph of dependencies knows nothing. */
+/** A reader that sees two writes of a key orders them, which the dependency graph does not capture. */
 function unseenByGraph(
   transactions: readonly Transaction<RegisterOp>[],
   initialValue: RegisterOptions['initialValue'],
@@ -187,8 +203,8 @@ function unseenByGraph(
 }
 
 /**
- * Too many for the search may still be refuted: whoever keeps real time or sessions as a whole keeps them for each key, and
- * with that known the graph shows more.
+ * Refutes a level in a history that is too large for the search. A system that preserves real-time or session order also
+ * preserves it for each key, and that assumption adds edges to the graph.
  */
 function refuteByKeys(
   transactions: readonly Transaction<RegisterOp>[],
@@ -204,7 +220,7 @@ function refuteByKeys(
   const { verdict, anomalies } = checkRegister(transactions, { consistency: [level], initialValue, ...keys });
   const [found] = anomalies;
   if (verdict !== 'invalid' || found === undefined) return undefined;
-  // What was assumed is no more than the level itself, so nothing weaker is refuted.
+  // The assumption follows from the level, so only this level is refuted and no weaker one.
   const type = level === 'strict-serializable' ? 'PL-SS-cycle-exists' : `${level}-cycle-exists`;
   return { verdict: 'invalid', anomaly: { ...found, type } };
 }

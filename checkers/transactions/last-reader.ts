@@ -1,9 +1,8 @@
 /**
- * Lists as they may have been at the end: a last transaction that reads them all. The elements that nobody had read come in
- * the order of the answers to those who appended them.
+ * Appends a synthetic transaction that reads the final state of every list. Elements that were never read are ordered by the
+ * completion times of their appends.
  *
- * That order is a guess, so what it rules out may still have been kept. But where it rules out nothing, it is
- * the proof.
+ * That order is a guess, so an anomaly in the result proves nothing. But a result without anomalies proves the level.
  */
 import type { AppendOp, Key, Transaction, Value } from 'pitchpole/elle-ts';
 
@@ -22,7 +21,7 @@ export function withLastReader(transactions: readonly Transaction<AppendOp>[]): 
   const whole = new Map([...lists].map(([key, list]) => [key, [...list]]));
   const isSeen = ({ ops }: Transaction<AppendOp>): boolean =>
     ops.some(([f, key, value]) => f === 'append' && seen.get(key)?.has(value) === true);
-  const committed = transactions.filter((one) => one.type === 'ok' || (one.type === 'info' && isSeen(one)));
+  const committed = transactions.filter((txn) => txn.type === 'ok' || (txn.type === 'info' && isSeen(txn)));
   for (const { ops } of committed.toSorted((a, b) => (a.return ?? a.call) - (b.return ?? b.call))) {
     for (const [f, key, value] of ops) if (f === 'append' && !seen.get(key)?.has(value)) whole.get(key)?.push(value);
   }

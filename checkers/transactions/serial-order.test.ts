@@ -1,4 +1,4 @@
-/** Transactions over registers that have an order and near-variants that have none; and what elle-ts cannot see of them. */
+/** Tests register transactions with and without a serial order, including cases that the dependency graph misses. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../harness/core/model/types.ts';
@@ -9,7 +9,7 @@ import { transactional } from './transactional.ts';
 const verdict = (level: SerialLevel, operations: readonly Draft[]) =>
   serialOrder({ level }).check(historyOf({ operations })).valid;
 
-/** One after the other, unless the times say more. */
+/** Sequential unless times are given. */
 const txn = (process: number, steps: readonly Json[], from: number, to = from + 1) =>
   ok('txn', steps, steps, from, to, { process });
 
@@ -33,7 +33,7 @@ describe('an order of transactions', () => {
       [txn(0, [['w', 'x', 1]], 0), txn(0, [['r', 'x', null]], 2)],
       'serializable',
     ],
-    // The example of dbcop's docs/history-format.md: only who knows the order of x and y can see it.
+    // The example in dbcop's docs/history-format.md. It needs the version orders of x and y.
     [
       'that is a write skew',
       [
@@ -70,7 +70,7 @@ describe('an order of transactions', () => {
     expect(held(operations)).toBe(levels);
   });
 
-  it('leaves out what failed, and may leave out what is unknown', () => {
+  it('omits failed transactions and may omit indefinite ones', () => {
     const read = txn(1, [['r', 'x', 1]], 2);
     const steps = [['w', 'x', 1]];
     expect(held([fail('txn', steps, 0, 1), read])).toBe('');
@@ -78,7 +78,7 @@ describe('an order of transactions', () => {
     expect(held([info('txn', steps, 0, 1), txn(1, [['r', 'x', null]], 2)])).toBe(serialLevels.join(' '));
   });
 
-  it('is not searched for where there are too many', () => {
+  it('is not searched for if there are too many transactions', () => {
     const many = Array.from({ length: 501 }, (_, at) => txn(0, [['w', 'x', at]], 2 * at));
     expect(verdict('serializable', many)).toBe('unknown');
   });
@@ -93,8 +93,8 @@ describe('elle-ts and the search', () => {
     maxLength: 5,
   });
 
-  it('what elle-ts convicts has no order', () => {
-    const convicted = { yes: 0, no: 0 };
+  it('a history that elle-ts rejects has no order', () => {
+    const rejected = { yes: 0, no: 0 };
     fc.assert(
       fc.property(transactions, (drafts) => {
         let written = 0;
@@ -102,18 +102,18 @@ describe('elle-ts and the search', () => {
         const operations = drafts.map(([process, steps, takes]) => {
           const from = free[process] ?? 0;
           free[process] = from + takes + 1;
-          const unique = steps.map((one): Json => (one[0] === 'w' ? ['w', one[1], written++] : one));
+          const unique = steps.map((step): Json => (step[0] === 'w' ? ['w', step[1], written++] : step));
           return txn(process, unique, from, from + takes);
         });
         const history = historyOf({ operations });
         for (const level of serialLevels) {
           const { valid } = transactional({ workload: 'rw-register', consistency: level }).check(history);
           if (valid === 'invalid') expect(serialOrder({ level }).check(history).valid).toBe('invalid');
-          convicted[valid === 'invalid' ? 'yes' : 'no']++;
+          rejected[valid === 'invalid' ? 'yes' : 'no']++;
         }
       }),
       { numRuns: 120 * Number(process.env.PORCUPINE_RUNS ?? 1) },
     );
-    expect(Math.min(convicted.yes, convicted.no)).toBeGreaterThan(10);
+    expect(Math.min(rejected.yes, rejected.no)).toBeGreaterThan(10);
   });
 });

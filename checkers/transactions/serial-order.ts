@@ -1,15 +1,14 @@
 /**
- * Whether transactions over registers have a serial order at all: not by their dependencies, of which registers tell little,
- * but by searching for the order.
+ * Searches for a serial order of register transactions. Registers reveal few dependencies, so a search can decide more than the
+ * dependency graph.
  *
- * This is no new checker. Transactions that are strict-serializable are a linearizable object of many
- * registers, those of which only the sessions count a sequentially consistent one, and porcupine-ts decides both; where a
- * session counts for nothing either, every transaction is a session of its own.
+ * porcupine-ts does the search on a multi-register. Strict serializability is its linearizability, and strong session
+ * serializability is its sequential consistency. For plain serializability, each transaction gets its own session.
  */
 
 import type { RegisterOp } from 'pitchpole/elle-ts';
 import {
-  type Operation as Asked,
+  type Operation as Call,
   checkOperations,
   checkSequential,
   type MultiRegisterInput,
@@ -19,40 +18,41 @@ import type { Json } from '../../harness/core/model/types.ts';
 import { type Checker, invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { registersOf } from './transactions.ts';
 
-/** The levels that are the existence of an order, from the strongest. */
+/** The levels that are defined by the existence of a serial order, strongest first. */
 export const serialLevels = ['strict-serializable', 'strong-session-serializable', 'serializable'] as const;
 export type SerialLevel = (typeof serialLevels)[number];
 
 export interface SerialOrderOptions {
+  /** The level to check. Required. */
   readonly level: SerialLevel;
-  /** More than this and the answer is `unknown` at once: each step of the search looks at all registers. Default 500. */
+  /** The number of transactions above which the verdict is unknown, because each search step reads all registers. Default: 500. */
   readonly transactions?: number;
-  /** How many configurations to look at. Default 20 000. */
+  /** The search budget, in configurations. Default: 20,000. */
   readonly configurations?: number;
 }
 
-type Transaction = Asked<MultiRegisterInput<Json>, readonly (Json | undefined)[]>;
+type Transaction = Call<MultiRegisterInput<Json>, readonly (Json | undefined)[]>;
 
 const name = 'serial-order';
 
 export const serialOrder = ({
   level,
-  transactions: most = 500,
+  transactions: limit = 500,
   configurations = 20_000,
 }: SerialOrderOptions): Checker => ({
   name,
   check({ operations }) {
-    if (operations.length > most)
+    if (operations.length > limit)
       return unknown(name, `${operations.length} transactions are too many to search for an order`);
-    const told = registersOf(operations);
-    if (typeof told === 'string') return unknown(name, told);
-    const asked: Transaction[] = [];
+    const transactions = registersOf(operations);
+    if (typeof transactions === 'string') return unknown(name, transactions);
+    const calls: Transaction[] = [];
     const indices: number[] = [];
-    told.forEach(({ process, type, ops, call, return: returned }, index) => {
+    transactions.forEach(({ process, type, ops, call, return: returned }, index) => {
       if (type === 'fail') return;
-      // What has no times has a place in its session, which is its place in the history.
+      // Without real time, the position in the history gives the order within a session.
       const times = level === 'strict-serializable' ? { call, returned } : { call: 2 * index, returned: 2 * index + 1 };
-      asked.push({
+      calls.push({
         process: level === 'serializable' ? index : process,
         input: { action: 'transaction', steps: ops.map(stepOf) },
         call: times.call,
@@ -64,15 +64,15 @@ export const serialOrder = ({
     const budget = { configurations };
     const result =
       level === 'strict-serializable'
-        ? checkOperations(model, asked, { budget })
-        : checkSequential(model, asked, { budget });
-    if (result.verdict === 'valid') return valid(name, `an order of ${asked.length} transactions explains all reads`);
+        ? checkOperations(model, calls, { budget })
+        : checkSequential(model, calls, { budget });
+    if (result.verdict === 'valid') return valid(name, `an order of ${calls.length} transactions explains all reads`);
     if (result.verdict === 'unknown') return unknown(name, result.reason);
     const { counterexample } = result;
     const before = 'order' in counterexample ? counterexample.order.length : counterexample.linearization.length;
     const stuck = counterexample.blocked.map(({ operation }) => indices[operation] ?? -1);
-    const next = stuck.map((index) => `T${index}`).join(' nor ');
-    const because = `no order of ${asked.length} transactions explains what they read: at best, after ${before} of them, ${stuck.length > 1 ? 'neither ' : 'not even '}${next} can follow`;
+    const next = stuck.map((index) => `T${index}`).join(', ');
+    const because = `no serial order of ${calls.length} transactions explains their reads: the longest order has ${before} of them and cannot continue with ${next}`;
     return invalid(name, [{ name: 'no-serial-order', because, operations: stuck }], because);
   },
 });

@@ -6,7 +6,7 @@ import { type TransactionalOptions, transactional } from './transactional.ts';
 const check = (operations: readonly Draft[], options: TransactionalOptions = {}, facts: Record<string, Json> = {}) =>
   transactional(options).check(historyOf({ operations, header: { facts } }));
 
-/** `ax1 rx[1,2] ry[]`: what was done, with what was read; without brackets nothing is known of a read. */
+/** `ax1 rx[1,2] ry[]`: the steps with their results. A read without brackets has an unknown result. */
 const steps = (text: string): Json =>
   text.split(' ').map((word): Json => {
     const [f, key, value] = [word[0] === 'a' ? 'append' : 'r', word[1] ?? '', word.slice(2)];
@@ -25,7 +25,7 @@ describe('transactions on lists', () => {
     txn('rx[1,2] ry[1,2]', 30, 40, 2),
   ];
 
-  test('one after the other is strict-serializable', () => {
+  test('sequential transactions are strict-serializable', () => {
     const verdict = check([txn('ax1', 0, 5), txn('rx[1] ax2', 6, 9), txn('rx[1,2]', 10, 20)]);
     expect(verdict).toMatchObject({
       valid: 'valid',
@@ -35,7 +35,7 @@ describe('transactions on lists', () => {
     expect(verdict.summary).toContain('3 of 3 transactions committed');
   });
 
-  test('a write skew is convicted, with its cycle', () => {
+  test('detects write skew, with its cycle', () => {
     const verdict = check(writeSkew);
     expect(verdict.valid).toBe('invalid');
     expect(names(verdict)).toEqual(['G2-item']);
@@ -51,19 +51,19 @@ describe('transactions on lists', () => {
     expect(verdict.summary).toContain('not repeatable-read (G2-item)');
   });
 
-  test('it is allowed where less was promised, and still told', () => {
+  test('allows write skew at a weaker level, and still mentions it', () => {
     const verdict = check(writeSkew, { consistency: 'snapshot-isolation' });
     expect(verdict).toMatchObject({ valid: 'valid', anomalies: [] });
     expect(verdict.summary).toContain('snapshot-isolation, though not repeatable-read (G2-item)');
     expect(check(writeSkew, { consistency: 'PL-3' }).valid).toBe('invalid');
   });
 
-  test('its variant in which one of them saw the other is serializable', () => {
-    const twin = [...writeSkew.slice(0, 3), txn('ry[1,2] ax2', 21, 29, 1), writeSkew[4] as Draft];
-    expect(check(twin).valid).toBe('valid');
+  test('is serializable if one transaction saw the other', () => {
+    const similar = [...writeSkew.slice(0, 3), txn('ry[1,2] ax2', 21, 29, 1), writeSkew[4] as Draft];
+    expect(check(similar).valid).toBe('valid');
   });
 
-  test('a stale read breaks real time only, and the history without times says nothing of that', () => {
+  test('a stale read violates only real-time order, which a history without times lacks', () => {
     const stale = [txn('ax1', 0, 5), txn('rx[]', 10, 20, 1), txn('rx[1]', 30, 40, 2)];
     expect(check(stale).details).toMatchObject({ not: ['strong-snapshot-isolation'] });
     expect(check(stale, { consistency: 'serializable' }).valid).toBe('valid');
@@ -76,7 +76,7 @@ describe('transactions on lists', () => {
     expect(check(timeless, { consistency: 'strict-serializable' }, facts).valid).toBe('unknown');
   });
 
-  test('what failed did not happen, and what nobody answered may have', () => {
+  test('a failed transaction had no effect, and an indefinite one may have', () => {
     const read = txn('rx[1]', 10, 20);
     expect(names(check([fail('txn', asked('ax1'), 0, 5), read]))).toEqual(['G1a']);
     for (const lost of [info('txn', asked('ax1 ry'), 0, 5), open('txn', asked('ax1 ry'), 0)]) {
@@ -85,7 +85,7 @@ describe('transactions on lists', () => {
     }
   });
 
-  test('an answer without what was read has read nothing', () => {
+  test('a successful transaction without an output has read nothing', () => {
     const silent = ok('txn', asked('rx ax2'), null, 6, 9);
     expect(check([txn('ax1', 0, 5), silent, txn('rx[1,2]', 10, 20)]).valid).toBe('valid');
     expect(check([txn('ax1', 0, 5), txn('rx[] ax2', 6, 9), txn('rx[1,2]', 10, 20)]).valid).toBe('invalid');
@@ -98,7 +98,7 @@ describe('transactions on registers', () => {
   const done = (output: Json, from: number, to: number, process = 0): Draft =>
     ok('txn', output, output, from, to, { process });
 
-  test('two that missed each other are convicted, and their variant in which one did not is acquitted', () => {
+  test('fails two transactions that missed each other, and passes if one saw the other', () => {
     const one = done(
       [
         ['r', 'x', null],
@@ -137,7 +137,7 @@ describe('transactions on registers', () => {
     ).toBe('valid');
   });
 
-  test('what is promised of single keys is taken for granted', () => {
+  test('uses the assumptions about single keys', () => {
     const backwards = [
       done([['w', 'x', 1]], 0, 1),
       done([['w', 'x', 2]], 2, 3),
@@ -150,7 +150,7 @@ describe('transactions on registers', () => {
     );
   });
 
-  test('what the order of writes does not tell, those who have seen two of them do', () => {
+  test('infers the order of writes from readers that saw both', () => {
     const write = (value: number): Json => [
       ['w', 'x', value],
       ['w', 'y', value],
@@ -175,21 +175,21 @@ describe('transactions on registers', () => {
     expect(both.anomalies[0]?.cycle?.map(({ type }) => type)).toEqual(['ww', 'ww']);
   });
 
-  test('a step of lists is none of registers', () => {
-    expect(registers([txn('ax1', 0, 5)]).summary).toContain('unknown here: ["append","x",1]');
+  test('rejects a list step', () => {
+    expect(registers([txn('ax1', 0, 5)]).summary).toContain('unsupported step: ["append","x",1]');
   });
 });
 
-describe('what cannot be judged', () => {
+describe('unsupported input', () => {
   test.each<[string, Draft, string]>([
-    ['another action', ok('read', null, 1, 0, 5), 'operation 0 is no transaction: its action is `read`'],
-    ['no steps', ok('txn', null, null, 0, 5), 'operation 0 is no transaction: null is no list of steps'],
+    ['another action', ok('read', null, 1, 0, 5), 'operation 0 is not a transaction: its action is `read`'],
+    ['no steps', ok('txn', null, null, 0, 5), 'operation 0 is not a transaction: null is not a list of steps'],
     [
-      'a strange step',
+      'an unsupported step',
       ok('txn', [['cas', 'x', 1]], [['cas', 'x', 1]], 0, 5),
-      'a step that is unknown here: ["cas","x",1]',
+      'an unsupported step: ["cas","x",1]',
     ],
-    ['a strange value', ok('txn', [['r', 'x', null]], [['r', 'x', 1]], 0, 5), 'unknown here: ["r","x",1]'],
+    ['an unsupported value', ok('txn', [['r', 'x', null]], [['r', 'x', 1]], 0, 5), 'unsupported step: ["r","x",1]'],
     ['nothing committed', fail('txn', [['append', 'x', 1]], 0, 5), '0 of 1 transactions committed'],
   ])('%s is unknown', (_, operation, reason) => {
     const verdict = check([operation]);
@@ -197,7 +197,7 @@ describe('what cannot be judged', () => {
     expect(verdict.summary).toContain(reason);
   });
 
-  test('a level that does not exist is unknown, with the one that was meant', () => {
+  test('a misspelled level is unknown, with a suggestion', () => {
     const verdict = check([txn('ax1', 0, 5)], { consistency: 'serialisable' });
     expect(verdict).toMatchObject({
       valid: 'unknown',

@@ -1,9 +1,9 @@
 /**
- * The adapter of elle-ts: which isolation levels do these transactions rule out, and is the one that was promised among
- * them?
+ * Checks transactions with elle-ts: finds the isolation levels that the history rules out, and fails if the required level is
+ * among them.
  *
- * A history without times (`facts.timeless`: Plume, AWDIT, dbcop) cannot speak of real time, so nothing
- * is claimed of it: where elle-ts has `strict-serializable` left, there it is `strong-session-serializable`.
+ * A history without times (`facts.timeless`: Plume, AWDIT, dbcop) has no real-time order, so its strongest level is
+ * `strong-session-serializable` instead of `strict-serializable`.
  */
 import {
   type CheckOptions,
@@ -14,31 +14,31 @@ import {
   type Result,
   suggestModel,
 } from 'pitchpole/elle-ts';
-import type { History, Nanos } from '../../harness/core/model/types.ts';
+import type { History, Json, Nanos } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
-import { judgeLists, judgeRegisters, type LevelResult } from './isolation-levels.ts';
+import { defined } from '../../harness/core/util/defined.ts';
+import { checkListLevels, checkRegisterLevels, type LevelResult } from './isolation-levels.ts';
 import { serialLevels, serialOrder } from './serial-order.ts';
 import { appendsOf, registersOf, type TransactionWorkload } from './transactions.ts';
 
 export interface TransactionalOptions {
-  /** What the transactions act on. Default `list-append`, of which more can be concluded. */
+  /** The kind of transactions. Lists reveal more anomalies than registers. Default: `list-append`. */
   readonly workload?: TransactionWorkload;
-  /** The level that must hold, by any of its names in elle-ts; by default the strongest that the history can speak of. */
+  /** The required isolation level, by any of its names in elle-ts. Default: `strict-serializable`, or `strong-session-serializable` without times. */
   readonly consistency?: string;
-  /** Of `rw-register`: what may be taken for granted of single keys, and what they hold at first. Default nothing, and null. */
+  /** For `rw-register`: assumptions about single keys, and their initial value. Default: no assumptions, and null. */
   readonly registers?: Omit<RegisterOptions, keyof CheckOptions>;
-  /** Puts the order that proves the level into the details, where one was searched for. */
+  /** Add the order that proves the level to the verdict's details, if a search found one. Default: false. */
   readonly certificate?: boolean;
 }
 
 const name = 'transactional';
 
 /**
- * Judges operations whose action is `txn`: the input is a list of `[f, key, value]`, with `append` and `r` for lists, `w` and
- * `r` for registers, and the output the same with what was read. The verdict's details name all `anomalyTypes`, the weakest
- * levels that are ruled out (`not`), and the strongest that are left (`strongest`). Indices of anomalies and the numbers in
- * their sentences (`T3`) are those of the operations.
+ * Checks `txn` operations. The input is a list of `[f, key, value]` steps, with `append` and `r` for lists or `w` and `r` for
+ * registers. The output is the same list with the values that were read. The verdict's details list the `anomalyTypes`, the
+ * weakest levels that are ruled out (`not`), and the strongest that are not (`strongest`). `T3` in a message is operation 3.
  */
 export const transactional = ({
   workload = 'list-append',
@@ -48,32 +48,32 @@ export const transactional = ({
 }: TransactionalOptions = {}): Checker => ({
   name,
   check(history) {
-    if (history.operations.length === 0) return valid(name, 'no transactions, so nothing to put in order');
+    if (history.operations.length === 0) return valid(name, 'no transactions to check');
     const timeless = history.header.facts?.timeless === true;
     const level = friendly(consistency ?? (timeless ? 'strong-session-serializable' : 'strict-serializable'));
     if (!isModel(level)) {
       const near = suggestModel(level);
       return unknown(name, `no consistency model \`${level}\`${near === undefined ? '' : `; did you mean ${near}?`}`);
     }
-    const result = judged(history, workload, level, registers);
+    const result = analyze(history, workload, level, registers);
     if (typeof result === 'string') return unknown(name, result);
     const searched =
-      workload === 'rw-register' && result.verdict === 'unknown' && searchedFor(history, level, registers);
+      workload === 'rw-register' && result.verdict === 'unknown' && searchOrder(history, level, registers);
     if (searched) return searched;
-    return told(history, certificate ? result : { ...result, order: undefined }, level, timeless);
+    return verdictOf(history, certificate ? result : { ...result, order: undefined }, level, timeless);
   },
 });
 
-/** Where values were written twice nobody knows who wrote what was read, and still there may be an order, or none. */
-function searchedFor(history: History, level: string, { initialValue }: RegisterOptions): Verdict | undefined {
-  const serial = serialLevels.find((one) => one === level);
+/** If a value was written twice, a read does not identify its write, but a search can still decide. */
+function searchOrder(history: History, level: string, { initialValue }: RegisterOptions): Verdict | undefined {
+  const serial = serialLevels.find((candidate) => candidate === level);
   if (serial === undefined || initialValue !== undefined || history.operations.length > 500) return undefined;
   if (!history.operations.some(({ completion }) => completion.type === 'ok')) return undefined;
   const verdict = serialOrder({ level: serial }).check(history);
   return verdict.valid === 'unknown' ? undefined : { ...verdict, summary: `${level}: ${verdict.summary}` };
 }
 
-function judged(
+function analyze(
   { operations }: History,
   workload: TransactionWorkload,
   level: string,
@@ -82,29 +82,29 @@ function judged(
   if (workload === 'rw-register') {
     const transactions = registersOf(operations);
     if (typeof transactions === 'string') return transactions;
-    return judgeRegisters(transactions, level, options);
+    return checkRegisterLevels(transactions, level, options);
   }
   const transactions = appendsOf(operations);
-  return typeof transactions === 'string' ? transactions : judgeLists(transactions, level);
+  return typeof transactions === 'string' ? transactions : checkListLevels(transactions, level);
 }
 
-function told(history: History, result: LevelResult, level: string, timeless: boolean): Verdict {
+function verdictOf(history: History, result: LevelResult, level: string, timeless: boolean): Verdict {
   const { committed, transactions, microOperations } = result.counts;
   const counted = `${committed} of ${transactions} transactions committed, ${microOperations} micro-operations`;
   const { not, anomalyTypes, order } = result;
   if (result.verdict === 'unknown') {
-    const open = committed === 0 ? '' : `nothing was found against ${level}, and nothing proves it: `;
-    return unknown(name, `${counted}: ${open}${result.reason}`);
+    const undecided = committed === 0 ? '' : `${level} was neither refuted nor proven: `;
+    return unknown(name, `${counted}: ${undecided}${result.reason}`);
   }
   const strongest = [...new Set(result.strongest.map((model) => (timeless ? withoutTime(model) : model)))];
   const certificate = order === undefined ? {} : { certificate: { orders: [{ operations: order }] } };
   const details = { consistency: level, anomalyTypes, not, alsoNot: result.alsoNot, strongest, ...certificate };
-  const found = inWords(anomalyTypes);
+  const found = describeTypes(anomalyTypes);
   if (result.verdict === 'valid') {
     if (timeless && withoutTime(level) !== level) {
       return unknown(
         name,
-        `${counted}: nothing is wrong, but ${level} speaks of real time, and there is none`,
+        `${counted}: no anomaly was found, but ${level} needs real-time order and the history has no times`,
         details,
       );
     }
@@ -120,22 +120,21 @@ function told(history: History, result: LevelResult, level: string, timeless: bo
   return invalid(name, anomalies, summary, details);
 }
 
-/** That no order exists is said once, and not for each level. */
-function inWords(types: readonly string[]): string {
+/** The `*-cycle-exists` types, one per level, are summarized as "no order". */
+function describeTypes(types: readonly string[]): string {
   const named = types.filter((type) => !type.endsWith('-cycle-exists'));
   return [...named, ...(named.length < types.length ? ['no order'] : [])].join(', ');
 }
 
-function anomalyOf(
-  { operations }: History,
-  { type, transactions, cycle, message }: Result['anomalies'][number],
-): Anomaly {
+function anomalyOf({ operations }: History, anomaly: Result['anomalies'][number]): Anomaly {
+  const { type, transactions, cycle, message } = anomaly;
   const times = transactions.map((index): Nanos => operations[index]?.returnedAt ?? Number.NEGATIVE_INFINITY);
   const at = Math.max(...times);
   return {
     name: type,
     because: cycle === undefined ? message : `Dependency cycle of ${cycle.length} transactions. ${message}`,
     operations: transactions,
+    ...evidenceOf(anomaly),
     ...(Number.isFinite(at) ? { at } : {}),
     ...(cycle === undefined
       ? {}
@@ -143,7 +142,19 @@ function anomalyOf(
   };
 }
 
-/** The same level as far as sessions go. */
+/** The keys and values on the edges of the cycle, or the key of an anomaly that is not a cycle. */
+function evidenceOf({ key, cycle = [] }: Result['anomalies'][number]): Pick<Anomaly, 'keys' | 'values'> {
+  const distinct = (all: readonly (Json | undefined)[]): readonly Json[] | undefined => {
+    const known = [...new Set(all.filter((item) => item !== undefined && item !== null))];
+    return known.length === 0 ? undefined : known;
+  };
+  return defined({
+    keys: distinct([key, ...cycle.map((step) => step.key)]),
+    values: distinct(cycle.flatMap(({ value, next }) => [value, next])),
+  });
+}
+
+/** The corresponding level with session order instead of real-time order. */
 function withoutTime(level: string): string {
   if (level === 'strict-serializable') return 'strong-session-serializable';
   return level.replace(/^strong-(?!session-)/, 'strong-session-');

@@ -1,17 +1,17 @@
 /**
- * How operations with the action `txn` are said in elle-ts' words.
+ * Translates `txn` operations to elle-ts transactions.
  *
- * What a transaction without an answer has read is left open (`null`), and an `ok` whose output is not a
- * list of steps has read nothing at all: its reads are dropped, since an empty read would be an observation.
+ * The reads of a transaction that did not succeed are unknown (`null`). If the output of an `ok` is not a list of steps, its
+ * reads are dropped, because an empty read would count as an observation.
  */
 import type { AppendOp, RegisterOp, Transaction } from 'pitchpole/elle-ts';
 import type { Json, Operation } from '../../harness/core/model/types.ts';
 
-/** Lists that are appended to and read whole, or registers that are written and read. */
+/** `list-append` appends to lists and reads them whole. `rw-register` writes and reads registers. */
 export const transactionWorkloads = ['list-append', 'rw-register'] as const;
 export type TransactionWorkload = (typeof transactionWorkloads)[number];
 
-/** A text says which operation is no such transaction, and why. */
+/** Returns a string, the reason, if an operation is not such a transaction. */
 export const appendsOf = (operations: readonly Operation[]): Transaction<AppendOp>[] | string =>
   transactionsOf(operations, ([f, key, value], known) => {
     if (!isScalar(key)) return undefined;
@@ -31,24 +31,24 @@ export const registersOf = (operations: readonly Operation[]): Transaction<Regis
     return value === null || isScalar(value) ? [f, key, value] : undefined;
   });
 
-type Words<Op> = (step: readonly [Json, Json, Json], known: boolean) => Op | undefined;
+type Translate<Op> = (step: readonly [Json, Json, Json], known: boolean) => Op | undefined;
 
-function transactionsOf<Op>(operations: readonly Operation[], words: Words<Op>): Transaction<Op>[] | string {
+function transactionsOf<Op>(operations: readonly Operation[], translate: Translate<Op>): Transaction<Op>[] | string {
   const transactions: Transaction<Op>[] = [];
   for (const { index, process, action, input, completion, calledAt, returnedAt } of operations) {
-    if (action !== 'txn') return `operation ${index} is no transaction: its action is \`${action}\``;
+    if (action !== 'txn') return `operation ${index} is not a transaction: its action is \`${action}\``;
     const answered = completion.type === 'ok' && Array.isArray(completion.output);
     const steps = answered ? completion.output : input;
-    if (!Array.isArray(steps)) return `operation ${index} is no transaction: ${shown(steps)} is no list of steps`;
+    if (!Array.isArray(steps)) return `operation ${index} is not a transaction: ${shown(steps)} is not a list of steps`;
     const ops: Op[] = [];
     for (const step of steps as readonly Json[]) {
       const [f = null, key = null, value = null] = Array.isArray(step) ? (step as readonly Json[]) : [];
       if (f === 'r' && completion.type === 'ok' && !answered) continue;
-      const op = words([f, key, value], answered);
-      if (op === undefined) return `operation ${index} has a step that is unknown here: ${shown(step)}`;
+      const op = translate([f, key, value], answered);
+      if (op === undefined) return `operation ${index} has an unsupported step: ${shown(step)}`;
       ops.push(op);
     }
-    // An answer that says nothing does not put the transaction before anything.
+    // A transaction with an unknown outcome may commit at any later time.
     const returned = completion.type === 'info' || returnedAt === undefined ? {} : { return: returnedAt };
     transactions.push({ process, type: completion.type, ops, call: calledAt, ...returned });
   }

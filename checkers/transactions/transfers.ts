@@ -1,20 +1,20 @@
 /**
- * Transfers that were acknowledged and are not in the accounts at the end, or are there twice. A total can be right although both sides of
- * a transfer are gone, so each account is held against all that moved to it and from it; what nobody answered may be in it or not.
+ * Detects acknowledged transfers that were lost or applied twice. The total stays right if both sides of a transfer are lost, so
+ * each final balance is compared with the account's transfers. A transfer with an unknown outcome may or may not count.
  */
 import type { History, Json, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
 
 export interface TransfersOptions {
-  /** What each account has at first. */
+  /** The initial balance of each account. Required. */
   readonly initial: number;
 }
 
 const name = 'transfers';
 
 interface Bounds {
-  least: number;
-  most: number;
+  min: number;
+  max: number;
 }
 
 export const transfers = ({ initial }: TransfersOptions): Checker => ({
@@ -28,14 +28,14 @@ export const transfers = ({ initial }: TransfersOptions): Checker => ({
     const anomalies = reads.flatMap((read): Anomaly[] => {
       const balances = Object.entries(read.completion.type === 'ok' ? (read.completion.output as object) : {});
       return balances.flatMap(([account, balance]: [string, Json]) => {
-        const { least, most } = expected.get(account) ?? { least: initial, most: initial };
-        if (typeof balance === 'number' && balance >= least && balance <= most) return [];
-        const should = least === most ? `${least}` : `${least} to ${most}`;
-        const because = `At the end ${account} has ${balance}, and by all that was answered it should have ${should} (operation ${read.index} at ${read.node}).`;
-        return [{ name: 'wrong-balance', because, operations: [read.index] }];
+        const { min, max } = expected.get(account) ?? { min: initial, max: initial };
+        if (typeof balance === 'number' && balance >= min && balance <= max) return [];
+        const range = min === max ? `${min}` : `${min} to ${max}`;
+        const because = `Wrong balance: ${read.node} returned ${balance} for ${account} in the final read (operation ${read.index}), but its transfers give ${range}.`;
+        return [{ name: 'wrong-balance', because, operations: [read.index], keys: [account], values: [balance] }];
       });
     });
-    const text = `${expected.size} accounts in ${reads.length} last reads, ${anomalies.length} wrong balances`;
+    const text = `${expected.size} accounts in ${reads.length} final reads, ${anomalies.length} wrong balances`;
     return anomalies.length > 0 ? invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`) : valid(name, text);
   },
 });
@@ -43,10 +43,10 @@ export const transfers = ({ initial }: TransfersOptions): Checker => ({
 function boundsOf(operations: readonly Operation[], initial: number): ReadonlyMap<string, Bounds> {
   const accounts = new Map<string, Bounds>();
   const move = (account: string, by: number, certain: boolean): void => {
-    const bounds = accounts.get(account) ?? { least: initial, most: initial };
+    const bounds = accounts.get(account) ?? { min: initial, max: initial };
     accounts.set(account, bounds);
-    if (certain || by < 0) bounds.least += by;
-    if (certain || by > 0) bounds.most += by;
+    if (certain || by < 0) bounds.min += by;
+    if (certain || by > 0) bounds.max += by;
   };
   for (const { action, input, completion } of operations) {
     if (action !== 'transfer' || completion.type === 'fail') continue;

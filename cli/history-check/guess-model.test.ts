@@ -1,30 +1,30 @@
-/** What strangers' histories are taken for, and that nobody is convicted for a promise that was not made. */
+/** Tests model inference for imported histories, and that an ambiguous history is not reported as invalid. */
 import { describe, expect, it } from 'vitest';
 import type { Registry } from '../registry.ts';
 import { type CheckOptions, judge } from './check-history.ts';
 
 const registry = () => Promise.reject<Registry>(new Error('no pattern is named'));
 
-/** `0 write 1`, `1 read nil 5`: a process, what it did, what it asked for, and what it was told where that is something else. */
-function judged(lines: readonly string[], ask: CheckOptions = {}) {
+/** Each line is `process | action | input | output`. The output defaults to the input. `!` marks a failure and `?` an unknown outcome. */
+function checked(lines: readonly string[], options: CheckOptions = {}) {
   const text = lines.map((line) => {
-    const [process, f, asked = 'nil', told = asked] = line.split(' | ');
+    const [process, f, invoked = 'nil', returned = invoked] = line.split(' | ');
     const [type, verb] = f?.startsWith('!')
       ? ['fail', f.slice(1)]
       : f?.startsWith('?')
         ? ['info', f.slice(1)]
         : ['ok', f];
     const op = `{:process ${process}, :f :${verb}`;
-    return `${op}, :type :invoke, :value ${asked}}\n${op}, :type :${type}, :value ${told}}`;
+    return `${op}, :type :invoke, :value ${invoked}}\n${op}, :type :${type}, :value ${returned}}`;
   });
-  return judge(new TextEncoder().encode(text.join('\n')), 'x', ask, registry);
+  return judge(new TextEncoder().encode(text.join('\n')), 'x', options, registry);
 }
 
-/** Calls of several processes at once. */
+/** One operation map per line, for interleaved operations. */
 const atOnce = (...ops: readonly string[]): string => ops.map((op) => `{${op}}`).join('\n');
 
-describe('is told from the values', () => {
-  it.each<[string, model: string, innocent: readonly string[], guilty: readonly string[]]>([
+describe('the model is inferred from the values', () => {
+  it.each<[string, model: string, correct: readonly string[], buggy: readonly string[]]>([
     [
       'a bank, by a map of balances',
       'bank',
@@ -32,7 +32,7 @@ describe('is told from the values', () => {
       ['0 | read | nil | {0 60 1 40}', '0 | read | nil | {0 60 1 40}', '1 | read | nil | {0 50 1 40}'],
     ],
     [
-      'writes of which a read lists all',
+      'reads that list all writes',
       'causal-reverse',
       ['0 | write | 1', '0 | write | 2', '1 | read | nil | [1 2]'],
       ['0 | write | 1', '0 | write | 2', '1 | read | nil | [2]'],
@@ -81,13 +81,13 @@ describe('is told from the values', () => {
       ['0 | read-init | [0 nil] | [0 0]', '0 | write | [0 1]', '0 | read | [0 nil] | [0 0]'],
     ],
     [
-      'what Maelstrom broadcasts',
+      'a Maelstrom broadcast',
       'broadcast',
       ['0 | broadcast | 3', '0 | read | nil | [3]', '1 | read | nil | [3]'],
       ['0 | broadcast | 3', '0 | read | nil | [3]', '1 | read | nil | []'],
     ],
     [
-      'an echo, with the whole message that came back',
+      'an echo, with the whole reply message',
       'echo',
       ['0 | echo | "a" | {:echo "a" :type "echo_ok"}'],
       ['0 | echo | "a" | {:echo "b" :type "echo_ok"}'],
@@ -122,19 +122,19 @@ describe('is told from the values', () => {
       ['0 | generate | nil | 1', '1 | generate | nil | 2'],
       ['0 | generate | nil | 1', '1 | generate | nil | 1'],
     ],
-  ])('%s: %s', async (_, model, innocent, guilty) => {
-    expect(await judged(innocent)).toMatchObject({ model, verdict: 'valid' });
-    expect(await judged(guilty)).toMatchObject({ model, verdict: 'invalid' });
+  ])('%s: %s', async (_, model, correct, buggy) => {
+    expect(await checked(correct)).toMatchObject({ model, verdict: 'valid' });
+    expect(await checked(buggy)).toMatchObject({ model, verdict: 'invalid' });
   });
 
-  it('or not at all, and then the answer is a question', async () => {
-    await expect(judged(['0 | read | nil | {:a :b}'])).rejects.toThrow(
+  it('or the file is rejected if no model fits', async () => {
+    await expect(checked(['0 | read | nil | {:a :b}'])).rejects.toThrow(
       'x: cannot infer a model from the actions read.',
     );
   });
 });
 
-describe('where two models fit, and only one of them convicts, both are named', () => {
+describe('if two models fit and disagree, the verdict is unknown and names both', () => {
   it.each([
     ['set', 'set-full', ['0 | add | 1', '1 | read | nil | []', '1 | read | nil | [1]']],
     ['queue', 'total-queue', ['0 | enqueue | 1', '0 | enqueue | 2', '1 | dequeue | nil | 2', '1 | dequeue | nil | 1']],
@@ -144,46 +144,46 @@ describe('where two models fit, and only one of them convicts, both are named', 
       ['0 | txn | [[:w 1 1]]', '0 | txn | [[:w 2 1]]', '1 | txn | [[:r 1 nil] [:r 2 nil]] | [[:r 1 1] [:r 2 nil]]'],
     ],
   ])('%s or %s', async (model, other, lines) => {
-    const { verdict, because } = await judged(lines);
+    const { verdict, because } = await checked(lines);
     expect(verdict).toBe('unknown');
     expect(because).toContain(`--model ${other} or --model ${model}`);
-    expect(await judged(lines, { model })).toMatchObject({ verdict: 'invalid' });
-    expect(await judged(lines, { model: other })).toMatchObject({ verdict: 'valid' });
+    expect(await checked(lines, { model })).toMatchObject({ verdict: 'invalid' });
+    expect(await checked(lines, { model: other })).toMatchObject({ verdict: 'valid' });
   });
 });
 
-describe("Jepsen's checks by their names", () => {
-  it('long-fork: two readers who saw two writes in opposite orders', async () => {
+describe("Jepsen's checkers", () => {
+  it('long-fork: detects two readers that saw two writes in opposite orders', async () => {
     const write = (key: number) => `0 | txn | [[:w ${key} 1]]`;
     const read = (x: string, y: string) => `1 | txn | [[:r 1 nil] [:r 2 nil]] | [[:r 1 ${x}] [:r 2 ${y}]]`;
     const lines = [write(1), write(2), read('1', 'nil'), read('nil', '1')];
-    expect(await judged(lines, { model: 'long-fork' })).toMatchObject({ verdict: 'invalid' });
-    expect(await judged(lines.slice(0, 3), { model: 'long-fork' })).toMatchObject({ verdict: 'valid' });
+    expect(await checked(lines, { model: 'long-fork' })).toMatchObject({ verdict: 'invalid' });
+    expect(await checked(lines.slice(0, 3), { model: 'long-fork' })).toMatchObject({ verdict: 'valid' });
   });
 
-  it('set-full: what is late is not lost, and what is gone is', async () => {
+  it('set-full: allows stale reads and detects lost elements', async () => {
     const model = 'set-full';
     const lost = ['0 | add | 1', '1 | read | nil | [1]', '1 | read | nil | []'];
-    expect(await judged(lost, { model })).toMatchObject({ verdict: 'invalid' });
-    expect(await judged([...lost, '1 | read | nil | [1]'], { model })).toMatchObject({ verdict: 'valid' });
-    expect(await judged(['0 | ?add | 1', '1 | read | nil | []'], { model })).toMatchObject({ verdict: 'unknown' });
-    expect(await judged(['0 | add | 1', '1 | read | nil | [1 1]'], { model })).toMatchObject({ verdict: 'invalid' });
-    expect(await judged(['0 | add | 1'], { model })).toMatchObject({ verdict: 'unknown' });
+    expect(await checked(lost, { model })).toMatchObject({ verdict: 'invalid' });
+    expect(await checked([...lost, '1 | read | nil | [1]'], { model })).toMatchObject({ verdict: 'valid' });
+    expect(await checked(['0 | ?add | 1', '1 | read | nil | []'], { model })).toMatchObject({ verdict: 'unknown' });
+    expect(await checked(['0 | add | 1', '1 | read | nil | [1 1]'], { model })).toMatchObject({ verdict: 'invalid' });
+    expect(await checked(['0 | add | 1'], { model })).toMatchObject({ verdict: 'unknown' });
   });
 
-  it('total-queue: what was enqueued is dequeued, whatever the order', async () => {
+  it('total-queue: every enqueued element must be dequeued, in any order', async () => {
     const model = 'total-queue';
-    expect(await judged(['0 | enqueue | 1', '0 | enqueue | 2', '1 | drain | nil | [2]'], { model })).toMatchObject({
+    expect(await checked(['0 | enqueue | 1', '0 | enqueue | 2', '1 | drain | nil | [2]'], { model })).toMatchObject({
       verdict: 'invalid',
     });
-    expect(await judged(['0 | enqueue | 1', '1 | ?dequeue | nil'], { model })).toMatchObject({ verdict: 'unknown' });
+    expect(await checked(['0 | enqueue | 1', '1 | ?dequeue | nil'], { model })).toMatchObject({ verdict: 'unknown' });
   });
 
-  it('bank: the total may be given, and levels are no question', async () => {
+  it('bank: takes the total from --initial, and has no levels', async () => {
     const lines = ['0 | read | nil | {0 60 1 30}'];
-    expect(await judged(lines, { model: 'bank', initial: 100 })).toMatchObject({ verdict: 'invalid' });
-    expect(await judged(lines, { model: 'bank', consistency: 'serializable' })).toMatchObject({ verdict: 'unknown' });
-    await expect(judged(lines, { model: 'g2', initial: 1 })).rejects.toThrow('has no configurable initial value');
+    expect(await checked(lines, { model: 'bank', initial: 100 })).toMatchObject({ verdict: 'invalid' });
+    expect(await checked(lines, { model: 'bank', consistency: 'serializable' })).toMatchObject({ verdict: 'unknown' });
+    await expect(checked(lines, { model: 'g2', initial: 1 })).rejects.toThrow('has no configurable initial value');
   });
 });
 

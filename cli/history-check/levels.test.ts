@@ -1,6 +1,6 @@
 /**
- * Every level of transactions: a history that breaks it, which the levels just below allow, and a near variant that does not.
- * And random histories, of which none is convicted of what brute force allows.
+ * For each isolation level: a history that violates it but not the levels just below, and a similar one that satisfies it.
+ * Random histories are compared with brute force.
  */
 import fc from 'fast-check';
 import type { AppendOp, RegisterOp, Transaction } from 'pitchpole/elle-ts';
@@ -15,7 +15,7 @@ import { registersOf } from '../../checkers/transactions/transactions.ts';
 import type { Json } from '../../harness/core/model/types.ts';
 import { checkModel, levelNames } from './levels.ts';
 
-/** `a wx1 ry2 rz0`: process a wrote 1 to x, read 2 from y and the initial state of z; `ax1 ry[1,2]` of lists; `~`: all the while. */
+/** `a wx1 ry2 rz0`: process a writes 1 to x, reads 2 from y and the initial state of z. Lists use `ax1 ry[1,2]`. `~` spans the whole history. */
 function drafts(lines: readonly string[]): Draft[] {
   return lines.map((line, at) => {
     const [process = '', ...words] = line.replace('~', '').split(' ');
@@ -24,15 +24,15 @@ function drafts(lines: readonly string[]): Draft[] {
       const value = JSON.parse(word.slice(2)) as Json;
       return [verb === 'a' ? 'append' : verb, key, verb === 'r' && value === 0 ? null : value];
     });
-    const asked = done.map(
+    const invoked = done.map(
       (step): Json => (Array.isArray(step) && step[0] === 'r' ? ['r', step[1] ?? null, null] : step),
     );
     const [from, to] = line.startsWith('~') ? [0, 1000] : [10 * at + 1, 10 * at + 5];
-    return ok('txn', asked, done, from, to, { process: process.charCodeAt(0) });
+    return ok('txn', invoked, done, from, to, { process: process.charCodeAt(0) });
   });
 }
 
-const judge = (consistency: string, ...lines: readonly string[]) => {
+const checkLevel = (consistency: string, ...lines: readonly string[]) => {
   const model = lines.some((line) => / a\w\d/.test(line)) ? 'list-append' : 'rw-register';
   return checkModel(historyOf({ operations: drafts(lines) }), { model, consistency });
 };
@@ -49,7 +49,7 @@ const writeSkew = ['a rx0 wy1', '~b ry0 wx1'];
 const noSkew = ['a rx0 wy1', 'b ry1 wx1'];
 
 describe('transactions', () => {
-  it.each<[level: string, broken: readonly string[], twin: readonly string[], ...below: string[]]>([
+  it.each<[level: string, broken: readonly string[], similar: readonly string[], ...below: string[]]>([
     [
       'read-uncommitted',
       ['a ax1 ay1', 'b ax2 ay2', 'c rx[1,2] ry[2,1]'],
@@ -126,21 +126,21 @@ describe('transactions', () => {
       'strong-session-serializable',
       'strong-snapshot-isolation',
     ],
-  ])('%s', (level, broken, twin, ...below) => {
-    expect(judge(level, ...broken).verdict).toBe('invalid');
-    expect(judge(level, ...twin)).toMatchObject({ verdict: 'valid' });
-    for (const weaker of below) expect([weaker, judge(weaker, ...broken).verdict]).toEqual([weaker, 'valid']);
+  ])('%s', (level, broken, similar, ...below) => {
+    expect(checkLevel(level, ...broken).verdict).toBe('invalid');
+    expect(checkLevel(level, ...similar)).toMatchObject({ verdict: 'valid' });
+    for (const weaker of below) expect([weaker, checkLevel(weaker, ...broken).verdict]).toEqual([weaker, 'valid']);
   });
 
-  it('that is all of them', () => {
+  it('the table covers every level', () => {
     expect(levelNames.filter((name) => !['linearizable', 'sequential', 'regular', 'safe'].includes(name)).length).toBe(
       26,
     );
   });
 
-  it('says by its name alone only what is decided', () => {
+  it('names a level without qualification only if it is decided', () => {
     const lastWords = (level: string, lines: readonly string[]) =>
-      judge(level, ...lines)
+      checkLevel(level, ...lines)
         .because.split(': ')
         .at(-1);
     expect(lastWords('causal-cerone', whole)).toBe('causal-cerone');
@@ -172,7 +172,7 @@ describe('random transactions on registers', () => {
     'causal-cerone',
     'read-atomic',
     'monotonic-atomic-view',
-  ] as const)('%s: never convicted where it was kept, and for what is decided always where it was not', (level) => {
+  ] as const)('%s: agrees with brute force, as far as the level is decided', (level) => {
     const seen = { valid: 0, invalid: 0 };
     fc.assert(
       fc.property(fc.array(transaction, { minLength: 2, maxLength: 5 }), (drawn) => {
@@ -192,7 +192,7 @@ describe('random transactions on registers', () => {
             : admits(level as never, transactions);
         const { verdict, because } = checkModel(history, { model: 'rw-register', consistency: level });
         if (isKept) expect([verdict, because]).toEqual(['valid', because]);
-        // Bailis does not speak of what a transaction sees of itself.
+        // Bailis' definition does not cover a transaction's view of its own writes.
         else if (!level.endsWith('isolation') && !(level === 'monotonic-atomic-view' && because.includes('internal'))) {
           expect([verdict, because]).toEqual(['invalid', because]);
         }
@@ -204,7 +204,7 @@ describe('random transactions on registers', () => {
   });
 });
 
-describe('what a simulated database did', () => {
+describe('histories of a simulated database', () => {
   const numRuns = Number(process.env.PORCUPINE_RUNS ?? 60);
   const simulation = (most: number): fc.Arbitrary<Simulation> =>
     fc.record({
@@ -217,7 +217,7 @@ describe('what a simulated database did', () => {
       fail: fc.constantFrom(0, 0, 15),
       info: fc.constantFrom(0, 0, 20),
     });
-  /** Never valid where the level was broken, never invalid where it was kept, and hardly ever unknown. */
+  /** Asserts that no verdict is wrong and that few are unknown. */
   const compare = <Op extends AppendOp | RegisterOp>(
     level: string,
     most: number,
@@ -243,7 +243,7 @@ describe('what a simulated database did', () => {
   };
   const patience = 60_000 + 100 * numRuns;
 
-  it('is decided where it is too much for a search', () => {
+  it('are decided even if they are too large for a search', () => {
     const size = { transactions: 12_000, processes: 10, keys: 5, operations: 4, writesPerKey: 32 };
     const transactions = simulateLists({ ...size, seed: 1, isolation: 'snapshot', info: 1 });
     const history = historyOf({ operations: transactions.map(draftOf) });
@@ -285,15 +285,15 @@ describe('what a simulated database did', () => {
 });
 
 const draftOf = ({ process, type, ops, call, return: returned }: Transaction<AppendOp | RegisterOp>): Draft => {
-  const asked = ops.map(([f, key, value]): Json => [f, key, f === 'r' ? null : (value as Json)]);
+  const invoked = ops.map(([f, key, value]): Json => [f, key, f === 'r' ? null : (value as Json)]);
   const times = { process: Number(process) };
-  if (type === 'ok') return ok('txn', asked, ops as unknown as Json, call, returned ?? call, times);
+  if (type === 'ok') return ok('txn', invoked, ops as unknown as Json, call, returned ?? call, times);
   return type === 'info'
-    ? info('txn', asked, call, returned ?? call, times)
-    : fail('txn', asked, call, returned ?? call, times);
+    ? info('txn', invoked, call, returned ?? call, times)
+    : fail('txn', invoked, call, returned ?? call, times);
 };
 
-/** Each client does one thing after the other; reads are mostly of what the history holds. */
+/** Each client is sequential, and most reads return values that were written. */
 function materialize(
   drawn: readonly {
     process: number;
@@ -313,13 +313,13 @@ function materialize(
       const value = pick % ((written[key] ?? 0) + 2);
       return ['r', key, value === 0 ? null : value];
     });
-    const asked = done.map(
+    const invoked = done.map(
       (step): Json => (Array.isArray(step) && step[0] === 'r' ? ['r', step[1] ?? null, null] : step),
     );
     const from = Math.max(10 * at, free[process] ?? 0);
     free[process] = from + length + 1;
     return lost
-      ? info('txn', asked, from, from + length, { process })
-      : ok('txn', asked, done, from, from + length, { process });
+      ? info('txn', invoked, from, from + length, { process })
+      : ok('txn', invoked, done, from, from + length, { process });
   });
 }

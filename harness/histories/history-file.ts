@@ -1,8 +1,8 @@
 /**
- * Histories on disk: JSONL, one thing that happened a line, appended while the run goes on.
+ * Reads and writes history files: JSON lines, one event per line, appended during the run.
  *
- * The last line may be torn, because whoever wrote it was killed in the middle. That is told and is no
- * error; any other line that is not what it should be is one, and is told with file, line and field.
+ * The last line may be truncated ("torn") if the writer was killed. That is reported but is not an error. Any other malformed
+ * line is an error, reported with the file, line and field.
  */
 
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
@@ -15,11 +15,11 @@ import { HarnessError } from '../core/util/errors.ts';
 
 export interface ReadHistory {
   readonly history: History;
-  /** What is known of a torn last line, as a sentence. */
+  /** Describes the truncated last line, if there is one. */
   readonly torn?: string;
 }
 
-/** @throws HarnessError `bad-input` where the file cannot be read or is no history. */
+/** @throws HarnessError (`bad-input`) if the file cannot be read or is not a history. */
 export function readHistory(file: string): ReadHistory {
   let text: string;
   try {
@@ -27,25 +27,25 @@ export function readHistory(file: string): ReadHistory {
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException;
     const message = `\`${file}\` cannot be read: ${code === 'ENOENT' ? 'it does not exist' : (code ?? String(cause))}.`;
-    throw new HarnessError({ code: 'bad-input', message, hint: 'Give the path of a history.', cause });
+    throw new HarnessError({ code: 'bad-input', message, hint: 'Pass the path of a history.', cause });
   }
   return parseHistory(text, file);
 }
 
 /**
- * @param file names the text in messages.
- * @throws HarnessError `bad-input` where a line other than a torn last one is not what it should be.
+ * @param file The name to use in error messages.
+ * @throws HarnessError (`bad-input`) if any line other than a truncated last one is malformed.
  */
 export function parseHistory(text: string, file: string): ReadHistory {
   const lines = text.split('\n');
   const first = lines[0] ?? '';
-  if (first.trim() === '') throw refusal(file, 1, 'the file is empty, and a history begins with its header', emptyHint);
+  if (first.trim() === '') throw refusal(file, 1, 'the file is empty; a history must begin with a header', emptyHint);
   const head = parseLine(first, file, 1);
   if (head.t !== 'header')
     throw refusal(file, 1, `expected the header, found a line of type \`${head.t}\``, headerHint);
   const { t: _, ...header } = head;
   const builder = createBuilder(header satisfies HistoryHeader);
-  const order = createOrder();
+  const checkOrder = createOrderCheck();
   let torn: string | undefined;
   for (let index = 1; index < lines.length; index++) {
     const raw = lines[index] as string;
@@ -58,24 +58,24 @@ export function parseHistory(text: string, file: string): ReadHistory {
     try {
       line = parseLine(raw, file, index + 1);
     } catch (error) {
-      // Only a line that was cut off lacks its newline.
+      // Only a truncated line lacks its newline.
       if (!isLast) throw error;
-      torn = `line ${index + 1} is torn after ${Buffer.byteLength(raw)} bytes and was left out: the run was cut short there`;
+      torn = `line ${index + 1} is torn after ${Buffer.byteLength(raw)} bytes and was ignored: the run was interrupted there`;
       break;
     }
-    const objection = order(line);
-    if (objection !== undefined) throw refusal(file, index + 1, objection);
+    const problem = checkOrder(line);
+    if (problem !== undefined) throw refusal(file, index + 1, problem);
     builder.add(line);
   }
   const history = builder.history();
-  // A fault is written when it has landed, so an earlier one may come later; but none may be missing.
+  // A fault is written when its injection completes, so faults may be out of order. None may be missing.
   const hole = Array.from<Fault | undefined>(history.faults).indexOf(undefined);
-  if (hole >= 0) throw refusal(file, lines.length, `fault ${hole} is missing, though a later one is there`);
+  if (hole >= 0) throw refusal(file, lines.length, `fault ${hole} is missing, although a later one is present`);
   return { history, ...defined({ torn }) };
 }
 
 export interface HistoryFile {
-  /** Appends one line; it is with the operating system when this returns, so killing this process does not lose it. */
+  /** Appends one line synchronously, so that it survives if this process is killed. */
   readonly sink: (line: string) => void;
   close(): void;
 }
@@ -95,20 +95,20 @@ export function createHistoryFile(file: string): HistoryFile {
   };
 }
 
-/** A whole history at once: for runs that took no longer than writing them down would. */
+/** Writes a whole history at once. For short runs this is faster than appending each line. */
 export function writeHistory(file: string, lines: Iterable<string>): void {
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, `${[...lines].join('\n')}\n`);
 }
 
-const emptyHint = 'Give a history that a run has written, such as `.pitchpole/runs/…/*.jsonl`.';
-const headerHint = 'If this is the tail of a history, put its first line back.';
+const emptyHint = 'Pass a history that a run has written, such as `.pitchpole/runs/…/*.jsonl`.';
+const headerHint = 'If this is the tail of a history, restore its first line.';
 
 const refusal = (file: string, line: number, what: string, hint?: string): HarnessError =>
   new HarnessError({
     code: 'bad-input',
     message: `${file}:${line}: ${what}.`,
-    hint: hint ?? 'Correct that line, or cut the file off before it: a history that ends early can still be checked.',
+    hint: hint ?? 'Correct that line, or truncate the file before it. An incomplete history can still be checked.',
   });
 
 function parseLine(raw: string, file: string, number: number): HistoryLine {
@@ -120,32 +120,32 @@ function parseLine(raw: string, file: string, number: number): HistoryLine {
   }
   const parsed = lineSchema.safeParse(value);
   if (parsed.success) return value as HistoryLine;
-  throw refusal(file, number, objectionTo(value, parsed.error));
+  throw refusal(file, number, describeIssue(value, parsed.error));
 }
 
 const excerpt = (raw: string): string => (raw.length > 60 ? `${raw.slice(0, 60)}…` : raw);
 
-function objectionTo(value: unknown, error: z.ZodError): string {
+function describeIssue(value: unknown, error: z.ZodError): string {
   const type = typeof value === 'object' && value !== null && 't' in value ? value.t : undefined;
   const issue = error.issues[0];
   if (issue === undefined || !lineTypes.includes(type as string)) {
     return `expected a line whose \`t\` is one of ${lineTypes.join(', ')}, found ${excerpt(JSON.stringify(value))}`;
   }
-  const where = issue.path.join('.');
+  const field = issue.path.join('.');
   const found = issue.path.reduce<unknown>(
     (part, key) => (part as Record<PropertyKey, unknown> | undefined)?.[key],
     value,
   );
-  const told = found === undefined ? 'nothing' : excerpt(JSON.stringify(found));
+  const shown = found === undefined ? 'nothing' : excerpt(JSON.stringify(found));
   const expected = 'expected' in issue ? `expected ${issue.expected}` : issue.message;
-  return `\`${where}\` of a line of type \`${type}\`: ${expected}, found ${told}`;
+  return `\`${field}\` of a line of type \`${type}\`: ${expected}, found ${shown}`;
 }
 
-/** What a line may not say after those before it; undefined where it may. */
-function createOrder(): (line: HistoryLine) => string | undefined {
+/** Returns a function that describes how a line contradicts the previous ones, or returns undefined if it does not. */
+function createOrderCheck(): (line: HistoryLine) => string | undefined {
   const called: number[] = [];
   const returned = new Set<number>();
-  const struck = new Set<number>();
+  const injected = new Set<number>();
   const healed = new Set<number>();
   let ended = false;
   return (line) => {
@@ -165,11 +165,11 @@ function createOrder(): (line: HistoryLine) => string | undefined {
         returned.add(line.index);
         return undefined;
       case 'strike':
-        if (struck.has(line.id)) return `fault ${line.id} hits a second time`;
-        struck.add(line.id);
+        if (injected.has(line.id)) return `fault ${line.id} is injected a second time`;
+        injected.add(line.id);
         return undefined;
       case 'heal':
-        if (!struck.has(line.id)) return `fault ${line.id} heals before it hit`;
+        if (!injected.has(line.id)) return `fault ${line.id} heals before it was injected`;
         if (healed.has(line.id)) return `fault ${line.id} heals a second time`;
         healed.add(line.id);
         return undefined;
@@ -182,7 +182,7 @@ function createOrder(): (line: HistoryLine) => string | undefined {
   };
 }
 
-// What JSON.parse gives is JSON: these fields only have to be there.
+// The result of JSON.parse is always JSON, so these fields only have to be present.
 const json = z.custom<Json>((value) => value !== undefined, { error: 'expected a value' });
 const object = z.record(z.string(), z.unknown());
 const count = z.int().min(0);
@@ -212,9 +212,13 @@ const schemas = {
     model: z.string().optional(),
     changed: z
       .object({
-        ...{ nodes: count.optional(), duration: time.optional(), rate: time.optional() },
-        ...{ concurrency: count.optional(), workload: z.string().optional() },
-        ...{ stopEarly: z.boolean().optional(), otherFaults: z.boolean().optional() },
+        nodes: count.optional(),
+        duration: time.optional(),
+        rate: time.optional(),
+        concurrency: count.optional(),
+        workload: z.string().optional(),
+        stopEarly: z.boolean().optional(),
+        otherFaults: z.boolean().optional(),
       })
       .optional(),
     cameFrom: z.enum(['sim', 'docker']).optional(),

@@ -1,10 +1,10 @@
-/** The last result of `pitchpole mutate` for each target, beside the runs: `.pitchpole/runs/mutants/lock.json`. */
+/** Stores the latest result of `pitchpole mutate` for each target, such as `.pitchpole/runs/mutants/lock.json`. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { MutationResult } from '../core/model/mutants.ts';
 
-/** @param root of the runs */
+/** @param root The folder of all runs. */
 export const mutantsFolder = (root: string): string => join(root, 'mutants');
 
 export function saveMutation(root: string, result: MutationResult): void {
@@ -12,13 +12,13 @@ export function saveMutation(root: string, result: MutationResult): void {
   writeFileSync(fileOf(root, result.target), `${JSON.stringify(result, null, 1)}\n`);
 }
 
-/** Of those targets that have one. */
+/** Reads the results of the targets that have one. */
 export const readMutations = (root: string, targets: readonly string[]): readonly MutationResult[] =>
   targets.flatMap((target) => {
     try {
       return [schema.parse(JSON.parse(readFileSync(fileOf(root, target), 'utf8'))) as unknown as MutationResult];
     } catch {
-      // There is none, or one of another version: nothing of the run depends on it.
+      // The file is missing or from another version. It is optional, so it is skipped.
       return [];
     }
   });
@@ -28,10 +28,20 @@ const fileOf = (root: string, target: string): string =>
 
 const place = z.looseObject({ line: z.number(), column: z.number() });
 const mutant = z.looseObject({
-  ...{ file: z.string(), place, kind: z.string(), status: z.string(), runs: z.number(), differed: z.number() },
-  ...{ before: z.array(z.string()), after: z.array(z.string()) },
+  file: z.string(),
+  place,
+  kind: z.string(),
+  status: z.string(),
+  runs: z.number(),
+  differed: z.number(),
+  before: z.array(z.string()),
+  after: z.array(z.string()),
 });
 const schema = z.looseObject({
-  ...{ pitchpole: z.string(), target: z.string(), baseSeed: z.number(), milliseconds: z.number() },
-  ...{ files: z.array(z.string()), mutants: z.array(mutant) },
+  pitchpole: z.string(),
+  target: z.string(),
+  baseSeed: z.number(),
+  milliseconds: z.number(),
+  files: z.array(z.string()),
+  mutants: z.array(mutant),
 });

@@ -38,7 +38,7 @@ const refused = (text: string): HarnessError => {
 };
 
 describe('a history on disk', () => {
-  test('what was written while the run went on is read back as it was in memory', async () => {
+  test('a history appended during a run reads back unchanged', async () => {
     const store = createStore(folder, 'run');
     const file = store.openHistory('one.jsonl');
     const { history } = await run(file.sink);
@@ -46,7 +46,7 @@ describe('a history on disk', () => {
     expect(readHistory(join(store.folder, 'one.jsonl'))).toEqual({ history });
   });
 
-  test('each line is in the file as soon as it happened', async () => {
+  test('each line is written immediately', async () => {
     const store = createStore(folder, 'run');
     const file = store.openHistory('one.jsonl');
     let checked = 0;
@@ -59,7 +59,7 @@ describe('a history on disk', () => {
     file.close();
   });
 
-  test('a history written at once is read back the same', async () => {
+  test('a history written at once reads back unchanged', async () => {
     const { history } = await run();
     createStore(folder, 'run').saveHistory('h.jsonl', linesOf(history));
     const { history: again } = readHistory(join(folder, 'run', 'h.jsonl'));
@@ -67,7 +67,7 @@ describe('a history on disk', () => {
     expect(again.messages.length).toBe(history.messages.length);
   });
 
-  test('a file cut off anywhere behind its header is readable, a torn last line is told', async () => {
+  test('a file truncated anywhere after its header is readable, and a torn last line is reported', async () => {
     const lines: string[] = [];
     await run((line) => lines.push(line));
     const text = `${lines.join('\n')}\n`;
@@ -75,7 +75,7 @@ describe('a history on disk', () => {
     for (let cut = start; cut < text.length; cut += 997) {
       const { history, torn } = parseHistory(text.slice(0, cut), 'h.jsonl');
       expect(history.complete).toBe(false);
-      // Cut off just before a newline, the line is whole.
+      // A line that lacks only its newline is complete.
       expect(torn === undefined).toBe(text[cut - 1] === '\n' || text[cut] === '\n');
     }
     const { torn } = parseHistory(text.slice(0, start + 20), 'h.jsonl');
@@ -116,7 +116,7 @@ describe('a malformed history is refused with file, line and field', () => {
       `${header}\n${invoke}\n{"t":"return","index":0,"at":0,"completion":{"type":"ok","output":1}}\n`,
       'operation 0 returns before its call, at 0',
     ],
-    [`${header}\n{"t":"heal","id":3,"until":2,"healed":[]}\n`, 'fault 3 heals before it hit'],
+    [`${header}\n{"t":"heal","id":3,"until":2,"healed":[]}\n`, 'fault 3 heals before it was injected'],
     [`${header}\n${end}\n${invoke}\n`, 'h.jsonl:3: found a line of type `invoke` after the end'],
     [`${header}\n${header}\n`, 'h.jsonl:2: found a second header'],
   ])('%#: …%s', (text, expected) => {
@@ -126,7 +126,7 @@ describe('a malformed history is refused with file, line and field', () => {
     expect(error.hint).not.toBe('');
   });
 
-  test('a file that is not there is told', () => {
+  test('a missing file is reported', () => {
     expect(() => readHistory(join(folder, 'none.jsonl'))).toThrow('none.jsonl` cannot be read: it does not exist.');
   });
 });
@@ -179,7 +179,7 @@ describe('the result of a suite', () => {
     expect(readdirSync(store.folder).toSorted()).toEqual(['h.jsonl', 'result.json']);
   });
 
-  test('is refused where there is none, or where it is something else', () => {
+  test('is rejected if it is missing or has another shape', () => {
     expect(() => readSuite(folder)).toThrow('there is no `result.json` in it');
     writeFileSync(join(folder, 'result.json'), '{"id":1}');
     expect(() => readSuite(folder)).toThrow('is not a result of pitchpole: id: ');
@@ -187,21 +187,21 @@ describe('the result of a suite', () => {
     expect(() => readSuite(folder)).toThrow('is not JSON');
   });
 
-  test('two runs that ask for the same id have folders of their own, unless one goes on with the other', () => {
+  test('two runs with the same ID get separate folders, unless one resumes the other', () => {
     const [one, other] = [createStore(folder, 'run'), createStore(folder, 'run')];
     expect([one.id, other.id]).toEqual(['run', 'run-2']);
     expect(one.folder).not.toBe(other.folder);
     expect(createStore(folder, 'run', { resumes: true }).folder).toBe(one.folder);
   });
 
-  test('the room that is kept for a report is no file that a killed process could leave behind', () => {
+  test('the space reserved for the report leaves no file behind', () => {
     const store = createStore(folder, 'run', { full() {} });
     expect(readdirSync(store.folder)).toEqual([]);
     store.release();
     store.release();
   });
 
-  test('ids sort by time and tell the seed; the newest run with a result is found', async () => {
+  test('IDs sort by time and include the seed, and the latest run with a result is found', async () => {
     const ids = [new Date('2026-01-02T03:04:05Z'), new Date('2026-01-02T03:04:06Z')].map((date) =>
       createRunId(0x5eed, date),
     );

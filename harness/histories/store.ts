@@ -1,8 +1,8 @@
 /**
- * Where runs are kept: `.pitchpole/runs/<id>/`, with a `result.json` and the histories that the report shows.
+ * Stores runs in `.pitchpole/runs/<id>/`: a `result.json`, and the histories that the report shows.
  *
- * What is read back has no functions. Patterns come back with their texts, but without checkers, and
- * with signals that never fire: enough to tell what was found, not enough to run it again.
+ * Functions cannot be stored. A pattern that is read back has its texts, no checkers, and signals that never fire. That is
+ * enough to report the results but not to run it again.
  */
 import { randomBytes } from 'node:crypto';
 import {
@@ -27,34 +27,34 @@ import { createHistoryFile, type HistoryFile, readHistory, writeHistory } from '
 export { parseHistory, readHistory } from './history-file.ts';
 
 export interface RunStore {
-  /** The one that was asked for, with a number behind it where another run has that already. */
+  /** The requested ID, with a numeric suffix if another run already has it. */
   readonly id: string;
   /** Absolute, or relative to the working folder. */
   readonly folder: string;
-  /** A history that grows while the run goes on; `name` is relative to the folder. */
+  /** Opens a history for appending during the run. `name` is relative to the folder. */
   openHistory(name: string): HistoryFile;
   saveHistory(name: string, lines: Iterable<string>): void;
-  /** Writes `result.json`, without the histories: these are files of their own. */
+  /** Writes `result.json`. Histories are separate files. */
   saveResult(result: SuiteResult): void;
-  /** Does it, unless the disk is full: then there will be room for the report, and nothing else is written any more. */
+  /** Runs a write. If the disk is full, releases the space reserved for the report and skips all later writes. */
   write(action: () => void): void;
-  /** What was kept free for the report is given back. */
+  /** Releases the disk space reserved for the report. */
   release(): void;
 }
 
 export interface StoreOptions {
-  /** In place of one below the root. */
+  /** The folder to use instead of a new one under the root. */
   readonly folder?: string;
-  /** The run of that id is gone on with. */
+  /** Continue the existing run with this ID. */
   readonly resumes?: boolean;
-  /** Told once when the disk is full. With it room is kept for a report of what there was until then. */
+  /** Called once if the disk fills up. If given, space is reserved for a report of the results so far. */
   full?(): void;
 }
 
-/** A report with the histories of a few runs. */
+/** Bytes for a report with the histories of a few runs. */
 const reserved = 8 * 1024 * 1024;
 
-/** @param root such as `.pitchpole/runs` */
+/** @param root The folder of all runs, such as `.pitchpole/runs`. */
 export function createStore(root: string, wanted: string, options: StoreOptions = {}): RunStore {
   const { full, resumes = false } = options;
   const { id, folder } = makeFolder(root, wanted, options.folder ?? (resumes ? join(root, wanted) : undefined));
@@ -83,14 +83,14 @@ export function createStore(root: string, wanted: string, options: StoreOptions 
     saveHistory: (name, lines) => write(() => writeHistory(join(folder, name), lines)),
     saveResult(result) {
       const file = join(folder, resultName);
-      // Whole or not at all: a reader never sees half of it.
+      // The rename is atomic, so a reader never sees a partial file.
       writeFileSync(`${file}.part`, `${JSON.stringify(result, withoutHistories, 1)}\n`);
       renameSync(`${file}.part`, file);
     },
   };
 }
 
-/** @param known a folder that may be there already; without it a new one is made, and nobody else's is written to */
+/** @param known A folder that may already exist. Without it, a new folder is created, so no other run is overwritten. */
 function makeFolder(root: string, id: string, known: string | undefined): Pick<RunStore, 'id' | 'folder'> {
   try {
     mkdirSync(known ?? root, { recursive: true });
@@ -102,8 +102,8 @@ function makeFolder(root: string, id: string, known: string | undefined): Pick<R
   } catch (cause) {
     throw new HarnessError({
       code: 'missing',
-      message: `The folder \`${known ?? join(root, id)}\` cannot be made: ${(cause as Error).message}.`,
-      hint: 'Give another one with --out.',
+      message: `The folder \`${known ?? join(root, id)}\` cannot be created: ${(cause as Error).message}.`,
+      hint: 'Choose another one with --out.',
       cause,
     });
   }
@@ -120,8 +120,8 @@ function makeNew(folder: string): boolean {
 }
 
 /**
- * Keeps room on the disk until it is released, or until this process ends in whatever way: the file has no name, and its room
- * is free as soon as nobody has it open.
+ * Reserves disk space until it is released or this process ends. The file is unlinked at once, so the operating system frees it
+ * even if the process is killed.
  */
 function reserve(folder: string): () => void {
   const file = join(folder, '.reserve');
@@ -133,7 +133,7 @@ function reserve(folder: string): () => void {
   };
   try {
     rmSync(file);
-    // Zeros would take no room on a disk that compresses.
+    // Zeros would take no space on a compressing file system.
     writeFileSync(descriptor, randomBytes(reserved));
     return release;
   } catch (error) {
@@ -142,7 +142,7 @@ function reserve(folder: string): () => void {
   }
 }
 
-/** Sorts by time, and two runs of one second differ by their seeds. */
+/** IDs sort by time. Two runs in the same second differ by their seeds. */
 export function createRunId(baseSeed: number, date: Date): string {
   const stamp = date.toISOString().slice(0, 19).replace('T', '-').replaceAll(':', '');
   return `${stamp}-${(baseSeed >>> 0).toString(16).padStart(8, '0')}`;
@@ -152,10 +152,10 @@ export function createRunId(baseSeed: number, date: Date): string {
 export const historyName = ({ id }: FailurePattern, { name }: Flaw, what: string): string =>
   `${id.replaceAll('/', '-')}.${name}.${what}.jsonl`;
 
-/** Beside a history, without its end: what node `n1` wrote is in `<name>.n1.log`. */
+/** The common prefix of a history's log files: the output of node `n1` is in `<prefix>.n1.log`. */
 export const logsName = (history: string): string => history.replace(/\.jsonl$/, '');
 
-/** For the run of that history: the logs that there are, of nodes and then of helpers. Who wrote nothing has none. */
+/** Lists the log files of a history's run, nodes first and then helpers. A process without output has no file. */
 export function keptLogs(folder: string, history: string, nodes: readonly NodeId[]): Pick<RunResult, 'logs'> {
   const [begin, end] = [`${logsName(history)}.`, '.log'];
   const found = readdirSync(folder).filter((file) => file.startsWith(begin) && file.endsWith(end));
@@ -165,7 +165,7 @@ export function keptLogs(folder: string, history: string, nodes: readonly NodeId
   return kept.length === 0 ? {} : { logs: Object.fromEntries(kept) };
 }
 
-/** The newest run under a root that has a result; with `before`, the newest that is older than that one. */
+/** The ID of the latest run that has a result. With `before`, the latest run older than that ID. */
 export function latestRun(root: string, before?: string): string | undefined {
   let names: string[];
   try {
@@ -180,9 +180,9 @@ export function latestRun(root: string, before?: string): string | undefined {
 }
 
 /**
- * A suite as it was saved, with the histories of its files unless only the findings are wanted.
+ * Reads a saved suite, including its histories unless `wanted` is `findings`.
  *
- * @throws HarnessError `bad-input` where the folder holds no result, or one that is not ours.
+ * @throws HarnessError (`bad-input`) if the folder has no valid result.
  */
 export function readSuite(folder: string, wanted: 'histories' | 'findings' = 'histories'): SuiteResult {
   const file = join(folder, resultName);
@@ -193,7 +193,7 @@ export function readSuite(folder: string, wanted: 'histories' | 'findings' = 'hi
     throw new HarnessError({
       code: 'bad-input',
       message: `\`${folder}\` holds no run: there is no \`${resultName}\` in it.`,
-      hint: 'Give a folder below `.pitchpole/runs`.',
+      hint: 'Pass a folder under `.pitchpole/runs`.',
       cause,
     });
   }
@@ -248,7 +248,7 @@ function revive(finding: Finding, folder: string): Finding {
 const withHistory = (run: RunResult, folder: string): RunResult =>
   run.file === undefined ? run : { ...run, history: readHistory(join(folder, run.file)).history };
 
-/** What a file cannot hold is not asked again: it has been measured. */
+/** Drops the claims, whose functions were not stored. Their results are already in the finding. */
 const revivePattern = ({ claims: _, ...pattern }: FailurePattern): FailurePattern => ({
   ...pattern,
   flaws: pattern.flaws.map(reviveFlaw),

@@ -1,6 +1,6 @@
 /**
- * The core of every invalid history that lies beside the repository is minimal, by a brute force that shares nothing with the
- * checker. All of them with `PORCUPINE_RUNS` set; else every twelfth, and no core of a hundred operations and more.
+ * An independent brute force confirms that the core of each invalid shared history is minimal. Unless `PORCUPINE_RUNS` is set,
+ * only every twelfth history and cores below 100 operations are tested.
  */
 import { checkOperations, verifyCore } from 'pitchpole/porcupine-ts';
 import { describe, expect, it } from 'vitest';
@@ -8,14 +8,14 @@ import { dataFolder, hasData, samples } from './testing/data-set.ts';
 
 if (!hasData) console.log(`skipped: the cores of other projects' histories, for ${dataFolder.pathname} is missing`);
 
-describe.skipIf(!hasData)('the smallest wrong part of', () => {
+describe.skipIf(!hasData)('the core is minimal for', () => {
   const all = samples().filter(({ expected }) => expected === 'invalid');
   const isDeep = process.env.PORCUPINE_RUNS !== undefined;
 
   it.each(['etcd', 'kv', 'synthetic-crash', 'knossos'])('%s', (group) => {
-    const its = all.filter((sample) => sample.group === group);
-    expect(its.length).toBeGreaterThan(2);
-    for (const [i, { file, load }] of its.entries()) {
+    const selected = all.filter((sample) => sample.group === group);
+    expect(selected.length).toBeGreaterThan(2);
+    for (const [i, { file, load }] of selected.entries()) {
       if (!isDeep && i % 12 !== 0) continue;
       const { model, operations } = load();
       const result = checkOperations(model, operations);

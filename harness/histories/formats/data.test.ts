@@ -1,7 +1,4 @@
-/**
- * Every history of other projects that lies beside the repository gets the verdict that those projects give it, and the
- * evidence for it holds.
- */
+/** Each shared history of another project gets that project's verdict, with correct evidence. */
 import { checkOperations, verifyLinearization } from 'pitchpole/porcupine-ts';
 import { describe, expect, it } from 'vitest';
 import { dataFolder, hasData, samples } from './testing/data-set.ts';
@@ -12,9 +9,9 @@ describe.skipIf(!hasData)('other projects agree on the verdict of', () => {
   const all = samples();
 
   it.each(['etcd', 'kv', 'synthetic-crash', 'knossos'])('%s', (group) => {
-    const its = all.filter((sample) => sample.group === group);
-    expect(its.length).toBeGreaterThan(5);
-    for (const { file, expected, load } of its) {
+    const selected = all.filter((sample) => sample.group === group);
+    expect(selected.length).toBeGreaterThan(5);
+    for (const { file, expected, load } of selected) {
       const { model, operations } = load();
       const result = checkOperations(model, operations);
       expect([file, result.verdict]).toEqual([file, expected]);

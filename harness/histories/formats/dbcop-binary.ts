@@ -1,17 +1,19 @@
 /**
- * dbcop's `history.bincode` of 2019, which AWDIT and PolySI read too. The layout is serde's of the structs in amnore/dbcop
- * `src/db/history.rs` under bincode 1, little-endian: five u64 of parameters; the strings info, start and end, each a u64
- * length and UTF-8; then the sessions, as u64 counts of what follows. An event is `write` u8, variable u64, value u64, success
- * u8; after the events of a transaction comes its success, u8. (`DBCopHistoryLoader.java` of PolySI reads the same.)
+ * Reads dbcop's `history.bincode` of 2019, which AWDIT and PolySI (`DBCopHistoryLoader.java`) also read. It is the little-endian
+ * bincode 1 encoding of the structs in amnore/dbcop `src/db/history.rs`:
  *
- * A binary file has no lines, so an error says at which byte.
+ * - five u64 parameters, then the strings info, start and end, each as a u64 length and UTF-8
+ * - sessions, transactions and events, each list preceded by a u64 count
+ * - an event is write (u8), variable (u64), value (u64) and success (u8); a transaction ends with its success (u8)
+ *
+ * Errors give a byte offset instead of a line.
  */
 import { HarnessError } from '../../core/util/errors.ts';
 import { type DbcopEvent, transactionsOf } from './dbcop.ts';
 import type { ParsedHistory } from './pairing.ts';
 import { exactNumber, fromSessions, type SessionTransaction } from './sessions.ts';
 
-/** Whether these bytes begin as such a file does: with three strings, the last two of which are times. */
+/** Whether the bytes begin with dbcop's header, whose last two strings are timestamps. */
 export function isDbcopBinary(bytes: Uint8Array): boolean {
   try {
     readHead(createCursor(bytes, ''));
@@ -21,7 +23,7 @@ export function isDbcopBinary(bytes: Uint8Array): boolean {
   }
 }
 
-/** Throws a HarnessError that names file, byte and what was expected there. */
+/** @throws HarnessError (`bad-input`) with the file, the byte offset and what was expected. */
 export function readDbcopBinary(bytes: Uint8Array, file: string): ParsedHistory {
   const cursor = createCursor(bytes, file);
   readHead(cursor);
@@ -46,7 +48,7 @@ export function readDbcopBinary(bytes: Uint8Array, file: string): ParsedHistory 
 
 interface Cursor {
   whole(what: string): bigint;
-  /** How many follow; refused if the file is too short for so many, each of at least `size` bytes. */
+  /** Reads a list length. Throws if the rest of the file is too short for that many items of at least `size` bytes. */
   count(what: string, size: number): number;
   flag(what: string): boolean;
   string(what: string): string;
@@ -57,7 +59,7 @@ function readHead(cursor: Cursor): void {
   for (const name of ['id', 'nodes', 'variables', 'transactions', 'events']) cursor.whole(`the number of ${name}`);
   cursor.string('the info');
   for (const name of ['start', 'end']) {
-    if (!/^\d{4}-\d\d-\d\dT/.test(cursor.string(`the ${name}`))) throw new Error(`${name} is no time`);
+    if (!/^\d{4}-\d\d-\d\dT/.test(cursor.string(`the ${name}`))) throw new Error(`${name} is not a timestamp`);
   }
 }
 
@@ -73,7 +75,7 @@ function createCursor(bytes: Uint8Array, file: string): Cursor {
     new HarnessError({
       code: 'bad-input',
       message: `${file}: at byte ${at}: expected ${what}.`,
-      hint: 'Such a file is a history.bincode of dbcop 1; later versions write JSON, which is read too.',
+      hint: 'The file must be a history.bincode of dbcop 1. The JSON of later versions is supported too.',
     });
   const whole = (what: string): bigint => view.getBigUint64(take(8, what), true);
   const count = (what: string, size: number): number => {

@@ -1,11 +1,11 @@
 /**
- * dbcop's histories (Biswas & Enea, OOPSLA 2019): sessions of transactions of reads and writes. Its text (`[x:=1 y==2]! …`, a
- * `!` for a transaction that was not committed, a line of `-` between sessions) and its JSON, both as rnbguy/dbcop has them
- * (docs/history-format.md, crates/core/src/history/raw), the JSON also with the fields of 2019 (amnore/dbcop
- * src/db/history.rs). Its bincode is in `dbcop-binary.ts`.
+ * Reads dbcop's histories (Biswas & Enea, OOPSLA 2019), which are sessions of transactions. In the text format, `[x:=1 y==2]` is a
+ * transaction, a trailing `!` marks it as aborted, and a line of `-` separates sessions. The text and JSON formats follow
+ * rnbguy/dbcop (docs/history-format.md, crates/core/src/history/raw). The JSON fields of 2019 (amnore/dbcop, src/db/history.rs)
+ * are accepted too.
  *
- * A single write of a committed transaction may be marked as failed. AWDIT takes it as an aborted write (a read
- * of it is a G1a), and so do we: it goes into a failed transaction of its own.
+ * A single write in a committed transaction may be marked as failed. AWDIT treats it as aborted, so that reading it is G1a. Here
+ * it becomes a separate failed transaction.
  */
 import type { Json } from '../../core/model/types.ts';
 import { jsonElements, type Surveyed } from './json-survey.ts';
@@ -13,12 +13,12 @@ import { malformed, type ParsedHistory } from './pairing.ts';
 import { exactNumber, fromSessions, type SessionStep, type SessionTransaction } from './sessions.ts';
 import { wholeNumber } from './spelling.ts';
 
-/** A step, and whether it was carried out. */
+/** A step and whether it was executed. */
 export interface DbcopEvent extends SessionStep {
   readonly success: boolean;
 }
 
-/** What one transaction of dbcop comes to. */
+/** Converts one dbcop transaction, and splits off its failed writes. */
 export function transactionsOf(events: readonly DbcopEvent[], committed: boolean): SessionTransaction[] {
   if (!committed) return [{ committed, steps: events }];
   const done = events.filter(({ success }) => success);
@@ -26,7 +26,7 @@ export function transactionsOf(events: readonly DbcopEvent[], committed: boolean
   return [{ committed, steps: done }, ...(lost.length === 0 ? [] : [{ committed: false, steps: lost }])];
 }
 
-/** Throws a HarnessError that names file, line and what was expected there. */
+/** @throws HarnessError (`bad-input`) with the file, the line and what was expected. */
 export function readDbcopText(text: string, file: string): ParsedHistory {
   const sessions: SessionTransaction[][] = [[]];
   text.split(/\r?\n/).forEach((content, at) => {
@@ -56,7 +56,7 @@ export function readDbcopText(text: string, file: string): ParsedHistory {
   return fromSessions(sessions);
 }
 
-/** Throws a HarnessError that names file, line and what was expected there. */
+/** @throws HarnessError (`bad-input`) with the file, the line and what was expected. */
 export function readDbcopJson(text: string, file: string): ParsedHistory {
   const elements = jsonElements(text, file);
   const only = elements[0];
@@ -76,7 +76,7 @@ export function readDbcopJson(text: string, file: string): ParsedHistory {
         const committed = transaction.committed ?? transaction.success;
         if (typeof committed !== 'boolean') return expect('`committed` or `success`', transaction);
         return transactionsOf(
-          transaction.events.map((one: Json) => eventOf(one) ?? expect('a read or a write', one)),
+          transaction.events.map((event: Json) => eventOf(event) ?? expect('a read or a write', event)),
           committed,
         );
       });
@@ -100,12 +100,12 @@ function eventOf(event: Json): DbcopEvent | undefined {
 
 function step(
   write: boolean,
-  named: Json | undefined,
-  told: Json | undefined,
+  rawKey: Json | undefined,
+  rawValue: Json | undefined,
   success: boolean,
 ): DbcopEvent | undefined {
-  // dbcop itself has numbers alone, so `"1"` can be nothing but 1.
-  const [key, value] = [named, told].map((one) => (typeof one === 'string' ? (wholeNumber(one) ?? one) : one));
+  // dbcop has only numbers, so `"1"` can only mean 1.
+  const [key, value] = [rawKey, rawValue].map((raw) => (typeof raw === 'string' ? (wholeNumber(raw) ?? raw) : raw));
   if (!isScalar(key) || !(isScalar(value) || (value === null && !write))) return undefined;
   return { write, key, value, success };
 }

@@ -1,8 +1,8 @@
 /**
- * Jepsen's `:drain` of a queue, which takes all that is left: as many dequeues as it returned elements (`expand-queue-drain-ops`
- * of jepsen's checker.clj).
+ * Expands Jepsen's `:drain`, which empties a queue, into one dequeue per element, like `expand-queue-drain-ops` in Jepsen's
+ * checker.clj.
  *
- * A drain that did not return may have taken anything, and then nothing can be said of the queue.
+ * A drain with an unknown outcome may have taken any element, so the queue cannot be checked.
  */
 import type { Operation } from '../../core/model/types.ts';
 import type { ParsedHistory } from './pairing.ts';
@@ -10,10 +10,10 @@ import type { ParsedHistory } from './pairing.ts';
 export function withoutDrains(given: Operation[]): ParsedHistory {
   const isDrain = ({ action }: Operation): boolean => action === 'drain';
   if (!given.some(isDrain) || !given.some(({ action }) => action === 'enqueue')) return { operations: given };
-  if (given.some((one) => isDrain(one) && one.completion.type === 'info')) {
+  if (given.some((operation) => isDrain(operation) && operation.completion.type === 'info')) {
     return { operations: given, note: 'a drain did not return, and may have taken any element' };
   }
-  let fresh = given.reduce((most, { process }) => Math.max(most, process), 0) + 1;
+  let fresh = given.reduce((max, { process }) => Math.max(max, process), 0) + 1;
   const operations = given.flatMap((operation): Operation[] => {
     if (!isDrain(operation)) return [operation];
     const { completion } = operation;

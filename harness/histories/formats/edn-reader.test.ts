@@ -1,4 +1,4 @@
-/** EDN as our reader has it and as the library `edn-data` has it; and what only a reader of histories must withstand. */
+/** Compares the EDN reader with the `edn-data` library, and tests malformed input. */
 import { parseEDNString } from 'edn-data';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -13,7 +13,7 @@ const read = (edn: string): Json => {
   return (form.value as { readonly value: Json }).value;
 };
 
-/** What the library makes of it, said as JSON in our way. */
+/** Converts the library's result to the reader's JSON representation. */
 function libraryRead(edn: string): unknown {
   const toJson = (value: unknown): unknown => {
     if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
@@ -22,7 +22,7 @@ function libraryRead(edn: string): unknown {
     if ('sym' in value) return value.sym;
     if ('char' in value) return value.char;
     if ('tag' in value && 'val' in value) return toJson(value.val);
-    return Object.fromEntries(Object.entries(value).map(([name, its]) => [name, toJson(its)]));
+    return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, toJson(field)]));
   };
   return toJson(parseEDNString(edn, { mapAs: 'object', keywordAs: 'string', listAs: 'array', setAs: 'array' }));
 }
@@ -54,8 +54,8 @@ const { edn } = fc.letrec<{ edn: string; list: string; map: string }>((tie) => (
     .map(([keys, values, between]) => `{${keys.map((key, at) => `:${key}${between}${values[at]}`).join(between)}}`),
 }));
 
-describe('a value of EDN', () => {
-  it('is what the library reads', () => {
+describe('an EDN value', () => {
+  it('is parsed as the library parses it', () => {
     fc.assert(
       fc.property(edn, (source) => {
         expect(read(source)).toEqual(libraryRead(source));
@@ -85,19 +85,19 @@ describe('a value of EDN', () => {
     expect(read(source)).toEqual(value);
   });
 
-  it('named __proto__ is a value like any other', () => {
+  it('may have a key named __proto__', () => {
     const map = read('{:__proto__ [1]}') as object;
     expect(Object.keys(map)).toEqual(['__proto__']);
     expect(Object.getPrototypeOf(map)).toBe(Object.prototype);
   });
 
-  it('remembers what was tagged as an independent key with its value', () => {
+  it('keeps the tag of an independent tuple', () => {
     expect(isTuple(read('#jepsen.independent/tuple [1 2]'))).toBe(true);
     expect(isTuple(read('[1 2]'))).toBe(false);
   });
 });
 
-describe('what cannot be read', () => {
+describe('malformed EDN', () => {
   it.each([
     ['{:a "\\q"}', 'x:1: expected an escape that EDN knows'],
     ['{:a 12x}', 'x:1: expected a number, found "12x"'],

@@ -1,8 +1,7 @@
 /**
- * The words of EDN: what `nil`, `-3`, `2.5M`, `:ok` without its colon, `\\newline` and an escaped string stand for, as JSON.
+ * Converts EDN tokens to JSON: `nil`, booleans, numbers such as `-3` and `2.5M`, symbols, characters and string escapes.
  *
- * A whole number that a JSON number cannot hold exactly becomes a string of its digits, so that two values of a
- * history never become one.
+ * An integer that a JavaScript number cannot hold exactly becomes a string of its digits, so that distinct values stay distinct.
  */
 import type { Json } from '../../core/model/types.ts';
 import { malformed } from './pairing.ts';
@@ -19,11 +18,10 @@ export function wordOf(word: string, file: string, line: number): Json {
   if (whole) {
     const [, sign = '', digits = '0'] = whole;
     const number = Number(digits);
-    // Exact, so that two large values do not become one.
     if (!Number.isSafeInteger(number)) return `${sign === '-' ? '-' : ''}${digits}`;
     return sign === '-' ? 0 - number : number;
   }
-  if (/^0[xX][0-9a-fA-F]+$/.test(word)) return exactly(word); // where an object was in memory
+  if (/^0[xX][0-9a-fA-F]+$/.test(word)) return exactly(word); // the address of a printed object
   if (/^[+-]?\d+\/\d+$/.test(word)) return word;
   if (/^[+-]?\d+(\.\d*)?([eE][+-]?\d+)?M?$/.test(word)) {
     const number = Number(word.replace(/M$/, ''));
@@ -69,12 +67,12 @@ const escapes: Readonly<Record<string, string>> = {
 };
 
 export function unescaped(raw: string, file: string, line: number): string {
-  return raw.replace(/\\(u[0-9a-fA-F]{4}|[0-7]{1,3}|.)/gs, (_, it: string) => {
-    if (it.length === 5) return String.fromCharCode(Number.parseInt(it.slice(1), 16));
-    if (/^[0-7]/.test(it)) return String.fromCharCode(Number.parseInt(it, 8));
-    const known = Object.hasOwn(escapes, it) ? escapes[it] : undefined;
+  return raw.replace(/\\(u[0-9a-fA-F]{4}|[0-7]{1,3}|.)/gs, (_, escaped: string) => {
+    if (escaped.length === 5) return String.fromCharCode(Number.parseInt(escaped.slice(1), 16));
+    if (/^[0-7]/.test(escaped)) return String.fromCharCode(Number.parseInt(escaped, 8));
+    const known = Object.hasOwn(escapes, escaped) ? escapes[escaped] : undefined;
     if (known === undefined)
-      throw malformed(file, line, 'an escape that EDN knows in the string which begins here', `\\${it}`);
+      throw malformed(file, line, 'a valid escape sequence in the string which begins here', `\\${escaped}`);
     return known;
   });
 }

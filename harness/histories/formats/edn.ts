@@ -1,14 +1,13 @@
 /**
- * Jepsen's, Knossos' and elle-cli's histories in EDN: one vector of operation maps, or one map after the other, tagged
- * (`#jepsen.history.Op{…}`) or not.
+ * Reads the EDN histories of Jepsen, Knossos and elle-cli: a vector or a sequence of operation maps, optionally tagged
+ * (`#jepsen.history.Op{…}`).
  *
- * A read of `nil` stays null, and whether that means "saw nothing" (an empty register) or "not known" (Knossos) is for the
- * checker to be told.
+ * A read of `nil` stays null. The caller decides whether that means an empty register or, as in Knossos, an unknown value.
  */
 import { readForms } from './edn-reader.ts';
 import { fromOpMaps, type Reading } from './op-maps.ts';
 import type { ParsedHistory } from './pairing.ts';
 
-/** Throws a HarnessError that names file, line and what was expected there. */
+/** @throws HarnessError (`bad-input`) with the file, the line and what was expected. */
 export const readEdn = (text: string, file: string, reading?: Reading): ParsedHistory =>
   fromOpMaps(readForms(text, file), file, reading);

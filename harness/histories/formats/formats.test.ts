@@ -1,4 +1,4 @@
-/** The readers of foreign histories: what they make of a good file, and how they name what is wrong in a bad one. */
+/** Tests the readers of imported formats on well-formed and malformed files. */
 import { describe, expect, it } from 'vitest';
 import { HarnessError } from '../../core/util/errors.ts';
 import { detectFormat, type ForeignFormat, readers } from './detect.ts';
@@ -26,7 +26,7 @@ INFO  jepsen.util - 3\t:fail\t:read\t:timed-out
 `;
 
 describe('a Jepsen log', () => {
-  it('is read with tabs and with spaces, other loggers and the nemesis passed over', () => {
+  it('may use tabs or spaces, and skips other loggers and the nemesis', () => {
     const { operations } = readers['jepsen-log'](jepsen, 'a.log');
     expect(operations).toEqual([
       {
@@ -72,7 +72,7 @@ describe('a Jepsen log', () => {
     ]);
   });
 
-  it('an operation that the log does not end is open', () => {
+  it('leaves an operation without a completion open', () => {
     const [operation] = readers['jepsen-log']('INFO  jepsen.util - 0 :invoke :write 1', 'a.log').operations;
     expect(operation).not.toHaveProperty('returnedAt');
     expect(operation?.completion.type).toBe('info');
@@ -121,7 +121,7 @@ describe('EDN', () => {
   });
 });
 
-describe('what is wrong is named with its file and line', () => {
+describe('errors give the file and line', () => {
   it.each<[ForeignFormat, string, string, string]>([
     [
       'jepsen-log',
@@ -196,7 +196,7 @@ describe('what is wrong is named with its file and line', () => {
   });
 });
 
-describe('the format is found from the content', () => {
+describe('format detection', () => {
   it.each([
     ['jepsen-log', jepsen],
     ['kv-log', '{:process 9, :type :invoke, :f :append, :key "0", :value "x 9 0 y"}'],
@@ -207,7 +207,7 @@ describe('the format is found from the content', () => {
     expect(detectFormat(text, 'x')).toBe(format);
   });
 
-  it.each(['', 'hello', '{:a 1}', '[1, 2]'])('%j is none', (text) => {
+  it.each(['', 'hello', '{:a 1}', '[1, 2]'])('rejects %j', (text) => {
     const error = errorOf(() => detectFormat(text, 'x.txt'));
     expect(error.code).toBe('bad-input');
     expect(error.message).toMatch(/^x\.txt:\d+: expected a history, found/);

@@ -1,4 +1,4 @@
-/** A folder of Jepsen's, or what lies beside a history, leads to the history. */
+/** Tests finding the history from a Jepsen folder or result file. */
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -22,7 +22,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-describe('leads to the history', () => {
+describe('finds the history', () => {
   it.each([
     ['store/bank/20260101T000000.000Z', 'store/bank/20260101T000000.000Z/history.edn'],
     ['store/bank/20260101T000000.000Z/results.edn', 'store/bank/20260101T000000.000Z/history.edn'],
@@ -35,14 +35,14 @@ describe('leads to the history', () => {
     expect(found(path)).toBe(file);
   });
 
-  it('a link `latest` is followed, unless it leads nowhere', () => {
+  it('follows a `latest` link unless it is broken', () => {
     symlinkSync('append/20260102T000000.000Z', join(folder, 'store/latest'));
     symlinkSync('/gone/20260102T000000.000Z', join(folder, 'store/bank/latest'));
     expect(found('store')).toBe('store/latest/jepsen.log');
     expect(found('store/bank')).toBe('store/bank/20260103T000000.000+0000/history.txt.gz');
   });
 
-  it('a folder with one file of another name', () => {
+  it('accepts a folder with one file of another name', () => {
     write('attached/report-17.edn');
     expect(found('attached')).toBe('attached/report-17.edn');
     write('results/program.jsonl');
@@ -51,7 +51,7 @@ describe('leads to the history', () => {
   });
 });
 
-it('a folder without a history, or with several, is refused', () => {
+it('rejects a folder with no history or with several', () => {
   write('empty/notes.md');
   write('several/a.edn');
   write('several/b.edn');

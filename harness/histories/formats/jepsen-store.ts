@@ -1,27 +1,26 @@
 /**
- * From what people have of a Jepsen run to its history: the folder `store/<test>/<time>/` that Jepsen wrote, a folder that
- * holds such folders, or the results beside the history.
+ * Finds the history of a Jepsen run from its folder (`store/<test>/<time>/`), a parent folder, or a result file next to it.
  *
- * Of several runs it is the last, as with Jepsen's own `latest`. Those are links, and get lost or lead nowhere
- * when a store is copied, so the times in the folders' names are asked then.
+ * Of several runs, the latest is chosen. Jepsen's `latest` links are often missing or broken in a copied store, so the
+ * timestamps in the folder names are the fallback.
  */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { HarnessError } from '../../core/util/errors.ts';
 
-/** What Jepsen calls a history, the one that says most first. */
+/** Jepsen's history files, the most detailed first. */
 const histories = ['history.edn', 'history.txt', 'jepsen.log'].flatMap((name) => [name, `${name}.gz`]);
 
-/** What Jepsen writes beside it. */
+/** Jepsen's result files, which are in the same folder. */
 const results = ['results.edn', 'test.jepsen', 'test.fressian'];
 
-/** `20260102T030405.678Z`, and with `+0000` or without the zone. */
+/** Matches `20260102T030405.678Z`, also with `+0000` or without a zone. */
 const isTime = (name: string): boolean => /^\d{8}T\d{6}/.test(name);
 
 /**
- * The file to read for a path; the path itself where it is a file like any other, or nothing.
+ * Returns the file to read for a path. An ordinary file or a path that does not exist is returned unchanged.
  *
- * @throws HarnessError `bad-input` for a folder without a history, or with several that have other names.
+ * @throws HarnessError (`bad-input`) for a folder without a history, or with several candidates.
  */
 export function historyFileOf(path: string): string {
   if (!existsSync(path)) return path;
@@ -34,12 +33,12 @@ export function historyFileOf(path: string): string {
   if (found !== undefined) return found;
   throw new HarnessError({
     code: 'bad-input',
-    message: `\`${path}\` is a folder without a history: it has no ${histories[0]}, and neither has a run in it.`,
-    hint: 'Give the path of a history, or of the folder that Jepsen wrote for a test (`store/<test>/<time>`).',
+    message: `\`${path}\` is a folder without a history: no ${histories[0]} was found in it or in its runs.`,
+    hint: 'Pass the path of a history, or of a Jepsen run (`store/<test>/<time>`).',
   });
 }
 
-/** @param depth how many folders down it may be. */
+/** @param depth The number of folder levels to descend. */
 function historyIn(folder: string, depth: number): string | undefined {
   const own = histories.map((name) => join(folder, name)).find((file) => existsSync(file));
   if (own !== undefined || depth === 0) return own;
@@ -53,22 +52,22 @@ function historyIn(folder: string, depth: number): string | undefined {
     const found = historyIn(join(folder, name), 0);
     if (found !== undefined) return found;
   }
-  // Folders of tests: whichever ran last.
+  // The subfolders are tests: choose the one that ran last.
   const tests = inside.filter((name) => !name.startsWith('.') && name !== 'node_modules');
-  const lasts = depth < 2 ? [] : tests.flatMap((name) => historyIn(join(folder, name), 1) ?? []);
-  return lasts.sort((a, b) => timeOf(a).localeCompare(timeOf(b))).at(-1);
+  const latest = depth < 2 ? [] : tests.flatMap((name) => historyIn(join(folder, name), 1) ?? []);
+  return latest.sort((a, b) => timeOf(a).localeCompare(timeOf(b))).at(-1);
 }
 
-/** A folder with one file that could be a history. Beside one, what ends in `.log` is what nodes wrote. */
+/** The only file that could be a history. If there are other candidates, `.log` files are assumed to be node logs. */
 function onlyFileOf(folder: string): string | undefined {
   const all = readdirSync(folder).filter((name) => ['.edn', '.jsonl', '.txt', '.log'].includes(extname(name)));
-  const saying = all.filter((name) => extname(name) !== '.log');
-  const files = saying.length === 0 ? all : saying;
+  const withoutLogs = all.filter((name) => extname(name) !== '.log');
+  const files = withoutLogs.length === 0 ? all : withoutLogs;
   if (files.length <= 1) return files[0] === undefined ? undefined : join(folder, files[0]);
   throw new HarnessError({
     code: 'bad-input',
     message: `\`${folder}\` is a folder with ${files.length} files that could be a history.`,
-    hint: `Give one of them, such as \`${join(folder, files[0] ?? '')}\`.`,
+    hint: `Pass one of them, such as \`${join(folder, files[0] ?? '')}\`.`,
   });
 }
 

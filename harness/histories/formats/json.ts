@@ -1,11 +1,11 @@
 /**
- * elle-cli's histories in JSON: an array of the operation maps that Jepsen has in EDN, `[{"process": 0, "type": "invoke",
- * "f": "txn", "value": [["append", 3, 1], ["r", 3, null]]}, …]`, or one such map after the other.
+ * Reads elle-cli's JSON histories: an array or a sequence of Jepsen's operation maps, such as
+ * `{"process": 0, "type": "invoke", "f": "txn", "value": [["append", 3, 1], ["r", 3, null]]}`.
  */
 import { jsonElements } from './json-survey.ts';
 import { fromOpMaps, type Reading } from './op-maps.ts';
 import type { ParsedHistory } from './pairing.ts';
 
-/** Throws a HarnessError that names file, line and what was expected there. */
+/** @throws HarnessError (`bad-input`) with the file, the line and what was expected. */
 export const readJson = (text: string, file: string, reading?: Reading): ParsedHistory =>
   fromOpMaps(jsonElements(text, file), file, reading);

@@ -1,13 +1,13 @@
 /**
- * Porcupine's key-value trace: `{:process 0, :type :invoke, :f :append, :key "1", :value "x 0 0 y"}`. It is EDN of one
- * shape, a map on each line, so it is read by a regular expression, which is many times faster than the EDN reader.
+ * Reads Porcupine's key-value traces: `{:process 0, :type :invoke, :f :append, :key "1", :value "x 0 0 y"}`. Every line has this
+ * shape, so a regular expression can parse it, which is many times faster than the EDN reader.
  */
 import { type LogEvent, malformed, type ParsedHistory, pairEvents } from './pairing.ts';
 
 const event =
   /^\{:process (\d+), :type :(invoke|ok|fail|info), :f :(get|put|append), :key "((?:[^"\\]|\\.)*)", :value (?:nil|"((?:[^"\\]|\\.)*)")\}$/;
 
-/** Throws a HarnessError that names file, line and what was expected there. */
+/** @throws HarnessError (`bad-input`) with the file, the line and what was expected. */
 export function readKvLog(text: string, file: string): ParsedHistory {
   const events: LogEvent[] = [];
   text.split(/\r?\n/).forEach((content, i) => {
@@ -40,5 +40,5 @@ export function readKvLog(text: string, file: string): ParsedHistory {
 
 function unescaped(text: string): string {
   const names: Record<string, string> = { n: '\n', t: '\t', r: '\r' };
-  return text.includes('\\') ? text.replace(/\\(.)/g, (_, it: string) => names[it] ?? it) : text;
+  return text.includes('\\') ? text.replace(/\\(.)/g, (_, escaped: string) => names[escaped] ?? escaped) : text;
 }

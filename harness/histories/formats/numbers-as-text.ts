@@ -1,15 +1,15 @@
 /**
- * Numbers that were saved as text, `"value": "3"`, as spreadsheets and some clients do. Where all are, they become numbers.
- * Where one number is both, a read of `"3"` may or may not be a read of 3: whoever wrote the file has to say.
+ * Handles numbers that were saved as strings (`"value": "3"`), as spreadsheets and some clients do. If all numbers are strings,
+ * they are converted. If the same number appears in both forms, the file is ambiguous and is rejected.
  *
- * Keys are left out. They are names, and clients in many languages write them as text.
+ * Keys are not converted, because many clients write them as strings.
  */
 import type { Json } from '../../core/model/types.ts';
 import type { OpMap } from './op-maps.ts';
 import { malformed } from './pairing.ts';
 import { wholeNumber } from './spelling.ts';
 
-/** Whether a number may be written as text in it; all histories are asked this, so it makes nothing and looks at few. */
+/** Whether the value may contain a number as a string. This runs on every operation, so it avoids allocating and skips long lists. */
 export function hasText(value: Json): boolean {
   if (typeof value === 'string') return numberIn(value) !== undefined;
   if (typeof value !== 'object' || value === null) return false;
@@ -20,9 +20,9 @@ export function hasText(value: Json): boolean {
   return false;
 }
 
-/** @throws HarnessError (`bad-input`) that names the line of a value which is text here and a number elsewhere. */
+/** @throws HarnessError (`bad-input`) with the line of a string that appears as a number elsewhere. */
 export function settleNumbers(maps: readonly OpMap[], file: string): readonly OpMap[] {
-  const texts = new Map<number, number>(); // the line, by what it says
+  const texts = new Map<number, number>(); // the first line of each value
   const numbers = new Map<number, number>();
   let isAnyNumber = false;
   for (const { line, value } of maps) {
@@ -54,11 +54,11 @@ const valueIn = (map: Json): Json =>
 const numberIn = (scalar: Json): number | undefined =>
   typeof scalar === 'string' && /^\P{L}+$/u.test(scalar) ? wholeNumber(scalar) : undefined;
 
-/** @param see is told whether the scalar is surely a value: of a pair, the first may be a key. */
+/** @param see Called for each scalar. `isSure` is false if the scalar may be a key, such as the first element of a pair. */
 function visit(value: Json, isSure: boolean, see: (scalar: Json, isSure: boolean) => void): void {
   if (value === null) return;
   if (typeof value !== 'object') see(value, isSure);
-  else if (!Array.isArray(value)) for (const its of Object.values(value)) visit(its, false, see);
+  else if (!Array.isArray(value)) for (const part of Object.values(value)) visit(part, false, see);
   else if (isStep(value)) visit(value[2] as Json, isSure, see);
   else if (typeof value[0] === 'number' && typeof value.at(-1) === 'number')
     see(value[0], false); // a long list that was read
@@ -68,11 +68,11 @@ function visit(value: Json, isSure: boolean, see: (scalar: Json, isSure: boolean
 function withNumbers(value: Json): Json {
   if (typeof value !== 'object' || value === null) return numberIn(value) ?? value;
   if (!Array.isArray(value))
-    return Object.fromEntries(Object.entries(value).map(([name, its]) => [name, withNumbers(its)]));
-  const [verb, key, its] = value as readonly Json[];
-  return isStep(value) ? [verb as Json, key as Json, withNumbers(its as Json)] : value.map(withNumbers);
+    return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, withNumbers(part)]));
+  const [verb, key, part] = value as readonly Json[];
+  return isStep(value) ? [verb as Json, key as Json, withNumbers(part as Json)] : value.map(withNumbers);
 }
 
-/** `[:append 3 1]`: its key is a name. */
+/** Whether this is a step such as `[:append 3 1]`, whose key must not be converted. */
 const isStep = (value: readonly Json[]): boolean =>
   value.length === 3 && typeof value[0] === 'string' && value[0] >= 'A';

@@ -1,9 +1,9 @@
 /**
- * Our own histories, also where an editor or a spreadsheet has saved them again: as one array, indented, with empty lines,
- * with numbers as text or words in capitals.
+ * Reads pitchpole's own histories, even if an editor or a spreadsheet has saved them as an array, indented, with empty lines,
+ * with numbers as strings or with upper-case words.
  *
- * They are read as they are first, and only what is refused is tidied and read again. If that does not help, the
- * first refusal stands, which names the line as it is in the file.
+ * The file is normalized only if it cannot be read as it is. If that fails too, the first error is thrown, because its line
+ * number refers to the original file.
  */
 
 import type { Json } from '../../core/model/types.ts';
@@ -30,7 +30,7 @@ export function readOwn(text: string, file: string): ReadHistory {
 const words: readonly string[] = ['t', 'type', 'phase', 'world', 'twin', 'kind'];
 const numbers: readonly string[] = ['pitchpole', 'seed', 'concurrency', 'index', 'process', 'id', 'at', 'until'];
 
-/** A line of ours in our spelling. What clients wrote and read stays as it is. */
+/** Normalizes the format's own fields. The inputs and outputs of operations are not changed. */
 function tidy(line: Json): Json {
   if (typeof line !== 'object' || line === null || Array.isArray(line)) return line;
   return Object.fromEntries(

@@ -1,17 +1,17 @@
 /**
- * A history that was pasted: out of a bug report with its Markdown fence, or with sentences before and after it. Those lines
- * are emptied, not removed, so that an error still names the line that a person sees.
+ * Strips the Markdown fence or the prose around a history that was pasted from a bug report. Those lines are blanked instead of
+ * removed, so that line numbers in errors stay correct.
  *
- * Not every line of words is a sentence. A file whose beginning was cut off also starts with something odd, and to pass
- * over that could lose an operation; so a line with any mark of a history in it (a bracket, a keyword, a tab) is never one.
+ * A file whose beginning was cut off also starts with unexpected text, and skipping that could lose an operation. So a line with
+ * any history syntax (a bracket, a keyword, a tab) never counts as prose.
  */
 import { HarnessError } from '../../core/util/errors.ts';
 
 const fence = /^[ \t]*(```|~~~)/;
 
 /**
- * @param formatOf which format a text begins as, if any.
- * @throws HarnessError (`bad-input`) where it cannot know which of several is meant.
+ * @param formatOf Detects the format of a text.
+ * @throws HarnessError (`bad-input`) if the text has several fenced histories.
  */
 export function withoutSurroundings(
   text: string,
@@ -23,7 +23,7 @@ export function withoutSurroundings(
     if (fenced !== undefined) return fenced;
   }
   const format = formatOf(text);
-  // Other lines of a log may say anything, and its reader knows which.
+  // A log may contain arbitrary lines, which its reader skips.
   if (format !== undefined) return format.startsWith('jepsen-') ? text : withoutEnd(text);
   let at = 0;
   while (at < text.length && isSentence(text.slice(at, lineEnd(text, at)))) at = lineEnd(text, at) + 1;
@@ -47,13 +47,13 @@ function insideFence(text: string, file: string, formatOf: (text: string) => str
     throw new HarnessError({
       code: 'bad-input',
       message: `${file}:${blocks[1]?.line}: a second history begins here, after the one of line ${blocks[0]?.line}.`,
-      hint: 'Save each as a file of its own.',
+      hint: 'Save each history in its own file.',
     });
   }
   return blocks[0]?.text;
 }
 
-/** Without the sentences after it. */
+/** Removes trailing prose. */
 function withoutEnd(text: string): string {
   let end = text.trimEnd().length;
   for (;;) {

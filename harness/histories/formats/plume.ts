@@ -1,20 +1,22 @@
 /**
- * The two text formats of weak isolation checkers. Plume's and PolySI's, a line an event: `w(key,value,session,transaction)`,
- * where transaction -1 is aborted (`TextHistoryLoader.java` of Plume and of PolySI; `parse_plume_history` of AWDIT,
- * src/formats.rs). And AWDIT's own for tests (`parse_test_history`): `w 0 1` a line, transactions parted by a line of `-`,
- * sessions by a line of `=`.
+ * Reads two text formats of weak-isolation checkers.
  *
- * Plume keeps of an aborted transaction only what it wrote, and not which writes belonged together.
+ * Plume's and PolySI's has one event per line, `w(key,value,session,transaction)`, and transaction -1 is aborted
+ * (`TextHistoryLoader.java` in both; `parse_plume_history` in AWDIT's src/formats.rs). It keeps only the writes of aborted
+ * transactions, without their grouping.
+ *
+ * AWDIT's test format (`parse_test_history`) has one `w 0 1` per line. A line of `-` separates transactions, and a line of `=`
+ * separates sessions.
  */
 import { malformed, type ParsedHistory } from './pairing.ts';
 import { exactNumber, fromSessions, type SessionStep, type SessionTransaction } from './sessions.ts';
 
 const event = /^([rw])\((\d+),(\d+),(\d+),(-1|\d+)\)$/;
 
-/** Without the spaces and capitals that others put in. */
+/** Removes the spaces and capitals that other tools add. */
 const plain = (line: string): string => line.replace(/\s/g, '').toLowerCase();
 
-/** Throws a HarnessError that names file, line and what was expected there. */
+/** @throws HarnessError (`bad-input`) with the file, the line and what was expected. */
 export function readPlume(text: string, file: string): ParsedHistory {
   const sessions = new Map<string, SessionTransaction[]>();
   const transactions = new Map<string, { session: string; steps: SessionStep[] }>();
@@ -26,17 +28,17 @@ export function readPlume(text: string, file: string): ParsedHistory {
       throw malformed(file, at + 1, '`r(key,value,session,transaction)` or `w(…)`, in whole numbers', content);
     }
     const step = { write: kind === 'w', key: exactNumber(key), value: exactNumber(value) };
-    const its = sessions.get(session) ?? [];
-    sessions.set(session, its);
+    const sessionTransactions = sessions.get(session) ?? [];
+    sessions.set(session, sessionTransactions);
     if (transaction === '-1') {
-      if (step.write) its.push({ committed: false, steps: [step] });
+      if (step.write) sessionTransactions.push({ committed: false, steps: [step] });
       return;
     }
     const known = transactions.get(transaction);
     if (known === undefined) {
       const steps = [step];
       transactions.set(transaction, { session, steps });
-      its.push({ committed: true, steps });
+      sessionTransactions.push({ committed: true, steps });
     } else {
       if (known.session !== session) {
         throw malformed(file, at + 1, `session ${known.session}, where transaction ${transaction} began`, content);
@@ -48,7 +50,7 @@ export function readPlume(text: string, file: string): ParsedHistory {
   return fromSessions([...sessions.values()]);
 }
 
-/** Throws a HarnessError that names file, line and what was expected there. */
+/** @throws HarnessError (`bad-input`) with the file, the line and what was expected. */
 export function readAwdit(text: string, file: string): ParsedHistory {
   const sessions: SessionTransaction[][] = [];
   let session: SessionTransaction[] | undefined;

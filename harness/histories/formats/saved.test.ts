@@ -1,7 +1,4 @@
-/**
- * A small history of each format, saved again in the ways in which people save files, is the same history; and what could
- * be read in two ways is refused, with the line.
- */
+/** A history stays the same when an editor saves it differently, and an ambiguous file is rejected with the line. */
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { readAnyFormat } from '../../../cli/history-check/read-history.ts';
@@ -39,12 +36,12 @@ const ways: Readonly<Record<string, (text: string) => Uint8Array>> = {
   'packed as UTF-16': (text) => gzipSync(utf16(`\uFEFF${text}`)),
 };
 
-describe('is the same history', () => {
+describe('a history is unchanged', () => {
   it.each(Object.entries(ways))('%s', (_, save) => {
     for (const { name, text } of texts) expect([name, read(save(text))]).toEqual([name, read(utf8(text))]);
   });
 
-  it('with its words in capitals and its numbers as text', () => {
+  it('with upper-case words and numbers as strings', () => {
     const capitals = (text: string): string =>
       text
         .replace(/:(ok|invoke|read|write|append|txn)\b/g, (word) => word.toUpperCase())
@@ -52,26 +49,26 @@ describe('is the same history', () => {
         .replace(/"(process|at)":(\d+)/g, '"$1":"$2"')
         .replace(/^[rw](?=[( ])/gm, (word) => word.toUpperCase());
     for (const { name, text } of texts) {
-      if (name === 'pitchpole') continue; // what its clients said is left as it is
+      if (name === 'pitchpole') continue; // the values of its operations are not normalized
       expect([name, read(utf8(capitals(text)))]).toEqual([name, read(utf8(text))]);
     }
   });
 
-  it('with numbered lines, and clients that are named after their nodes', () => {
+  it('with line numbers, and with clients named after their nodes', () => {
     const text = texts.find(({ name }) => name === 'jepsen-txt')?.text ?? '';
     const numbered = text.trimEnd().replace(/^/gm, '     7\t');
     expect(read(utf8(numbered))).toEqual(read(utf8(text)));
     expect(read(utf8(text.replace(/^(\d)/gm, '"n$1"')))).toEqual(read(utf8(text)));
   });
 
-  it('with every value as text', () => {
+  it('with every value as a string', () => {
     const json = texts.find(({ name }) => name === 'json-register')?.text ?? '';
     expect(read(utf8(json.replace(/:(\d+)/g, ':"$1"').replace(/\[(\d+),(\d+)\]/g, '["$1","$2"]')))).toEqual(
       read(utf8(json)),
     );
   });
 
-  it('as one array, and indented, where it was JSON lines', () => {
+  it('as an indented array instead of JSON lines', () => {
     for (const { name, text } of texts.filter(({ name: one }) => one === 'pitchpole' || one === 'json-lines')) {
       const lines = text.trimEnd().split('\n');
       const array = `[\n${lines.join(',\n')},\n]\n`;
@@ -92,7 +89,7 @@ const register = (value: string, seen = value): string =>
 {:process 1, :type :invoke, :f :read}\n{:process 1, :type :ok, :f :read, :value "${seen}"}\n`;
 
 describe('bytes that are not UTF-8', () => {
-  it('stay what they were: the same value is the same, and another one another', () => {
+  it('keep equal values equal and distinct values distinct', () => {
     for (const [written, seen] of [
       ['caf\xe9', 'caf\xe9'],
       ['caf\xe9', 'caf\xe8'],
@@ -105,19 +102,19 @@ describe('bytes that are not UTF-8', () => {
     }
   });
 
-  it('are shown as Windows has them where nothing is UTF-8', () => {
+  it('are decoded as Windows-1252 if the file has no UTF-8', () => {
     const windows = '"caf\xe9 \x96 5 \x80 \x9c"';
     expect(read(latin1(register('x').replaceAll('"x"', windows)))).toEqual(read(utf8(register('café – 5 € œ'))));
   });
 
-  it('in text that does not matter, change nothing', () => {
+  it('have no effect in ignored text', () => {
     const text = texts.find(({ name }) => name === 'jepsen-log-today')?.text ?? '';
     expect(read(latin1(`Exception: caf\xe9 {"\n${text}`))).toEqual(read(utf8(text)));
     expect(read(latin1(`; caf\xe9\n${register('a')}`))).toEqual(read(utf8(register('a'))));
   });
 });
 
-describe('is refused, with what to do', () => {
+describe('is rejected with a hint', () => {
   it.each<[string, Uint8Array, string]>([
     ['a backslash that may be half a character', latin1(register('\x95\\')), 'x:1: expected text in UTF-8'],
     ['half a character of UTF-16', utf16(register('a')).subarray(0, 101), 'ends in the middle of a character'],

@@ -1,10 +1,9 @@
 /**
- * From the sessions of a transaction collection (Plume, AWDIT, dbcop) to operations: each transaction is a `txn` of register
- * steps, `["w", key, value]` and `["r", key, value]`.
+ * Converts the sessions of Plume, AWDIT and dbcop to operations. Each transaction becomes a `txn` of register steps,
+ * `["w", key, value]` and `["r", key, value]`.
  *
- * These formats say what one session did in order, and nothing of what came before what between two
- * sessions. So all transactions have one and the same time, which means to checkers that they are concurrent, except for the
- * order of each session, which is the order of its operations.
+ * These formats order only the transactions within a session. All operations therefore get the same time, which makes them
+ * concurrent, and their order in the history gives the session order.
  */
 import { type Json, type Operation, unknownNode } from '../../core/model/types.ts';
 import type { ParsedHistory } from './pairing.ts';
@@ -17,11 +16,11 @@ export interface SessionTransaction {
 export interface SessionStep {
   readonly write: boolean;
   readonly key: number | string;
-  /** `null`, or 0 where nobody writes a 0 to this key: the value before all writes. */
+  /** `null` is the initial value. So is 0, if no transaction writes 0 to this key. */
   readonly value: number | string | null;
 }
 
-/** @param sessions in any order; the transactions of each in the order in which it made them. */
+/** @param sessions In any order. The transactions of each session must be in execution order. */
 export function fromSessions(sessions: readonly (readonly SessionTransaction[])[]): ParsedHistory {
   const zeros = new Set<number | string>();
   for (const session of sessions) {
@@ -54,7 +53,7 @@ export function fromSessions(sessions: readonly (readonly SessionTransaction[])[
 
 const isZero = (value: SessionStep['value']): boolean => value === 0 || value === '0';
 
-/** A whole number as it was written, exactly: one that JavaScript would round stays text. */
+/** Parses an integer. One that JavaScript would round stays a string. */
 export function exactNumber(digits: string | bigint): number | string {
   const number = Number(digits);
   return Number.isSafeInteger(number) ? number : String(digits);

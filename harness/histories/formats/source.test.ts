@@ -1,4 +1,4 @@
-/** What is taken as a history file, and what is refused before anybody reads it. */
+/** Tests decompression, decoding and the limits that apply before parsing. */
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { sourceOf } from './source.ts';
@@ -25,7 +25,7 @@ describe('a file', () => {
     ],
     ['followed by text', Buffer.concat([gzipSync(text), Buffer.from('more')]), 10_000, 'cannot be unpacked'],
     ['followed by zeros', Buffer.concat([gzipSync(text), Buffer.from([0, 1, 2])]), 10_000, 'ends after'],
-    ['of a size that nobody expects', gzipSync('0'.repeat(100_000)), 10_000, 'unpacks to more than 10000 bytes'],
+    ['that is too large', gzipSync('0'.repeat(100_000)), 10_000, 'unpacks to more than 10000 bytes'],
   ])('an archive %s is refused', (_, bytes, most, message) => {
     expect(() => sourceOf(bytes, 'x', most)).toThrow(message);
   });

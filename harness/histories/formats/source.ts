@@ -1,9 +1,8 @@
 /**
- * A history file as its bytes came: unpacked where it is gzip (whatever its name says), and as text where it is text.
+ * Turns the bytes of a history file into text, and decompresses gzip whatever the file is named.
  *
- * Much is refused. A file that unpacks to more than 400 MB is one (a small file may unpack to anything),
- * and an archive that is cut off or followed by something else another: whatever a reader would skip in silence might have
- * changed the verdict.
+ * A file is rejected if it expands beyond 400 MB, or if its archive is truncated or followed by other data. Anything that a
+ * reader skipped silently could have changed the verdict.
  */
 import { gunzipSync, type InflateRaw } from 'node:zlib';
 import { HarnessError } from '../../core/util/errors.ts';
@@ -12,7 +11,7 @@ import { decoded } from './decode.ts';
 import { formatOf } from './detect.ts';
 import { withoutSurroundings } from './pasted.ts';
 
-/** Of the unpacked file, in bytes. JavaScript's strings end at 536 870 888 characters. */
+/** The maximum uncompressed size in bytes. JavaScript strings are limited to 536,870,888 characters. */
 export const largest = 400_000_000;
 
 export type Source =
@@ -20,22 +19,19 @@ export type Source =
   | { readonly kind: 'dbcop-binary'; readonly bytes: Uint8Array };
 
 /** Throws a HarnessError (`bad-input`). */
-export function sourceOf(packed: Uint8Array, file: string, most = largest): Source {
-  const bytes = packed[0] === 0x1f && packed[1] === 0x8b ? unpacked(packed, file, most) : packed;
-  if (bytes.byteLength > most) throw refusal(`${file}: it has more than ${most} bytes.`, 'Check it in parts.');
+export function sourceOf(packed: Uint8Array, file: string, maxBytes = largest): Source {
+  const bytes = packed[0] === 0x1f && packed[1] === 0x8b ? unpacked(packed, file, maxBytes) : packed;
+  if (bytes.byteLength > maxBytes) throw refusal(`${file}: it has more than ${maxBytes} bytes.`, 'Check it in parts.');
   if (isDbcopBinary(bytes)) return { kind: 'dbcop-binary', bytes };
   const archive = archives.find(({ magic, at = 0 }) => magic.every((byte, i) => bytes[at + i] === byte));
   if (archive !== undefined) {
-    throw refusal(
-      `${file} is packed as ${archive.name}.`,
-      archive.hint ?? 'Unpack it, and give the history that is in it.',
-    );
+    throw refusal(`${file} is packed as ${archive.name}.`, archive.hint ?? 'Unpack it and pass the history inside.');
   }
   const text = withoutSurroundings(decoded(bytes, file), file, formatOf);
   return { kind: 'text', text };
 }
 
-/** What people attach to bug reports and we do not unpack, by the bytes that it has at a place. */
+/** Unsupported archive formats that are common in bug reports, by their magic bytes. */
 const archives: readonly {
   readonly name: string;
   readonly magic: readonly number[];
@@ -49,14 +45,14 @@ const archives: readonly {
   {
     name: "Jepsen's own test.jepsen",
     magic: [0x4a, 0x45, 0x50, 0x53, 0x45, 0x4e],
-    hint: 'Give the history.edn that Jepsen wrote beside it.',
+    hint: 'Pass the history.edn in the same folder.',
   },
   { name: 'tar', magic: [0x75, 0x73, 0x74, 0x61, 0x72], at: 257 },
 ];
 
-function unpacked(packed: Uint8Array, file: string, most: number): Uint8Array {
+function unpacked(packed: Uint8Array, file: string, maxBytes: number): Uint8Array {
   try {
-    const { buffer, engine } = gunzipSync(packed, { maxOutputLength: most, info: true } as object) as unknown as {
+    const { buffer, engine } = gunzipSync(packed, { maxOutputLength: maxBytes, info: true } as object) as unknown as {
       readonly buffer: Uint8Array;
       readonly engine: InflateRaw;
     };
@@ -71,8 +67,8 @@ function unpacked(packed: Uint8Array, file: string, most: number): Uint8Array {
     if (cause instanceof HarnessError) throw cause;
     const { code, message } = cause as NodeJS.ErrnoException;
     if (code === 'ERR_BUFFER_TOO_LARGE')
-      throw refusal(`${file}: it unpacks to more than ${most} bytes.`, 'Check it in parts.');
-    throw refusal(`${file}: it begins as gzip does and cannot be unpacked: ${message}.`, 'Pack it again.', cause);
+      throw refusal(`${file}: it unpacks to more than ${maxBytes} bytes.`, 'Check it in parts.');
+    throw refusal(`${file}: it has a gzip header but cannot be unpacked: ${message}.`, 'Pack it again.', cause);
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * Words and numbers as people and spreadsheets write them: `"OK"`, `" ok "`, `ok.`, `":ok"` and full-width letters are `ok`,
- * and `"12"` may be 12. Readers ask here only after the exact word has failed, so that clean files pay nothing.
+ * Normalizes a word that a person or a spreadsheet wrote: `"OK"`, `" ok "`, `ok.`, `":ok"` and full-width letters all become
+ * `ok`. Readers call this only after an exact match has failed, so well-formed files are not slowed down.
  */
 export function plainWord(text: string): string {
   return text
@@ -10,7 +10,7 @@ export function plainWord(text: string): string {
     .toLowerCase();
 }
 
-/** A whole number that was written as text, and undefined where it is none, or none that is exact. */
+/** Parses an integer that was written as a string. Returns undefined unless it is a safe integer. */
 export function wholeNumber(text: string): number | undefined {
   const plain = text.normalize('NFKC').trim();
   if (!/^-?(0|[1-9]\d*)(\.0+)?$/.test(plain)) return undefined;
@@ -18,6 +18,6 @@ export function wholeNumber(text: string): number | undefined {
   return Number.isSafeInteger(number) ? 0 + number : undefined;
 }
 
-/** The same of an action, which may also have a name of its own such as `compareAndSet`. */
+/** Normalizes the name of an action, but keeps camel case such as `compareAndSet`. */
 export const plainAction = (name: string): string =>
   /^[a-z][a-z0-9-]*$/.test(name) || /\p{Ll}\p{Lu}/u.test(name) ? name : plainWord(name);

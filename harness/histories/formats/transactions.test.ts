@@ -1,4 +1,4 @@
-/** Collections of transactions: elle-cli's JSON, Plume, AWDIT and dbcop. The examples are theirs, or of their documentation. */
+/** Tests the formats of elle-cli, Plume, AWDIT and dbcop, with examples from those projects and their documentation. */
 import { describe, expect, it } from 'vitest';
 import type { Json, Operation } from '../../core/model/types.ts';
 import { isDbcopBinary, readDbcopBinary } from './dbcop-binary.ts';
@@ -8,8 +8,8 @@ import { bincode } from './testing/bincode.ts';
 
 const read = (text: string): ParsedHistory => readForeign({ kind: 'text', text }, detectFormat(text, 'x'), 'x');
 
-/** `[process, what was told]` of each, in order. */
-const told = ({ operations }: ParsedHistory): [number, Json | 'fail' | 'info'][] =>
+/** The `[process, output]` of each operation, in order. */
+const outcomes = ({ operations }: ParsedHistory): [number, Json | 'fail' | 'info'][] =>
   operations.map(({ process, completion }: Operation) => [
     process,
     completion.type === 'ok' ? completion.output : completion.type,
@@ -56,7 +56,7 @@ describe("elle-cli's JSON", () => {
     ]);
   });
 
-  it('a number that would be rounded stays exact, as text', () => {
+  it('keeps a number that would be rounded as a string', () => {
     const line = (type: string) => `{"process":0,"type":"${type}","f":"write","value":[9007199254740993, 1, -1e400]}`;
     const [operation] = read(`[${line('invoke')},\n${line('ok')}]`).operations;
     expect(operation?.input).toEqual(['9007199254740993', 1, '-1e400']);
@@ -77,7 +77,7 @@ describe("elle-cli's JSON", () => {
     ['[{"process":0.5,"type":"invoke","f":"read"}]', 'x:1: expected a whole number as :process'],
     ['[{"process":0,"type":"invoke","f":"read"},\n7]', 'x:2: expected a map'],
     [`[{"process":0,"type":"invoke","f":"read","value":\n${'['.repeat(100_000)}`, 'x:2: expected at most 200 levels'],
-  ])('%.60j is refused by line', (text, message) => {
+  ])('rejects %.60j with its line', (text, message) => {
     expect(() => read(text)).toThrow(message);
   });
 });
@@ -92,11 +92,11 @@ describe('independent keys', () => {
       false,
     ],
     [
-      'are said of each operation',
+      'are marked on each operation',
       line('invoke', '["k" [1 2]]', ', :independent true') + line('ok', '["k" [1 2]]', ', :independent true'),
       false,
     ],
-    ['are told by whoever asks', line('invoke', '["k" [1 2]]') + line('ok', '["k" [1 2]]'), true],
+    ['are requested with --independent', line('invoke', '["k" [1 2]]') + line('ok', '["k" [1 2]]'), true],
   ])('%s', (_, text, independent) => {
     expect(readForeign({ kind: 'text', text }, 'edn', 'x', { independent }).operations).toMatchObject([
       { key: 'k', input: [1, 2], completion: { output: [1, 2] } },
@@ -109,20 +109,20 @@ describe('independent keys', () => {
     expect(operation).not.toHaveProperty('key');
   });
 
-  it('the keys 1 and "1" stay two', () => {
+  it('the keys 1 and "1" are distinct', () => {
     const text = line('invoke', '[1 2]') + line('ok', '[1 2]') + line('invoke', '["1" 2]');
     const { operations } = readForeign({ kind: 'text', text }, 'edn', 'x', { independent: true });
     expect(new Set(operations.map(({ key }) => key)).size).toBe(2);
   });
 
-  it('whoever asks for keys where there are none is told the line', () => {
+  it('a value that is not a pair is rejected with its line', () => {
     expect(() => readForeign({ kind: 'text', text: line('invoke', '7') }, 'edn', 'x', { independent: true })).toThrow(
       'x:1: expected `[key value]` as the :value',
     );
   });
 });
 
-it('without processes a return belongs to the call that it answers, and where two could be it, to neither alone', () => {
+it('without processes, a return is matched by its value, and an ambiguous one gets the earliest call time', () => {
   const { operations } = read(
     '{:type :invoke :value [[:r 1 nil]]}\n{:type :invoke :value [[:r 1 nil]]}\n{:type :invoke :f :add :value 3}\n' +
       '{:type :ok :value [[:r 1 [3]]]}\n{:type :ok :f :add :value 3}\n{:type :ok :value [[:r 1 []]]}',
@@ -140,9 +140,9 @@ it('without processes a return belongs to the call that it answers, and where tw
 });
 
 describe('Plume', () => {
-  it('a session in order, aborted writes, and a read of 0 which is the beginning unless somebody wrote a 0', () => {
+  it('reads session order and aborted writes, and treats a read of 0 as initial unless 0 was written', () => {
     const history = read('w(1,5,10,100)\nr(2,0,10,100)\nr(1,5,11,101)\nw(3,0,11,-1)\nr(3,0,11,102)\nr(9,9,11,-1)\n');
-    expect(told(history)).toEqual([
+    expect(outcomes(history)).toEqual([
       [
         0,
         [
@@ -163,16 +163,16 @@ describe('Plume', () => {
   it.each([
     ['w(1,5,10,100)\nw(1,6,10)', 'x:2: expected `r(key,value,session,transaction)`'],
     ['w(1,5,10,100)\n\nw(1,6,11,100)', 'x:3: expected session 10, where transaction 100 began'],
-  ])('%j is refused by line', (text, message) => {
+  ])('rejects %j with its line', (text, message) => {
     expect(() => read(text)).toThrow(message);
   });
 });
 
-describe("AWDIT's format for tests", () => {
-  it('is read: transactions between lines of -, sessions between lines of =', () => {
+describe("AWDIT's test format", () => {
+  it('separates transactions with - and sessions with =', () => {
     const longFork = 'w 0 0\nw 1 0\n=====\nw 0 1\n-----\nr 0 1\nr 1 0\n=====\nw 1 1\n-----\nr 1 1\nr 0 0';
     expect(detectFormat(longFork, 'x')).toBe('awdit');
-    expect(told(read(longFork))).toEqual([
+    expect(outcomes(read(longFork))).toEqual([
       [
         0,
         [
@@ -260,13 +260,13 @@ describe('dbcop', () => {
     ['of 2019', wrapped(of2019)],
   ])('JSON, %s', (_, text) => {
     expect(detectFormat(text, 'x')).toBe('dbcop-json');
-    expect(told(read(text))).toEqual(expected);
+    expect(outcomes(read(text))).toEqual(expected);
   });
 
   it('text', () => {
     const text = '// session 1\n[x:=1 y==?]\n[y:=2]!\n---\n// session 2\n[x==1]\n';
     expect(detectFormat(text, 'x')).toBe('dbcop-text');
-    expect(told(read(text))).toEqual([
+    expect(outcomes(read(text))).toEqual([
       [
         0,
         [
@@ -284,10 +284,10 @@ describe('dbcop', () => {
   it('bincode', () => {
     const bytes = bincode(of2019);
     expect(isDbcopBinary(bytes)).toBe(true);
-    expect(told(readDbcopBinary(bytes, 'x'))).toEqual(expected);
+    expect(outcomes(readDbcopBinary(bytes, 'x'))).toEqual(expected);
   });
 
-  it('bincode that is cut off anywhere, or goes on, is refused', () => {
+  it('rejects bincode that is truncated or has trailing bytes', () => {
     const bytes = bincode(of2019);
     for (let size = 0; size < bytes.byteLength; size++) {
       expect(() => readDbcopBinary(bytes.subarray(0, size), 'x')).toThrow(/at byte \d+: expected/);
@@ -295,13 +295,13 @@ describe('dbcop', () => {
     expect(() => readDbcopBinary(new Uint8Array([...bytes, 0]), 'x')).toThrow('expected nothing after the history');
   });
 
-  it('a write that failed in a transaction that was committed is an aborted one', () => {
+  it('treats a failed write in a committed transaction as aborted', () => {
     const events = [
       { write: true, variable: 0, value: 1, success: false },
       { write: true, variable: 1, value: 1, success: true },
     ];
     const history = read(wrapped([[{ events, success: true }]]));
-    expect(told(history)).toEqual([
+    expect(outcomes(history)).toEqual([
       [0, [['w', 1, 1]]],
       [0, 'fail'],
     ]);
@@ -312,7 +312,7 @@ describe('dbcop', () => {
     ['[[{"events":[{"Write":{"variable":0}}],"committed":true}]]', 'x:1: expected a read or a write in session 0'],
     ['[[],\n[{"events":[]}]]', 'x:2: expected `committed` or `success` in session 1'],
     ['[[{"events":[],"committed":true}],\n7]', 'x:2: expected an array of transactions in session 1'],
-  ])('%j is refused by line', (text, message) => {
+  ])('rejects %j with its line', (text, message) => {
     expect(() => read(text)).toThrow(message);
   });
 });

@@ -1,4 +1,4 @@
-/** A history written as EDN and read again is the same history, as far as EDN can carry it. */
+/** A history survives a round trip through EDN, as far as EDN can represent it. */
 import { parseEDNString } from 'edn-data';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -46,11 +46,11 @@ const { json } = fc.letrec<{ json: Json }>((tie) => ({
   ),
 }));
 
-/** What an output must be, so that Jepsen's way of writing it tells it from the input. */
+/** An output that can be distinguished from the input in Jepsen's notation. */
 const outputOf = (action: string, output: Json, input: Json): Json =>
   action === 'read' || action === 'txn' ? output : action === 'cas' ? input : (output ?? input);
 
-/** Clients one after another, as the interpreter runs them; with ties, since the times are few. */
+/** Sequential operations per client, as the interpreter runs them. Few distinct times make ties likely. */
 const history = fc
   .array(
     fc.record({
@@ -70,7 +70,7 @@ const history = fc
     let fresh = 4;
     const operations = asked.map(
       ({ process: client, action, key, wait, takes, type, input: value, output }, id): Operation => {
-        const input = [id, value]; // what is written at the same moment may be written in another order
+        const input = [id, value]; // simultaneous operations may be written in another order
         const { at, process } = free.get(client) ?? { at: 0, process: client };
         const calledAt = at + wait;
         const retired = type === 'info' || type === 'open';
@@ -100,7 +100,7 @@ const history = fc
     );
   });
 
-/** What is left of an operation when its times are positions. */
+/** The fields of an operation that survive when times become positions. */
 const carried = ({ action, key, input, completion, returnedAt }: Operation) => ({
   action,
   key,
@@ -112,7 +112,7 @@ const byId = (operations: readonly Operation[]): Operation[] =>
   operations.toSorted((a, b) => Number((a.input as Json[])[0]) - Number((b.input as Json[])[0]));
 
 describe('read(write(history))', () => {
-  it('has every operation, what came of it, and the same order in time: what was concurrent stays so', () => {
+  it('preserves operations, outcomes, real-time order and concurrency', () => {
     fc.assert(
       fc.property(history, (original) => {
         fc.pre(original.operations.length > 0);
@@ -132,7 +132,7 @@ describe('read(write(history))', () => {
     );
   });
 
-  it('keeps the processes where no two things happen at once', () => {
+  it('preserves processes if no events are simultaneous', () => {
     const one = { node: 'n1', action: 'write', input: 1, completion: { type: 'ok', output: null } } as const;
     const text = written(
       historyOf([
@@ -145,7 +145,7 @@ describe('read(write(history))', () => {
   });
 });
 
-describe('what is written', () => {
+describe('the output', () => {
   const transaction: Operation = {
     index: 0,
     process: 3,
@@ -170,12 +170,12 @@ describe('what is written', () => {
     historyOf([transaction], {
       faults: [
         { ...fault, nemesis: 'partition', what: '{n1} | {n2}', from: 5, until: 11 },
-        { ...fault, id: 1, nemesis: 'kill', what: 'n1', from: 6, skipped: 'nobody to aim at' },
+        { ...fault, id: 1, nemesis: 'kill', what: 'n1', from: 6, skipped: 'no target' },
       ],
     }),
   );
 
-  it("is what Jepsen's readers expect: keywords, the argument in the ok of a write, the nemesis as :info", () => {
+  it("follows Jepsen's conventions: keywords, the argument in the ok of a write, the nemesis as :info", () => {
     expect(text.split('\n')).toEqual([
       '{:index 0, :time 5, :type :info, :process :nemesis, :f :start-partition, :value "{n1} | {n2}"}',
       '{:index 1, :time 5, :type :invoke, :process 3, :f :txn, :value [[:append "x" 1] [:r "x" nil]], :node "n2"}',
@@ -187,7 +187,7 @@ describe('what is written', () => {
     for (const line of text.split('\n')) expect(() => parseEDNString(line)).not.toThrow();
   });
 
-  it('a history of sessions without times is refused, for EDN would invent them', () => {
+  it('is refused for a history without times', () => {
     expect(() => written(historyOf([], { header: { ...header, facts: { timeless: true } } }))).toThrow('no times');
   });
 });

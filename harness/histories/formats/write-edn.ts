@@ -103,7 +103,7 @@ function createProcesses(operations: readonly Operation[]): Processes {
   const writtenAs = new Map<number, number>(); // by operation index, while the operation is open
   const open = new Map<number, number>(); // the number of open operations, by original process
   const busy = new Set<number>();
-  let fresh = operations.reduce((most, { process }) => Math.max(most, process), -1) + 1;
+  let fresh = operations.reduce((max, { process }) => Math.max(max, process), -1) + 1;
   return {
     isOpen: (process) => (open.get(process) ?? 0) > 0,
     called({ index, process }) {
@@ -194,7 +194,7 @@ const keyword = (name: string): string => (/^[A-Za-z*!_?<>=][\w*+!?<>=.-]*$/.tes
 
 /** Control characters and halves of surrogate pairs are escaped: neither would survive in UTF-8 text as they are. */
 const string = (text: string): string =>
-  `"${text.replace(/["\\]/g, '\\$&').replace(/[\p{Cc}\p{Cs}]/gu, (it) => {
-    const named = { '\n': '\\n', '\t': '\\t', '\r': '\\r' }[it];
-    return named ?? `\\u${it.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  `"${text.replace(/["\\]/g, '\\$&').replace(/[\p{Cc}\p{Cs}]/gu, (character) => {
+    const named = { '\n': '\\n', '\t': '\\t', '\r': '\\r' }[character];
+    return named ?? `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
   })}"`;

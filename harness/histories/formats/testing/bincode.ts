@@ -1,4 +1,4 @@
-/** A history.bincode of dbcop, as serde and bincode 1 write it: for tests and the fuzz. */
+/** Writes dbcop's history.bincode, as serde and bincode 1 do, for tests and fuzzing. */
 export interface BincodeTransaction {
   readonly events: readonly {
     readonly write: boolean;

@@ -1,6 +1,6 @@
 /**
- * The histories of other projects that lie beside the repository, each with its model and the verdict that those projects
- * give it. The same log means different things to different models, so what a `fail` and a `nil` say is decided here.
+ * Loads other projects' histories from a folder next to the repository, each with its model and expected verdict. The meaning
+ * of `fail` and `nil` differs between projects and is defined here.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import {
@@ -18,7 +18,7 @@ import {
 import type { Json, Operation } from '../../../core/model/types.ts';
 import { detectFormat, readers } from '../detect.ts';
 
-/** Beside the repository, not in it: absent on most machines. */
+/** Outside the repository, and absent on most machines. */
 export const dataFolder = new URL('../../../../../shared/data/', import.meta.url);
 export const hasData = existsSync(dataFolder);
 
@@ -30,7 +30,7 @@ export interface Sample {
   load(): { readonly model: Model<unknown, unknown, unknown>; readonly operations: Checked[] };
 }
 
-/** Every file with a verdict; empty without the data. */
+/** All files with an expected verdict. Empty if the data is absent. */
 export function samples(): Sample[] {
   if (!hasData) return [];
   const porcupine = rows('porcupine', 2);
@@ -47,7 +47,7 @@ interface Row {
   readonly expected: 'valid' | 'invalid';
 }
 
-/** @param column of the verdict, from 0. */
+/** @param column The zero-based column of the verdict. */
 function rows(folder: string, column: number): Row[] {
   const lines = readFileSync(new URL(`${folder}/EXPECTED.tsv`, dataFolder), 'utf8')
     .trim()
@@ -62,7 +62,7 @@ function rows(folder: string, column: number): Row[] {
   });
 }
 
-/** A model, and what an operation of a log is to it: `undefined` to leave it out. */
+/** A model and the translation of logged operations for it. `undefined` drops an operation. */
 interface Reading<S, I, O> {
   readonly model: Model<S, I, O>;
   given(operation: Operation): { readonly input: I; readonly output?: O | undefined } | undefined;
@@ -78,17 +78,17 @@ function sample<S, I, O>(group: string, { file, expected }: Row, { model, given 
       const format = detectFormat(text, file);
       if (format === 'pitchpole') throw new Error(`${file} is not one of ours`);
       const operations = readers[format](text, file).operations.flatMap((operation): Checked[] => {
-        const its = given(operation);
-        if (its === undefined) return [];
+        const translated = given(operation);
+        if (translated === undefined) return [];
         const { process, calledAt: call, returnedAt, completion } = operation;
-        return [{ process, call, ...its, return: completion.type === 'info' ? undefined : returnedAt }];
+        return [{ process, call, ...translated, return: completion.type === 'info' ? undefined : returnedAt }];
       });
       return { model: model as unknown as Model<unknown, unknown, unknown>, operations };
     },
   };
 }
 
-/** As Porcupine's etcd test has it: a failed cas saw another value, a failed read saw nothing. */
+/** As in Porcupine's etcd test: a failed cas observed another value, and a failed read observed nothing. */
 const asEtcd: Reading<Json, CasRegisterInput<Json>, Json> = {
   model: casRegister<Json>({ initial: null, failedCas: 'observation' }) as Model<Json, CasRegisterInput<Json>, Json>,
   given(operation) {
@@ -108,7 +108,7 @@ function knossosReader(file: string): Reading<Json, never, Json> {
   return reading as unknown as Reading<Json, never, Json>;
 }
 
-/** As Knossos has it: what failed did not happen, and a read of nil is a read of which nothing is known. */
+/** As in Knossos: a failed operation had no effect, and a read of nil has an unknown value. */
 function asKnossosRegister(initial: Json): Reading<Json, CasRegisterInput<Json>, Json> {
   return {
     model: casRegister<Json>({ initial }) as Model<Json, CasRegisterInput<Json>, Json>,
@@ -146,7 +146,7 @@ const asMultiRegister: Reading<
 const asKeyValue: Reading<string, KeyValueInput, string> = {
   model: keyValue(),
   given({ action, key = '', input, completion }) {
-    // Literals: a string that was cut out of a log takes V8 longer to compare.
+    // V8 compares string literals faster than strings sliced from a log.
     if (action === 'get') return { input: { action: 'get', key }, output: seen(completion) as string | undefined };
     return { input: { action: action === 'put' ? 'put' : 'append', key, value: input as string } };
   },

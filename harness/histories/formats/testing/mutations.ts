@@ -1,6 +1,6 @@
 /**
- * What goes wrong with files, as a function of bytes: by disks and networks (a byte flipped, the end missing, a line twice),
- * and by people (two files in one, a number too large, brackets that nobody closes).
+ * File corruptions for fuzzing: those of disks and networks (a flipped byte, truncation, a repeated line) and those of people
+ * (concatenated files, a huge number, unclosed brackets).
  */
 import type { Random } from '../../../core/util/random.ts';
 
@@ -9,7 +9,7 @@ export interface Mutation {
   apply(bytes: Uint8Array, random: Random, others: readonly Uint8Array[]): Uint8Array;
 }
 
-/** One to four mutations of one file. */
+/** Applies one to four mutations. */
 export function mutate(
   bytes: Uint8Array,
   random: Random,
@@ -18,7 +18,7 @@ export function mutate(
   const names: string[] = [];
   let mutated = bytes;
   for (let left = random.pick([1, 1, 1, 1, 2, 3, 4]); left > 0; left--) {
-    // Another number is the one that most often leaves a history, so that it is judged and not only refused.
+    // Changing a number is the mutation most likely to leave a readable history, which then exercises the checkers.
     const { name, apply } = random.chance(0.25) ? anotherNumber : random.pick(mutations);
     mutated = apply(mutated, random, others);
     names.push(name);
@@ -30,7 +30,7 @@ const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
 const join = (...parts: readonly Uint8Array[]): Uint8Array => new Uint8Array(Buffer.concat(parts));
 const somewhere = (bytes: Uint8Array, random: Random): number => random.int(0, bytes.byteLength);
 
-/** Puts something where it does not belong. */
+/** Inserts text at a random position. */
 function insert(bytes: Uint8Array, random: Random, what: Uint8Array): Uint8Array {
   const at = somewhere(bytes, random);
   return join(bytes.subarray(0, at), what, bytes.subarray(at));
@@ -133,7 +133,7 @@ export const mutations: readonly Mutation[] = [
   { name: 'lines shuffled', apply: lines((all, random) => random.shuffle(all)) },
   anotherNumber,
   {
-    name: 'brackets that nobody closes',
+    name: 'unclosed brackets',
     apply: (bytes, random) =>
       insert(
         bytes,

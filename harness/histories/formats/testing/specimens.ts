@@ -1,6 +1,6 @@
 /**
- * A small good history in each format and of each kind, as bytes: what the fuzz mutates, and what the tests of `judge` read.
- * The histories mean the same where their formats allow it, so that halves of two can be spliced.
+ * A small well-formed history of each format and model, for tests and fuzzing. They describe the same operations as far as their
+ * formats allow, so that the fuzzer can splice them.
  */
 import { gzipSync } from 'node:zlib';
 import { bincode } from './bincode.ts';
@@ -105,7 +105,7 @@ const queue = [
 ];
 type Op = ReturnType<typeof op>;
 
-/** A word of a history that Jepsen writes as a keyword. */
+/** Words that Jepsen writes as keywords. */
 const words = ['append', 'r', 'w', 'read', 'write'];
 
 function edn(value: unknown): string {
@@ -121,8 +121,8 @@ const lineOf = ({ process, type, f, value }: Op, index: number): string =>
 
 const ednOf = (ops: readonly Op[]): string => `${ops.map(lineOf).join('\n')}\n`;
 const ednVectorOf = (ops: readonly Op[]): string =>
-  `; a history\n[${ops.map((one, at) => `#jepsen.history.Op${lineOf(one, at)}`).join('\n ')}]\n`;
-const jsonOf = (ops: readonly Op[]): string => `[${ops.map((one) => JSON.stringify(one)).join(',\n')}]\n`;
+  `; a history\n[${ops.map((operation, at) => `#jepsen.history.Op${lineOf(operation, at)}`).join('\n ')}]\n`;
+const jsonOf = (ops: readonly Op[]): string => `[${ops.map((operation) => JSON.stringify(operation)).join(',\n')}]\n`;
 
 const dbcopSessions = [
   [
@@ -203,7 +203,7 @@ const sources = {
   'edn-queue': ednVectorOf(queue),
   'json-register': jsonOf(register),
   'json-list-append': jsonOf(appends),
-  'json-lines': `${registers.map((one) => JSON.stringify(one)).join('\n')}\n`,
+  'json-lines': `${registers.map((operation) => JSON.stringify(operation)).join('\n')}\n`,
   plume: 'w(1,5,10,100)\nr(2,0,10,100)\nr(1,5,11,101)\nw(3,1,11,-1)\nw(2,7,11,102)\n',
   awdit: 'w 0 0\nw 1 0\n=====\nw 0 1\n-----\nr 0 1\nr 1 0\n=====\nw 1 1\n-----\nr 1 1\nr 0 0\n',
   'dbcop-text': '// session 1\n[x:=1 y==?] [y:=3]\n[y:=2]!\n---\n// session 2\n[x==1]\n',
