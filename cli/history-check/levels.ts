@@ -66,7 +66,7 @@ export function knownModel(name: string): string {
 
 /** @throws HarnessError (`bad-usage`) with a suggestion, if there is no such level. */
 export function knownLevel(name: string): string {
-  if (!isTransactionLevel(name) && !levelNames.includes(name)) throw noSuch('consistency level', name, levelNames);
+  if (!isTransactionLevel(name) && !levelNames.includes(name)) throw noSuch('level of consistency', name, levelNames);
   return name;
 }
 

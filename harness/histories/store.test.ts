@@ -79,7 +79,7 @@ describe('a history on disk', () => {
       expect(torn === undefined).toBe(text[cut - 1] === '\n' || text[cut] === '\n');
     }
     const { torn } = parseHistory(text.slice(0, start + 20), 'h.jsonl');
-    expect(torn).toBe('line 2 is torn after 20 bytes and was left out: the run was cut short there');
+    expect(torn).toBe('line 2 is torn after 20 bytes and was ignored: the run was interrupted there');
     const open = parseHistory(lines.filter((line) => !line.startsWith('{"t":"return"')).join('\n'), 'h.jsonl');
     expect(open.history.operations.every(({ completion }) => completion.type === 'info')).toBe(true);
   });

@@ -99,7 +99,7 @@ describe('an EDN value', () => {
 
 describe('malformed EDN', () => {
   it.each([
-    ['{:a "\\q"}', 'x:1: expected an escape that EDN knows'],
+    ['{:a "\\q"}', 'x:1: expected a valid escape sequence'],
     ['{:a 12x}', 'x:1: expected a number, found "12x"'],
     ['{:a @}', 'x:1: expected a value, found "@"'],
     ['{:a 1 :a 2}', 'x:1: expected each key once'],

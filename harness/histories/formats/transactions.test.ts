@@ -40,7 +40,7 @@ describe("elle-cli's JSON", () => {
   it.each([
     ['an array', JSON.stringify(ops)],
     ['an array over many lines', JSON.stringify(ops, null, 1)],
-    ['one map a line', ops.map((op) => JSON.stringify(op)).join('\n')],
+    ['one map per line', ops.map((op) => JSON.stringify(op)).join('\n')],
   ])('%s; an operation without :f whose value is a list of steps is a transaction', (_, text) => {
     expect(detectFormat(text, 'x')).toBe('json');
     expect(read(text).operations).toMatchObject([

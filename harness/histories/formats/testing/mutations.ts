@@ -142,7 +142,7 @@ export const mutations: readonly Mutation[] = [
       ),
   },
   {
-    name: 'brackets inside each other',
+    name: 'deep nesting',
     apply(bytes, random) {
       const [open, close] = random.pick([
         ['[', ']'],
@@ -160,7 +160,7 @@ export const mutations: readonly Mutation[] = [
   },
   { name: 'an odd character', apply: (bytes, random) => insert(bytes, random, encode(random.pick(oddities))) },
   {
-    name: 'a byte that is no text',
+    name: 'an invalid byte',
     apply: (bytes, random) => insert(bytes, random, new Uint8Array([random.int(128, 255)])),
   },
   { name: 'a word of another format', apply: (bytes, random) => insert(bytes, random, encode(random.pick(foreign))) },
