@@ -32,6 +32,9 @@ describe('a name collision', () => {
     const replaced = buildRegistry({ targets: [own] }, { batch: target('batch') });
     expect(replaced.targets.batch).toBe(own);
     expect(replaced.workloads.items).toBe(own.workloads?.[0]);
+    // `recoverable-stream` has the same workload. Mutation testing replaces only one of the two targets.
+    const stream = target('stream', { workloads: [workload('measurements')] });
+    expect(buildRegistry({ targets: [stream] }, {}).workloads.measurements).toBe(stream.workloads?.[0]);
     const items = workload('items');
     expect(buildRegistry({ builtIn: false, workloads: [items] }, {}).workloads.items).toBe(items);
   });

@@ -26,25 +26,25 @@ export function buildRegistry(config: Config, builtInTargets: Registry['targets'
   const listed = Object.values(indexByName('targets', [configFile], () => config.targets));
   const ownTargets = Object.fromEntries(listed.map((target) => [target.name, resolveTarget(target)]));
   const owners: readonly Owner[] = [...Object.values(ownTargets), configFile];
-  // A built-in target that is replaced or left out has no claim to its names.
-  const builtInOwners = extensions.map((owner: Owner) =>
-    builtIn && !Object.hasOwn(ownTargets, owner.name) ? owner : withoutRedefined(owner, owners),
-  );
+  // The config file may reuse the names of a built-in target that it replaces or leaves out.
+  const removed = extensions.filter(({ name }) => !builtIn || Object.hasOwn(ownTargets, name));
+  const isKept = (kind: Kind) => (item: { readonly name: string }) =>
+    !(defines(removed, kind, item.name) && defines(owners, kind, item.name));
+  const builtInOwners = extensions.map((owner: Owner) => ({
+    ...owner,
+    nemeses: owner.nemeses?.filter(isKept('nemeses')) ?? [],
+    workloads: owner.workloads?.filter(isKept('workloads')) ?? [],
+  }));
   return {
     targets: builtIn ? { ...ownTargets, ...builtInTargets, ...ownTargets } : ownTargets,
     ...combine([...builtInOwners, ...owners]),
   };
 }
 
-function withoutRedefined(owner: Owner, others: readonly Owner[]): Owner {
-  const isFree = (kind: 'nemeses' | 'workloads') => (item: { readonly name: string }) =>
-    !others.some((other) => other[kind]?.some(({ name }) => name === item.name));
-  return {
-    ...owner,
-    nemeses: owner.nemeses?.filter(isFree('nemeses')) ?? [],
-    workloads: owner.workloads?.filter(isFree('workloads')) ?? [],
-  };
-}
+type Kind = 'nemeses' | 'workloads';
+
+const defines = (owners: readonly Owner[], kind: Kind, name: string): boolean =>
+  owners.some((owner) => owner[kind]?.some((item) => item.name === name));
 
 /** The URL from which a worker thread imports the same registry. See `registry.ts`. */
 export function registryUrl(configFile: string | undefined, withBuiltInTargets = true): string {

@@ -56,6 +56,7 @@ export const extensions = [
   { name: 'batch', workloads: [items], checkers: { outcomes } },
   { name: 'stream', workloads: [measurements], checkers: { windows } },
   { name: 'fan-out', workloads: [queries], checkers: { aggregate } },
+  { name: 'recoverable-stream', workloads: [measurements], checkers: { windows } },
   { name: 'cascade', nemeses: cascade.nemeses },
   { name: 'multi-tenant', workloads: multiTenant.workloads },
   { name: 'sync-shards', workloads: syncShards.workloads },

@@ -21,7 +21,7 @@ describe('run', () => {
     const { code, out } = await run(quick, folder);
     const lines = out.trimEnd().split('\n');
     expect(lines[0]).toContain('base seed 0x5eed1a7e');
-    expect(out).toMatch(/✓ lock\/starvation +reproduced/);
+    expect(out).toMatch(/✓ lock\/starvation +PASS \(reproduced\)/);
     const report = /^report {2}(.+index\.html)$/.exec(lines.at(-1) ?? '')?.[1];
     expect(report).toBeDefined();
     expect(readFileSync(report as string, 'utf8')).toContain('lock/starvation');
@@ -57,7 +57,7 @@ describe('run', () => {
     // The run ends before the first fault.
     const words = ['run', 'consensus/unsynced-log', '--seeds', '2', '--duration', '500ms', '--variant', 'both'];
     const { code, out } = await run(words, folder);
-    expect(out).toContain('NOT REPRODUCED');
+    expect(out).toContain('FAIL (not reproduced)');
     expect(out).toContain('pitchpole replay consensus/unsynced-log');
     expect(code).toBe(1);
   });

@@ -75,7 +75,7 @@ describe('from its own tarball, without any install script', () => {
   });
 
   it('`npx pitchpole run` reproduces patterns and writes their report', () => {
-    expect(inside(installed, 'npx', 'pitchpole', 'run', 'lock', '--seeds', '5')).toMatch(/^3 reproduced/m);
+    expect(inside(installed, 'npx', 'pitchpole', 'run', 'lock', '--seeds', '5')).toMatch(/^3 PASS/m);
     const [run] = readdirSync(join(installed, '.pitchpole', 'runs'));
     expect(readdirSync(join(installed, '.pitchpole', 'runs', run as string))).toContain('index.html');
   });
@@ -146,7 +146,7 @@ describe('from its own tarball, without any install script', () => {
     const project = join(installed, 'own');
     mkdirSync(project);
     writeOwnMechanism(project);
-    expect(inside(project, 'npx', 'pitchpole', 'run', 'cell', '--seeds', '5')).toMatch(/^1 reproduced/m);
+    expect(inside(project, 'npx', 'pitchpole', 'run', 'cell', '--seeds', '5')).toMatch(/^1 PASS/m);
     // Loads the bundle as a container would, but without a container's settings.
     const bundle = join(installed, 'node_modules/pitchpole/dist/harness/docker/bundle.js');
     const lines = [
@@ -179,7 +179,7 @@ it('builds and runs when installed from a git URL', () => {
 
   const cloned = join(folder, 'from-git');
   install(cloned, `git+${pathToFileURL(repository)}`);
-  expect(inside(cloned, 'npx', 'pitchpole', 'run', 'consensus/quorum-loss', '--seeds', '2')).toContain('1 reproduced');
+  expect(inside(cloned, 'npx', 'pitchpole', 'run', 'consensus/quorum-loss', '--seeds', '2')).toContain('1 PASS');
   inside(cloned, 'node', '--eval', `Promise.all(${JSON.stringify(Object.keys(exported))}.map((name) => import(name)))`);
   // About 30 s on an idle machine.
 }, 900_000);

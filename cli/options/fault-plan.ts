@@ -26,7 +26,7 @@ export function readFaultPlan(text: string, name: string): readonly FaultPlan[] 
   try {
     value = JSON.parse(source);
   } catch (cause) {
-    throw invalidPlan(`${name} is not JSON: ${wordsOf(cause)}.`);
+    throw invalidPlan(`${name} is not JSON: ${wordsOf(cause).replace(/\s+/g, ' ')}.`);
   }
   const parsed = z.array(planSchema).safeParse(Array.isArray(value) ? value : [value]);
   if (parsed.success) return parsed.data.map(resolveFaultPlan);
