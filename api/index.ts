@@ -90,6 +90,7 @@ export type {
 } from '../harness/core/model/target.ts';
 export type {
   Completion,
+  ErrorKind,
   Evidence,
   Fault,
   History,
