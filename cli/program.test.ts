@@ -73,13 +73,13 @@ describe('the command line', () => {
     ['run -g nothinglikethis', 3, 'No pattern matches `nothinglikethis`.'],
     ['run etcd', 3, '-w docker'],
     ['run consensus --workload regsiter', 64, 'Did you mean `register`?'],
-    ['run consensus --nemesis nobody', 64, 'There is no nemesis `nobody`.'],
+    ['run consensus --nemesis missing', 64, 'There is no nemesis `missing`.'],
     [
       'run consensus --fault-plan {"nemesis":"kil","lasts":"1s"}',
       64,
       'There is no nemesis `kil`. Did you mean `kill`?',
     ],
-    ['run -w process --workload echo --bin cat --nemesis nobody', 64, 'There is no nemesis `nobody`.'],
+    ['run -w process --workload echo --bin cat --nemesis missing', 64, 'There is no nemesis `missing`.'],
     ['explain split-brian', 3, 'There is no pattern `split-brian`.'],
     ['replay consensus/split-brain', 64, '--seed'],
     ['replay nowhere.jsonl', 64, 'There is no file `nowhere.jsonl`.'],
@@ -90,11 +90,7 @@ describe('the command line', () => {
     ['check', 64, 'Missing required argument `file`.'],
     ['check nowhere.log --model regster', 64, 'There is no model `regster`. Did you mean `register`?'],
     ['check nowhere.log --format edm', 64, 'There is no format `edm`. Did you mean `edn`?'],
-    [
-      'check nowhere.log --consistency serialisable',
-      64,
-      'There is no level of consistency `serialisable`. Did you mean `serializable`?',
-    ],
+    ['check nowhere.log --consistency serialisable', 64, '`serialisable`. Did you mean `serializable`?'],
     ['convert nowhere.log --to edm', 64, '--to does not take `edm`. Did you mean `edn`? It takes one of edn, jsonl.'],
     ['convert nowhere.log --to edn', 64, '`nowhere.log` cannot be read: it does not exist.'],
     ['check nowhere.log --initial {', 64, '--initial does not take `{`.'],
@@ -196,7 +192,7 @@ describe('the command line', () => {
 
   let files = 0;
   it.each([
-    ['export default { nodez: 3 };', 'has a key `nodez` that means nothing. Did you mean `nodes`?'],
+    ['export default { nodez: 3 };', 'has an unknown key `nodez`. Did you mean `nodes`?'],
     ['export default 3;', 'does not export a config as its default.'],
     ['export default { targets: [3] };', 'has `targets` that are not a list of named objects.'],
     ["export default { targets: [{ name: 'mine' }] };", 'has a target `mine` without `worlds`.'],

@@ -66,7 +66,7 @@ interface Plan {
 }
 
 export async function crash(context: Context, id: string, flags: Flags): Promise<number> {
-  const project = await openProject(context.folder, flags.config);
+  const project = await openProject(context.folder, flags.config, [id]);
   const { settings } = settle({ ...flags, seed: undefined }, context.variables, { ...project.config });
   const chosen = findPattern(project.registry, id);
   const flaw = flawNamed(chosen, flags.flaw);

@@ -28,7 +28,7 @@ interface Flags {
 }
 
 export async function merge(context: Context, folders: readonly string[], flags: Flags): Promise<number> {
-  const { config } = await openProject(context.folder, flags.config);
+  const { config } = await openProject(context.folder, flags.config, []);
   const { settings } = settle(flags, context.variables, { ...config });
   const named = folders.map((folder) => resolve(context.folder, folder));
   const runs = named.flatMap((folder) => runsBelow(folder));

@@ -14,7 +14,7 @@ interface Flags {
 }
 
 export async function report(context: Context, run: string | undefined, { out, config }: Flags): Promise<number> {
-  const project = await openProject(context.folder, config);
+  const project = await openProject(context.folder, config, []);
   const { settings } = settle({ out }, context.variables, { ...project.config });
   const root = resolve(context.folder, settings.out);
   const folder = run === undefined ? newest(root, settings.out) : folderOf(run, root, context.folder);

@@ -31,7 +31,7 @@ interface Flags {
 }
 
 export async function run(context: Context, filters: readonly string[], flags: Flags): Promise<number> {
-  const project = await openProject(context.folder, flags.config);
+  const project = await openProject(context.folder, flags.config, neededTargets(filters, flags));
   const settled = settle(asProgram(flags, project.registry.workloads), context.variables, { ...project.config });
   if (flags.showConfig) return showConfig(settled, project, context);
   if (flags.resume !== undefined) return resumeRun(context, settled, filters, flags.resume, project);
@@ -91,6 +91,12 @@ export async function run(context: Context, filters: readonly string[], flags: F
   } finally {
     await clusters?.close();
   }
+}
+
+/** The targets and patterns that the command will look up, or undefined if it may need any. */
+function neededTargets(filters: readonly string[], { bin, world, resume }: Flags): readonly string[] | undefined {
+  if (bin !== undefined || world === 'process') return [];
+  return filters.length > 0 && resume === undefined ? filters : undefined;
 }
 
 async function resumeRun(

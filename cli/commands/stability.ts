@@ -47,7 +47,7 @@ interface Flags {
 const shownWatch = 30_000_000_000;
 
 export async function stability(context: Context, what: string, flags: Flags): Promise<number> {
-  const project = await openProject(context.folder, flags.config);
+  const project = await openProject(context.folder, flags.config, [what]);
   const { settings } = settle({ ...flags, seed: undefined }, context.variables, { ...project.config });
   refuseNemeses(settings, project);
   const { chosen, flaw } = choose(project, what, flags.flaw);
