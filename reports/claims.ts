@@ -10,24 +10,24 @@ export const claimWords: Readonly<
   confirmed: {
     glyph: '✓',
     word: 'confirmed',
-    meaning: 'An experiment showed it, under the circumstances that its row names.',
+    meaning: 'An experiment supports the claim, under the conditions given in its row.',
   },
   refuted: {
     glyph: '✕',
     word: 'refuted',
-    meaning: 'An experiment showed a case in which it is wrong as it is written.',
+    meaning: 'An experiment found a counterexample to the claim as written.',
   },
   undecided: {
     glyph: '?',
     word: 'undecided',
-    meaning: 'It was measured, and the figures neither confirm nor refute it.',
+    meaning: 'The measurements neither confirm nor refute the claim.',
   },
   'out-of-reach': {
     glyph: '–',
     word: 'out of reach',
-    meaning: 'No experiment here could decide it: a price, a past event, advice.',
+    meaning: 'No experiment can test the claim, such as a price, a past event or advice.',
   },
-  'not-tried': { glyph: '○', word: 'not tried', meaning: 'An experiment could speak to it, and none was made.' },
+  'not-tried': { glyph: '○', word: 'not tried', meaning: 'The claim is testable, but has no experiment yet.' },
 };
 
 export const countOf = (claims: readonly JudgedClaim[], wanted: ClaimStatus): number =>

@@ -1,4 +1,4 @@
-/** A cycle of transactions in every medium: in the terminal, and in the page, where nothing of it may become markup. */
+/** Dependency cycles in the terminal and in the HTML page. */
 import { describe, expect, it } from 'vitest';
 import type { Finding, FlawFinding } from '../harness/core/model/finding.ts';
 import type { CycleStep } from '../harness/core/model/verdict.ts';
@@ -13,7 +13,7 @@ const steps: readonly CycleStep[] = [
   { from: 4, to: 2, type: 'realtime', because: 'T4 was answered before T2 was asked for' },
 ];
 
-/** The convicted run's anomaly is a cycle, of the flawed variant or of the fixed one. */
+/** Gives the failing run, buggy or fixed, a cycle as its anomaly. */
 function withCycle(cycle: readonly CycleStep[], finding: Finding): Finding {
   const turned = ({ flawed, ...flaw }: FlawFinding): FlawFinding => {
     const [verdict, ...others] = flawed?.verdicts ?? [];
@@ -21,21 +21,21 @@ function withCycle(cycle: readonly CycleStep[], finding: Finding): Finding {
     if (flawed === undefined || verdict === undefined || anomaly === undefined)
       throw new Error('the fixture has changed');
     const { counterexample: _, ...bare } = anomaly;
-    const convicted = { ...flawed, verdicts: [{ ...verdict, anomalies: [{ ...bare, cycle }] }, ...others] };
-    return { ...flaw, flawed: convicted, ...(finding.status === 'regressed' ? { fixed: convicted } : {}) };
+    const failing = { ...flawed, verdicts: [{ ...verdict, anomalies: [{ ...bare, cycle }] }, ...others] };
+    return { ...flaw, flawed: failing, ...(finding.status === 'regressed' ? { fixed: failing } : {}) };
   };
   return { ...finding, flaws: finding.flaws.map(turned) };
 }
 
-describe('a cycle in words', () => {
-  it('is the way round, and then each step with its reason', () => {
+describe('a cycle as text', () => {
+  it('lists the cycle, then each edge with its reason', () => {
     expect(cycleText(steps)).toBe('T2 -rw-> T7 -wr-> T4 -realtime-> T2');
     expect(cycleLines(steps)[0]).toBe(cycleText(steps));
     expect(cycleLines(steps)[2]).toBe('  T7 -wr-> T4: T4 saw what T7 appended');
     expect(cycleLines([])).toEqual([]);
   });
 
-  it('is told at the end of a run that convicted the fixed variant by one', () => {
+  it('is printed in the failure details if the fixed variant has one', () => {
     const lines: string[] = [];
     const screen = {
       write: (text: string) => lines.push(text),
@@ -44,14 +44,14 @@ describe('a cycle in words', () => {
       colors: 0 as const,
       now: () => 0,
     };
-    const tell = (finding: Finding): string => {
+    const print = (finding: Finding): string => {
       lines.length = 0;
       createTerminalReporter({ screen, chatter: screen }).end(fixtureSuite([finding]), []);
       return lines.join('');
     };
     const regressed = fixtureFinding({ status: 'regressed' });
-    expect(tell(withCycle(steps, regressed))).toContain('     T2 -rw-> T7 -wr-> T4 -realtime-> T2\n');
-    expect(tell(regressed)).not.toContain('-rw->');
+    expect(print(withCycle(steps, regressed))).toContain('     T2 -rw-> T7 -wr-> T4 -realtime-> T2\n');
+    expect(print(regressed)).not.toContain('-rw->');
   });
 });
 
@@ -60,12 +60,12 @@ describe('a cycle in the page', () => {
     const finding = withCycle(cycle, fixtureFinding());
     return renderFinding(finding, fixtureSuite([finding]));
   };
-  // With its place: the app in the page has the template, which has none.
+  // Match the rendered step. The inlined script contains the template too.
   const arrows = (page: string): number => page.split('marker-end="url(#cycle-head)" d="M').length - 1;
 
-  it('is a ring with an arrow for each step, named for those who cannot see it, and a list of the reasons', () => {
+  it('is a ring with an arrow per edge, an accessible label and a list of reasons', () => {
     const page = render(steps);
-    expect(page).toContain('The cycle: ');
+    expect(page).toContain('Cycle: ');
     expect(page).toContain('aria-label="T2 -rw-> T7 -wr-> T4 -realtime-> T2"');
     expect(arrows(page)).toBe(3);
     for (const label of ['>T2<', '>T7<', '>T4<', '>rw<', '>wr<', '>realtime<']) expect(page).toContain(label);
@@ -73,13 +73,13 @@ describe('a cycle in the page', () => {
     expect(arrows(render(steps.slice(0, 2)))).toBe(2);
   });
 
-  it('keeps what a target said as text', () => {
+  it('escapes text from the system under test', () => {
     const page = render(steps);
     expect(page).not.toContain(hostileStrings[0]);
     expect(page).toContain('&lt;img src=x');
   });
 
-  it('is only a list when it is long, and is not there when there is none', () => {
+  it('is only listed if it is long, and omitted if there is none', () => {
     const long = Array.from({ length: 13 }, (_, from) => ({
       from,
       to: (from + 1) % 13,

@@ -1,4 +1,4 @@
-/** Where two runs of one seed part: the first operation or event that only one of them has, or has otherwise. */
+/** Finds the first operation or event that differs between two runs with the same seed. */
 import type { History, Nanos, Operation } from '../harness/core/model/types.ts';
 import { answerText, requestText } from './text.ts';
 
@@ -7,7 +7,7 @@ export interface Divergence {
   readonly what: string;
 }
 
-/** In containers two runs never agree to the nanosecond, so only the simulator can name a first divergence. */
+/** Only works in the simulator. Container runs always differ in their timing. */
 export function divergenceOf(flawed: History | undefined, fixed: History | undefined): Divergence | undefined {
   if (flawed === undefined || fixed === undefined || flawed.header.world !== 'sim') return undefined;
   if (flawed.header.seed !== fixed.header.seed) return undefined;
@@ -15,7 +15,7 @@ export function divergenceOf(flawed: History | undefined, fixed: History | undef
   const note = (at: Nanos, what: string): void => {
     if (first === undefined || at < first.at) first = { at, what };
   };
-  const say = (operation: Operation | undefined): string =>
+  const describe = (operation: Operation | undefined): string =>
     operation === undefined ? 'nothing' : `${requestText(operation)} ${answerText(operation)}`;
   for (let index = 0; index < Math.max(flawed.operations.length, fixed.operations.length); index++) {
     const [a, b] = [flawed.operations[index], fixed.operations[index]];
@@ -23,7 +23,7 @@ export function divergenceOf(flawed: History | undefined, fixed: History | undef
     const moments = a?.calledAt === b?.calledAt ? [a?.returnedAt, b?.returnedAt] : [a?.calledAt, b?.calledAt];
     note(
       Math.min(...moments.map((at) => at ?? Number.POSITIVE_INFINITY), flawed.endedAt),
-      `operation ${index}: flawed ${say(a)}, fixed ${say(b)}`,
+      `operation ${index}: ${describe(a)} in the buggy run, ${describe(b)} in the fixed run`,
     );
     break;
   }
@@ -41,14 +41,14 @@ export function divergenceOf(flawed: History | undefined, fixed: History | undef
       const word = `${a.node} ${a.name ?? a.kind}`;
       note(
         Math.min(a.at, b.at),
-        `${word} at ${preciseText(a.at)} in the flawed run, at ${preciseText(b.at)} in the fixed one`,
+        `${word} at ${preciseText(a.at)} in the buggy run, at ${preciseText(b.at)} in the fixed run`,
       );
       break;
     }
     const earlier = a !== undefined && (b === undefined || a.at <= b.at) ? a : b;
     if (earlier !== undefined) {
-      const whose = earlier === a ? 'flawed' : 'fixed';
-      note(earlier.at, `${earlier.node} ${earlier.name ?? earlier.kind} in the ${whose} run only`);
+      const variant = earlier === a ? 'buggy' : 'fixed';
+      note(earlier.at, `${earlier.node} ${earlier.name ?? earlier.kind} in the ${variant} run only`);
     }
     break;
   }

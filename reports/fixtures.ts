@@ -1,6 +1,6 @@
 /**
- * Test-only: a suite made by hand, so that reports can be tried without running anything. A register on three nodes, a
- * partition, a deposed leader that answers a read from its own copy, and strings that would like to be markup.
+ * Test fixtures: a synthetic suite for testing reporters without running anything. It has a register on three nodes, a partition,
+ * a deposed leader that returns a stale read, and strings that contain markup.
  */
 import type {
   Finding,
@@ -25,9 +25,9 @@ import { createRandom } from '../harness/core/util/random.ts';
 
 const ms = 1_000_000;
 const nodes = ['n1', 'n2', 'n3'] as const;
-const hit = { from: 4_000 * ms, until: 7_500 * ms };
+const injected = { from: 4_000 * ms, until: 7_500 * ms };
 
-/** Every one of these must come out as text, wherever a target can put a string. */
+/** Injection attempts. Reports must show each as plain text. */
 export const hostileStrings = [
   '<img src=x onerror="window.pwned=1">',
   '</script><script>window.pwned=2</script>',
@@ -35,7 +35,7 @@ export const hostileStrings = [
   '"><svg onload=window.pwned=3>',
 ] as const;
 
-/** Sets the title of a terminal, and turns the direction of reading. */
+/** Control characters that set the terminal's title and reverse the text direction. */
 export const hostileControls = '\u001b]0;pwned\u0007\u202eexe';
 
 export interface FixtureOptions {
@@ -43,7 +43,7 @@ export interface FixtureOptions {
   readonly flaws?: readonly string[];
   readonly status?: FindingStatus;
   readonly hostile?: boolean;
-  /** With the smallest run and its futures. */
+  /** Include a shrunk run and its reruns. */
   readonly shrunk?: boolean;
   readonly seed?: number;
 }
@@ -72,7 +72,7 @@ export function fixtureHistory(
     const process = processes[thread] as number;
     const start = Math.max(calledAt, (freeAt[thread] as number) + ms / 10);
     const key = random.pick(['k1', 'k2']);
-    const cut = start > hit.from && start < hit.until;
+    const cut = start > injected.from && start < injected.until;
     const node = nodes[thread % 3] as string;
     const action = random.pick(['read', 'write', 'cas']);
     const current = values.get(key) ?? 0;
@@ -96,7 +96,7 @@ export function fixtureHistory(
     else if (action === 'cas' && Array.isArray(input) && input[0] !== current)
       completion = { type: 'fail', error: 'precondition failed' };
     else {
-      if (start < hit.from && key === 'k1') before = index;
+      if (start < injected.from && key === 'k1') before = index;
       values.set(key, index);
       completion = { type: 'ok', output: null };
     }
@@ -124,7 +124,7 @@ export function fixtureHistory(
       options: { kind: 'isolate-primary' },
       nodes: ['n1'],
       what: hostile ? hostileStrings[3] : '{n1} | {n2 n3}',
-      ...hit,
+      ...injected,
       struck: [{ took: true, how: 'n1 → n2: 3 probe packets, 0 answered' }],
       healed: [{ took: true, how: 'n1 → n2: 3 probe packets, 3 answered' }],
     },
@@ -143,7 +143,7 @@ export function fixtureHistory(
   const observations: Observation[] = [];
   for (let at = 0; at < endedAt; at += 100 * ms) {
     const second = at > 4_600 * ms;
-    const first = at < (flawed ? hit.until : 4_500 * ms);
+    const first = at < (flawed ? injected.until : 4_500 * ms);
     for (const node of nodes) {
       const leads = node === 'n1' ? first : node === 'n2' ? second : false;
       observations.push({
@@ -233,18 +233,18 @@ const scenario: Scenario = {
 
 function result(seed: number, flawed: boolean, count: number, hostile: boolean): RunResult {
   const { history, anomaly } = fixtureHistory(seed, flawed, count, hostile);
-  const convicted = anomaly !== undefined;
+  const failed = anomaly !== undefined;
   return {
     seed,
     variant: history.header.variant,
-    valid: convicted ? 'invalid' : 'valid',
+    valid: failed ? 'invalid' : 'valid',
     verdicts: [
-      convicted
+      failed
         ? invalid('linearizable', [anomaly], `2 keys, ${count} operations: k1 is not linearizable`, { keys: 2 })
         : valid('linearizable', `2 keys, ${count} operations: all linearizable`, { keys: 2 }),
       valid('availability', 'longest time without a success: 620 ms', { longestGapMs: 620 }),
     ],
-    anomalies: convicted ? [anomaly.name] : [],
+    anomalies: failed ? [anomaly.name] : [],
     ...(flawed ? { signal: { at: 4_700 * ms, because: 'n1 leads term 1 and n2 leads term 2' } } : {}),
     operations: count,
     faults: 2,
@@ -261,7 +261,7 @@ const about: Readonly<Record<string, string>> = {
   'vote-not-persisted': 'the vote is not written to disk before it is given',
 };
 
-/** A script of a few operations, whose failure is inevitable after two thirds of it. */
+/** A shrunk run whose failure becomes inevitable two thirds of the way through. */
 const shrunkRun = (seed: number, operations: number): ShrunkRun => ({
   run: { ...result(seed, true, 150, false), file: 'histories/shrunk.jsonl' },
   of: { operations, faults: 9, nodes: 5 },
@@ -301,7 +301,7 @@ export function fixtureFinding(options: FixtureOptions = {}): Finding {
     return {
       flaw,
       status: place === 0 ? status : 'reproduced',
-      because: `flawed convicted of nonlinearizable in run 3, fixed ${regressed ? 'convicted too' : 'acquitted in 200 runs'}`,
+      because: `buggy variant failed with nonlinearizable in run 3, fixed variant ${regressed ? 'failed too' : 'passed 200 runs'}`,
       flawed: result(seed + place, status !== 'not-reproduced', operations, hostile),
       flawedTried: 3,
       ...(shrunk ? { shrunk: shrunkRun(seed, operations) } : {}),

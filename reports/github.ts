@@ -1,9 +1,4 @@
-/**
- * For GitHub Actions: an annotation for each failure, which shows at the top of a run, and a summary of the suite in Markdown.
- *
- * Only what is not as expected is told in full. Whoever opens the summary in the morning looks for that, and for the command that
- * shows it again.
- */
+/** GitHub Actions output: an annotation per failure and a Markdown job summary. Only failures are described in full. */
 import type { Finding, SuiteResult } from '../harness/core/model/finding.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { displayStatus, findingReplay, findingSentence, totalsOf } from './model.ts';
@@ -20,9 +15,9 @@ const levelOf = (finding: Finding) =>
   finding.accepted === undefined ? levels[outcomeOf(displayStatus(finding))] : undefined;
 
 /**
- * Lines that the runner looks for in the output of a job.
+ * Workflow commands, which the runner reads from the job's output.
  *
- * @param workspace the repository on the runner: elsewhere commands begin in its root, and paths with them
+ * @param workspace the checkout on the runner. Paths are made relative to it, so that replay commands work in any checkout.
  */
 export function annotations(suite: SuiteResult, workspace?: string): string {
   const lines = suite.findings.flatMap((finding) => {
@@ -37,13 +32,13 @@ export function annotations(suite: SuiteResult, workspace?: string): string {
 
 function textOf(finding: Finding, workspace: string | undefined): string[] {
   const replay = findingReplay(finding);
-  const there = workspace ? replay?.replaceAll(`${workspace}/`, '') : replay;
-  return [findingSentence(finding), there].filter((line) => line !== undefined);
+  const portable = workspace ? replay?.replaceAll(`${workspace}/`, '') : replay;
+  return [findingSentence(finding), portable].filter((line) => line !== undefined);
 }
 
-/** The runner takes these for the end of a value. */
+/** Escapes the characters that delimit a workflow command. */
 const inData = (text: string): string =>
-  text.replace(/[%\r\n]/g, (one) => `%${one.charCodeAt(0).toString(16).padStart(2, '0').toUpperCase()}`);
+  text.replace(/[%\r\n]/g, (character) => `%${character.charCodeAt(0).toString(16).padStart(2, '0').toUpperCase()}`);
 const inProperty = (text: string): string => inData(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
 export function markdownSummary(suite: SuiteResult, workspace?: string): string {
@@ -71,11 +66,11 @@ export function markdownSummary(suite: SuiteResult, workspace?: string): string 
         ...(replay === undefined ? [] : [`\`\`\`sh\n${replay}\n\`\`\``]),
       ].join('\n\n');
     }),
-    `<details><summary>${plural(rows.length, 'pattern')}</summary>\n\n| | pattern | | time |\n| --- | --- | --- | --- |\n${rows.join('\n')}\n\n</details>`,
+    `<details><summary>${plural(rows.length, 'pattern')}</summary>\n\n| result | pattern | title | duration |\n| --- | --- | --- | --- |\n${rows.join('\n')}\n\n</details>`,
     '',
   ].join('\n\n');
 }
 
-/** What a target says is text, and no markup. */
+/** Escapes Markdown and HTML in text from the system under test. */
 const escaped = (text: string): string =>
-  text.replace(/[\\`*_{}[\]()#+!|<>&~]/g, (one) => `&#${one.charCodeAt(0)};`).replaceAll('\n', ' ');
+  text.replace(/[\\`*_{}[\]()#+!|<>&~]/g, (character) => `&#${character.charCodeAt(0)};`).replaceAll('\n', ' ');

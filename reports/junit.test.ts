@@ -20,7 +20,7 @@ describe('JUnit', () => {
     ['not-reproduced', /failures="1"/],
     ['crashed', /errors="1"/],
     ['unknown', /skipped="1"/],
-  ] as const)('%s is told as what CI knows', (status, expected) => {
+  ] as const)('maps %s to a JUnit result', (status, expected) => {
     expect(junitText(fixtureSuite([fixtureFinding({ status })]))).toMatch(expected);
   });
 
@@ -29,7 +29,7 @@ describe('JUnit', () => {
     ['not-reproduced', 'failure'],
     ['crashed', 'error'],
     ['unknown', 'skipped'],
-  ] as const)('%s has its reason as content, which GitLab shows, and as message, which others do', (status, name) => {
+  ] as const)('puts the reason for %s in both the content (for GitLab) and the message', (status, name) => {
     const finding = fixtureFinding({ status });
     const xml = junitText(fixtureSuite([finding]));
     const [, message, content] = new RegExp(`<${name} message="([^"]+)"[^>]*>([^<]+)</${name}>`).exec(xml) ?? [];
@@ -39,7 +39,7 @@ describe('JUnit', () => {
     if (status === 'regressed') expect(replay).toContain('npx pitchpole replay');
   });
 
-  it('what XML does not allow is left out, since one such character would cost the whole file', () => {
+  it('drops characters that XML forbids', () => {
     const finding = fixtureFinding({ status: 'unknown' });
     const skipped = '\u001b[31mlast\u001b[0m output\u0000\ud800 ]]> \u{1f4a5}';
     expect(junitText(fixtureSuite([{ ...finding, skipped }]))).toContain(
@@ -47,7 +47,7 @@ describe('JUnit', () => {
     );
   });
 
-  it('what a target says stays text', () => {
+  it('escapes text from the system under test', () => {
     const xml = junitText(fixtureSuite([fixtureFinding({ status: 'regressed', hostile: true })]));
     expect(xml).not.toMatch(/<(img|script|svg|b )/);
   });

@@ -69,7 +69,7 @@ const entities: Readonly<Record<string, string>> = {
   '\n': '&#10;',
 };
 
-/** What processes say may hold characters that XML does not allow in any form: one of them would cost the whole file. */
+/** Also drops the characters that XML forbids. One of them in a program's output would make the whole file invalid. */
 function escaped(text: string, isAttribute = false): string {
   const allowed = stripVTControlCharacters(text).replace(/(?![\t\n\r])[\p{Cc}\p{Cs}\ufffe\uffff]/gu, '');
   return allowed.replace(isAttribute ? /[&<>"\n]/g : /[&<>]/g, (character) => entities[character] as string);

@@ -1,4 +1,4 @@
-/** What the reports tell, apart from how it is drawn. */
+/** The content of reports, independent of their format. */
 import { describe, expect, it } from 'vitest';
 import { historyOf, ok } from '../checkers/lib/history.fixture.ts';
 import { type Bin, binsOf, recoveriesOf } from '../harness/core/measure/series.ts';
@@ -13,13 +13,13 @@ import { faultText, jsonText, sentence } from './text.ts';
 
 const ms = 1_000_000;
 
-describe('the model of a report', () => {
-  it('tells the anomaly where one decides, and why there is none where none does', () => {
+describe('the report model', () => {
+  it('describes the anomaly, or else the reason for the status', () => {
     expect(findingSentence(fixtureFinding())).toMatch(/^Read of k1 at n1 returned \d+ .* before it began\.$/);
-    expect(findingSentence(fixtureFinding({ status: 'not-reproduced' }))).toMatch(/^Flawed convicted/);
+    expect(findingSentence(fixtureFinding({ status: 'not-reproduced' }))).toMatch(/^Buggy variant failed/);
   });
 
-  it('a control that was acquitted held, it did not reproduce a failure', () => {
+  it('shows a passing control as held, not as reproduced', () => {
     const finding = fixtureFinding();
     const flaws = finding.flaws.map(({ flawed: _, ...flaw }) => ({
       ...flaw,
@@ -33,7 +33,7 @@ describe('the model of a report', () => {
     expect(displayStatus({ ...finding, flaws: fixedAlone })).toBe('held');
   });
 
-  it('a program of one’s own did not regress but is broken, and is run again rather than replayed', () => {
+  it("shows a user's failing program as a violation, with a rerun command", () => {
     const finding: Finding = {
       ...fixtureFinding({ status: 'regressed' }),
       world: 'process',
@@ -46,7 +46,7 @@ describe('the model of a report', () => {
     );
   });
 
-  it('the script holds the blocked operation, the steps before it and the fault under way, and counts the rest', () => {
+  it('selects the blocked operation, the steps before it and the active fault, and counts the rest', () => {
     const { history, anomaly } = fixtureHistory(7, true, 400);
     const summary = summarize(history, anomaly);
     expect(summary.operations).toContain(anomaly?.operations[0]);
@@ -55,7 +55,7 @@ describe('the model of a report', () => {
     expect(summary.totals).toEqual({ operations: 400, faults: 2 });
   });
 
-  it('a page keeps at most ten thousand operations, the evidence among them, and says how many there were', () => {
+  it('keeps at most 10,000 operations, including the evidence, and the total', () => {
     const finding = fixtureFinding({ operations: 15_000 });
     const run = findingPage(finding, fixtureSuite([finding])).flaws[0]?.flawed;
     const kept = run?.history?.operations.map(({ index }) => index) ?? [];
@@ -64,7 +64,7 @@ describe('the model of a report', () => {
     for (const index of run?.summary?.operations ?? [Number.NaN]) expect(kept).toContain(index);
   });
 
-  it('counts rates from all operations, also from those that the page leaves out', () => {
+  it('computes rates from all operations, including omitted ones', () => {
     const finding = fixtureFinding({ operations: historyCap * 2 });
     const run = findingPage(finding, fixtureSuite([finding])).flaws[0]?.fixed;
     const { operations = [], endedAt = 0 } = finding.flaws[0]?.fixed?.history ?? {};
@@ -73,14 +73,14 @@ describe('the model of a report', () => {
     expect(run && counted(binsOf(outcomesOf(run), endedAt))).toEqual(counted(binsOf(operations, endedAt)));
   });
 
-  it('names the first moment at which the variants part', () => {
+  it('finds the first divergence between the variants', () => {
     const finding = fixtureFinding();
     const divergence = findingPage(finding, fixtureSuite([finding])).flaws[0]?.divergence;
     expect(divergence?.at).toBeGreaterThan(4_000 * ms);
-    expect(divergence?.what).toMatch(/flawed .*fixed /);
+    expect(divergence?.what).toMatch(/buggy run.*fixed run/);
   });
 
-  it('a state that a node steps through has a lane of its own, from its first step backwards', () => {
+  it('gives a state machine its own lane, including its initial state', () => {
     const { history } = fixtureHistory(1, false, 10);
     const note = (at: number, from: string, to: string) =>
       ({ at, node: 'n1', kind: 'note', name: 'breaker', data: { instance: 'd1', from, to } }) as const;
@@ -93,10 +93,10 @@ describe('the model of a report', () => {
     ]);
   });
 
-  it('whether something is so is a state, and whom something was sent to is none', () => {
+  it('treats a flag as a state, but not a message recipient', () => {
     const { history } = fixtureHistory(1, false, 10);
     const events = [{ backend: 'b4', isUp: false }, { to: 'd1' } as const].map(
-      (data) => ({ at: 5, node: 'n1', kind: 'note', name: 'said', data: data as Json }) as const,
+      (data) => ({ at: 5, node: 'n1', kind: 'note', name: 'status', data: data as Json }) as const,
     );
     const states = nodeLanes({ ...history, events }).flatMap(({ spans }) =>
       spans.filter(({ kind }) => kind === 'state'),
@@ -104,7 +104,7 @@ describe('the model of a report', () => {
     expect(states.map(({ label }) => label)).toEqual(['not up']);
   });
 
-  it('shows reads with the writes before them, and writes with the rows of the final read that tell of them', () => {
+  it('pairs reads with earlier writes, and writes with matching rows of the final read', () => {
     const last = {
       ...ok(
         'effects',
@@ -157,7 +157,7 @@ describe('the model of a report', () => {
     expect(to - from).toBeLessThan(5_000 * ms);
   });
 
-  it('the counterexample below the picture of the smallest run is of that run', () => {
+  it("shows the shrunk run's own counterexample", () => {
     const finding = fixtureFinding({ shrunk: true });
     const suite = fixtureSuite([finding]);
     const [, blocked] = /cannot come next: .*?#(\d+)/.exec(renderFinding(finding, suite)) ?? [];
@@ -166,7 +166,7 @@ describe('the model of a report', () => {
     );
   });
 
-  it('the axis of order keeps the order and gives every box its width', () => {
+  it('preserves order and box widths on the order axis', () => {
     const boxes = [
       { from: 0, to: 10, width: 100 },
       { from: 5, to: 1_000_000, width: 40 },
@@ -177,7 +177,7 @@ describe('the model of a report', () => {
     expect(moments).toEqual([...moments].sort((a, b) => a - b));
   });
 
-  it('recovery is the first success that was called after the heal', () => {
+  it('measures recovery to the first success invoked after the fault ended', () => {
     const { history } = fixtureHistory(3, true, 300);
     const [first] = recoveriesOf(history.operations, history);
     const until = history.faults[0]?.until ?? 0;
@@ -193,25 +193,25 @@ describe('the model of a report', () => {
     expect(bins.reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0)).toBe(300);
   });
 
-  it('long lists are cut to where they part', () => {
+  it('shortens long lists to their first difference', () => {
     const list = (...items: number[]): string => `[${[...Array(20).keys(), ...items].join(',')}]`;
     expect(sentence(`read ${list(77, 20)}, held ${list(78)}`)).toBe(
       'Read […, 18,19,77,20] (22 values), held […, 18,19,78] (21 values).',
     );
   });
 
-  it('a flat record reads as words, and a nemesis is not named twice', () => {
+  it('formats a flat record as key=value, and names a nemesis only once', () => {
     expect(jsonText({ to: 'd1', slow: 3 })).toBe('to=d1 slow=3');
     expect(faultText({ nemesis: 'power', what: 'power cut of n1' })).toBe('power cut of n1');
     expect(faultText({ nemesis: 'partition', what: '{n1} | {n2}' })).toBe('partition {n1} | {n2}');
   });
 });
 
-describe('the smallest run', () => {
-  it('has a page of its own beside the run that it was made from, unless the fixed variant is the news', () => {
+describe('the shrunk run', () => {
+  it('is shown next to the original run, unless the fixed variant failed', () => {
     const finding = fixtureFinding({ shrunk: true });
     const [flaw] = findingPage(finding, fixtureSuite([finding])).flaws;
-    expect(flaw?.shrunk?.twin).toBe('shrunk');
+    expect(flaw?.shrunk?.variant).toBe('shrunk');
     expect(flaw?.shrunk?.replay).toBe(
       `npx pitchpole replay .pitchpole/runs/${fixtureSuite().id}/histories/shrunk.jsonl`,
     );
@@ -221,7 +221,7 @@ describe('the smallest run', () => {
     expect(findingPage(regressed, fixtureSuite([regressed])).flaws[0]?.shrunk).toBeUndefined();
   });
 
-  it('is inevitable from the first moment on behind which nearly all futures fail', () => {
+  it('is inevitable from the first time after which nearly all reruns fail', () => {
     const moments = [3, 25, 10, 24, 25].map((failed, place) => ({ at: place, failed, of: 25 }));
     expect(pointOfNoReturn(moments)).toBe(3);
     expect(pointOfNoReturn([...moments, { at: 5, failed: 0, of: 25 }])).toBeUndefined();

@@ -1,7 +1,4 @@
-/**
- * From a suite's result to what reports show: plain data, no functions, so that the page in a browser and the line in
- * a terminal are poured from the same jug.
- */
+/** Converts a suite's result into the plain data that all reporters display. */
 
 import { formatCount, percent } from '../harness/core/measure/format.ts';
 import {
@@ -40,10 +37,10 @@ import {
 } from './text.ts';
 
 export interface Cell {
-  readonly twin: VariantName;
+  readonly variant: VariantName;
   readonly world: WorldKind;
   readonly text: string;
-  readonly mark: 'convicted' | 'acquitted' | 'unknown' | 'none';
+  readonly mark: 'failed' | 'passed' | 'unknown' | 'none';
 }
 
 export interface FlawPage {
@@ -58,19 +55,19 @@ export interface FlawPage {
   readonly cells: readonly Cell[];
   readonly tried: string;
   readonly signal?: { readonly name: string; readonly quote: string };
-  /** What a library's documentation says of it. */
+  /** Whether the behaviour contradicts the library's documentation. */
   readonly documentation?: string;
   /** The recommended resolution, and its effect in this run. */
   readonly resolution?: { readonly quote: string; readonly outcome: string; readonly file?: string };
   readonly claims: readonly ClaimFinding[];
   readonly flawed?: RunPage;
   readonly fixed?: RunPage;
-  /** The flawed run's script, as small as it could be made: what is shown first. */
+  /** The minimized failing run. It is shown first. */
   readonly shrunk?: RunPage;
-  /** What the small run was made from, and when its failure became inevitable. */
+  /** The size of the original run, and when the failure became inevitable. */
   readonly shrinkage?: Omit<ShrunkRun, 'run'>;
-  /** The variant whose evidence counts: the fixed one where it regressed. */
-  readonly told: VariantName;
+  /** The variant whose evidence is shown: the fixed one if it regressed. */
+  readonly primary: VariantName;
   readonly divergence?: Divergence;
   readonly stability?: StabilityMap;
 }
@@ -150,7 +147,7 @@ export function flawSentence(flaw: FlawFinding): string {
   return sentence((hasAnomaly ? anomalyOf(simplest, flaw)?.because : undefined) ?? flaw.because);
 }
 
-/** The cycle of the anomaly that convicted the fixed variant, where it is one. */
+/** The dependency cycle that made the fixed variant fail, if any. */
 export const regressedCycle = (flaw: FlawFinding): readonly CycleStep[] =>
   (flaw.status === 'regressed' ? anomalyOf(shownRun(flaw), flaw)?.cycle : undefined) ?? [];
 
@@ -167,12 +164,12 @@ export function leastServedText(flaws: readonly FlawFinding[]): string | undefin
   return least === undefined ? undefined : `at least ${percent(Math.floor(100 * least) / 100)}`;
 }
 
-/** What did not judge it, and why: never left out in silence. */
+/** The checks that were skipped, each with its reason. */
 export const abstentions = ({ flaws }: Finding): readonly string[] => [
   ...new Set(flaws.flatMap(({ fixed, flawed }) => abstentionsOf((fixed ?? flawed)?.verdicts ?? []).map(sentence))),
 ];
 
-/** What was measured of a run of somebody's own program. */
+/** The measurements from a run of a user's program. */
 export const measures = ({ flaws }: Finding): readonly string[] =>
   flaws.flatMap(({ fixed }) => measuresOf(fixed?.verdicts ?? []));
 
@@ -198,11 +195,11 @@ function flawReplay(
   return replayCommand({ ...selectionOf(pattern, found.flaw, variant), seed, world, ...defined({ flags, config }) });
 }
 
-/** The history tells what else was changed for its run. */
+/** The stored history records the run's options, so no flags are needed. */
 const storedReplay = (file: string, { config }: Finding): string =>
   ['npx pitchpole replay', shellWord(file), ...configFlags(config)].join(' ');
 
-/** `consensus-split-brain.html`; the world is added where a suite ran in another than the simulator. */
+/** `consensus-split-brain.html`. Any world other than the simulator is appended. */
 export const pageName = (finding: Finding): string =>
   `${finding.pattern.id.replace(/[^a-zA-Z0-9-]+/g, '-')}${finding.world === 'sim' ? '' : `-${finding.world}`}.html`;
 
@@ -227,7 +224,7 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
       ['base seed', seedText(suite.baseSeed)],
       ['operations', formatCount(sum(finding.flaws, 'operations'))],
       ['faults injected', formatCount(sum(finding.flaws, 'faults'))],
-      ['took', durationText(finding.milliseconds * 1e6)],
+      ['duration', durationText(finding.milliseconds * 1e6)],
     ],
     ...defined({ card, source }),
     flaws: finding.flaws.map((flaw) => flawPage(flaw, finding, suite)),
@@ -244,18 +241,20 @@ const sum = (flaws: readonly FlawFinding[], what: 'operations' | 'faults'): numb
 function flawPage(flaw: FlawFinding, finding: Finding, suite: SuiteResult): FlawPage {
   const decisive = shownVariant(flaw);
   // A run that crashed has no result to show.
-  const told = flaw[decisive] === undefined && flaw.flawed !== undefined ? 'flawed' : decisive;
-  const run = (twin: VariantName, like?: Summary): RunPage | undefined => {
-    const result = flaw[twin];
-    return result === undefined ? undefined : runPage(result, twin, flaw, flawReplay(finding, flaw, twin) ?? '', like);
+  const primary = flaw[decisive] === undefined && flaw.flawed !== undefined ? 'flawed' : decisive;
+  const run = (variant: VariantName, like?: Summary): RunPage | undefined => {
+    const result = flaw[variant];
+    return result === undefined
+      ? undefined
+      : runPage(result, variant, flaw, flawReplay(finding, flaw, variant) ?? '', like);
   };
-  const first = run(told);
-  const second = run(told === 'fixed' ? 'flawed' : 'fixed', first?.summary);
-  const [flawed, fixed] = told === 'flawed' ? [first, second] : [second, first];
+  const first = run(primary);
+  const second = run(primary === 'fixed' ? 'flawed' : 'fixed', first?.summary);
+  const [flawed, fixed] = primary === 'flawed' ? [first, second] : [second, first];
   const divergence = divergenceOf(flaw.flawed?.history, flaw.fixed?.history);
   const { signal, documentation } = flaw.flaw;
   const least = leastServedText([flaw]);
-  const served = least === undefined ? '' : `; ${least} of the operations of each passing run succeeded`;
+  const succeeded = least === undefined ? '' : `; ${least} of the operations in each passing run succeeded`;
   return {
     name: flaw.flaw.name,
     about: flaw.flaw.about,
@@ -274,15 +273,15 @@ function flawPage(flaw: FlawFinding, finding: Finding, suite: SuiteResult): Flaw
     cells: cellsOf(flaw, finding, suite),
     tried:
       !hasVariants(flaw.flaw, finding.world) || flaw.flaw.sabotage !== undefined
-        ? `${plural(flaw.flawedTried + flaw.fixedTried, 'run')}${served}`
-        : `${plural(flaw.flawedTried, 'buggy run')}, ${plural(flaw.fixedTried, 'fixed run')}${served}`,
+        ? `${plural(flaw.flawedTried + flaw.fixedTried, 'run')}${succeeded}`
+        : `${plural(flaw.flawedTried, 'buggy run')}, ${plural(flaw.fixedTried, 'fixed run')}${succeeded}`,
     ...(signal === undefined ? {} : { signal: { name: signal.name, quote: signal.quote } }),
     ...(documentation === undefined ? {} : { documentation: documentationText(documentation) }),
     ...defined({ resolution: resolutionOf(flaw, finding) }),
     claims: flaw.claims ?? [],
     ...defined({ flawed, fixed }),
     ...shrunkOf(flaw, finding, suite.id),
-    told,
+    primary,
     ...defined({ divergence, stability: flaw.stability }),
   };
 }
@@ -291,9 +290,9 @@ function resolutionOf({ resolved }: FlawFinding, { pattern }: Finding): FlawPage
   const { resolution } = pattern;
   if (resolution === undefined || resolved === undefined) return undefined;
   const { at, took, without, run } = resolved;
-  const wellAfter = (time: Nanos | undefined): string =>
-    time === undefined ? 'not well again in this run' : `well again after ${durationText(time)}`;
-  const outcome = `${resolution.about} at ${momentText(at)}, when the signal fired: ${wellAfter(took)}; without it ${wellAfter(without)}`;
+  const recovery = (time: Nanos | undefined): string =>
+    time === undefined ? 'did not recover in this run' : `recovered after ${durationText(time)}`;
+  const outcome = `${resolution.about} at ${momentText(at)}, when the signal fired. The system ${recovery(took)}; without the resolution it ${recovery(without)}`;
   return { quote: resolution.quote, outcome, ...defined({ file: run.file }) };
 }
 
@@ -319,31 +318,32 @@ function cellsOf(flaw: FlawFinding, finding: Finding, suite: SuiteResult): Cell[
   });
 }
 
-function cell(twin: VariantName, world: WorldKind, flaw: FlawFinding | undefined): Cell {
-  const tried = twin === 'flawed' ? flaw?.flawedTried : flaw?.fixedTried;
-  if (flaw === undefined || tried === undefined || tried === 0) return { twin, world, text: 'not run', mark: 'none' };
+function cell(variant: VariantName, world: WorldKind, flaw: FlawFinding | undefined): Cell {
+  const tried = variant === 'flawed' ? flaw?.flawedTried : flaw?.fixedTried;
+  if (flaw === undefined || tried === undefined || tried === 0)
+    return { variant, world, text: 'not run', mark: 'none' };
   const runs = plural(tried, 'run');
-  if (twin === 'flawed') {
-    if (flaw.flawed?.valid !== 'invalid') return { twin, world, text: `did not fail in ${runs}`, mark: 'acquitted' };
+  if (variant === 'flawed') {
+    if (flaw.flawed?.valid !== 'invalid') return { variant, world, text: `did not fail in ${runs}`, mark: 'passed' };
     return {
-      twin,
+      variant,
       world,
       text: `failed on seed ${runName(flaw.flawed)}${tried === 1 ? '' : `, run ${tried}`}`,
-      mark: 'convicted',
+      mark: 'failed',
     };
   }
-  const convicted = flaw.fixedConvicted.length;
-  if (convicted > 0) return { twin, world, text: `failed in ${convicted} of ${runs}`, mark: 'convicted' };
+  const failed = flaw.fixedConvicted.length;
+  if (failed > 0) return { variant, world, text: `failed in ${failed} of ${runs}`, mark: 'failed' };
   if (flaw.fixedUnknown > 0)
-    return { twin, world, text: `inconclusive in ${flaw.fixedUnknown} of ${runs}`, mark: 'unknown' };
-  return { twin, world, text: `passed ${runs}`, mark: 'acquitted' };
+    return { variant, world, text: `inconclusive in ${flaw.fixedUnknown} of ${runs}`, mark: 'unknown' };
+  return { variant, world, text: `passed ${runs}`, mark: 'passed' };
 }
 
-/** The same in another world is another result. */
+/** Identifies a result across runs. The same pattern has a separate result in each world. */
 export const resultKey = ({ pattern, world }: Pick<Finding, 'pattern' | 'world'>): string =>
   world === 'sim' ? pattern.id : `${pattern.id} (${world})`;
 
-/** What a suite adds up to: was the night worth anything? */
+/** Totals over all findings of a suite. */
 export interface Totals {
   readonly statuses: ReadonlyMap<DisplayStatus, number>;
   readonly runs: number;

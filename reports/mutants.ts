@@ -1,20 +1,20 @@
-/** What `pitchpole mutate` found, for a terminal: the mutants that nobody convicted, in the order in which they deserve a look. */
+/** Terminal output of `pitchpole mutate`: the surviving mutants, most relevant first, and the score. */
 import { Chalk, type ChalkInstance } from 'chalk';
 import { formatCount } from '../harness/core/measure/format.ts';
 import { type MutantResult, type MutantStatus, type MutationResult, scoreOf } from '../harness/core/model/mutants.ts';
 import type { Screen } from './reporter.ts';
 import { durationText, plural, replayCommand } from './text.ts';
 
-/** More are for the report. */
-const told = 20;
+/** The HTML report lists the rest. */
+const maxListed = 20;
 
-/** @param report where all of them are */
+/** @param report the path of the HTML report */
 export function mutantsText(result: MutationResult, { colors }: Pick<Screen, 'colors'>, report?: string): string {
   const chalk = new Chalk({ level: colors });
   const open = result.mutants.filter(({ status }) => status === 'survived' || status === 'unknown');
-  const rest = open.length - told;
+  const rest = open.length - maxListed;
   return [
-    ...open.slice(0, told).flatMap((mutant) => [...linesOf(mutant, chalk), '']),
+    ...open.slice(0, maxListed).flatMap((mutant) => [...linesOf(mutant, chalk), '']),
     ...(rest > 0 ? [chalk.dim(`… and ${plural(rest, 'more', 'more')}, in the report`), ''] : []),
     ...unreachedLines(result.mutants, chalk),
     scoreSentence(result, chalk),
@@ -32,27 +32,27 @@ function linesOf(mutant: MutantResult, chalk: ChalkInstance): string[] {
   ];
 }
 
-/** A block that is emptied would fill the screen. */
+/** Truncates a long change, such as a removed block. */
 const short = (lines: readonly string[]): readonly string[] =>
   lines.length <= 4 ? lines : [...lines.slice(0, 2), '    …', ...lines.slice(-1)];
 
-/** One clause about what came of it. */
+/** A short description of a mutant's result. */
 export function meaningOf({ status, runs, differed, because = '' }: MutantResult): string {
   switch (status) {
     case 'survived':
       return differed === 0
-        ? `changed nothing in ${plural(runs, 'run')}: equal code, perhaps`
-        : `changed ${formatCount(differed)} of ${plural(runs, 'run')}, and no check minded`;
+        ? `changed nothing in ${plural(runs, 'run')}; may be equivalent`
+        : `changed ${formatCount(differed)} of ${plural(runs, 'run')}, but no checker failed`;
     case 'unknown':
-      return `no check minded, and some runs could not be judged (${because})`;
+      return `no checker failed, and some runs were inconclusive (${because})`;
     case 'unjudged':
-      return `most runs could not be judged any more (${because})`;
+      return `made most runs inconclusive (${because})`;
     case 'unreached':
-      return 'no run came by here';
+      return 'no run reached this code';
     case 'untried':
-      return 'the time was over before its turn';
+      return 'not tried within the time limit';
     case 'equal':
-      return `marked as equal: ${because}`;
+      return `marked as equivalent: ${because}`;
     default:
       return because;
   }
@@ -72,31 +72,32 @@ const countOf = (mutants: readonly MutantResult[], status: MutantStatus): number
   mutants.filter((mutant) => mutant.status === status).length;
 
 const unscored = [
-  ['unjudged', 'of them because most runs could not be judged any more'],
-  ['timed-out', 'of them because they never ended'],
+  ['unjudged', 'of them by making most runs inconclusive'],
+  ['timed-out', 'of them by a timeout'],
   ['unreached', 'never reached'],
-  ['equal', 'marked as equal'],
+  ['equal', 'marked as equivalent'],
   ['untried', 'not tried in time'],
 ] as const;
 
-/** What the score is of, and what is not in it. */
+/** The score, followed by the counts of special cases. */
 export function scoreWords({ mutants }: Pick<MutationResult, 'mutants'>): string {
   const { found, missed, percent } = scoreOf(mutants);
   const others = unscored
     .map(([status, words]) => ({ count: countOf(mutants, status), words }))
     .filter(({ count }) => count > 0)
     .map(({ count, words }) => `; ${formatCount(count)} ${words}`);
-  const score = percent === undefined ? '' : `${Math.floor(percent)} %: `;
-  return `${score}${formatCount(found)} of ${plural(found + missed, 'mutant')} found${others.join('')}`;
+  const score = percent === undefined ? '' : `${Math.floor(percent)}%: `;
+  return `${score}${formatCount(found)} of ${plural(found + missed, 'mutant')} detected${others.join('')}`;
 }
 
 function scoreSentence({ target, mutants, milliseconds }: MutationResult, chalk: ChalkInstance): string {
-  if (mutants.length === 0) return `${chalk.bold(target)}: no line of its node code has changed, and none was tried`;
+  if (mutants.length === 0)
+    return `${chalk.bold(target)}: no line of its node code has changed, so there are no mutants`;
   return `${chalk.bold(target)}: ${scoreWords({ mutants })} · ${durationText(milliseconds * 1e6)}`;
 }
 
 export const mutantsPageName = ({ target }: Pick<MutationResult, 'target'>): string => `mutants-${target}.html`;
 
-/** Shows the run that convicted a mutant, as it is without it. */
+/** The command that replays the mutant's run on the unmutated code. */
 export const replayOf = ({ run }: MutantResult): string | undefined =>
   run === undefined ? undefined : replayCommand({ ...run, variant: 'fixed', world: 'sim' });

@@ -1,18 +1,15 @@
-/**
- * What a reporter is told while a suite runs, and the screen it may write on. The screen is a value that is passed in:
- * nothing in this folder looks at `process.stdout`, so every line can be tested.
- */
+/** The reporter interface. Output streams are passed in, so that reporters can be tested without `process.stdout`. */
 import type { Finding, Shard, SuiteResult } from '../harness/core/model/finding.ts';
 import type { WorldKind } from '../harness/core/model/types.ts';
 
 export interface Screen {
   write(text: string): void;
-  /** True where earlier lines can be written over: a terminal, not a log. */
+  /** True for a TTY, on which earlier lines can be redrawn. */
   readonly live: boolean;
   readonly columns: number;
-  /** As chalk's levels: 0 none, 1 sixteen colours, 2, 3 all. */
+  /** Chalk's colour level: 0 none, 1 basic, 2 256 colours, 3 true colour. */
   readonly colors: 0 | 1 | 2 | 3;
-  /** Milliseconds of any clock that only moves forward. */
+  /** A monotonic clock, in milliseconds. */
   now(): number;
 }
 
@@ -22,9 +19,9 @@ export interface SuiteStart {
   readonly baseSeed: number;
   readonly seeds: number;
   readonly patterns: readonly string[];
-  /** Which part of a suite that runs on several machines. */
+  /** The shard being run, if the suite is split across machines. */
   readonly shard?: Shard;
-  /** The command that goes on with it once it was interrupted, where that can be. */
+  /** The command that resumes the suite after an interruption, if it can be resumed. */
   readonly resume?: string;
 }
 
@@ -33,17 +30,17 @@ export interface SuiteProgress {
   /** Runs finished and runs planned, over both variants and all flaws of this pattern. */
   readonly done: number;
   readonly planned: number;
-  /** What is going on just now, in a few words. */
+  /** A short description of the current step. */
   readonly doing?: string;
-  /** The whole suite; `before` is what a run had done that was stopped and is gone on with. */
+  /** Progress of the whole suite. `before` counts the runs that finished before it was resumed. */
   readonly all?: { readonly done: number; readonly planned: number; readonly before: number };
 }
 
 export interface Reporter {
   start(suite: SuiteStart): void;
-  /** As often as one likes; the reporter throttles. */
+  /** May be called at any rate. The reporter throttles. */
   progress(progress: SuiteProgress): void;
   finding(finding: Finding): void;
-  /** @param paths of the reports that were written, in the order of importance; the last one is printed last. */
+  /** @param paths the report files that were written. The last one is the main report. */
   end(suite: SuiteResult, paths: readonly string[]): void;
 }

@@ -1,9 +1,7 @@
 /**
- * One run as a page holds it: its verdicts, its script, and at most `historyCap` of its operations, those around the
- * evidence; how many are left out is part of it.
+ * The data of one run in an HTML page: its verdicts, its excerpt, and at most `historyCap` operations around the evidence.
  *
- * Of those left out the page still knows when they were called, when they returned and how. Rates counted
- * from a part would tell of a system that stood still.
+ * The times and outcomes of omitted operations are kept, because rates computed without them would look like an outage.
  */
 
 import { type Outcome, recoveriesOf } from '../harness/core/measure/series.ts';
@@ -20,7 +18,7 @@ export const historyCap = 10_000;
 const observationCap = 5_000;
 
 export interface RunPage {
-  readonly twin: Shown;
+  readonly variant: Shown;
   /** `buggy run` or `fixed run`; just `run` if there are no variants. */
   readonly name: string;
   readonly seed: string;
@@ -32,29 +30,29 @@ export interface RunPage {
     readonly anomalies: readonly Anomaly[];
     readonly details?: string;
   }[];
-  /** The one that the script tells. */
+  /** The anomaly that the excerpt shows. */
   readonly anomaly?: Anomaly;
-  /** The invariant that was broken before anybody could notice: the cause, where the anomaly is the effect. */
+  /** The broken invariant that caused the anomaly, before clients could observe it. */
   readonly cause?: Anomaly;
   readonly signal?: { readonly at: Nanos; readonly because: string };
-  readonly doubts: readonly string[];
+  readonly inconclusiveReasons: readonly string[];
   readonly replay: string;
   readonly file?: string;
-  /** What its nodes wrote: files, by node. */
+  /** Paths of the log files, by node. */
   readonly logs?: Readonly<Record<string, string>>;
   readonly hash?: string;
-  /** Operations are the shown ones; an operation's place in the list is not its index. */
+  /** Has only the operations on the page, so an operation's position in the list may differ from its index. */
   readonly history?: History;
-  /** Of every operation, to the microsecond; absent where `history` has them all. */
+  /** Times (to the microsecond) and outcomes of all operations. Absent if `history` is complete. */
   readonly outcomes?: readonly Outcome[];
   readonly totals: { readonly operations: number; readonly observations: number; readonly messages: number };
   readonly summary?: Summary;
 }
 
-/** @param like a script of another run of the same seed, whose operations and faults are told here too. */
+/** @param like the excerpt of another run with the same seed, for comparison. */
 export function runPage(
   result: RunResult,
-  twin: Shown,
+  variant: Shown,
   flaw: FlawFinding,
   replay: string,
   like: Summary | undefined,
@@ -63,8 +61,8 @@ export function runPage(
   const { history } = result;
   const summary = history === undefined ? undefined : summarize(history, anomaly, like);
   return {
-    twin,
-    name: nameOf(twin, flaw.flaw, history?.header.world ?? 'sim'),
+    variant,
+    name: nameOf(variant, flaw.flaw, history?.header.world ?? 'sim'),
     seed: seedText(result.seed),
     valid: result.valid,
     verdicts: result.verdicts.map(({ checker, valid, summary, anomalies, details }) => ({
@@ -77,7 +75,7 @@ export function runPage(
     ...(anomaly === undefined ? {} : { anomaly: readable(anomaly) }),
     ...causeOf(result, anomaly),
     ...defined({ signal: result.signal }),
-    doubts: result.doubts.map(visible),
+    inconclusiveReasons: result.doubts.map(visible),
     replay,
     ...defined({ file: result.file, logs: result.logs, hash: result.hash }),
     ...(history === undefined || summary === undefined ? {} : { history: capped(history, summary, anomaly), summary }),
@@ -99,7 +97,7 @@ function nameOf(shown: Shown, flaw: Flaw, world: WorldKind): string {
   return shown === 'flawed' ? 'buggy run' : 'fixed run';
 }
 
-/** Keeps the operations around the evidence, and all that the script, the counterexample and the cycle name. */
+/** Keeps the operations around the evidence and those that the excerpt, counterexample or cycle refers to. */
 function capped(history: History, summary: Summary, anomaly: Anomaly | undefined): History {
   const observations = thinned(history.observations);
   const { operations } = history;
@@ -115,15 +113,15 @@ function capped(history: History, summary: Summary, anomaly: Anomaly | undefined
   return { ...history, operations: kept, observations, messages: [] };
 }
 
-/** Of each node every so many, so that what is left reaches to the end of the run. */
+/** Keeps every Nth observation of each node, so that the samples still cover the whole run. */
 function thinned(observations: History['observations']): History['observations'] {
   const every = Math.ceil(observations.length / observationCap);
   if (every <= 1) return observations;
   const seen = new Map<NodeId, number>();
   return observations.filter(({ node }) => {
-    const place = seen.get(node) ?? 0;
-    seen.set(node, place + 1);
-    return place % every === 0;
+    const position = seen.get(node) ?? 0;
+    seen.set(node, position + 1);
+    return position % every === 0;
   });
 }
 
@@ -136,7 +134,7 @@ function outcomeOf({ calledAt, returnedAt, completion: { type } }: Operation): O
   };
 }
 
-/** The first broken invariant, where it is not the anomaly itself. */
+/** The first broken invariant, unless it is the anomaly itself. */
 function causeOf({ verdicts }: RunResult, anomaly: Anomaly | undefined): Pick<RunPage, 'cause'> {
   const broken = verdicts.find(({ checker }) => checker === 'invariants')?.anomalies ?? [];
   const [cause] = broken.toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0));
@@ -153,11 +151,11 @@ export const anomalyOf = (run: RunResult | undefined, flaw: FlawFinding): Anomal
         flaw.flaw.expect,
       );
 
-/** Of all operations of the run, also of those that the page leaves out. */
+/** The outcomes of all operations, including those omitted from the page. */
 export const outcomesOf = ({ outcomes, history }: RunPage): readonly Outcome[] => outcomes ?? history?.operations ?? [];
 
-/** Worked out once for each run or history: a page is drawn many times, and has tens of thousands of operations. */
-function once<K extends object, V>(work: (key: K) => V): (key: K) => V {
+/** Caches by object identity. A page renders many times and can have tens of thousands of operations. */
+function memoize<K extends object, V>(work: (key: K) => V): (key: K) => V {
   const known = new WeakMap<K, V>();
   return (key) => {
     const before = known.get(key);
@@ -168,17 +166,17 @@ function once<K extends object, V>(work: (key: K) => V): (key: K) => V {
   };
 }
 
-/** By index, whatever the page left out. */
+/** The page's operations by their index in the full history. */
 export const operationsByIndex = (history: History | undefined): ReadonlyMap<number, Operation> =>
   history === undefined ? new Map() : indexed(history);
 
-const indexed = once(
+const indexed = memoize(
   ({ operations }: History): ReadonlyMap<number, Operation> =>
     new Map(operations.map((operation) => [operation.index, operation])),
 );
 
 /** How long each fault affected the clients. The wait for the final reads is not an outage, so only the load counts. */
-export const recoveriesIn = once((run: RunPage) => {
+export const recoveriesIn = memoize((run: RunPage) => {
   if (run.history === undefined) return [];
   const endedAt = run.history.header.load?.duration ?? run.history.endedAt;
   const load = outcomesOf(run).filter(({ calledAt }) => calledAt <= endedAt);

@@ -1,4 +1,4 @@
-/** Every reporter shows the same five outcomes, and none speaks of flaws or variants to a user who has neither. */
+/** Every reporter shows the same five outcomes, and none mentions flaws or variants for a user's own system. */
 import { describe, expect, it } from 'vitest';
 import type { Finding, FindingStatus, FlawFinding } from '../harness/core/model/finding.ts';
 import { fixtureFinding, fixtureSuite } from './fixtures.ts';
@@ -44,7 +44,7 @@ it.each([
   ['reproduced', 'PASS (reproduced)'],
   ['regressed', 'FAIL (regressed)'],
   ['not-reproduced', 'FAIL (not reproduced)'],
-  ['unknown', 'INCONCLUSIVE (no proof)'],
+  ['unknown', 'INCONCLUSIVE (lacks evidence)'],
   ['crashed', 'ERROR (aborted)'],
 ] as const)('shows %s as %s everywhere', (status, label) => {
   const { junit, ...others } = outputsOf(changed(status));

@@ -26,7 +26,7 @@ const statuses: Readonly<Record<DisplayStatus, readonly [outcome: Outcome, reaso
     'sabotage missed',
     'A system with this bug would pass the test. A checker is missing, or the workload never exercises this path.',
   ],
-  unknown: ['INCONCLUSIVE', 'no proof', 'There is not enough evidence to pass or fail.'],
+  unknown: ['INCONCLUSIVE', 'lacks evidence', 'There is not enough evidence to pass or fail.'],
   reproduced: ['PASS', 'reproduced', 'The failure occurs without the safeguard and not with it.'],
   noticed: ['PASS', 'sabotage caught', 'The checkers detected the wrong client results.'],
   held: ['PASS', 'no violation', 'No violation was found.'],

@@ -1,8 +1,8 @@
 /**
- * The script of a run in as few operations as it takes: those that prove the anomaly first, then the linearization's
- * last steps, then neighbours in time on the same key; and of the faults those that overlap.
+ * Selects an excerpt of a history: the operations that prove the anomaly, the last steps of the linearization, nearby operations
+ * on the same key, and the overlapping faults. Also computes the node lanes and axes of its timeline.
  *
- * This shows less of the same run; it does not run a smaller one. What is left out is counted.
+ * Unlike shrinking, this runs nothing.
  */
 import { deathsOf } from '../harness/core/measure/deaths.ts';
 import {
@@ -19,11 +19,11 @@ import { idOf } from './gist.ts';
 import { jsonText } from './text.ts';
 
 export interface Summary {
-  /** Indices of operations, by time of call. */
+  /** Operation indices, ordered by invocation time. */
   readonly operations: readonly number[];
-  /** Those among them that prove the anomaly. */
+  /** The operations that prove the anomaly. */
   readonly evidence: readonly number[];
-  /** How many that prove it did not fit. */
+  /** The number of further evidence operations that did not fit. */
   readonly leftOut: number;
   /** Ids of faults. */
   readonly faults: readonly number[];
@@ -34,42 +34,42 @@ export interface Summary {
 
 /** The anomaly that the flaw was expected to show, or else the first one. */
 export const mainAnomaly = (anomalies: readonly Anomaly[], expected: readonly string[]): Anomaly | undefined => {
-  const hits = anomalies.filter(({ name }) => expected.includes(name));
-  return hits.find((anomaly) => anomaly.counterexample !== undefined) ?? hits[0] ?? anomalies[0];
+  const matches = anomalies.filter(({ name }) => expected.includes(name));
+  return matches.find((anomaly) => anomaly.counterexample !== undefined) ?? matches[0] ?? anomalies[0];
 };
 
-/** More would not fit into a picture that is taken in quickly. */
-const atMost = 8;
-/** A run of so few operations is shown whole: it was shrunk, and needs each of them. */
-const few = 3;
+/** The timeline is hard to read with more operations. */
+const maxOperations = 8;
+/** A history this short was shrunk, so every operation matters and is shown. */
+const shortHistory = 3;
 
-/** @param like the other variant's script: without an anomaly of its own a run tells what became of the same operations. */
+/** @param like the other variant's excerpt. A run without an anomaly shows the same operations, for comparison. */
 export function summarize(history: History, anomaly: Anomaly | undefined, like?: Summary): Summary {
   const { operations } = history;
   const known = (indices: readonly number[]): number[] => indices.filter((index) => operations[index] !== undefined);
   const blocked = known(anomaly?.counterexample?.blocked.map(({ operation }) => operation) ?? []);
   const proof = [...new Set([...blocked, ...known(anomaly?.operations ?? [])])];
-  const chosen = new Set(proof.slice(0, atMost - 2));
+  const chosen = new Set(proof.slice(0, maxOperations - 2));
   const evidence = [...chosen];
   const steps = anomaly?.counterexample?.stations ?? [];
   const others = steps.length > 0 ? [] : counterparts(operations, evidence);
   const wanted = [
-    ...(evidence.length > 0 && operations.length <= few ? operations.keys() : others),
+    ...(evidence.length > 0 && operations.length <= shortHistory ? operations.keys() : others),
     ...(anomaly === undefined ? known(like?.operations ?? []) : []),
     ...known(steps.slice(-3).map(({ operation }) => operation)),
     ...(evidence.length + others.length < (steps.length > 0 ? 3 : 2) ? neighbours(history, evidence, anomaly) : []),
   ];
-  for (const index of wanted) if (chosen.size < atMost) chosen.add(index);
+  for (const index of wanted) if (chosen.size < maxOperations) chosen.add(index);
 
   const picked = [...chosen].map((index) => operations[index] as Operation).sort((a, b) => a.calledAt - b.calledAt);
   const moments = picked.flatMap(({ calledAt, returnedAt }) => [calledAt, returnedAt ?? history.endedAt]);
   if (anomaly?.at !== undefined) moments.push(anomaly.at);
-  if (operations.length <= few && history.faults.length === 0) {
-    // Without a fault, what a node did last is the likeliest cause.
+  if (operations.length <= shortHistory && history.faults.length === 0) {
+    // Without a fault, the most recent node event is the likeliest cause.
     const cause = history.events.findLast(({ kind, at }) => kind === 'note' && at < Math.min(...moments));
     if (cause !== undefined) moments.push(cause.at);
   }
-  // Where no operation proves it, it is in what the nodes did, and that may be anywhere in the run.
+  // Without operations, the evidence is in node events, which can be anywhere in the run.
   const from = picked.length === 0 ? 0 : Math.min(...moments);
   const to = picked.length === 0 ? history.endedAt : Math.max(...moments);
   return {
@@ -83,13 +83,13 @@ export function summarize(history: History, anomaly: Anomaly | undefined, like?:
   };
 }
 
-/** A write that was told nothing but that it is done, and perhaps `by` which node. */
+/** True for a successful write whose output is empty or only names the node (`by`). */
 export const isAcknowledgement = ({ input, completion }: Operation): boolean =>
   input !== null &&
   completion.type === 'ok' &&
   (completion.output === null || Object.keys(completion.output).join() === 'by');
 
-/** Reads alone show nothing wrong, nor do writes: to reads belong the last writes of their key, to writes the final read that tells of it. */
+/** Reads or writes alone show no violation. Pairs reads with the last writes to their key, and writes with the final read. */
 function counterparts(operations: readonly Operation[], evidence: readonly number[]): number[] {
   const proof = evidence.map((index) => operations[index] as Operation);
   const [first] = proof;
@@ -103,14 +103,14 @@ function counterparts(operations: readonly Operation[], evidence: readonly numbe
   }
   if (proof.some(({ input }) => input !== null)) return [];
   return operations
-    .filter((one) => one.key === first.key && one.calledAt < first.calledAt && isAcknowledgement(one))
+    .filter((write) => write.key === first.key && write.calledAt < first.calledAt && isAcknowledgement(write))
     .slice(-2)
     .map(({ index }) => index);
 }
 
 /**
- * On the same key, nearest in time to the proof; where there is none, on what the anomaly names, around its moment. None where it is
- * all in what the nodes say of themselves: some operation or other would only hide it.
+ * The operations nearest in time to the evidence, on the same keys. Without evidence, uses the anomaly's keys and time. Returns
+ * none if the anomaly is only about node events, which unrelated operations would obscure.
  */
 function neighbours(
   { operations, events }: History,
@@ -128,7 +128,7 @@ function neighbours(
     calledAt <= at && (returnedAt ?? Number.POSITIVE_INFINITY) >= at
       ? 0
       : Math.min(Math.abs(calledAt - at), Math.abs((returnedAt ?? calledAt) - at));
-  // What was called later is no cause.
+  // An operation invoked later cannot be a cause.
   const end = proof[0]?.returnedAt ?? Number.POSITIVE_INFINITY;
   return operations
     .filter(({ key, calledAt }) => calledAt <= end && (keys.size === 0 || keys.has(key)))
@@ -137,11 +137,11 @@ function neighbours(
     .map(({ index }) => index);
 }
 
-/** Those under way between the moments; where none is, the last one before. */
+/** The faults active during the interval, or else the last one before it. */
 function faultsOf(history: History, from: Nanos, to: Nanos): readonly Fault[] {
-  const hit = history.faults.filter(({ skipped }) => skipped === undefined);
-  const during = hit.filter((fault) => fault.from <= to && (fault.until ?? history.endedAt) >= from);
-  return during.length > 0 ? during : hit.filter((fault) => fault.from <= to).slice(-1);
+  const injected = history.faults.filter(({ skipped }) => skipped === undefined);
+  const during = injected.filter((fault) => fault.from <= to && (fault.until ?? history.endedAt) >= from);
+  return during.length > 0 ? during : injected.filter((fault) => fault.from <= to).slice(-1);
 }
 
 export interface Span {
@@ -153,32 +153,32 @@ export interface Span {
 
 export interface NodeLane {
   readonly node: NodeId;
-  /** The node, and what of it where it announces several things: `c1`, `c1 d2`. */
+  /** The node, plus the component if the lane shows one: `c1`, `c1 d2`. */
   readonly label: string;
   readonly spans: readonly Span[];
   readonly marks: readonly { readonly at: Nanos; readonly label: string }[];
 }
 
 /**
- * What each node went through: when it led (from its own word, sampled), when it was down or paused; and on a lane of
- * their own the states that it announced, by notes whose data is a word or holds a `state`, a step `from` one `to` another, or
- * whether something is so: `{ backend: 'b4', isUp: false }`.
+ * Builds a lane per node that shows when it was leader (sampled), down or paused, and a lane per state machine that it reports.
+ * A note reports a state if its data is a string, has a `state`, has `from` and `to`, or is a flag such as
+ * `{ backend: 'b4', isUp: false }`.
  */
 export function nodeLanes(history: History): NodeLane[] {
   const killers = new Map(deathsOf(history).map(({ event, of, fault }) => [event, of === 'fault' ? fault : undefined]));
   return history.header.nodes.flatMap((node) => {
-    // That the cluster was ready at first is no state of a node: it stands with the evidence.
+    // The cluster's readiness check is not a node state. It is shown with the checkers.
     const events = history.events.filter((event) => event.node === node && event.name !== assembledNote);
     const spans: Span[] = [...leadership(history, node)];
     const marks: { at: Nanos; label: string }[] = [];
     const states = new Map<string, Span[]>();
     let open: { kind: 'down' | 'paused'; from: Nanos; label: string } | undefined;
-    let born: Nanos = 0;
+    let startedAt: Nanos = 0;
     const close = (at: Nanos): void => {
       if (open !== undefined) spans.push({ ...open, to: at });
       open = undefined;
     };
-    /** Ends the last span of a lane, or of all. */
+    /** Ends the open span of each given lane. */
     const leave = (at: Nanos, lanes: Iterable<Span[]>): void => {
       for (const lane of lanes) {
         const last = lane.at(-1);
@@ -191,14 +191,14 @@ export function nodeLanes(history: History): NodeLane[] {
         close(at);
         leave(at, states.values());
         const killer = killers.get(event);
-        const crashed = killer === undefined ? 'crashed' : `died of ${killer.nemesis}`;
+        const crashed = killer === undefined ? 'crashed' : `exited during ${killer.nemesis}`;
         open = { kind: 'down', from: at, label: kind === 'crashed' ? `${crashed}: ${name}` : kind };
       } else if (kind === 'paused') {
         close(at);
         open = { kind: 'paused', from: at, label: 'paused' };
       } else if (kind === 'started' || kind === 'resumed') {
         close(at);
-        if (kind === 'started') born = at;
+        if (kind === 'started') startedAt = at;
       } else {
         const step = stateOf(data);
         if (step === undefined) marks.push({ at, label: data === undefined ? name : `${name} ${jsonText(data)}` });
@@ -207,9 +207,9 @@ export function nodeLanes(history: History): NodeLane[] {
           const lane = states.get(label) ?? [];
           states.set(label, lane);
           leave(at, [lane]);
-          const known = (lane.at(-1)?.to ?? born) >= at;
-          if (!known && step.from !== undefined && (lane.at(-1)?.to ?? 0) <= born) {
-            lane.push({ kind: 'state', from: born, to: at, label: step.from });
+          const known = (lane.at(-1)?.to ?? startedAt) >= at;
+          if (!known && step.from !== undefined && (lane.at(-1)?.to ?? 0) <= startedAt) {
+            lane.push({ kind: 'state', from: startedAt, to: at, label: step.from });
           }
           lane.push({ kind: 'state', from: at, to: Number.POSITIVE_INFINITY, label: step.state });
         }
@@ -227,11 +227,11 @@ function stateOf(data: Json | undefined): { state: string; from?: string; of?: s
   if (typeof data === 'string') return { state: data };
   if (data === null || typeof data !== 'object' || Array.isArray(data)) return undefined;
   const { state, to = state, from, instance } = data as { readonly [key: string]: Json };
-  const [[, subject] = [], [quality = '', isSo] = [], ...more] = Object.entries(data);
-  if (typeof subject === 'string' && /^is[A-Z]/.test(quality) && more.length === 0) {
-    return { state: `${isSo ? '' : 'not '}${quality.slice(2).toLowerCase()}`, of: subject };
+  const [[, subject] = [], [flag = '', isSet] = [], ...more] = Object.entries(data);
+  if (typeof subject === 'string' && /^is[A-Z]/.test(flag) && more.length === 0) {
+    return { state: `${isSet ? '' : 'not '}${flag.slice(2).toLowerCase()}`, of: subject };
   }
-  // `to` by itself is whom something was sent to.
+  // `to` on its own is the recipient of a message, not a state.
   if (typeof to !== 'string' || (state ?? from) === undefined) return undefined;
   return {
     state: to,
@@ -240,7 +240,7 @@ function stateOf(data: Json | undefined): { state: string; from?: string; of?: s
   };
 }
 
-/** From the first sample in which the node said that it leads to the last one of the same term. */
+/** Each span runs from the first to the last sample in which the node claimed leadership of one term. */
 function leadership(history: History, node: NodeId): Span[] {
   const spans: { kind: 'leads'; from: Nanos; to: Nanos; term: number }[] = [];
   let leads = false;
@@ -253,13 +253,13 @@ function leadership(history: History, node: NodeId): Span[] {
     leads = term !== undefined;
   }
   const last = spans.at(-1);
-  // It was asked now and then: nothing says that it stopped.
+  // The node was still leader at the last sample, so assume that it stayed leader.
   if (leads && last !== undefined) last.to = history.endedAt;
   const isElected = history.events.some((event) => event.node === node && event.name === 'leader');
-  // The locks of a real system are held by its clients.
+  // In a third-party system, clients hold the locks, not nodes.
   const isSystem = history.events.some(({ name }) => name === assembledNote);
   const what =
-    history.header.workload.startsWith('lock') && !isElected && !isSystem ? 'holds the lock, token' : 'leads, term';
+    history.header.workload.startsWith('lock') && !isElected && !isSystem ? 'holds the lock, token' : 'leader, term';
   return spans.map(({ term, ...span }) => ({ ...span, label: `${what} ${term}` }));
 }
 
@@ -269,7 +269,7 @@ export interface Axis {
   readonly ticks: readonly { readonly x: number; readonly label: string }[];
 }
 
-/** True to time. */
+/** A linear time axis. */
 export function timeAxis(from: Nanos, to: Nanos, width: number): Axis {
   const span = Math.max(1, to - from);
   const x = (at: Nanos): number => Math.min(width, Math.max(0, ((at - from) / span) * width));
@@ -292,8 +292,8 @@ const secondsText = (at: Nanos, step: Nanos): string => {
 };
 
 /**
- * True to order only: the axis is stretched where a box would not hold its text, and shrunk where nothing happens.
- * Between two moments it is linear, so that bands and marks keep their place among the operations.
+ * An axis that preserves order but not scale: it widens boxes to fit their text and compresses idle time. It is linear between
+ * adjacent timestamps, so that faults and events keep their order relative to operations.
  */
 export function orderAxis(
   boxes: readonly { readonly from: Nanos; readonly to: Nanos; readonly width: number }[],
@@ -303,16 +303,16 @@ export function orderAxis(
   const moments = [...new Set([...boxes.flatMap(({ from, to }) => [from, to]), ...others])].sort((a, b) => a - b);
   const ending = new Map<Nanos, { from: Nanos; width: number }[]>();
   for (const { from, to, width } of boxes) ending.set(to, [...(ending.get(to) ?? []), { from, width }]);
-  const place = new Map<Nanos, number>();
+  const offsets = new Map<Nanos, number>();
   let position = 0;
   for (const [index, at] of moments.entries()) {
     if (index > 0) position += 18;
-    for (const { from, width } of ending.get(at) ?? []) position = Math.max(position, (place.get(from) ?? 0) + width);
-    place.set(at, position);
+    for (const { from, width } of ending.get(at) ?? []) position = Math.max(position, (offsets.get(from) ?? 0) + width);
+    offsets.set(at, position);
   }
-  const stretch = position > 0 && position < atLeast ? atLeast / position : 1;
-  const positions = moments.map((at) => (place.get(at) as number) * stretch);
-  const width = Math.max(atLeast, position * stretch);
+  const scale = position > 0 && position < atLeast ? atLeast / position : 1;
+  const positions = moments.map((at) => (offsets.get(at) as number) * scale);
+  const width = Math.max(atLeast, position * scale);
   const x = (at: Nanos): number => {
     const after = moments.findIndex((moment) => moment >= at);
     if (after < 0) return width;
@@ -326,7 +326,7 @@ export function orderAxis(
     const here = x(at);
     const label = `${(at / 1_000_000_000).toFixed(3)} s`;
     const last = ticks.at(-1);
-    // The end always has its time, else nothing tells how long the last operation took.
+    // Always label the end, which shows how long the last operation took.
     const hasSpace = at === moments.at(-1) || (here - (last?.x ?? -100) >= 84 && here <= width - 90);
     if (hasSpace && label !== last?.label) ticks.push({ x: here, label });
   }

@@ -4,7 +4,7 @@ import type { Screen } from './reporter.ts';
 import { createTerminalReporter } from './terminal.ts';
 
 function screens({ live = false, colors = 0 as Screen['colors'] } = {}) {
-  const written = { product: '', chatter: '' };
+  const written = { results: '', chatter: '' };
   let clock = 0;
   const screen = (where: keyof typeof written): Screen => ({
     write(text) {
@@ -17,91 +17,101 @@ function screens({ live = false, colors = 0 as Screen['colors'] } = {}) {
   });
   return {
     written,
-    options: { screen: screen('product'), chatter: screen('chatter') },
+    options: { screen: screen('results'), chatter: screen('chatter') },
     pass(milliseconds: number) {
       clock += milliseconds;
     },
   };
 }
 
-const begun = { version: '1.2.3', world: 'sim' as const, baseSeed: 0x5eed1a7e, seeds: 200, patterns: ['a/b', 'a/c'] };
+const suiteStart = {
+  version: '1.2.3',
+  world: 'sim' as const,
+  baseSeed: 0x5eed1a7e,
+  seeds: 200,
+  patterns: ['a/b', 'a/c'],
+};
 
 describe('the terminal', () => {
-  it('says the base seed before anything else', () => {
+  it('prints the base seed first', () => {
     const { written, options } = screens();
-    createTerminalReporter(options).start(begun);
-    expect(written.product).toBe('pitchpole 1.2.3 · sim · 2 patterns · 200 seeds each · base seed 0x5eed1a7e\n\n');
+    createTerminalReporter(options).start(suiteStart);
+    expect(written.results).toBe('pitchpole 1.2.3 · sim · 2 patterns · 200 seeds each · base seed 0x5eed1a7e\n\n');
   });
 
   it('has a line for a finished pattern, with both variants and the seed', () => {
     const { written, options } = screens();
     const reporter = createTerminalReporter(options);
-    reporter.start(begun);
+    reporter.start(suiteStart);
     reporter.finding(fixtureFinding());
-    expect(written.product).toMatch(/✓ \S+ +PASS \(reproduced\) +buggy ✕ at seed 0x5eed1a7e +fixed ✓ 200/);
+    expect(written.results).toMatch(
+      /✓ \S+ +PASS \(reproduced\) +buggy: failed on seed 0x5eed1a7e · fixed: 200 runs passed/,
+    );
   });
 
-  it('says how many tries a conviction took in containers', () => {
+  it('prints how many tries a failure took in containers', () => {
     const { written, options } = screens();
     const reporter = createTerminalReporter(options);
-    reporter.start(begun);
+    reporter.start(suiteStart);
     reporter.finding({ ...fixtureFinding(), world: 'docker' });
-    expect(written.product).toContain('took 3 tries');
+    expect(written.results).toContain('took 3 tries');
   });
 
-  it('shows control characters of a system under test, and obeys none', () => {
+  it('escapes control characters from the system under test', () => {
     const { written, options } = screens();
     const finding = fixtureFinding({ status: 'regressed', hostile: true });
     const reporter = createTerminalReporter(options);
-    reporter.start(begun);
+    reporter.start(suiteStart);
     reporter.finding(finding);
     reporter.end(fixtureSuite([finding]), []);
-    expect(written.product).toContain('\\u001b]0;pwned\\u0007\\u202e');
-    expect(written.product.replaceAll('\n', '')).not.toMatch(/[\p{Cc}\u202e]/u);
+    expect(written.results).toContain('\\u001b]0;pwned\\u0007\\u202e');
+    expect(written.results.replaceAll('\n', '')).not.toMatch(/[\p{Cc}\u202e]/u);
   });
 
-  it('says how much was served at least, where an acquittal is all that there is', () => {
+  it('prints the lowest success rate if only the fixed variant ran', () => {
     const { written, options } = screens();
     const finding = fixtureFinding();
     const reporter = createTerminalReporter(options);
-    reporter.start(begun);
+    reporter.start(suiteStart);
     const flaws = finding.flaws.map((flaw) => ({ ...flaw, flawedTried: 0, leastServed: 0.437 }));
     reporter.finding({ ...finding, flaws });
-    expect(written.product).toMatch(/✓ \S+ +PASS \(no violation\) +fixed ✓ 200 +at least 43% succeeded/);
+    expect(written.results).toMatch(
+      /✓ \S+ +PASS \(no violation\) +fixed: 200 runs passed · at least 43% of operations succeeded/,
+    );
   });
 
-  it('does not count a run that nobody could judge among the acquitted', () => {
+  it('does not count inconclusive runs as passed', () => {
     const { written, options } = screens();
     const finding = fixtureFinding({ status: 'unknown' });
     const reporter = createTerminalReporter(options);
-    reporter.start(begun);
+    reporter.start(suiteStart);
     reporter.finding({ ...finding, flaws: finding.flaws.map((flaw) => ({ ...flaw, fixedUnknown: 3 })) });
-    expect(written.product).toMatch(/fixed ✓ 197 \? 3/);
+    expect(written.results).toMatch(/fixed: 197 runs passed, 3 inconclusive/);
   });
 
-  it('tells what is not as expected in short at once and in full at the end, with a command to paste', () => {
+  it('prints a failure briefly at once, and in full with a replay command at the end', () => {
     const { written, options } = screens();
     const reporter = createTerminalReporter(options);
     const finding = fixtureFinding({ status: 'regressed' });
-    reporter.start(begun);
+    reporter.start(suiteStart);
     reporter.finding(finding);
-    expect(written.product).toMatch(/✕ \S+ +FAIL \(regressed\)/);
-    expect(written.product).not.toContain('replay');
+    expect(written.results).toMatch(/✕ \S+ +FAIL \(regressed\)/);
+    expect(written.results).not.toContain('replay');
     reporter.end(fixtureSuite([finding]), ['/runs/1/index.html']);
-    expect(written.product).toContain(`replay  npx pitchpole replay ${finding.pattern.id}`);
-    expect(written.product).toContain('--variant fixed');
+    expect(written.results).toContain(`replay  npx pitchpole replay ${finding.pattern.id}`);
+    expect(written.results).toContain('--variant fixed');
   });
 
-  it('tells the pace of the whole suite and how long it still takes, not counting what a stopped run had done', () => {
+  it('prints the rate and remaining time, excluding runs from before a resume', () => {
     const { written, options, pass } = screens({ live: true });
     const reporter = createTerminalReporter(options);
-    reporter.start(begun);
+    reporter.start(suiteStart);
     pass(10_000);
     reporter.progress({ pattern: 'a/b', done: 900, planned: 1000, all: { done: 1500, planned: 3000, before: 500 } });
-    expect(written.chatter).toContain('0 of 2 patterns · 10 s · 1,500 of 3,000 runs, 100 a second, 15 s left');
+    expect(written.chatter).toContain('10 s elapsed · 0/2 patterns · 1,500/3,000 runs (100/s), 15 s left');
   });
 
-  it('says what of a target’s marks was never reached, or too seldom', () => {
+  it('lists code paths that were reached never or too rarely', () => {
     const { written, options } = screens();
     const marks = [
       { name: 'a log was cut', runs: 5, wanted: 1 },
@@ -109,45 +119,45 @@ describe('the terminal', () => {
       { name: 'a leader fell', runs: 1, wanted: 3 },
     ];
     createTerminalReporter(options).end({ ...fixtureSuite(), coverage: [{ target: 'raft', marks }] }, []);
-    expect(written.product).toContain(
-      'reached 1 of 3 marks of raft; never “a vote was refused”; “a leader fell” in 1 run of 3\n',
+    expect(written.results).toContain(
+      'raft: 1 of 3 code paths covered; “a vote was refused” never reached; “a leader fell” reached in 1 run (expected: 3)\n',
     );
   });
 
-  it('says how an interrupted run is gone on with', () => {
+  it('prints the command that resumes an interrupted run', () => {
     const { written, options } = screens();
     const reporter = createTerminalReporter(options);
     const resume = 'npx pitchpole run --resume /runs/1';
     reporter.start({ version: '1', world: 'sim', baseSeed: 1, seeds: 1, patterns: [], resume });
     reporter.end({ ...fixtureSuite(), interrupted: true }, []);
-    expect(written.product).toContain(`resume  ${resume}\n`);
+    expect(written.results).toContain(`resume  ${resume}\n`);
   });
 
-  it('says the path of the report last', () => {
+  it('prints the path of the report last', () => {
     const { written, options } = screens();
     createTerminalReporter(options).end(fixtureSuite(), ['/runs/1/a.html', '/runs/1/index.html']);
-    expect(written.product.trimEnd().split('\n').at(-1)).toBe('report  /runs/1/index.html');
+    expect(written.results.trimEnd().split('\n').at(-1)).toBe('report  /runs/1/index.html');
   });
 
-  it('on a live screen redraws a block among the chatter, and never lets it into the product', () => {
+  it('redraws progress on a TTY, separately from the results', () => {
     const { written, options, pass } = screens({ live: true });
     const reporter = createTerminalReporter(options);
-    reporter.start(begun);
+    reporter.start(suiteStart);
     for (let done = 1; done <= 3; done++) {
       pass(200);
       reporter.progress({ pattern: 'a/b', done, planned: 4, doing: 'fixed variant' });
     }
     expect(written.chatter).toContain('3 of 4 runs');
     expect(written.chatter.split('\u001b[2A\u001b[J')).toHaveLength(3);
-    expect(written.product).not.toContain('\u001b');
+    expect(written.results).not.toContain('\u001b');
     for (const line of written.chatter.split('\n'))
       expect(line.replaceAll('\u001b[2A\u001b[J', '').length).toBeLessThan(80);
   });
 
-  it('where nothing can be redrawn gives a sign of life now and then, not at each step', () => {
+  it('prints a throttled heartbeat without a TTY', () => {
     const { written, options, pass } = screens();
     const reporter = createTerminalReporter(options);
-    reporter.start(begun);
+    reporter.start(suiteStart);
     for (let done = 0; done < 40; done++) {
       pass(1000);
       reporter.progress({ pattern: 'a/b', done, planned: 40 });
@@ -156,14 +166,14 @@ describe('the terminal', () => {
     expect(written.chatter).not.toContain('\u001b');
   });
 
-  it('has colours only where the screen has them', () => {
+  it('uses colours only if the screen supports them', () => {
     for (const [colors, expected] of [
       [0, false],
       [1, true],
     ] as const) {
       const { written, options } = screens({ colors });
       createTerminalReporter(options).finding(fixtureFinding());
-      expect(written.product.includes('\u001b[3')).toBe(expected);
+      expect(written.results.includes('\u001b[3')).toBe(expected);
     }
   });
 });

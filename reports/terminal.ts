@@ -1,9 +1,9 @@
 /**
- * The suite in a terminal: the base seed before anything runs, a line for each finished pattern, whatever is not as
- * expected once in short and once in full at the end, and last of all the path of the report.
+ * The terminal reporter. It prints the base seed, a line per finished pattern, the details of each failure, the totals, and the
+ * path of the report.
  *
- * What is redrawn goes to the second screen, the chatter. So the product can be piped into a file while
- * a person still watches the block move; where nothing can be redrawn there is a heartbeat instead.
+ * Progress goes to a second stream, so that results can be piped to a file. If that stream is not a TTY, a periodic heartbeat
+ * replaces the live display.
  */
 
 import { Chalk, type ChalkInstance } from 'chalk';
@@ -44,9 +44,9 @@ import { cycleLines, durationText, plural, visible } from './text.ts';
 
 export interface TerminalOptions {
   readonly screen: Screen;
-  /** For what passes: the live block, or the heartbeat. */
+  /** Receives progress: the live display or the heartbeat. */
   readonly chatter: Screen;
-  /** Only a line for each pattern and the sums: for logs. */
+  /** Print only a line per pattern and the totals. */
   readonly brief?: boolean;
 }
 
@@ -60,20 +60,21 @@ export function createTerminalReporter({ screen, chatter, brief = false }: Termi
   let patterns = 0;
   let finished = 0;
   let drawn = 0;
-  let began = 0;
-  let shown = 0;
+  let startedAt = 0;
+  let lastDrawnAt = 0;
   let pace = '';
   let resume: string | undefined;
 
-  const say = (line: string): void => screen.write(`${line}\n`);
+  const print = (line: string): void => screen.write(`${line}\n`);
   const erase = (): void => {
     if (drawn > 0) chatter.write(`\u001b[${drawn}A\u001b[J`);
     drawn = 0;
   };
+  const progressText = (): string =>
+    `${durationText((chatter.now() - startedAt) * 1e6)} elapsed · ${finished}/${patterns} patterns${pace}`;
   const draw = (): void => {
     const lines = [...running.values()].map((progress) => liveLine(progress, width, chatter.columns));
-    const sums = `   ${finished} of ${plural(patterns, 'pattern')} · ${durationText((chatter.now() - began) * 1e6)}${pace}`;
-    const block = [...lines, sums];
+    const block = [...lines, `   ${progressText()}`];
     chatter.write(`${block.join('\n')}\n`);
     drawn = block.length;
   };
@@ -83,50 +84,50 @@ export function createTerminalReporter({ screen, chatter, brief = false }: Termi
       resume = suite.resume;
       width = Math.max(...suite.patterns.map((id) => id.length));
       patterns = suite.patterns.length;
-      began = screen.now();
-      shown = began;
-      say(headline(suite));
-      if (!brief) say('');
+      startedAt = screen.now();
+      lastDrawnAt = startedAt;
+      print(headline(suite));
+      if (!brief) print('');
     },
     progress(progress) {
       running.set(progress.pattern, progress);
       const now = chatter.now();
-      if (now - shown < (chatter.live ? redrawMs : heartbeatMs)) return;
-      shown = now;
-      pace = paceText(progress, now - began);
+      if (now - lastDrawnAt < (chatter.live ? redrawMs : heartbeatMs)) return;
+      lastDrawnAt = now;
+      pace = paceText(progress, now - startedAt);
       if (chatter.live) {
         erase();
         draw();
-      } else chatter.write(`${heartbeat([...running.values()], finished, patterns, now - began)}${pace}\n`);
+      } else chatter.write(` … ${progressText()} · running ${[...running.keys()].join(', ')}\n`);
     },
     finding(finding) {
       running.delete(finding.pattern.id);
       finished++;
       erase();
-      say(findingLine(finding, width, chalk));
+      print(findingLine(finding, width, chalk));
       const sabotages = sabotagesIn(finding);
       for (const { flaw, status, because } of sabotages) {
-        say(`     ${statusGlyph(status)} ${flaw.name}: ${visible(because)}`);
+        print(`     ${statusGlyph(status)} ${flaw.name}: ${visible(because)}`);
       }
       const isExplained = brief || sabotages.length > 0 || statusOf(finding) === 'reproduced';
-      if (!isExplained) say(`     ${findingSentence(finding)}`);
-      if (finding.accepted !== undefined) say(`     ${acceptedText(finding.accepted)}`);
-      for (const line of [...abstentions(finding), ...measures(finding)]) say(`     ${line}`);
+      if (!isExplained) print(`     ${findingSentence(finding)}`);
+      if (finding.accepted !== undefined) print(`     ${acceptedText(finding.accepted)}`);
+      for (const line of [...abstentions(finding), ...measures(finding)]) print(`     ${line}`);
     },
     end(suite, paths) {
       erase();
       const bad = suite.findings.filter(
         (finding) => finding.accepted === undefined && needsAttention(displayStatus(finding)),
       );
-      for (const finding of bad) for (const line of account(finding, paths, chalk)) say(line);
-      say('');
-      if (suite.interrupted) say(chalk.yellow('interrupted: these are the results so far'));
-      for (const sentence of suite.missing ?? []) say(chalk.red(`missing: ${sentence}`));
-      say(sums(suite));
-      for (const line of (suite.coverage ?? []).map(coverageLine)) say(line);
-      if (suite.interrupted && resume !== undefined) say(`resume  ${resume}`);
+      for (const finding of bad) for (const line of failureDetails(finding, paths, chalk)) print(line);
+      print('');
+      if (suite.interrupted) print(chalk.yellow('interrupted: these are the results so far'));
+      for (const sentence of suite.missing ?? []) print(chalk.red(`missing: ${sentence}`));
+      print(totalsLine(suite));
+      for (const line of (suite.coverage ?? []).map(coverageLine)) print(line);
+      if (suite.interrupted && resume !== undefined) print(`resume  ${resume}`);
       const report = paths.at(-1);
-      if (report !== undefined) say(`report  ${report}`);
+      if (report !== undefined) print(`report  ${report}`);
     },
   };
 }
@@ -146,22 +147,15 @@ function liveLine({ pattern, done, planned, doing = '' }: SuiteProgress, width: 
   return line.slice(0, Math.max(20, columns - 1));
 }
 
-/** How fast the whole suite goes, and how long it still takes, as far as the runs are known that it will need. */
+/** The suite's progress, rate and estimated remaining time. */
 export function paceText({ all }: Pick<SuiteProgress, 'all'>, elapsed: number): string {
   if (all === undefined || elapsed <= 0 || all.done <= all.before) return '';
   const rate = (all.done - all.before) / elapsed;
-  // The search for a failure may need more runs than are known of yet: then nobody can tell how long it takes.
+  // The search for a failure can exceed the planned runs. The remaining time is then unknown.
   const left = all.planned > all.done ? `, ${durationText(((all.planned - all.done) / rate) * 1e6)} left` : '';
-  const perSecond = 1000 * rate;
-  const told = perSecond < 10 ? perSecond.toFixed(1) : formatCount(Math.round(perSecond));
-  return ` · ${formatCount(all.done)} of ${plural(all.planned, 'run')}, ${told} a second${left}`;
-}
-
-function heartbeat(running: readonly SuiteProgress[], finished: number, patterns: number, elapsed: number): string {
-  const done = running.reduce((sum, progress) => sum + progress.done, 0);
-  const planned = running.reduce((sum, progress) => sum + progress.planned, 0);
-  const under = running.map(({ pattern }) => pattern).join(', ');
-  return ` … ${finished} of ${plural(patterns, 'pattern')} after ${durationText(elapsed * 1e6)}; ${formatCount(done)} of ${plural(planned, 'run')} of ${under}`;
+  const [count, unit] = rate < 0.001 ? [60_000 * rate, 'min'] : [1000 * rate, 's'];
+  const speed = count < 10 ? count.toFixed(1) : formatCount(Math.round(count));
+  return ` · ${formatCount(all.done)}/${formatCount(all.planned)} runs (${speed}/${unit})${left}`;
 }
 
 const sabotagesIn = ({ flaws }: Finding): readonly FlawFinding[] =>
@@ -175,56 +169,55 @@ function findingLine(finding: Finding, width: number, chalk: ChalkInstance): str
   const color = chalk[colors[outcomeOf(status)]];
   // A pass without a reproduced failure is only as strong as the share of operations that succeeded.
   const least = status === 'held' ? leastServedText(finding.flaws) : undefined;
-  const succeeded = least === undefined ? '' : `${least} succeeded  `;
+  const succeeded = least === undefined ? '' : `${least} of operations succeeded`;
   const details =
-    finding.skipped ?? `${runsText(finding)}${succeeded}${chalk.dim(durationText(finding.milliseconds * 1e6))}`;
+    finding.skipped ??
+    [runsText(finding), triesText(finding), succeeded, chalk.dim(durationText(finding.milliseconds * 1e6))]
+      .filter(Boolean)
+      .join(' · ');
   const label = statusLabel(status).padEnd(labelWidth);
   return ` ${color(statusGlyph(status))} ${finding.pattern.id.padEnd(width)}  ${color(label)} ${details}`;
 }
 
+/** `buggy: failed on seed 0x5eed1a7e · fixed: 200 runs passed`, or only the runs if there are no variants. */
 function runsText(finding: Finding): string {
   const sabotages = sabotagesIn(finding);
   const caught = sabotages.filter(({ status }) => status === 'reproduced').length;
-  if (sabotages.length > 0) return `${caught} of ${plural(sabotages.length, 'kind')} caught  `;
-  return finding.world === 'process' ? '' : `${variantsText(finding)}  ${triesText(finding)}`;
+  if (sabotages.length > 0) return `${caught} of ${plural(sabotages.length, 'kind')} caught`;
+  const [buggy, fixed] = [buggyText(finding), fixedText(finding)];
+  if (hasNoFlaw(finding)) return fixed;
+  return [buggy && `buggy: ${buggy}`, fixed && `fixed: ${fixed}`].filter(Boolean).join(' · ');
 }
 
-/** In containers no seed brings a conviction back, so it matters how much chance it took. */
+/** Container runs are not deterministic, so the number of tries shows how likely a replay is to fail. */
 const triesText = ({ world, flaws }: Finding): string =>
   flaws
     .filter(({ flawed, flawedTried }) => world === 'docker' && flawed?.valid === 'invalid' && flawedTried > 1)
-    .map(({ flaw, flawedTried }) => `${flaw.name} took ${flawedTried} tries  `)
-    .join('');
+    .map(({ flaw, flawedTried }) => `${flaw.name} took ${flawedTried} tries`)
+    .join(', ');
 
-/** `buggy ✕ at seed 0x5eed1a7e  fixed ✓ 200`; with several flaws, how many failed. */
-function variantsText(finding: Finding): string {
-  const { flaws } = finding;
+function buggyText({ flaws }: Finding): string {
   const tried = flaws.filter(({ flawedTried }) => flawedTried > 0);
-  const caught = tried.filter(({ flawed }) => flawed?.valid === 'invalid');
-  const [only] = tried;
-  const seed = tried.length === 1 && only?.flawed !== undefined ? ` at seed ${runName(only.flawed)}` : '';
-  const flawed =
-    tried.length === 0
-      ? ''
-      : caught.length === tried.length
-        ? `✕${seed || ` ${caught.length}`}`
-        : `✕ ${caught.length} of ${tried.length}`;
-  const fixedTried = flaws.reduce((sum, flaw) => sum + flaw.fixedTried, 0);
-  const convicted = flaws.flatMap(({ fixedConvicted }) => fixedConvicted);
-  const unknown = flaws.reduce((sum, flaw) => sum + flaw.fixedUnknown, 0);
-  const acquitted = [
-    ...(fixedTried > unknown ? [`✓ ${formatCount(fixedTried - unknown)}`] : []),
-    ...(unknown > 0 ? [`? ${formatCount(unknown)}`] : []),
-  ];
-  const fixed = convicted.length > 0 ? `✕ at seed ${seedText(convicted[0] as number)}` : acquitted.join(' ');
-  if (hasNoFlaw(finding)) return fixed.padEnd(7);
-  return [flawed === '' ? '' : `buggy ${flawed.padEnd(20)}`, fixedTried === 0 ? '' : `fixed ${fixed.padEnd(7)}`]
-    .filter(Boolean)
-    .join('  ');
+  const failed = tried.flatMap(({ flawed }) => (flawed?.valid === 'invalid' ? [flawed] : []));
+  if (tried.length === 0) return '';
+  if (tried.length > 1) return `${failed.length} of ${tried.length} variants failed`;
+  return failed[0] === undefined ? 'did not fail' : `failed on seed ${runName(failed[0])}`;
 }
 
-/** All that a person needs to go on: what, why, the command to paste, the page to open. */
-function account(finding: Finding, paths: readonly string[], chalk: ChalkInstance): string[] {
+function fixedText({ flaws, status }: Finding): string {
+  const [failedSeed] = flaws.flatMap(({ fixedConvicted }) => fixedConvicted);
+  if (failedSeed !== undefined) return `failed on seed ${seedText(failedSeed)}`;
+  const tried = flaws.reduce((sum, flaw) => sum + flaw.fixedTried, 0);
+  const unknown = flaws.reduce((sum, flaw) => sum + flaw.fixedUnknown, 0);
+  if (tried === 0) return '';
+  // An aborted run is counted as tried, but did not pass.
+  if (status === 'crashed') return plural(tried, 'run');
+  if (unknown === tried) return `${plural(tried, 'run')} inconclusive`;
+  return `${plural(tried - unknown, 'run')} passed${unknown > 0 ? `, ${formatCount(unknown)} inconclusive` : ''}`;
+}
+
+/** What failed and why, with the replay command and the path of the report. */
+function failureDetails(finding: Finding, paths: readonly string[], chalk: ChalkInstance): string[] {
   const status = displayStatus(finding);
   const replay = findingReplay(finding);
   const page = paths.find((path) => path.endsWith(pageName(finding)));
@@ -234,25 +227,27 @@ function account(finding: Finding, paths: readonly string[], chalk: ChalkInstanc
     ...finding.flaws
       .filter((flaw) => flaw.status !== 'reproduced')
       .flatMap((flaw) => [
-        `     ${flaw.flaw.name}: ${visible(flaw.because)}`,
+        `     ${finding.flaws.length > 1 || !hasNoFlaw(finding) ? `${flaw.flaw.name}: ` : ''}${visible(flaw.because)}`,
         ...cycleLines(regressedCycle(flaw)).map((line) => `     ${line}`),
       ]),
-    ...(replay === undefined ? [] : [`     ${finding.world === 'process' ? 'again ' : 'replay'}  ${replay}`]),
+    ...(replay === undefined ? [] : [`     ${finding.world === 'process' ? 'rerun ' : 'replay'}  ${replay}`]),
     ...(page === undefined ? [] : [`     report  ${page}`]),
   ];
 }
 
-/** What the runs came by of what the target says they must, and what they never did. */
+/** How many of the target's marked code paths were reached, and which were reached too rarely. */
 function coverageLine({ target, marks }: Coverage): string {
   const short = marks.filter(({ runs, wanted }) => runs < wanted);
-  const reached = `reached ${marks.length - short.length} of ${plural(marks.length, 'mark')} of ${target}`;
+  const reached = `${target}: ${marks.length - short.length} of ${plural(marks.length, 'code path')} covered`;
   const missing = short.map(({ name, runs, wanted }) =>
-    runs === 0 ? `never “${name}”` : `“${name}” in ${plural(runs, 'run')} of ${formatCount(wanted)}`,
+    runs === 0
+      ? `“${name}” never reached`
+      : `“${name}” reached in ${plural(runs, 'run')} (expected: ${formatCount(wanted)})`,
   );
   return [reached, ...missing].join('; ');
 }
 
-function sums(suite: SuiteResult): string {
+function totalsLine(suite: SuiteResult): string {
   const { statuses, runs, operations, faults } = totalsOf(suite);
   return [
     outcomesText(statuses),

@@ -1,9 +1,7 @@
 /**
- * How values are put into words, the same in the terminal, in JUnit and in the browser: times, seeds, operations,
- * commands to paste.
+ * Formats times, operations and replay commands for all reporters.
  *
- * Markup is not escaped here: each medium makes it harmless in its own way (the HTML report by never turning strings into
- * markup). Control characters are shown as what they are.
+ * Control characters are escaped here. Markup is not: each reporter escapes it for its own format.
  */
 
 import { formatCount, formatDuration } from '../harness/core/measure/format.ts';
@@ -15,8 +13,11 @@ import { configFlags, shellWord } from '../harness/core/util/shell.ts';
 
 export type VariantName = 'flawed' | 'fixed';
 
-/** Which run is looked at: a variant's, or the smallest run of the flawed one. */
+/** The run being displayed: one of the variants, or the shrunk run. */
 export type Shown = VariantName | 'shrunk';
+
+/** The `flawed` variant is shown as "buggy". */
+export const variantLabel = (variant: Shown): string => (variant === 'flawed' ? 'buggy' : variant);
 
 /** False for a control and for a user's own program, which have no buggy variant. */
 export const hasVariants = ({ expect, sabotage }: Flaw, world: WorldKind): boolean =>
@@ -31,8 +32,8 @@ export function durationText(duration: Nanos): string {
 }
 
 /**
- * Control characters, and those that turn the direction of reading, as escapes: what a system under test wrote can neither drive a
- * terminal nor look like something else. Colours are left out.
+ * Escapes control and bidirectional characters and strips colours, so that output of the system under test cannot control the
+ * terminal or disguise itself.
  */
 export const visible = (text: string): string =>
   text
@@ -42,7 +43,7 @@ export const visible = (text: string): string =>
       (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
     );
 
-/** A moment of the run: always in seconds, so that moments can be compared quickly. */
+/** A timestamp within a run. Always in seconds, so that timestamps are easy to compare. */
 export const momentText = (at: Nanos): string => `${(at / 1_000_000_000).toFixed(3)} s`;
 
 export const plural = (count: number, noun: string, many = `${noun}s`): string =>
@@ -53,7 +54,7 @@ export function jsonText(value: Json, limit = 60): string {
   return text.length > limit ? `${text.slice(0, limit - 1)}…` : text;
 }
 
-/** As many digits as matter; whoever wants them all looks at the raw data. */
+/** Rounds to a few significant digits. The raw data has the exact value. */
 const numberText = (value: number): string =>
   String(Number.isInteger(value) ? value : Number(value.toPrecision(Math.abs(value) < 100 ? 3 : 4)));
 
@@ -63,12 +64,14 @@ function plainText(value: Json): string {
   if (typeof value === 'number') return numberText(value);
   if (value === null || typeof value !== 'object' || Array.isArray(value)) return JSON.stringify(value);
   const entries = Object.entries(value);
-  const told = (held: Json): string =>
-    held !== null && typeof held === 'object' ? JSON.stringify(held) : plainText(held);
-  return entries.length > 0 ? entries.map(([name, held]) => `${name}=${told(held)}`).join(' ') : JSON.stringify(value);
+  const format = (field: Json): string =>
+    field !== null && typeof field === 'object' ? JSON.stringify(field) : plainText(field);
+  return entries.length > 0
+    ? entries.map(([name, field]) => `${name}=${format(field)}`).join(' ')
+    : JSON.stringify(value);
 }
 
-/** What was asked: `cas k1 [1,2]`. */
+/** An operation's request: `cas k1 [1,2]`. */
 export function requestText(operation: Pick<Operation, 'action' | 'key' | 'input'>, limit = 40): string {
   const parts = [operation.action];
   if (operation.key !== undefined) parts.push(operation.key);
@@ -76,18 +79,18 @@ export function requestText(operation: Pick<Operation, 'action' | 'key' | 'input
   return visible(parts.join(' '));
 }
 
-/** What came back: `→ 3`, `ok`, `failed: not leader`, `no answer: timeout`. */
+/** An operation's result: `→ 3`, `ok`, `failed: not leader`, `unknown: timeout`. */
 export function answerText(operation: Pick<Operation, 'action' | 'input' | 'completion'>, limit = 40): string {
   const { completion } = operation;
   if (completion.type === 'fail') return `failed: ${cut(completion.error, limit)}`;
   if (completion.type === 'info') return `unknown: ${cut(completion.error, limit)}`;
-  const told = withoutOutcome(completion.output);
-  if (told !== undefined) return told === '' ? 'ok' : `ok ${cut(told, limit)}`;
+  const rest = withoutOutcome(completion.output);
+  if (rest !== undefined) return rest === '' ? 'ok' : `ok ${cut(rest, limit)}`;
   const plain = completion.output === null || completion.output === true;
   return plain && operation.input !== null ? 'ok' : visible(`→ ${jsonText(completion.output, limit)}`);
 }
 
-/** Of an answer that says `outcome: 'ok'` itself, the rest. */
+/** The other fields of an output that has `outcome: 'ok'`. */
 function withoutOutcome(output: Json): string | undefined {
   if (output === null || typeof output !== 'object' || Array.isArray(output)) return undefined;
   const { outcome, ...rest } = output as JsonObject;
@@ -97,11 +100,11 @@ function withoutOutcome(output: Json): string | undefined {
 const cut = (text: string, limit: number): string =>
   visible(text.length > limit ? `${text.slice(0, limit - 1)}…` : text);
 
-/** The way round: `T2 -rw-> T3 -wr-> T2`. */
+/** A dependency cycle: `T2 -rw-> T3 -wr-> T2`. */
 export const cycleText = (steps: readonly CycleStep[]): string =>
   [...steps.map(({ from, type }) => `T${from} -${type}->`), `T${steps[0]?.from}`].join(' ');
 
-/** The same for a terminal: the way round, and below it why each step is one. Nothing where there is no cycle. */
+/** The cycle, followed by the reason for each edge. Empty if there is no cycle. */
 export const cycleLines = (steps: readonly CycleStep[]): string[] =>
   steps.length === 0
     ? []
@@ -146,7 +149,7 @@ export function replayCommand(
   return [...words, ...(world === 'sim' ? [] : ['-w', world]), ...flags].join(' ');
 }
 
-/** `isolate n1`: the nemesis, its options, and whom it hit. */
+/** The nemesis with its options and targets: `isolate n1`. */
 export function faultText(fault: {
   readonly nemesis: string;
   readonly what: string;
@@ -158,7 +161,7 @@ export function faultText(fault: {
   return isNamed ? fault.what : `${fault.nemesis} ${fault.what}`;
 }
 
-/** Which switches differ: what the fixed variant has, and what the flawed one has in its place. */
+/** The switches that differ between the two variants. */
 export function variantDifferences(
   fixed: JsonObject,
   flawed: JsonObject,
@@ -170,7 +173,7 @@ export function variantDifferences(
     .map((name) => ({ name, fixed: show(fixed[name]), flawed: show(flawed[name]) }));
 }
 
-/** Begins with a capital letter, unless the first word is a name with digits (`n1`), and ends with a full stop. */
+/** Capitalizes the text, unless it starts with a name such as `n1`, and adds a full stop. */
 export function sentence(text: string): string {
   const trimmed = abridge(visible(text.trim()));
   if (trimmed === '') return '';
@@ -178,15 +181,12 @@ export function sentence(text: string): string {
   return /[.!?…]$/.test(first) ? first : `${first}.`;
 }
 
-/**
- * Long lists of values are cut to where they part from one another: that is what a person would look for. The
- * counterexample has them whole.
- */
+/** Shortens long lists of values to the part around their first difference. The counterexample has the full lists. */
 function abridge(text: string): string {
   const long = /\[([^[\]]{40,})\]/g;
   const lists = [...text.matchAll(long)].map(([, inside = '']) => inside.split(','));
   const [first = [], ...others] = lists;
-  const same = first.findIndex((item, place) => others.some((other) => other[place] !== item));
+  const same = first.findIndex((item, position) => others.some((other) => other[position] !== item));
   const shared = others.length === 0 ? 0 : same < 0 ? first.length : same;
   return text.replace(long, (whole, inside: string) => {
     const items = inside.split(',');
@@ -198,9 +198,9 @@ function abridge(text: string): string {
   });
 }
 
-/** A fault of a library breaks what its documentation promises; all else is a property. */
+/** Says whether a library's behaviour contradicts its documentation. Only then is it a bug. */
 export function documentationText({ isBroken, quote, source }: Documentation): string {
-  if (isBroken) return `broken: “${quote ?? ''}” (${source})`;
-  const said = quote === undefined ? `the documentation of ${source} promises nothing else` : `“${quote}” (${source})`;
-  return `a property, and no fault: ${said}`;
+  if (isBroken) return `contradicts the documentation: “${quote ?? ''}” (${source})`;
+  const basis = quote === undefined ? `the documentation of ${source} does not rule it out` : `“${quote}” (${source})`;
+  return `not a bug: ${basis}`;
 }

@@ -1,6 +1,6 @@
 /**
- * The scripts and the style, as text to be put into every page. Built once into `dist` by `build.mjs`; when the
- * harness runs from its sources they are bundled on the spot, so that no stale build can slip into a test.
+ * The scripts and styles that are inlined into every page. `build.mjs` bundles them into `dist`. When pitchpole runs from source
+ * they are bundled on demand, so that tests never use a stale build.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -9,7 +9,7 @@ import { HarnessError } from '../../harness/core/util/errors.ts';
 
 export interface Assets {
   readonly script: string;
-  /** For the page of all runs, which a server has. */
+  /** The script of the run list in `pitchpole serve`. */
   readonly runs: string;
   readonly style: string;
 }
@@ -51,7 +51,7 @@ function bundle(sources: URL): Assets {
     logLevel: 'silent',
   });
   const text = (ending: string): string => outputFiles.find(({ path }) => path.endsWith(ending))?.text ?? '';
-  // What is left of line breaks is in templates, where between tags they mean nothing.
+  // The remaining line breaks are in templates, and are insignificant between tags.
   const script = (name: string): string =>
     text(name)
       .replace(/\n +/g, '\n')

@@ -1,6 +1,6 @@
 /**
- * The page in a real browser, opened from a file: with JavaScript and without, light and dark, wide and narrow. Skipped with
- * one line where there is no Chromium.
+ * Tests the report in Chromium, opened from a file: with and without JavaScript, light and dark, wide and narrow. Skipped if
+ * Chromium is not installed.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -54,7 +54,7 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
     await page.context().close();
   });
 
-  it('comes alive without an error, a warning or a request', async () => {
+  it('starts without errors, warnings or requests', async () => {
     for (const file of [report, 'plain/index.html', `small/${pageName(small)}`]) {
       const { page, complaints } = await open(file);
       expect(complaints).toEqual([]);
@@ -62,7 +62,7 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
     }
   });
 
-  it('keeps every string of a target as text', async () => {
+  it('escapes all text from the system under test', async () => {
     const { page, complaints } = await open(`hostile/${pageName(hostile)}`);
     expect(await page.evaluate('window.pwned')).toBeUndefined();
     expect(await page.locator('#escaped, img, svg[onload]').count()).toBe(0);
@@ -76,7 +76,7 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
     await page.context().close();
   });
 
-  it('follows the keys, and keeps the selection in the address', async () => {
+  it('handles keys and keeps the selection in the URL', async () => {
     const { page, complaints } = await open(report);
     await page.keyboard.press('e');
     expect(await page.evaluate('location.hash')).toMatch(/^#stale-read\/flawed\/op\d+/);
@@ -101,7 +101,7 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
     await page.context().close();
   });
 
-  it('leads to one operation by its address', async () => {
+  it('selects the operation in the URL', async () => {
     const { page, complaints } = await open(`${report}#stale-read/fixed/op7`);
     expect(await page.innerText('aside.selected')).toContain('#7 ');
     expect(await page.innerText('aside.selected')).toContain('fixed run');
@@ -109,13 +109,13 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
     await page.context().close();
   });
 
-  it('opens a picture that is wider than the window at what must not be', async () => {
+  it('scrolls a wide timeline to the violation', async () => {
     const { page } = await open(report, { viewport: { width: 390, height: 900 } });
     await page.waitForFunction('document.querySelector(".flaw[open] .what-happened .lane-scroll").scrollLeft > 0');
     await page.context().close();
   });
 
-  it('filters the index while somebody types', async () => {
+  it('filters the index as the user types', async () => {
     const { page } = await open('plain/index.html');
     await page.getByRole('searchbox').fill('lock');
     expect(await page.innerText('#filter-count')).toBe('0 of 1');
@@ -125,7 +125,7 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
     await page.context().close();
   });
 
-  it('shows the smallest run first, the run that it was made from when asked, and when it was too late', async () => {
+  it('shows the shrunk run and its point of no return first, and the original run on request', async () => {
     const { page, complaints } = await open(`small/${pageName(small)}`);
     const text = await page.innerText('.what-happened');
     expect(text).toContain('The smallest run that still fails: ');
@@ -143,7 +143,7 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
     ['dark', 1280],
     ['light', 390],
     ['dark', 390],
-  ] as const)('is legible and reachable for everybody: %s, %i wide', async (colorScheme, width) => {
+  ] as const)('is accessible: %s, %i px wide', async (colorScheme, width) => {
     for (const file of [report, 'plain/index.html']) {
       const { page } = await open(file, { colorScheme, viewport: { width, height: 900 }, bypassCSP: true });
       expect(await violationsIn(page)).toEqual([]);

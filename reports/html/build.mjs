@@ -1,6 +1,6 @@
 /**
  * Bundles the report's app into `dist/reports/html`, after `tsc` has filled `dist`: `node reports/html/build.mjs`.
- * Fails when the script outgrows its limit, because every report carries it.
+ * Fails if the script exceeds its size limit, because every page includes it.
  */
 import { writeAssets } from '../../dist/reports/html/assets.js';
 

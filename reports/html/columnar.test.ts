@@ -10,7 +10,7 @@ const pageOf = (operations: number, hostile = false) => {
   return findingPage(finding, fixtureSuite([finding]));
 };
 
-it('what is packed comes back as it was', () => {
+it('round-trips a page', () => {
   for (const page of [pageOf(400), pageOf(400, true), pageOf(historyCap + 1)]) {
     expect(unpack(pack(page))).toEqual(JSON.parse(JSON.stringify(page)));
   }

@@ -1,6 +1,6 @@
 /**
- * A page as text: operations as columns, because gzip likes like beside like (10 000 operations: about 130 KB as
- * base64, a third of what rows take). Read again by the browser, so nothing of Node is used here.
+ * Serializes a page's data. Operations are stored as columns, which gzip compresses to a third of the size of rows (about 130 KB
+ * of base64 for 10,000 operations). The browser runs this code too, so it must not use Node APIs.
  */
 
 import type { Outcome } from '../../harness/core/measure/series.ts';
@@ -12,7 +12,7 @@ import type { RunPage } from '../run-page.ts';
 interface Times {
   /** Differences from one call to the next. */
   readonly called: readonly Nanos[];
-  /** -1 where the operation was still open. */
+  /** -1 if the operation never returned. */
   readonly took: readonly Nanos[];
   /** `o`, `f` or `i` for each. */
   readonly types: string;
@@ -23,12 +23,12 @@ interface Columns extends Times {
   readonly process: readonly number[];
   readonly node: readonly number[];
   readonly action: readonly number[];
-  /** -1 where there is none. */
+  /** -1 if the operation has no key. */
   readonly key: readonly number[];
   readonly input: readonly Json[];
   /** Output or error. */
   readonly results: readonly Json[];
-  /** A failed operation's output, by place in the columns. */
+  /** The outputs of failed operations, by row. */
   readonly failedOutputs: readonly (readonly [number, Json])[];
   /** `m`, `f` or `-` for each. */
   readonly phases: string;
@@ -75,19 +75,19 @@ function packRun(run: RunPage | undefined): Packed<RunPage> | undefined {
   const { history, outcomes, ...others } = run;
   const rest = outcomes === undefined ? others : { ...others, times: toTimes(outcomes) };
   if (history === undefined) return rest;
-  const { operations, ...remembered } = history;
-  return { ...rest, history: { ...remembered, columns: toColumns(operations) } };
+  const { operations, ...metadata } = history;
+  return { ...rest, history: { ...metadata, columns: toColumns(operations) } };
 }
 
 function unpackRun({ history, times, ...others }: Packed<RunPage>): RunPage {
   const rest = times === undefined ? others : { ...others, outcomes: fromTimes(times) };
   if (history === undefined) return rest;
-  const { columns, ...remembered } = history;
-  return { ...rest, history: { ...remembered, operations: fromColumns(columns) } };
+  const { columns, ...metadata } = history;
+  return { ...rest, history: { ...metadata, operations: fromColumns(columns) } };
 }
 
 const toTimes = (outcomes: readonly Outcome[]): Times => ({
-  called: outcomes.map(({ calledAt }, place) => calledAt - (outcomes[place - 1]?.calledAt ?? 0)),
+  called: outcomes.map(({ calledAt }, position) => calledAt - (outcomes[position - 1]?.calledAt ?? 0)),
   took: outcomes.map(({ calledAt, returnedAt }) => (returnedAt === undefined ? -1 : returnedAt - calledAt)),
   types: outcomes.map(({ completion }) => completion.type.charAt(0)).join(''),
 });
@@ -96,10 +96,10 @@ const endings = { o: { type: 'ok' }, f: { type: 'fail' }, i: { type: 'info' } } 
 
 function fromTimes({ called, took, types }: Times): Outcome[] {
   let calledAt = 0;
-  return called.map((step, place) => {
+  return called.map((step, position) => {
     calledAt += step;
-    const duration = took[place] ?? -1;
-    const completion = endings[types.charAt(place) as keyof typeof endings];
+    const duration = took[position] ?? -1;
+    const completion = endings[types.charAt(position) as keyof typeof endings];
     return duration < 0 ? { calledAt, completion } : { calledAt, returnedAt: calledAt + duration, completion };
   });
 }
@@ -114,11 +114,12 @@ export function toColumns(operations: readonly Operation[]): Columns {
     return words.push(text) - 1;
   };
   const failedOutputs: [number, Json][] = [];
-  for (const [place, { completion }] of operations.entries()) {
-    if (completion.type === 'fail' && completion.output !== undefined) failedOutputs.push([place, completion.output]);
+  for (const [position, { completion }] of operations.entries()) {
+    if (completion.type === 'fail' && completion.output !== undefined)
+      failedOutputs.push([position, completion.output]);
   }
   return {
-    index: operations.map(({ index }, place) => index - (operations[place - 1]?.index ?? 0)),
+    index: operations.map(({ index }, position) => index - (operations[position - 1]?.index ?? 0)),
     process: operations.map(({ process }) => process),
     node: operations.map(({ node }) => word(node)),
     action: operations.map(({ action }) => word(action)),
@@ -137,20 +138,20 @@ export function fromColumns(columns: Columns): Operation[] {
   const word = (number: number | undefined): string => columns.words[number ?? -1] ?? '';
   let index = 0;
   const times = fromTimes(columns);
-  return columns.index.map((step, place) => {
+  return columns.index.map((step, position) => {
     index += step;
-    const key = columns.key[place] ?? -1;
-    const phase = columns.phases.charAt(place);
-    const { calledAt, returnedAt } = times[place] as Outcome;
-    // Filled in, not spread: that takes several times as long, while the page waits.
+    const key = columns.key[position] ?? -1;
+    const phase = columns.phases.charAt(position);
+    const { calledAt, returnedAt } = times[position] as Outcome;
+    // Optional fields are assigned below. Spreading them is several times slower and delays the page load.
     const operation: { -readonly [K in keyof Operation]: Operation[K] } = {
       index,
-      process: columns.process[place] ?? 0,
-      node: word(columns.node[place]),
-      action: word(columns.action[place]),
-      input: columns.input[place] ?? null,
+      process: columns.process[position] ?? 0,
+      node: word(columns.node[position]),
+      action: word(columns.action[position]),
+      input: columns.input[position] ?? null,
       calledAt,
-      completion: completionOf(columns.types.charAt(place), columns.results[place] ?? null, failed.get(place)),
+      completion: completionOf(columns.types.charAt(position), columns.results[position] ?? null, failed.get(position)),
     };
     if (key >= 0) operation.key = word(key);
     if (returnedAt !== undefined) operation.returnedAt = returnedAt;

@@ -7,7 +7,7 @@ import { valid } from '../../harness/core/model/verdict.ts';
 import { fixtureFinding, fixtureSuite } from '../fixtures.ts';
 import { renderFinding } from './render.ts';
 
-/** Ten calls a second for twenty seconds, none answered from the fifth on until `back`. */
+/** Ten requests per second for 20 s. None succeeds from 5 s until `back`. */
 const history = (back: number) =>
   historyOf({
     operations: Array.from({ length: 200 }, (_, place) => {
@@ -32,42 +32,42 @@ const stability: StabilityMap = {
 
 function pageOf(change: Partial<Finding['flaws'][number]> = {}, checker = 'goodput'): string {
   const finding = fixtureFinding();
-  const judged = (run: RunResult | undefined, back: number) => ({
+  const checked = (run: RunResult | undefined, back: number) => ({
     ...(run as RunResult),
     history: history(back),
-    verdicts: [valid(checker, 'judged')],
+    verdicts: [valid(checker, 'checked')],
   });
   const flaws = finding.flaws.map((flaw) => ({
     ...flaw,
-    flawed: judged(flaw.flawed, 20_000),
-    fixed: judged(flaw.fixed, 9000),
+    flawed: checked(flaw.flawed, 20_000),
+    fixed: checked(flaw.fixed, 9000),
     ...change,
   }));
   const page = renderFinding({ ...finding, flaws }, fixtureSuite());
   return page.slice(page.indexOf('<body>'), page.indexOf('<template'));
 }
 
-it('says and draws how long goodput was down after the trigger was gone', () => {
+it('shows how long goodput stayed down after the trigger ended', () => {
   const page = pageOf();
   const section = page.slice(page.indexOf('<h3>Goodput</h3>'), page.indexOf('Show as table'));
   const texts = (expression: RegExp): unknown => [...section.matchAll(expression)].map(([, text]) => text);
-  expect(texts(/<p>(The .*?)<\/p>/g)).toEqual([
-    'The buggy run: the trigger was gone after 8 s, and goodput was still down when the load ended, 11.9 s later.',
-    'The fixed run: the trigger was gone after 8 s, and goodput was back 900 ms later.',
+  expect(texts(/<p>(In the .*?)<\/p>/g)).toEqual([
+    'In the buggy run, the trigger ended at 8 s and goodput had not recovered when the load ended, 11.9 s later.',
+    'In the fixed run, the trigger ended at 8 s and goodput recovered 900 ms later.',
   ]);
-  expect(texts(/>((?:down for|back after) .*?)<\/text>/g)).toEqual(['down for 11.9 s', 'back after 900 ms']);
+  expect(texts(/>((?:down for|recovered after) .*?)<\/text>/g)).toEqual(['down for 11.9 s', 'recovered after 900 ms']);
 });
 
-it('leaves goodput out where no checker looked at it', () => {
+it('omits goodput if it was not checked', () => {
   expect(pageOf({}, 'linearizable').includes('<h3>Goodput</h3>')).toBe(false);
 });
 
-it('shows a stability map as a table that reads without colours, and keeps its words as text', () => {
+it('shows the stability map as a table that needs no colours, with escaped text', () => {
   const page = pageOf({ stability });
   const text = page
     .slice(page.indexOf('Stability map of'), page.indexOf('</table>', page.indexOf('Stability map of')))
     .replace(/<[^>]+>/g, ' ')
     .replace(/\s+/g, ' ');
-  expect(text).toContain('2.0 s ✕ stays away – overloaded 1.0 s ✓ 0.4 s – overloaded 50 100');
+  expect(text).toContain('2.0 s ✕ not recovered – overloaded 1.0 s ✓ 0.4 s – overloaded 50 100');
   expect(page.includes('Trigger: &lt;img src=x>, latencyMs 20')).toBe(true);
 });

@@ -1,9 +1,8 @@
 /**
- * Renders the one-file pages: markup that reads with JavaScript off, the app, and the data that it unpacks.
+ * Renders self-contained HTML pages: markup that is readable without JavaScript, the app, and its data.
  *
- * No string of a target is ever pasted into markup here. All text goes through the
- * renderer, which escapes it; data is base64; and the content security policy allows exactly the script and the style
- * whose hashes it names, and nothing from anywhere.
+ * Text from the system under test is never concatenated into markup. The renderer escapes it, the data is base64, and the
+ * content security policy allows only the inlined script and style.
  */
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
@@ -28,7 +27,7 @@ import { firstState, noActions } from './view/state.ts';
 /** The report of one finding, as one HTML file. */
 export function renderFinding(finding: Finding, suite: SuiteResult): string {
   const page = findingPage(finding, suite);
-  const body = html`<main class="still"><${Head} page=${page} /><${Chain} finding=${finding} />
+  const body = html`<main class="static"><${Head} page=${page} /><${Chain} finding=${finding} />
     <div id="page"><${Page} page=${page} state=${firstState(page)} actions=${noActions} slots=${{}} /></div>
     <${Foot} page=${page} /></main>` as VNode;
   return document({
@@ -39,7 +38,7 @@ export function renderFinding(finding: Finding, suite: SuiteResult): string {
   });
 }
 
-/** How much the patterns of a target find. @param index the page of the run that it belongs to */
+/** The mutation report of a target. @param index the index page of the suite, if it is part of one */
 export function renderMutants(result: MutationResult, index?: string): string {
   return document({
     title: `Mutants of ${result.target}`,
@@ -52,8 +51,8 @@ export function renderMutants(result: MutationResult, index?: string): string {
 /**
  * The index of all findings.
  *
- * @param previous the statuses of an earlier run, to tell what is new
- * @param mutations of targets that are in it, with pages of their own
+ * @param previous the earlier status of each pattern, used to mark new failures
+ * @param mutations mutation results to link to
  */
 export function renderIndex(
   suite: SuiteResult,
@@ -87,7 +86,7 @@ export interface Parts {
   readonly data: string;
 }
 
-/** One file; only the page of all runs may ask for more, and only the server that it came from. */
+/** Builds the HTML file. Only the run list may make requests, and only to its own server. */
 export function document(parts: Parts): string {
   const { script: app, runs, style } = assets();
   const isServed = parts.kind === 'runs';

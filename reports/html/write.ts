@@ -1,4 +1,4 @@
-/** Puts a suite's pages beside its histories, so that the links between them hold. */
+/** Writes a suite's pages next to its histories, so that relative links work. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SuiteResult } from '../../harness/core/model/finding.ts';
@@ -8,7 +8,7 @@ import { mutantsPageName } from '../mutants.ts';
 import { renderFinding, renderIndex, renderMutants } from './render.ts';
 import type { PreviousStatuses } from './view/index-page.ts';
 
-/** @returns the paths of what was written; the index is the last. */
+/** @returns the paths of the pages, with the index last. */
 export function writePages(
   suite: SuiteResult,
   folder: string,

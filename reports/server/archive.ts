@@ -1,4 +1,4 @@
-/** The runs below a folder, each as few lines: read once, and again only when its result has changed. */
+/** Summarizes the runs in a folder. A summary is cached until the run's result changes. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SuiteResult } from '../../harness/core/model/finding.ts';
@@ -9,8 +9,8 @@ import type { Overview, StoredRun, Trend, TrendPoint } from './overview.ts';
 
 export type ReadSuite = (folder: string) => SuiteResult;
 
-/** More would make a page that nobody reads to its end. */
-const mostRuns = 200;
+/** Older runs are not listed. */
+const maxRuns = 200;
 
 export interface Archive {
   overview(): Overview;
@@ -18,7 +18,7 @@ export interface Archive {
   run(id: string): StoredRun | undefined;
 }
 
-/** @param read throws where a folder holds no result that can be read */
+/** @param read throws if a folder has no readable result */
 export function createArchive(root: string, read: ReadSuite): Archive {
   const known = new Map<string, { readonly changed: string; readonly run: StoredRun }>();
 
@@ -38,7 +38,7 @@ export function createArchive(root: string, read: ReadSuite): Archive {
     run: (id) => (idsBelow(root).includes(id) ? runOf(id) : undefined),
     overview() {
       const ids = idsBelow(root);
-      const runs = ids.slice(0, mostRuns).flatMap((id) => runOf(id) ?? []);
+      const runs = ids.slice(0, maxRuns).flatMap((id) => runOf(id) ?? []);
       return {
         root,
         live: ids.flatMap((id) => {
@@ -46,14 +46,14 @@ export function createArchive(root: string, read: ReadSuite): Archive {
           return live === undefined ? [] : [{ id, ...live }];
         }),
         runs: runs.map(withoutResults),
-        older: Math.max(0, ids.length - mostRuns),
+        older: Math.max(0, ids.length - maxRuns),
         trends: trendsOf(runs),
       };
     },
   };
 }
 
-/** The newest first. */
+/** Run ids, newest first. */
 function idsBelow(root: string): string[] {
   if (!existsSync(root)) return [];
   return readdirSync(root, { withFileTypes: true })
@@ -94,7 +94,7 @@ function summarized(id: string, folder: string, read: ReadSuite): StoredRun {
   };
 }
 
-/** The page asks for all runs again and again, and shows of them only the sums. */
+/** The run list is polled and shows only totals, so omit the results of each pattern. */
 function withoutResults({ summary, ...run }: StoredRun): Overview['runs'][number] {
   if (summary === undefined) return run;
   const { results: _, ...sums } = summary;

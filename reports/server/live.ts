@@ -1,6 +1,6 @@
 /**
- * How far a run has come, as a file in its folder, so that another process can show it. It goes when the run has ended; where the
- * process died before that, the file stays, and nobody takes the run for one that is going on.
+ * Writes a run's progress to a file in its folder, for `pitchpole serve`. The file is removed when the run ends. A file left by a
+ * process that died is ignored.
  */
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ import type { LiveRun } from './overview.ts';
 const fileName = 'live.json';
 const savedEvery = 500;
 
-/** @param write does it, or leaves it where the disk is full */
+/** @param write runs a write, and tolerates a full disk */
 export function createLiveFile(
   folder: string,
   write: (action: () => void) => void,
@@ -23,7 +23,7 @@ export function createLiveFile(
   const save = (): void => {
     saved = performance.now();
     write(() => {
-      // Whole or not at all: somebody may be reading it.
+      // Replace the file atomically, because the server may be reading it.
       writeFileSync(`${file}.part`, JSON.stringify({ ...live, running: [...running.values()] }));
       renameSync(`${file}.part`, file);
     });
@@ -40,12 +40,12 @@ export function createLiveFile(
       },
       finding(finding) {
         running.delete(finding.pattern.id);
-        const told = {
+        const result = {
           pattern: finding.pattern.id,
           status: displayStatus(finding),
           sentence: findingSentence(finding),
         };
-        if (live !== undefined) live = { ...live, done: [...live.done, told] };
+        if (live !== undefined) live = { ...live, done: [...live.done, result] };
         save();
       },
       end() {},
@@ -54,20 +54,20 @@ export function createLiveFile(
   };
 }
 
-/** Of a folder of results, where a process is still at work in it. */
+/** The progress of the run in a folder, if its process is still alive. */
 export function readLive(folder: string): LiveRun | undefined {
   try {
     const live = JSON.parse(readFileSync(join(folder, fileName), 'utf8')) as LiveRun;
     return isAlive(live.process) ? live : undefined;
   } catch {
-    // There is none, or it has just gone.
+    // The file does not exist, or was just removed.
     return undefined;
   }
 }
 
 function isAlive(id: number): boolean {
   try {
-    // Sends nothing: it only asks whether there is such a process.
+    // Signal 0 only checks that the process exists.
     return process.kill(id, 0);
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'EPERM';

@@ -1,9 +1,9 @@
-/** What is known of the runs below a folder: plain data, which the page in the browser asks for again and again. */
+/** The data about past and current runs that the run list polls. */
 import type { WorldKind } from '../../harness/core/model/types.ts';
 import type { SuiteProgress } from '../reporter.ts';
 import type { DisplayStatus } from '../status.ts';
 
-/** A run that goes on. */
+/** A run in progress. */
 export interface LiveRun {
   readonly process: number;
   readonly world: WorldKind;
@@ -13,12 +13,12 @@ export interface LiveRun {
 }
 
 export interface PatternResult {
-  /** Its id, with the world where that is not the simulator. */
+  /** The pattern's id, plus the world unless it is the simulator. */
   readonly pattern: string;
   readonly title: string;
   readonly status: DisplayStatus;
   readonly sentence: string;
-  /** The file of its report. */
+  /** The file name of its HTML report. */
   readonly page: string;
 }
 
@@ -34,7 +34,7 @@ export interface RunSummary {
   readonly milliseconds: number;
   readonly interrupted: boolean;
   readonly statuses: readonly (readonly [status: DisplayStatus, count: number])[];
-  /** Its reports were written. */
+  /** True if the HTML report was written. */
   readonly hasPage: boolean;
   readonly results: readonly PatternResult[];
 }
@@ -42,7 +42,7 @@ export interface RunSummary {
 export interface StoredRun<Summary = RunSummary> {
   readonly id: string;
   readonly summary?: Summary;
-  /** Why there is none. */
+  /** Why the result could not be read. */
   readonly unreadable?: string;
 }
 
@@ -52,20 +52,20 @@ export interface TrendPoint {
   readonly hasPage: boolean;
 }
 
-/** What a pattern came to in the runs that had it. */
+/** A pattern's results over time. */
 export interface Trend {
   readonly pattern: string;
   readonly page: string;
-  /** The oldest first, at least one. */
+  /** Oldest first. Never empty. */
   readonly points: readonly TrendPoint[];
 }
 
 export interface Overview {
   readonly root: string;
   readonly live: readonly (LiveRun & { readonly id: string })[];
-  /** The newest first, without the results of their patterns. */
+  /** Newest first, without the results of each pattern. */
   readonly runs: readonly StoredRun<Omit<RunSummary, 'results'>>[];
-  /** How many are left out. */
+  /** The number of older runs that are not listed. */
   readonly older: number;
   readonly trends: readonly Trend[];
 }
@@ -76,7 +76,7 @@ export interface Change {
   readonly after?: PatternResult;
 }
 
-/** Pattern by pattern, what each of two runs has found. */
+/** Pairs the results of two runs by pattern. */
 export function changesBetween(before: RunSummary, after: RunSummary): Change[] {
   const patterns = new Set([...before.results, ...after.results].map(({ pattern }) => pattern));
   const find = ({ results }: RunSummary, wanted: string): PatternResult | undefined =>
@@ -91,5 +91,5 @@ export function changesBetween(before: RunSummary, after: RunSummary): Change[] 
   });
 }
 
-/** `2026-12-21 08:58`, in UTC, where the id tells it. */
+/** The time in a run id, in UTC: `2026-12-21 08:58`. Other ids are returned unchanged. */
 export const dateOf = (id: string): string => id.replace(/^(\d{4}-\d\d-\d\d)-(\d\d)(\d\d)\d\d-.*$/, '$1 $2:$3');

@@ -1,4 +1,4 @@
-/** The pages of `pitchpole serve`: all runs with what goes on just now, and two runs side by side. */
+/** The pages of `pitchpole serve`: the run list and the comparison of two runs. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { formatCount } from '../../harness/core/measure/format.ts';
@@ -23,7 +23,7 @@ import {
   type Trend,
 } from './overview.ts';
 
-/** Results of a pattern that fit side by side. */
+/** The number of results shown in a trend. */
 const shownPoints = 20;
 
 const Status = ({ status }: { status: DisplayStatus }): VNode =>
@@ -31,14 +31,14 @@ const Status = ({ status }: { status: DisplayStatus }): VNode =>
 
 const reportOf = (run: string, page: string): string => `./runs/${encodeURIComponent(run)}/${encodeURIComponent(page)}`;
 
-/** @param lost the server does not answer any more; what is shown may be old */
-export function RunsPage({ overview, lost = false }: { overview: Overview; lost?: boolean }): VNode {
+/** @param disconnected true if the server stopped responding, so the data may be stale */
+export function RunsPage({ overview, disconnected = false }: { overview: Overview; disconnected?: boolean }): VNode {
   const { root, live, runs, older, trends } = overview;
   return html`<main class="live index">
     <header class="verdict"><p class="crumb">${root}</p><h1>Runs</h1>
-      <p role="status">${lost ? 'The server does not answer any more: start `pitchpole serve` again.' : ''}</p></header>
+      <p role="status">${disconnected ? 'The server is not responding. Restart `pitchpole serve`.' : ''}</p></header>
     ${live.map((run) => html`<${Live} key=${run.id} run=${run} />`)}
-    ${runs.length === 0 ? html`<p>There is no finished run here yet. Start one with <code>npx pitchpole run</code>.</p>` : html`<${Runs} runs=${runs} />`}
+    ${runs.length === 0 ? html`<p>No finished runs yet. Start one with <code>npx pitchpole run</code>.</p>` : html`<${Runs} runs=${runs} />`}
     ${older === 0 ? null : html`<p class="quiet">${plural(older, 'older run')} not shown.</p>`}
     ${trends.length === 0 ? null : html`<${Trends} trends=${trends} />`}
   </main>` as VNode;
@@ -60,29 +60,40 @@ function Live({ run }: { run: Overview['live'][number] }): VNode {
 }
 
 function Runs({ runs }: Pick<Overview, 'runs'>): VNode {
-  const heads = ['before', 'after', 'run', 'result', 'seeds', 'runs', 'operations', 'faults', 'unknown', 'took'];
+  const heads = [
+    'before',
+    'after',
+    'run',
+    'result',
+    'seeds',
+    'runs',
+    'operations',
+    'faults',
+    'inconclusive',
+    'duration',
+  ];
   return html`<section><h2>Finished runs</h2>
     <form action="./compare">
-      <${Table} label="Finished runs" heads=${heads}>${runs.map(({ id, summary, unreadable }, place) => {
+      <${Table} label="Finished runs" heads=${heads}>${runs.map(({ id, summary, unreadable }, position) => {
         if (summary === undefined)
           return html`<tr key=${id}><td></td><td></td><td>${id}</td><td colspan="7">${unreadable}</td></tr>`;
         const { statuses, seeds, runs: count, operations, faults, unknowns, milliseconds } = summary;
         const choose = (name: string, chosen: boolean): VNode =>
           html`<td><input type="radio" name=${name} value=${id} defaultChecked=${chosen} aria-label=${`${name}: ${id}`} /></td>` as VNode;
         const sums = [seeds, count, operations, faults, unknowns].map(formatCount);
-        return html`<tr key=${id}>${choose('before', place === 1)}${choose('after', place === 0)}
+        return html`<tr key=${id}>${choose('before', position === 1)}${choose('after', position === 0)}
           <td>${summary.hasPage ? html`<a href=${reportOf(id, 'index.html')}>${dateOf(id)}</a>` : dateOf(id)}<div class="quiet">${summary.command}</div></td>
           <td>${countOutcomes(statuses).map(([outcome, number]) => html`<div class=${`status ${outcome.toLowerCase()}`}>${outcomeGlyphs[outcome]} ${formatCount(number)} ${outcome}</div>`)}${summary.interrupted ? html`<div class="quiet">interrupted</div>` : null}</td>
           ${[...sums, durationText(milliseconds * 1e6)].map((text) => html`<td class="number">${text}</td>`)}</tr>`;
       })}<//>
-      ${runs.length < 2 ? null : html`<button>Compare the two chosen runs</button>`}
+      ${runs.length < 2 ? null : html`<button>Compare selected runs</button>`}
     </form></section>` as VNode;
 }
 
 function Trends({ trends }: Pick<Overview, 'trends'>): VNode {
   const isFailing = ({ points }: Trend): boolean => points.slice(-1).some(({ status }) => needsAttention(status));
   return html`<section><h2>Trends</h2>
-    <p class="quiet">What each pattern came to in its last ${shownPoints} runs, the newest on the right.</p>
+    <p class="quiet">The last ${shownPoints} results of each pattern, newest on the right.</p>
     <${Table} label="Trends by pattern" heads=${['pattern', 'results', 'now']}>${trends
       .toSorted((a, b) => Number(isFailing(b)) - Number(isFailing(a)))
       .map(
@@ -91,14 +102,14 @@ function Trends({ trends }: Pick<Overview, 'trends'>): VNode {
       )}<//></section>` as VNode;
 }
 
-/** Only what is worth a look is a link: nobody wants to step through a thousand of them. */
+/** Links only the latest result and those that did not pass, to limit the number of tab stops. */
 function pointsOf({ page, points }: Trend): VNode[] {
   const shown = points.slice(-shownPoints);
-  return shown.map(({ run, status, hasPage }, place) => {
+  return shown.map(({ run, status, hasPage }, position) => {
     const words = `${dateOf(run)}: ${statusLabel(status)}`;
     const mark = html`<span aria-hidden="true">${statusGlyph(status)}</span><span class="sr">${words} </span>`;
     const about = { key: run, class: `status ${statusClass(status)}`, title: words };
-    return hasPage && (place === shown.length - 1 || needsAttention(status))
+    return hasPage && (position === shown.length - 1 || needsAttention(status))
       ? (html`<a ...${about} href=${reportOf(run, page)}>${mark}</a>` as VNode)
       : (html`<span ...${about}>${mark}</span>` as VNode);
   });
@@ -127,8 +138,8 @@ export function ComparePage({ before, after }: { before: Compared; after: Compar
     ['runs', ({ runs }) => formatCount(runs)],
     ['operations', ({ operations }) => formatCount(operations)],
     ['faults', ({ faults }) => formatCount(faults)],
-    ['unknown', ({ unknowns }) => formatCount(unknowns)],
-    ['took', ({ milliseconds }) => durationText(milliseconds * 1e6)],
+    ['inconclusive', ({ unknowns }) => formatCount(unknowns)],
+    ['duration', ({ milliseconds }) => durationText(milliseconds * 1e6)],
   ];
   const sides = [before, after];
   const name = ({ id, summary }: Compared): VNode | string =>
@@ -140,13 +151,13 @@ export function ComparePage({ before, after }: { before: Compared; after: Compar
         <td><${Result} run=${before} result=${change.before} /></td><td><${Result} run=${after} result=${change.after} /></td></tr>`,
     )}<//>` as VNode;
   return html`<main class="live index">
-    <header class="verdict"><p class="crumb"><a href="./">All runs</a></p><h1>Two runs side by side</h1>
-      <p class="sentence">${different.length === 0 ? 'Every pattern came to the same in both runs.' : `${plural(different.length, 'pattern')} of ${formatCount(changes.length)} came to something else.`}</p></header>
-    ${different.length === 0 ? null : html`<section><h2>What differs</h2>${table('What differs', different)}</section>`}
-    <section><h2>The runs</h2><${Table} label="The runs" heads=${heads}>
+    <header class="verdict"><p class="crumb"><a href="./">All runs</a></p><h1>Run comparison</h1>
+      <p class="sentence">${different.length === 0 ? 'Every pattern has the same result in both runs.' : `The result changed for ${formatCount(different.length)} of ${plural(changes.length, 'pattern')}.`}</p></header>
+    ${different.length === 0 ? null : html`<section><h2>Changed</h2>${table('Changed', different)}</section>`}
+    <section><h2>Runs</h2><${Table} label="Runs" heads=${heads}>
       <tr><th scope="row">report</th>${sides.map((side) => html`<td>${name(side)}</td>`)}</tr>
       ${rows.map(([label, value]) => html`<tr><th scope="row">${label}</th>${sides.map(({ summary }) => html`<td>${value(summary)}</td>`)}</tr>`)}<//></section>
-    ${same.length === 0 ? null : html`<section><h2>What is the same</h2>${table('What is the same', same)}</section>`}
+    ${same.length === 0 ? null : html`<section><h2>Unchanged</h2>${table('Unchanged', same)}</section>`}
   </main>` as VNode;
 }
 

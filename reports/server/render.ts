@@ -1,4 +1,4 @@
-/** The server's pages as HTML. They can be read with JavaScript off; with it the page of all runs follows what goes on. */
+/** Renders the server's pages. They work without JavaScript; with it, the run list updates itself. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { render } from 'preact-render-to-string';
@@ -8,7 +8,7 @@ import { type Compared, ComparePage, RunsPage } from './pages.ts';
 
 export const renderRuns = (overview: Overview): string =>
   document({
-    title: 'Runs of pitchpole',
+    title: 'pitchpole: runs',
     kind: 'runs',
     body: render(html`<div id="page"><${RunsPage} overview=${overview} /></div>` as VNode),
     data: '',
@@ -16,7 +16,7 @@ export const renderRuns = (overview: Overview): string =>
 
 export const renderComparison = (before: Compared, after: Compared): string =>
   document({
-    title: 'Two runs of pitchpole',
+    title: 'pitchpole: run comparison',
     kind: 'index',
     body: render(html`<div id="page"><${ComparePage} before=${before} after=${after} /></div>` as VNode),
     data: '',

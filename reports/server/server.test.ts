@@ -1,4 +1,4 @@
-/** The server of past runs, on loopback: what it shows, and that it reads nothing outside of its folder. */
+/** Tests the run server on loopback: its pages, and that it serves nothing outside its folder. */
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { get, type Server } from 'node:http';
@@ -25,7 +25,7 @@ beforeAll(async () => {
   const good = fixtureFinding({ operations: 40 });
   const bad = fixtureFinding({ operations: 40, status: 'regressed', hostile: true });
   for (const [place, id] of ids.entries()) save(id, place === 0 ? good : bad);
-  writeFileSync(join(folder, 'secret.txt'), 'not for everybody');
+  writeFileSync(join(folder, 'secret.txt'), 'private content');
   symlinkSync(join(folder, 'secret.txt'), join(root, ids[0], 'way-out.txt'));
   server = createRunServer({ root, readSuite: (run) => readSuite(run, 'findings') });
   server.listen(0, '127.0.0.1');
@@ -45,7 +45,7 @@ function save(id: string, finding: Finding): void {
   writePages(suite, store.folder);
 }
 
-/** The path goes out as it is written here, and not tidied up before. */
+/** Sends the path as written, without normalizing it. */
 async function ask(
   path: string,
   host = 'localhost',
@@ -58,7 +58,7 @@ async function ask(
   return { status: response.statusCode, type: response.headers['content-type'], text };
 }
 
-it('tells past runs, the newest first, and since when a pattern fails', async () => {
+it('lists past runs, newest first, and when a pattern started failing', async () => {
   const { text } = await ask('/');
   expect([...text.matchAll(/index\.html">(.*?)<\/a>/g)].map(([, date]) => date)).toEqual([
     '2026-12-21 02:00',
@@ -68,7 +68,7 @@ it('tells past runs, the newest first, and since when a pattern fails', async ()
   expect(text).toContain('FAIL (regressed) since 2026-12-20 02:00 (2 runs); before that PASS (reproduced)');
 });
 
-it('links the report of a run as soon as it is written, which is after the result', async () => {
+it("links a run's report once it is written, after the result", async () => {
   const id = '2026-12-18-020000-00000000';
   const suite = { ...fixtureSuite([fixtureFinding({ operations: 40 })]), id };
   const store = createStore(root, id);
@@ -79,15 +79,15 @@ it('links the report of a run as soon as it is written, which is after the resul
   rmSync(store.folder, { recursive: true });
 });
 
-it('sets two runs side by side, what differs first', async () => {
+it('compares two runs, changes first', async () => {
   const { text } = await ask(`/compare?before=${ids[0]}&after=${ids[1]}`);
-  expect(text).toContain('1 pattern of 1 came to something else.');
-  expect(text.indexOf('What differs')).toBeGreaterThan(0);
-  expect((await ask(`/compare?before=${ids[1]}&after=${ids[2]}`)).text).toContain('came to the same in both runs');
+  expect(text).toContain('The result changed for 1 of 1 pattern.');
+  expect(text.indexOf('<h2>Changed</h2>')).toBeGreaterThan(0);
+  expect((await ask(`/compare?before=${ids[1]}&after=${ids[2]}`)).text).toContain('has the same result in both runs');
   expect((await ask('/compare?before=..&after=x')).status).toBe(404);
 });
 
-it('shows a run while it goes on, and not when its process is gone', async () => {
+it('shows a run in progress only while its process is alive', async () => {
   const id = '2026-12-22-020000-00000004';
   mkdirSync(join(root, id));
   const { reporter, remove } = createLiveFile(join(root, id), (action) => action());
@@ -95,13 +95,13 @@ it('shows a run while it goes on, and not when its process is gone', async () =>
   reporter.start({ version: '0.1.0', world: 'sim', baseSeed: 1, seeds: 8, patterns });
   reporter.finding(fixtureFinding({ operations: 40, status: 'regressed' }));
   expect((await ask('/')).text).toMatch(/Running now: 2026-12-22 02:00.* 1 of 2 patterns in the simulator/s);
-  // No process has this number.
+  // No process has this id.
   writeFileSync(join(root, id, 'live.json'), JSON.stringify({ process: 2 ** 30, patterns, done: [], running: [] }));
   expect((await ask('/')).text).not.toContain('Running now: 2026');
   remove();
 });
 
-it('serves what is in the folder of runs, and all but its own pages as text', async () => {
+it('serves the runs folder, with unknown file types as plain text', async () => {
   expect(await ask(`/runs/${ids[0]}/index.html`)).toMatchObject({ status: 200, type: 'text/html; charset=utf-8' });
   writeFileSync(join(root, ids[0], 'n1.log'), hostileStrings[0]);
   expect(await ask(`/runs/${ids[0]}/n1.log`)).toEqual({
@@ -123,12 +123,12 @@ it.each([
   '/runs/',
   '/secret.txt',
   '//secret.txt',
-])('leaves the folder by no path: %s', async (path) => {
-  expect((await ask(path)).text).not.toContain('not for everybody');
+])('serves nothing outside the folder: %s', async (path) => {
+  expect((await ask(path)).text).not.toContain('private content');
   expect((await ask(path)).status).toBe(404);
 });
 
-it('answers to no name but its own, so that no other site can read it', async () => {
+it('rejects unknown host names, to prevent DNS rebinding', async () => {
   expect((await ask('/', 'pitchpole.example')).status).toBe(403);
   expect((await ask('/', '127.0.0.1:80')).status).toBe(200);
 });
@@ -143,7 +143,7 @@ describe.skipIf(lacksChromium('the server of runs'))('in a browser', { timeout: 
   it.each([
     ['light', 1280],
     ['dark', 390],
-  ] as const)('can be read and walked by everybody: %s, %i wide', async (colorScheme, width) => {
+  ] as const)('is accessible and works by keyboard: %s, %i px wide', async (colorScheme, width) => {
     const options = { colorScheme, viewport: { width, height: 900 }, bypassCSP: true };
     const { page, complaints } = await openPage(browser, address, options);
     expect(await violationsIn(page)).toEqual([]);
@@ -151,7 +151,7 @@ describe.skipIf(lacksChromium('the server of runs'))('in a browser', { timeout: 
     await page.keyboard.press('Space');
     await page.keyboard.press('Enter');
     await page.waitForURL(/compare/);
-    expect(await page.innerText('.sentence')).toContain('1 pattern of 1');
+    expect(await page.innerText('.sentence')).toContain('1 of 1 pattern');
     expect(await violationsIn(page)).toEqual([]);
     await page.getByRole('link', { name: 'FAIL (regressed)' }).first().click();
     await page.waitForSelector('main.live .replay');

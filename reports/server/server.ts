@@ -1,6 +1,6 @@
 /**
- * Serves past runs and what goes on just now. It only reads, and nothing outside of the folder of runs: also where a link
- * in it leads out, or a page in the same browser asks under another name.
+ * A read-only HTTP server for past and current runs. It serves nothing outside the runs folder, even through a symbolic link,
+ * and rejects unknown host names.
  */
 import { createReadStream } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
@@ -15,31 +15,31 @@ export interface ServerOptions {
   /** The folder of runs. */
   readonly root: string;
   readonly readSuite: ReadSuite;
-  /** Beside those of loopback; all where it is `*`. */
+  /** A host name to accept in addition to loopback, or `*` for any. */
   readonly host?: string;
 }
 
-/** An answer that is no file. */
-interface Answer {
+/** A generated response. */
+interface Reply {
   readonly status: number;
   readonly type: string;
   readonly text: string;
 }
 
-const page = (text: string): Answer => ({ status: 200, type: 'text/html', text });
-const refusal = (status: number, text: string): Answer => ({ status, type: 'text/plain', text: `${text}\n` });
-const notFound = refusal(404, 'There is no such page.');
-/** Browsers ask for one by themselves, and complain where there is none. */
-const noIcon: Answer = { status: 204, type: 'image/x-icon', text: '' };
+const page = (text: string): Reply => ({ status: 200, type: 'text/html', text });
+const errorReply = (status: number, text: string): Reply => ({ status, type: 'text/plain', text: `${text}\n` });
+const notFound = errorReply(404, 'Not found.');
+/** Browsers request a favicon and log an error if it is missing. */
+const noIcon: Reply = { status: 204, type: 'image/x-icon', text: '' };
 
-/** All else is text, whatever a system under test has written into it. */
+/** Other files are served as plain text, because the system under test may control their content. */
 const types: Readonly<Record<string, string>> = { '.html': 'text/html', '.json': 'application/json' };
 
 export function createRunServer({ root, readSuite, host }: ServerOptions): Server {
   const archive = createArchive(root, readSuite);
   return createServer((request, response) => {
     respond(request, response, { root, archive, host }).catch(() => {
-      // There is no such file; or it went while it was read, or the browser did not wait for its end.
+      // The file is missing or was removed while being read, or the client disconnected.
       if (response.headersSent) response.destroy();
       else send(response, notFound, request.method);
     });
@@ -53,9 +53,14 @@ async function respond(
 ): Promise<void> {
   const { method } = request;
   if (!isKnownHost(request.headers.host, host)) {
-    return send(response, refusal(403, 'This server does not answer under that name.'), method);
+    return send(
+      response,
+      errorReply(403, 'Host name not allowed. Use localhost, or start the server with --host.'),
+      method,
+    );
   }
-  if (method !== 'GET' && method !== 'HEAD') return send(response, refusal(405, 'This server only reads.'), method);
+  if (method !== 'GET' && method !== 'HEAD')
+    return send(response, errorReply(405, 'This server is read-only.'), method);
   const { pathname, searchParams } = new URL(`http://localhost${request.url ?? '/'}`);
   if (pathname === '/') return send(response, page(renderRuns(archive.overview())), method);
   if (pathname === '/runs.json') {
@@ -72,27 +77,28 @@ async function respond(
   else await pipeline(createReadStream(file.path, { end: Math.max(0, file.size - 1) }), response);
 }
 
-/** Another site can have its name lead to loopback, and would then read what is here. */
-function isKnownHost(asked: string | undefined, host: string | undefined): boolean {
+/** Prevents DNS rebinding, in which another site resolves its own name to loopback to read these files. */
+function isKnownHost(requested: string | undefined, host: string | undefined): boolean {
   if (host === '*') return true;
-  const name = asked?.replace(/:\d+$/, '');
+  const name = requested?.replace(/:\d+$/, '');
   return name !== undefined && ['localhost', '127.0.0.1', '[::1]', host].includes(name);
 }
 
-function comparison(archive: Archive, asked: URLSearchParams): Answer {
+function comparison(archive: Archive, requested: URLSearchParams): Reply {
   const find = (which: string): Compared | undefined => {
-    const run = archive.run(asked.get(which) ?? '');
+    const run = archive.run(requested.get(which) ?? '');
     return run?.summary === undefined ? undefined : { id: run.id, summary: run.summary };
   };
   const [before, after] = [find('before'), find('after')];
-  if (before === undefined || after === undefined) return refusal(404, 'There are no such two runs.');
+  if (before === undefined || after === undefined)
+    return errorReply(404, 'Run not found. Select two runs from the list.');
   return page(renderComparison(before, after));
 }
 
 async function fileBelow(root: string, path: string): Promise<{ path: string; size: number } | undefined> {
   const [top, file] = await Promise.all([realpath(root), realpath(join(root, decodeURIComponent(path)))]);
-  const way = relative(top, file);
-  if (way === '' || way.startsWith('..') || isAbsolute(way)) return undefined;
+  const inner = relative(top, file);
+  if (inner === '' || inner.startsWith('..') || isAbsolute(inner)) return undefined;
   const found = await stat(file);
   return found.isFile() ? { path: file, size: found.size } : undefined;
 }
@@ -104,7 +110,7 @@ const headersOf = (type: string, length: number): Record<string, string | number
   'x-content-type-options': 'nosniff',
 });
 
-function send(response: ServerResponse, { status, type, text }: Answer, method: string | undefined): void {
+function send(response: ServerResponse, { status, type, text }: Reply, method: string | undefined): void {
   response.writeHead(status, headersOf(type, Buffer.byteLength(text)));
   response.end(method === 'HEAD' ? undefined : text);
 }

@@ -1,7 +1,4 @@
-/**
- * The state of the page and all that moves it: keys, the address, buttons. The selection lives in the address, so that
- * a link to the page is a bug report.
- */
+/** The page's state and event handlers. The selection is kept in the URL, so that a link can point to an operation. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
@@ -18,11 +15,11 @@ import { Timeline } from './timeline.ts';
 
 const slots: Slots = { Plots, Timeline, RawData };
 
-/** `#flaw/variant/op12`, with `/full` behind it where the whole history is shown. */
+/** `#flaw/variant/op12`, followed by `/full` if the full history is shown. */
 const hashOf = (page: FindingPage, state: ViewState): string => {
   const flaw = page.flaws[state.flaw];
   if (flaw === undefined) return '';
-  const parts = [flaw.name, state.twin];
+  const parts = [flaw.name, state.variant];
   if (state.selected !== undefined) parts.push(`op${state.selected}`);
   if (state.full) parts.push('full');
   return `#${parts.map(encodeURIComponent).join('/')}`;
@@ -36,11 +33,16 @@ function fromHash(page: FindingPage, hash: string): Partial<ViewState> {
       return part;
     }
   };
-  const [name, twin, ...rest] = hash.replace(/^#/, '').split('/').map(decode);
+  const [name, variant, ...rest] = hash.replace(/^#/, '').split('/').map(decode);
   const flaw = page.flaws.findIndex((candidate) => candidate.name === name);
-  if (flaw < 0 || (twin !== 'flawed' && twin !== 'fixed' && twin !== 'shrunk')) return {};
+  if (flaw < 0 || (variant !== 'flawed' && variant !== 'fixed' && variant !== 'shrunk')) return {};
   const operation = rest.map((part) => /^op(\d+)$/.exec(part)?.[1]).find((number) => number !== undefined);
-  return { flaw, twin, full: rest.includes('full'), selected: operation === undefined ? undefined : Number(operation) };
+  return {
+    flaw,
+    variant,
+    full: rest.includes('full'),
+    selected: operation === undefined ? undefined : Number(operation),
+  };
 }
 
 export function App({ page }: { page: FindingPage }): VNode {
@@ -55,14 +57,14 @@ export function App({ page }: { page: FindingPage }): VNode {
       latest.current = next;
       setState(next);
       const hash = hashOf(page, next);
-      if (touchesAddress(patch) && hash !== location.hash) history.replaceState(null, '', hash);
+      if (changesUrl(patch) && hash !== location.hash) history.replaceState(null, '', hash);
     };
     return { set, download };
   }, [page]);
 
-  // Not after the next paint: keys that are pressed until then would be lost.
+  // A layout effect, because keys pressed before the next paint would be lost otherwise.
   useLayoutEffect(() => {
-    // The script's own width: what is inside all paddings.
+    // The width available to the timeline, inside all padding.
     const measure = (): number =>
       document.querySelector('.flaw[open] .what-happened, div.flaw .what-happened')?.clientWidth ?? 920;
     setState((before) => ({ ...before, live: true, width: measure(), ...fromHash(page, location.hash) }));
@@ -81,7 +83,7 @@ export function App({ page }: { page: FindingPage }): VNode {
     replay?.querySelector('button')?.addEventListener('click', () => {
       void copy(replay.querySelector('code')?.textContent ?? '').then(setCopied);
     });
-    document.querySelector('main')?.classList.replace('still', 'live');
+    document.querySelector('main')?.classList.replace('static', 'live');
     addEventListener('hashchange', onHash);
     addEventListener('resize', onSize);
     addEventListener('keydown', onKey);
@@ -97,10 +99,10 @@ export function App({ page }: { page: FindingPage }): VNode {
     chosen?.scrollIntoView({ block: 'center', inline: 'nearest' });
     if (chosen === null && shownFlaw.current !== state.flaw) document.querySelector('.flaw[open]')?.scrollIntoView();
     shownFlaw.current = state.flaw;
-  }, [state.selected, state.full, state.flaw, state.twin, state.live]);
+  }, [state.selected, state.full, state.flaw, state.variant, state.live]);
 
   useEffect(() => {
-    // Where the picture is wider than the page, it opens at what must not be.
+    // If the timeline is wider than the page, scroll to the violation.
     const scroll = document.querySelector(
       '.flaw[open] .what-happened .lane-scroll, div.flaw .what-happened .lane-scroll',
     );
@@ -108,7 +110,7 @@ export function App({ page }: { page: FindingPage }): VNode {
     if (scroll == null || mark == null || latest.current.selected !== undefined) return;
     scroll.scrollLeft +=
       mark.getBoundingClientRect().right - scroll.getBoundingClientRect().left - scroll.clientWidth * 0.8;
-  }, [state.flaw, state.twin, state.axis, state.full, state.live, state.width]);
+  }, [state.flaw, state.variant, state.axis, state.full, state.live, state.width]);
 
   return html`
     <${Page} page=${page} state=${state} actions=${actions} slots=${state.live ? slots : {}} />
@@ -117,13 +119,13 @@ export function App({ page }: { page: FindingPage }): VNode {
   ` as unknown as VNode;
 }
 
-const touchesAddress = (patch: Partial<ViewState>): boolean =>
-  'flaw' in patch || 'twin' in patch || 'selected' in patch || 'full' in patch;
+const changesUrl = (patch: Partial<ViewState>): boolean =>
+  'flaw' in patch || 'variant' in patch || 'selected' in patch || 'full' in patch;
 
-/** What a key does, as a change of state. */
+/** The state change for a key press. */
 function press(key: string, page: FindingPage, state: ViewState): Partial<ViewState> | undefined {
   const flaw = page.flaws[state.flaw];
-  const run = flaw?.[state.twin];
+  const run = flaw?.[state.variant];
   switch (key) {
     case '?':
       return { help: !state.help };
@@ -152,16 +154,16 @@ function press(key: string, page: FindingPage, state: ViewState): Partial<ViewSt
     }
     case 'f': {
       const runs = (['shrunk', 'flawed', 'fixed'] as const).filter((which) => flaw?.[which] !== undefined);
-      const next = runs[(runs.indexOf(state.twin) + 1) % runs.length];
-      return next === undefined || next === state.twin ? undefined : { twin: next, selected: undefined };
+      const next = runs[(runs.indexOf(state.variant) + 1) % runs.length];
+      return next === undefined || next === state.variant ? undefined : { variant: next, selected: undefined };
     }
     case 't':
       return { axis: state.axis === 'order' ? 'time' : 'order' };
     case 'h':
       return { full: !state.full };
     case 'n': {
-      const place = (state.flaw + 1) % Math.max(1, page.flaws.length);
-      return { flaw: place, twin: firstRun(page.flaws[place]), selected: undefined, full: false };
+      const position = (state.flaw + 1) % Math.max(1, page.flaws.length);
+      return { flaw: position, variant: firstRun(page.flaws[position]), selected: undefined, full: false };
     }
     default:
       return undefined;
@@ -173,7 +175,7 @@ async function copy(text: string): Promise<string> {
     await navigator.clipboard.writeText(text);
     return 'copied';
   } catch {
-    return 'not copied: the browser does not allow it here';
+    return 'the browser blocked access to the clipboard';
   }
 }
 
@@ -182,19 +184,19 @@ function download(run: RunPage, page: FindingPage): void {
   const blob = new Blob([[...linesOf(run.history)].join('\n'), '\n'], { type: 'application/x-ndjson' });
   const link = document.createElement('a');
   link.href = URL.createObjectURL(blob);
-  link.download = `${page.id.replace(/\W+/g, '-')}-${run.twin}-${run.seed}.jsonl`;
+  link.download = `${page.id.replace(/\W+/g, '-')}-${run.variant}-${run.seed}.jsonl`;
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), 1_000);
 }
 
-/** The selected operation in full, at the foot of the window. */
+/** The details of the selected operation, at the bottom of the window. */
 function Selected({ page, state, actions }: { page: FindingPage; state: ViewState; actions: Actions }): VNode | null {
-  const run = page.flaws[state.flaw]?.[state.twin];
+  const run = page.flaws[state.flaw]?.[state.variant];
   if (state.selected === undefined || run === undefined) return null;
   const operation = run.history?.operations.find(({ index }) => index === state.selected);
   return html`<aside class="selected" aria-live="polite" aria-label="Selected operation">
     <button onClick=${() => actions.set({ selected: undefined })} aria-label="close">×</button>
-    ${operation === undefined ? html`<p>Operation ${state.selected} is not among those on this page.</p>` : wholeOperation(operation, run.name)}
+    ${operation === undefined ? html`<p>Operation ${state.selected} is not included in this page.</p>` : wholeOperation(operation, run.name)}
   </aside>` as VNode;
 }
 

@@ -1,6 +1,6 @@
-/** The filter box of a suite's index: all words must occur; the count is read out. */
+/** The filter box of an index page. A tile must match all words. */
 export function filterIndex(root: HTMLElement): void {
-  root.querySelector('main')?.classList.replace('still', 'live');
+  root.querySelector('main')?.classList.replace('static', 'live');
   const input = root.querySelector<HTMLInputElement>('#filter');
   const count = root.querySelector('#filter-count');
   const tiles = [...root.querySelectorAll<HTMLElement>('.tile')];

@@ -1,7 +1,4 @@
-/**
- * The app in the page: unpacks the data and takes over the markup that the server rendered. The page was readable
- * before; from here on it answers to keys, links and buttons.
- */
+/** The entry point of the report's script: unpacks the embedded data and hydrates the static markup. */
 import { html } from 'htm/preact';
 import { hydrate, type VNode } from 'preact';
 import { unpack } from '../columnar.ts';

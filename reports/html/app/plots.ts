@@ -14,7 +14,7 @@ import { durationText, faultText } from '../../text.ts';
 
 const token = (name: string): string => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
 
-/** Draws again when the colours change. */
+/** Triggers a redraw when the colour scheme changes. */
 function useScheme(): number {
   const [turn, setTurn] = useState(0);
   useEffect(() => {
@@ -44,8 +44,8 @@ export function Plots({ run, width }: { run: RunPage; width: number }): VNode | 
         ? null
         : html`<div><p><label>Metric <select value=${chosen} onChange=${(event: Event) => setMetric((event.currentTarget as HTMLSelectElement).value)}>
         ${names.map((name) => html`<option value=${name}>${name}</option>`)}</select></label></p>
-      <${Chart} key=${chosen} label=${`${chosen}, node by node`} draw=${(element: HTMLElement, w: number) => metricPlot(history, metrics.get(chosen) ?? new Map(), element, w)} width=${width} of=${run} />
-      <p class="legend" aria-hidden="true">${[...(metrics.get(chosen)?.keys() ?? [])].map((node, place) => html`<span>${dashNames[place % dashNames.length]} ${node} </span>`)}</p></div>`
+      <${Chart} key=${chosen} label=${`${chosen} per node`} draw=${(element: HTMLElement, w: number) => metricPlot(history, metrics.get(chosen) ?? new Map(), element, w)} width=${width} of=${run} />
+      <p class="legend" aria-hidden="true">${[...(metrics.get(chosen)?.keys() ?? [])].map((node, position) => html`<span>${dashNames[position % dashNames.length]} ${node} </span>`)}</p></div>`
     }
   </div>` as VNode;
 }
@@ -56,17 +56,17 @@ function Chart(props: {
   of: RunPage;
   draw: (element: HTMLElement, width: number) => uPlot;
 }): VNode {
-  const place = useRef<HTMLDivElement>(null);
+  const container = useRef<HTMLDivElement>(null);
   const scheme = useScheme();
   useEffect(() => {
-    const element = place.current;
+    const element = container.current;
     if (element === null) return undefined;
     let plot: uPlot | undefined;
     const draw = (): void => {
       plot ??= props.draw(element, Math.max(260, props.width - 2));
     };
-    // Charts are far down the page, and to draw them takes longer than to open it.
-    const observer = new IntersectionObserver((seen) => seen.some((one) => one.isIntersecting) && draw(), {
+    // Draw lazily: charts are far down the page and take longer to draw than the rest of it.
+    const observer = new IntersectionObserver((entries) => entries.some((entry) => entry.isIntersecting) && draw(), {
       rootMargin: '200px',
     });
     observer.observe(element);
@@ -77,19 +77,19 @@ function Chart(props: {
       plot?.destroy();
     };
   }, [props.of, props.width, scheme]);
-  return html`<figure><figcaption>${props.label}</figcaption><div class="plot" ref=${place} role="img" aria-label=${props.label}></div></figure>` as VNode;
+  return html`<figure><figcaption>${props.label}</figcaption><div class="plot" ref=${container} role="img" aria-label=${props.label}></div></figure>` as VNode;
 }
 
 function rateLabel(outcomes: readonly Outcome[], endedAt: Nanos): string {
   const bins = binsOf(outcomes, endedAt, 60);
   const silent = bins.filter(({ ok }) => ok === 0).length;
   const step = bins[0] === undefined ? 0 : bins[0].to - bins[0].from;
-  return `Operations per second by outcome. ${silent === 0 ? 'There were successes all the time.' : `No success in ${silent} of ${bins.length} spans of ${durationText(step)}.`}`;
+  return `Operations per second by outcome. ${silent === 0 ? 'Every interval had a success.' : `No success in ${silent} of ${bins.length} intervals of ${durationText(step)}.`}`;
 }
 
-/** More dots cover each other, and a browser takes seconds to draw them. */
-const mostDots = 20_000;
-const everyDot = (count: number): number => Math.ceil(count / mostDots);
+/** More dots would overlap and take seconds to draw. */
+const maxDots = 20_000;
+const everyDot = (count: number): number => Math.ceil(count / maxDots);
 
 function latencyLabel(outcomes: readonly Outcome[]): string {
   const slowest = outcomes.reduce(
@@ -97,8 +97,8 @@ function latencyLabel(outcomes: readonly Outcome[]): string {
     0,
   );
   const every = everyDot(outcomes.length);
-  const which = every > 1 ? `one in ${every}` : 'each';
-  return `Latency of ${which} of ${formatCount(outcomes.length)} operations, by when it was called (logarithmic); the slowest answer took ${durationText(slowest)}.`;
+  const sampling = every > 1 ? `, 1 in ${every} shown` : '';
+  return `Latency of ${formatCount(outcomes.length)} operations by invocation time (log scale${sampling}). Maximum: ${durationText(slowest)}.`;
 }
 
 const second = 1_000_000_000;
@@ -134,8 +134,8 @@ function drawBands(plot: uPlot, history: History): void {
   ctx.clip();
   ctx.strokeStyle = token('--hatch');
   ctx.lineWidth = 1.5 * uPlot.pxRatio;
-  const hit = history.faults.filter(({ skipped }) => skipped === undefined);
-  for (const fault of hit) {
+  const injected = history.faults.filter(({ skipped }) => skipped === undefined);
+  for (const fault of injected) {
     const from = plot.valToPos(fault.from / second, 'x', true);
     const to = Math.max(from + 2, plot.valToPos((fault.until ?? history.endedAt) / second, 'x', true));
     ctx.save();
@@ -151,12 +151,12 @@ function drawBands(plot: uPlot, history: History): void {
     ctx.restore();
   }
   ctx.restore();
-  // Above the plot, where no line crosses them; those that would cover another are in the table.
+  // Labels go above the plot. Those that would overlap are omitted; the table lists all faults.
   ctx.save();
   ctx.fillStyle = token('--text-quiet');
   ctx.font = `${12 * uPlot.pxRatio}px system-ui, sans-serif`;
   let free = 0;
-  for (const fault of hit) {
+  for (const fault of injected) {
     const text = faultText(fault);
     const { width } = ctx.measureText(text);
     const x = Math.min(plot.valToPos(fault.from / second, 'x', true), bbox.left + bbox.width - width);
@@ -169,7 +169,7 @@ function drawBands(plot: uPlot, history: History): void {
 
 function ratePlot(outcomes: readonly Outcome[], history: History, element: HTMLElement, width: number): uPlot {
   const bins = binsOf(outcomes, history.endedAt, Math.max(40, Math.floor(width / 8)));
-  // The last bin is cut short by the end of the run, which must not look like a burst.
+  // Use one width for all bins. The last one is shorter and would otherwise look like a burst.
   const step = Math.max(1, (bins[0]?.to ?? 1) - (bins[0]?.from ?? 0));
   const rate = (count: number): number => (count * second) / step;
   const options = base(history, width, 190);
@@ -197,7 +197,7 @@ function ratePlot(outcomes: readonly Outcome[], history: History, element: HTMLE
 
 function latencyPlot(outcomes: readonly Outcome[], history: History, element: HTMLElement, width: number): uPlot {
   const every = everyDot(outcomes.length);
-  const drawn = outcomes.filter((_, place) => place % every === 0);
+  const drawn = outcomes.filter((_, position) => position % every === 0);
   const points = drawn.map(({ calledAt, returnedAt, completion }) => ({
     x: calledAt / second,
     y: Math.max(1_000, (returnedAt ?? history.endedAt) - calledAt) / 1_000_000,
@@ -213,7 +213,7 @@ function latencyPlot(outcomes: readonly Outcome[], history: History, element: HT
       ctx.strokeStyle = token(`--${type}`);
       for (const point of points) {
         if (point.type !== type) continue;
-        // A path for each: one path of thousands of shapes that overlap is filled far more slowly.
+        // One path per point: a single path with thousands of overlapping shapes fills much more slowly.
         ctx.beginPath();
         const [x, y] = [plot.valToPos(point.x, 'x', true), plot.valToPos(point.y, 'y', true)];
         if (type === 'info') {
@@ -263,10 +263,10 @@ function metricPlot(
       axes: axes((value) => formatCount(value)),
       series: [
         {},
-        ...[...nodes.keys()].map((_, place) => ({
-          stroke: token(colors[place % colors.length] as string),
+        ...[...nodes.keys()].map((_, position) => ({
+          stroke: token(colors[position % colors.length] as string),
           width: 1.6,
-          dash: dashes[place % dashes.length] as number[],
+          dash: dashes[position % dashes.length] as number[],
           spanGaps: true,
           points: { show: false },
         })),

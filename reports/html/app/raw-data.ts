@@ -1,4 +1,4 @@
-/** Every operation of a run as a table, a hundred at a time, with a filter. */
+/** A paginated, filterable table of a run's operations. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
@@ -16,12 +16,12 @@ export function RawData({ run, select }: { run: RunPage; select: (index: number)
   const operations = run.history?.operations;
   const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
   const isFiltered = words.length > 0;
-  // To put every operation into words would delay the opening of the page.
+  // Format operations only once a filter is set. Doing it up front would delay the page load.
   const lines = useMemo(() => (isFiltered ? operations?.map(lineOf) : undefined), [operations, isFiltered]);
   if (operations === undefined) return null;
-  const matching = operations.filter((_, place) => words.every((word) => lines?.[place]?.includes(word)));
+  const matching = operations.filter((_, position) => words.every((word) => lines?.[position]?.includes(word)));
   const shown = matching.slice(first, first + perPage);
-  return html`<details class="raw"><summary>Look through the operations of the ${run.name}</summary>
+  return html`<details class="raw"><summary>Browse the operations of the ${run.name}</summary>
     <p><label>Filter <input type="search" value=${filter} onInput=${(event: Event) => {
       setFilter((event.currentTarget as HTMLInputElement).value);
       setFirst(0);

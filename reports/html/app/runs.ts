@@ -1,4 +1,4 @@
-/** The page of all runs: asks its server again and again, so that it shows what goes on just now. */
+/** The script of the run list in `pitchpole serve`. Polls the server for updates. */
 import { html } from 'htm/preact';
 import { render, type VNode } from 'preact';
 import type { Overview } from '../../server/overview.ts';
@@ -8,14 +8,15 @@ const root = document.getElementById('page');
 let shown: Overview | undefined;
 
 async function refresh(): Promise<void> {
-  let lost = false;
+  let disconnected = false;
   try {
     shown = (await (await fetch('./runs.json')).json()) as Overview;
   } catch {
-    lost = true;
+    disconnected = true;
   }
-  if (root !== null && shown !== undefined) render(html`<${RunsPage} overview=${shown} lost=${lost} />` as VNode, root);
-  // What runs is followed closely; whether another run has begun is asked now and then.
+  if (root !== null && shown !== undefined)
+    render(html`<${RunsPage} overview=${shown} disconnected=${disconnected} />` as VNode, root);
+  // Poll more often while a run is in progress.
   setTimeout(() => void refresh(), shown?.live.length === 0 ? 5_000 : 1_000);
 }
 

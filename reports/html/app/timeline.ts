@@ -1,6 +1,6 @@
 /**
- * The whole history true to time: a lane a client thread, all boxes of one kind in one path, so that ten thousand
- * operations are a few elements; what was clicked is found by its place.
+ * Draws the full history to scale, with a lane per client. All boxes of one kind share an SVG path, so that 10,000 operations
+ * need only a few elements. Clicks are resolved by their coordinates.
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
@@ -62,10 +62,10 @@ export function Timeline(props: {
       if (element !== null) element.scrollLeft = middle * element.scrollWidth - element.clientWidth / 2;
     });
   };
-  const hit = history.faults.filter(({ skipped }) => skipped === undefined);
+  const injected = history.faults.filter(({ skipped }) => skipped === undefined);
   const shown = history.operations.length;
   return html`<div class="timeline">
-    <p class="quiet">showing ${formatCount(shown)} of ${formatCount(run.totals.operations)} operations${shown < run.totals.operations ? ', those around the evidence' : ''}, true to time${' '}
+    <p class="quiet">showing ${formatCount(shown)} of ${formatCount(run.totals.operations)} operations${shown < run.totals.operations ? ' around the evidence' : ''}, to scale${' '}
       <button onClick=${() => zoomTo(Math.max(1, zoom / 2))} disabled=${zoom === 1} aria-label="zoom out">−</button>
       <button onClick=${() => zoomTo(Math.min(256, zoom * 2))} disabled=${zoom >= 256} aria-label="zoom in">+</button> ×${zoom}</p>
     <div class="lanes"><svg class="lane-names" width=${laneLabelWidth} height=${bottom + 24} aria-hidden="true">
@@ -73,8 +73,8 @@ export function Timeline(props: {
       ${threads.map((thread, row) => html`<text x="0" y=${top + row * laneHeight + 14}>client ${thread}</text>`)}</svg>
     <div class="lane-scroll" ref=${scroll} tabindex="0" role="group" aria-label="Full history"><svg width=${picture} height=${bottom + 24} onClick=${click} role="img" aria-label=${`Full history of the ${run.name}, ${shown} operations; j and k walk through them`}>
       ${hatch('full-hatch')}
-      ${hit.map((fault) => band(fault, axis, headHeight - 4, bottom, history.endedAt, 'full-hatch'))}
-      ${bandLabels(hit, axis, 15)}
+      ${injected.map((fault) => band(fault, axis, headHeight - 4, bottom, history.endedAt, 'full-hatch'))}
+      ${bandLabels(injected, axis, 15)}
       ${lanes.map((lane, row) => nodeLane(lane, axis, headHeight + row * laneHeight, laneHeight))}
       ${(['ok', 'fail', 'info', 'invalid'] as const).map((kind) => html`<g class=${`box ${kind === 'invalid' ? 'ok invalid' : kind}`}><path class="shape thin" d=${paths[kind]} /></g>`)}
       ${momentsOf(run).map(({ at, kind }) => momentLine(axis.x(at), 4, bottom, kind))}

@@ -46,16 +46,16 @@ function Measured({ page, flaw }: { page: FindingPage; flaw: FlawPage }): VNode 
 }
 
 function SignalLine({ flaw }: { flaw: FlawPage }): VNode {
-  const say = (run: RunPage | undefined): string =>
+  const describe = (run: RunPage | undefined): string =>
     run === undefined
       ? 'not run'
       : run.signal === undefined
-        ? 'silent'
+        ? 'did not fire'
         : `fired at ${momentText(run.signal.at)} (${run.signal.because})`;
-  return html`<span><b>${flaw.signal?.name}</b> (“${flaw.signal?.quote}”). Flawed: ${say(flaw.flawed)}. Fixed: ${say(flaw.fixed)}.</span>` as VNode;
+  return html`<span><b>${flaw.signal?.name}</b> (“${flaw.signal?.quote}”). Buggy: ${describe(flaw.flawed)}. Fixed: ${describe(flaw.fixed)}.</span>` as VNode;
 }
 
-/** From the fault that came last before the signal. */
+/** The time from the most recent fault to the signal. */
 function detection(run: RunPage | undefined): string {
   const signal = run?.signal;
   if (signal === undefined) return 'the signal did not fire';
@@ -68,20 +68,20 @@ function detection(run: RunPage | undefined): string {
 function recovery(run: RunPage): string {
   const recoveries = recoveriesIn(run);
   const times = recoveries.flatMap(({ afterHeal }) => afterHeal ?? []);
-  if (times.length === 0) return 'nothing to measure';
+  if (times.length === 0) return 'not measured';
   const slowest = Math.max(...times);
   return times.length === 1
-    ? `${durationText(slowest)} after the heal`
-    : `at most ${durationText(slowest)} after ${times.length} heals`;
+    ? `${durationText(slowest)} after the fault ended`
+    : `at most ${durationText(slowest)} after each of ${times.length} faults ended`;
 }
 
-/** Fault by fault, what clients saw. */
+/** How each fault affected the clients. */
 export function RecoveryTable({ run }: { run: RunPage }): VNode | null {
   const { history } = run;
   if (history === undefined || history.faults.length === 0) return null;
   const recoveries = new Map<number, Recovery>(recoveriesIn(run).map((recovered) => [recovered.fault, recovered]));
-  const heads = ['fault', 'from', 'to', 'longest time without a success', 'first success after the heal', 'proof'];
-  const caption = `Faults of the ${run.name}, and when clients were answered again`;
+  const heads = ['fault', 'from', 'to', 'longest time without a success', 'recovery time', 'evidence of effect'];
+  const caption = `Faults in the ${run.name}. Recovery time is from the end of a fault to the first successful operation.`;
   return html`<${Table} label=${caption} caption=${caption} heads=${heads}>
     ${history.faults.map((fault) => {
       const recovered = recoveries.get(fault.id);

@@ -10,11 +10,11 @@ export function ClaimsPage({ claims, version }: { claims: readonly JudgedClaim[]
   const required = claims.filter(({ isRequired }) => isRequired);
   const refuted = claims.filter(({ status }) => status === 'refuted');
   const chapters = [...new Set(claims.map(({ chapter }) => chapter))];
-  return html`<main class="still index claims">
+  return html`<main class="static index claims">
     <header class="verdict pass"><p class="crumb">pitchpole ${version}</p>
       <h1><span class="name">“Mechanism Specifications”: its claims, with their evidence</span></h1>
       <p class="sentence">${tallyText(claims)}.</p>
-      <p class="meaning">The list of claims, their wording and their kinds are model-labelled, and so is which experiment speaks to which claim.</p>
+      <p class="meaning">The claims, their wording, their kinds and their assignment to experiments are model-labelled.</p>
     </header>
     <${Table} label="What the verdicts mean" heads=${['verdict', 'all', 'core', 'meaning']}>${claimStatuses.map(
       (
@@ -34,11 +34,11 @@ export function ClaimsPage({ claims, version }: { claims: readonly JudgedClaim[]
 
 const readings = [
   'Core claims are the failure patterns, detections, preventions, resolutions, guarantees and formulas, and the tables of recovery times, scaling limits, performance and selection. Each has a measurement or a reason.',
-  'Experiments run our own implementations of the mechanisms, and not the products that the claims name. Unless a row says “on containers” they run in the simulator, on three seeds that have to agree; what work costs there is a setting.',
-  'A guarantee is confirmed where it held in those runs. That is no proof.',
-  'A claim that says what to watch is confirmed where that quantity tells a failing run from a sound one.',
-  'A recommended choice is confirmed where it does what it is chosen for. Whether it is the best one is not measured.',
-  'A range of times is read as a limit: sooner confirms it.',
+  'Experiments run pitchpole’s implementations of the mechanisms, not the products that the claims name. Unless a row says “on containers”, they run in the simulator on three seeds that must agree. The cost of work in the simulator is a setting.',
+  'A guarantee is confirmed if it held in those runs. This is not a proof.',
+  'A claim about what to monitor is confirmed if the metric distinguishes a failing run from a healthy one.',
+  'A recommendation is confirmed if it achieves its purpose. Whether it is the best option is not measured.',
+  'A time range is treated as an upper limit: a faster result confirms it.',
 ];
 
 function tile({ id, line, kind, claim, status, because, command, isRequired }: JudgedClaim): VNode {

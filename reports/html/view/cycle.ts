@@ -1,22 +1,21 @@
 /**
- * A cycle of transactions: a ring in which every arrow says which order it is, and below it why each is one.
+ * Draws a dependency cycle between transactions as a ring, followed by the reason for each edge.
  *
- * The arrows are arcs of one circle, so that two transactions that wait for each other have two arrows and
- * not one line with two heads. A long cycle is not drawn: what cannot be taken in quickly is better read.
+ * Edges are arcs, so that a cycle of two transactions shows two separate arrows. Long cycles are only listed.
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { CycleStep } from '../../../harness/core/model/verdict.ts';
 import { cycleText, sentence } from '../../text.ts';
 
-const mostDrawn = 12;
+const maxDrawn = 12;
 const nodeRadius = 20;
 
 export function Cycle({ steps, line }: { steps: readonly CycleStep[]; line: (operation: number) => VNode }): VNode {
   return html`<div>
-    ${steps.length > mostDrawn ? null : html`<${Ring} steps=${steps} />`}
+    ${steps.length > maxDrawn ? null : html`<${Ring} steps=${steps} />`}
     <ol class="steps">${steps.map(
-      ({ from, to, type, because }, place) => html`<li><span class="number-mark">${place + 1}</span><div>
+      ({ from, to, type, because }, position) => html`<li><span class="number-mark">${position + 1}</span><div>
         <b>${`T${from} → T${to} (${type}): `}</b>${sentence(because)}<div class="state">${line(from)}</div></div></li>`,
     )}</ol></div>` as VNode;
 }
@@ -33,8 +32,8 @@ function Ring({ steps }: { steps: readonly CycleStep[] }): VNode {
   ];
   return html`<svg class="cycle" role="img" aria-label=${cycleText(steps)} viewBox=${`0 0 ${width} ${height}`} width=${width}>
     <defs><marker id="cycle-head" viewBox="0 0 8 8" refX="6" refY="4" markerWidth="7" markerHeight="7" orient="auto"><path d="M0 0L8 4L0 8z" /></marker></defs>
-    ${steps.map(({ from, type }, place) => {
-      const angle = place * turn;
+    ${steps.map(({ from, type }, position) => {
+      const angle = position * turn;
       const [x, y] = point(angle);
       const middle = angle + turn / 2;
       const [labelX, labelY] = point(middle, radius + 10);

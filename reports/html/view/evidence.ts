@@ -1,7 +1,4 @@
-/**
- * The evidence below the script: the variants on one time axis with their first divergence, rates and latencies, what each
- * checker said, and the raw data.
- */
+/** The sections below the excerpt: the variant comparison, rates and latencies, checker results and raw data. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
@@ -19,29 +16,29 @@ import { VariantTable } from './variants.ts';
 
 export function EvidenceSections(props: ViewProps & { flaw: FlawPage; several: boolean }): VNode {
   const { flaw, several, state, slots } = props;
-  // Rates and recoveries of a few operations say nothing: those are of the run that the script was made from.
-  const run = (state.twin === 'shrunk' ? undefined : flaw[state.twin]) ?? flaw[flaw.told];
-  const runs = [flaw.flawed, flaw.fixed].filter((one) => one !== undefined);
+  // The shrunk run is too short for meaningful rates, so show those of the original run.
+  const run = (state.variant === 'shrunk' ? undefined : flaw[state.variant]) ?? flaw[flaw.primary];
+  const runs = [flaw.flawed, flaw.fixed].filter((candidate) => candidate !== undefined);
   const of = several ? html`<span class="of"> ${flaw.name}</span>` : null;
   const rates = useMemo(() => run && html`<${RateSentence} run=${run} />`, [run]);
   return html`<div>
-    <section><h2>${runs.length > 1 ? 'Both runs side by side' : 'The whole run'}${of}</h2><${VariantTable} flaw=${flaw} width=${state.width} /></section>
+    <section><h2>${runs.length > 1 ? 'Run comparison' : 'Full run'}${of}</h2><${VariantTable} flaw=${flaw} width=${state.width} /></section>
     ${
       run?.history === undefined
         ? null
         : html`<section><h2>Latency, rate and recovery${of}</h2>
       ${rates}
-      ${slots.Plots === undefined ? null : html`<${slots.Plots} key=${`${flaw.name}-${run.twin}`} run=${run} width=${state.width} />`}
+      ${slots.Plots === undefined ? null : html`<${slots.Plots} key=${`${flaw.name}-${run.variant}`} run=${run} width=${state.width} />`}
       <details><summary>Show as table</summary><${RateTable} run=${run} /></details>
       <${RecoveryTable} run=${run} /></section>`
     }
-    <section><h2>Checkers${of}</h2>${runs.map((one) => html`<${Checkers} run=${one} />`)}</section>
-    <section><h2>Raw data${of}</h2>${runs.map((one) => html`<${Raw} ...${props} run=${one} />`)}
+    <section><h2>Checkers${of}</h2>${runs.map((shown) => html`<${Checkers} run=${shown} />`)}</section>
+    <section><h2>Raw data${of}</h2>${runs.map((shown) => html`<${Raw} ...${props} run=${shown} />`)}
       ${
         slots.RawData === undefined || run === undefined
           ? null
-          : html`<${slots.RawData} key=${`${flaw.name}-${run.twin}`} run=${run}
-        select=${(index: number) => props.actions.set({ twin: run.twin, selected: index })} />`
+          : html`<${slots.RawData} key=${`${flaw.name}-${run.variant}`} run=${run}
+        select=${(index: number) => props.actions.set({ variant: run.variant, selected: index })} />`
       }</section>
   </div>` as VNode;
 }
@@ -53,7 +50,7 @@ function RateSentence({ run }: { run: RunPage }): VNode {
     .filter(({ completion, returnedAt }) => completion.type === 'ok' && returnedAt !== undefined)
     .map(({ calledAt, returnedAt = calledAt }) => returnedAt - calledAt);
   const at = (share: number): string => durationText(percentile(latencies, share) ?? 0);
-  return html`<p>${`The ${run.name}: ${plural(outcomes.length, 'operation')} in ${durationText(run.history?.endedAt ?? 0)}: ${formatCount(count('ok'))} ok, ${formatCount(count('fail'))} failed, ${formatCount(count('info'))} unknown.${
+  return html`<p>${`The ${run.name} had ${plural(outcomes.length, 'operation')} in ${durationText(run.history?.endedAt ?? 0)}: ${formatCount(count('ok'))} ok, ${formatCount(count('fail'))} failed, ${formatCount(count('info'))} unknown.${
     latencies.length === 0 ? '' : ` Latency of successful operations: median ${at(0.5)}, p99 ${at(0.99)}.`
   }`}</p>` as VNode;
 }
@@ -71,22 +68,24 @@ function RateTable({ run }: { run: RunPage }): VNode {
 function Checkers({ run }: { run: RunPage }): VNode {
   return html`<div class="checkers"><h3>${run.name}, seed <code>${run.seed}</code></h3>
     ${assembled(run).map((proof) => html`<p class="quiet">Before the first operation: ${proof}.</p>`)}
-    ${run.doubts.map((doubt) => html`<p>? ${doubt}</p>`)}
+    ${run.inconclusiveReasons.map((reason) => html`<p>Inconclusive: ${reason}</p>`)}
     <ul class="plain">${run.verdicts.map(
       ({ checker, valid, summary, anomalies, details }) => html`<li>
-      <span class=${`validity ${valid}`}><span aria-hidden="true">${validityGlyphs[valid]}</span> ${valid}</span> <b>${checker}</b>: ${summary}
+      <span class=${`validity ${valid}`}><span aria-hidden="true">${validityGlyphs[valid]}</span> ${validityLabels[valid]}</span> <b>${checker}</b>: ${summary}
       ${
         anomalies.length > 1
           ? html`<details><summary>${plural(anomalies.length, 'anomaly', 'anomalies')}</summary>
         <ul>${anomalies.map((anomaly) => html`<li><b>${anomaly.name}</b>${anomaly.at === undefined ? '' : ` at ${momentText(anomaly.at)}`}: ${anomaly.because}</li>`)}</ul></details>`
           : null
       }
-      ${details === undefined ? null : html`<details><summary>measured</summary><pre tabindex="0">${details}</pre></details>`}
+      ${details === undefined ? null : html`<details><summary>Details</summary><pre tabindex="0">${details}</pre></details>`}
     </li>`,
     )}</ul></div>` as VNode;
 }
 
-/** By what it was seen that the nodes of a real system worked together. */
+const validityLabels = { valid: 'PASS', invalid: 'FAIL', unknown: 'INCONCLUSIVE' } as const;
+
+/** The evidence that the nodes of a third-party system formed a cluster. */
 const assembled = ({ history }: RunPage): readonly string[] =>
   (history?.events ?? []).flatMap(({ name, data }) => (name === assembledNote ? [String(data)] : []));
 

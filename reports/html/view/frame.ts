@@ -1,11 +1,12 @@
 /**
- * Head and foot of a finding's page: the verdict with its sentence and command, and the environment. They never change, so
- * only the server renders them; the app merely answers the button that copies.
+ * The header and footer of a finding's page: the verdict, the replay command and the environment. They are rendered statically.
+ * The app only handles the copy button.
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { Cell, FindingPage, FlawPage } from '../../model.ts';
 import { statusClass, statusGlyph, statusLabel, statusMeaning } from '../../status.ts';
+import { variantLabel } from '../../text.ts';
 
 export function Head({ page }: { page: FindingPage }): VNode {
   return html`<header class=${`verdict ${statusClass(page.status)}`}>
@@ -28,53 +29,56 @@ export function Head({ page }: { page: FindingPage }): VNode {
   </header>` as VNode;
 }
 
-/** What the nodes wrote in the run that decides; the other's stand with its raw data. */
+/** Links to the node logs of the decisive run. The other run's logs are under "Raw data". */
 function Logs({ flaw }: { flaw: FlawPage }): VNode | null {
-  const run = flaw[flaw.told];
+  const run = flaw[flaw.primary];
   const logs = Object.entries(run?.logs ?? {});
   if (run === undefined || logs.length === 0) return null;
   return html`<p class="quiet">${flaw.name}, ${run.name}: logs of ${logs.map(([node, file]) => html`<a href=${`./${encodeURI(file)}`}>${node}</a> `)}</p>` as VNode;
 }
 
-const marks: Readonly<Record<Cell['mark'], string>> = { convicted: '✕', acquitted: '✓', unknown: '?', none: '–' };
+const marks: Readonly<Record<Cell['mark'], string>> = { failed: '✕', passed: '✓', unknown: '?', none: '–' };
 
-/** Flawed and fixed, by simulator and docker: what each variant came to in each world; a row a flaw where there are several. */
+/** The result of each variant in each world. With several flaws, there is one row per flaw. */
 function Grid({ page }: { page: FindingPage }): VNode {
   const [only, ...more] = page.flaws;
   const worlds = (['sim', 'docker'] as const).filter((world) =>
     page.flaws.some(({ cells }) => cells.some((cell) => cell.world === world && cell.mark !== 'none')),
   );
-  const cell = (flaw: FlawPage, twin: Cell['twin'], world: Cell['world']): VNode => {
-    const { mark, text } = flaw.cells.find((candidate) => candidate.twin === twin && candidate.world === world) ?? {
+  const cell = (flaw: FlawPage, variant: Cell['variant'], world: Cell['world']): VNode => {
+    const { mark, text } = flaw.cells.find(
+      (candidate) => candidate.variant === variant && candidate.world === world,
+    ) ?? {
       mark: 'none' as const,
       text: 'not run',
     };
-    const expected = (twin === 'flawed') === (mark === 'convicted');
+    const expected = (variant === 'flawed') === (mark === 'failed');
     const tone = mark === 'none' || mark === 'unknown' ? mark : expected ? 'good' : 'bad';
     return html`<td class=${tone}><span aria-hidden="true">${marks[mark]}</span> ${text}</td>` as VNode;
   };
   const rows =
     only !== undefined && more.length === 0
-      ? twins.map(
-          (twin) => html`<tr><th scope="row">${twin}</th>${worlds.map((world) => cell(only, twin, world))}</tr>`,
+      ? variants.map(
+          (variant) =>
+            html`<tr><th scope="row">${variantLabel(variant)}</th>${worlds.map((world) => cell(only, variant, world))}</tr>`,
         )
       : page.flaws.map(
           (flaw) => html`<tr><th scope="row">${flaw.name}</th>
-            ${worlds.flatMap((world) => twins.map((twin) => cell(flaw, twin, world)))}</tr>`,
+            ${worlds.flatMap((world) => variants.map((variant) => cell(flaw, variant, world)))}</tr>`,
         );
   const heads =
     more.length === 0
       ? ['variant', ...worlds]
-      : ['flaw', ...worlds.flatMap((world) => twins.map((twin) => `${world}, ${twin}`))];
-  return html`<div class="grid scroll" tabindex="0" role="group" aria-label="What became of the variants"><table>
+      : ['flaw', ...worlds.flatMap((world) => variants.map((variant) => `${world}, ${variantLabel(variant)}`))];
+  return html`<div class="grid scroll" tabindex="0" role="group" aria-label="Results by variant"><table>
     <thead><tr>${heads.map((head) => html`<th scope="col">${head}</th>`)}</tr></thead><tbody>${rows}</tbody></table></div>` as VNode;
 }
 
-const twins = ['flawed', 'fixed'] as const;
+const variants = ['flawed', 'fixed'] as const;
 
 export function Foot({ page }: { page: FindingPage }): VNode {
   return html`<section><h2>Environment</h2>
     <dl class="facts wide">${page.environment.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}
       <div><dt>pitchpole</dt><dd>${page.version}</dd></div><div><dt>run</dt><dd>${page.run}</dd></div></dl></section>
-    <footer class="quiet">pitchpole ${page.version}, run ${page.run}. <span class="needs-js">Press <kbd>?</kbd> for the keys.</span></footer>` as unknown as VNode;
+    <footer class="quiet">pitchpole ${page.version}, run ${page.run}. <span class="needs-js">Press <kbd>?</kbd> for keyboard shortcuts.</span></footer>` as unknown as VNode;
 }

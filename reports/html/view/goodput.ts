@@ -1,6 +1,6 @@
 /**
- * Goodput over time, a row a variant: how many calls came, and how many of them were answered; when the trigger was there, and how long
- * after its end all went well again. An overload that outlives its trigger is seen at a glance.
+ * Plots goodput over time for each variant: requests sent and succeeded, the trigger, and the time to recover. This shows a
+ * metastable failure, an overload that persists after its trigger.
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
@@ -24,15 +24,15 @@ const step: Nanos = 500_000_000;
 interface Row {
   readonly run: Shown;
   readonly faults: readonly Fault[];
-  /** When the last fault was gone. */
-  readonly gone: Nanos;
-  readonly bins: readonly { readonly due: number; readonly answered: number }[];
-  /** When all went well again after it. */
-  readonly back: Nanos | undefined;
+  /** When the last fault ended. */
+  readonly triggerEnd: Nanos;
+  readonly bins: readonly { readonly sent: number; readonly succeeded: number }[];
+  /** When goodput recovered. */
+  readonly recoveredAt: Nanos | undefined;
   readonly loadEnd: Nanos;
 }
 
-/** Where goodput was what a checker looked at, and there was a trigger. */
+/** One row per run that has a goodput verdict and a trigger. */
 function rowsOf(flaw: FlawPage): readonly Row[] {
   return [flaw.flawed, flaw.fixed].flatMap((run): Row[] => {
     if (run?.history === undefined || !run.verdicts.some(({ checker }) => checker === 'goodput')) return [];
@@ -40,46 +40,46 @@ function rowsOf(flaw: FlawPage): readonly Row[] {
     if (faults.length === 0) return [];
     const calls = outcomesOf(run);
     const loadEnd = calls.reduce((latest, { calledAt }) => Math.max(latest, calledAt), 0);
-    const gone = Math.max(...faults.map(({ until = 0 }) => until));
-    const back = backAt(calls, gone, loadEnd);
-    return [{ run: run as Shown, faults, gone, bins: binned(calls, loadEnd), back, loadEnd }];
+    const triggerEnd = Math.max(...faults.map(({ until = 0 }) => until));
+    const recoveredAt = recoveryTime(calls, triggerEnd, loadEnd);
+    return [{ run: run as Shown, faults, triggerEnd, bins: binned(calls, loadEnd), recoveredAt, loadEnd }];
   });
 }
 
-/** The first moment from which on nine of ten calls are answered, in the next second and to the end: a short dip later is no relapse. */
-function backAt(calls: readonly Outcome[], gone: Nanos, end: Nanos): Nanos | undefined {
-  const isServed = (from: Nanos, to: Nanos): boolean => {
-    const some = calls.filter(({ calledAt }) => calledAt >= from && calledAt < to);
-    return some.length > 0 && some.filter(({ completion }) => completion.type === 'ok').length >= 0.9 * some.length;
+/** The first time from which 90% of requests succeed, both in the next second and until the end. This tolerates a brief dip. */
+function recoveryTime(calls: readonly Outcome[], triggerEnd: Nanos, end: Nanos): Nanos | undefined {
+  const isHealthy = (from: Nanos, to: Nanos): boolean => {
+    const sent = calls.filter(({ calledAt }) => calledAt >= from && calledAt < to);
+    return sent.length > 0 && sent.filter(({ completion }) => completion.type === 'ok').length >= 0.9 * sent.length;
   };
-  for (let at = gone; at < end; at += second / 10) {
-    if (isServed(at, at + second) && isServed(at, end)) return at;
+  for (let at = triggerEnd; at < end; at += second / 10) {
+    if (isHealthy(at, at + second) && isHealthy(at, end)) return at;
   }
   return undefined;
 }
 
 const second: Nanos = 1_000_000_000;
 
-/** By when they were called, so that what was answered is always a part of what came. */
+/** Bins by invocation time, so that a bin's successes never exceed its requests. */
 function binned(calls: readonly Outcome[], end: Nanos): Row['bins'] {
-  const bins = Array.from({ length: Math.max(1, Math.floor(end / step)) }, () => ({ due: 0, answered: 0 }));
+  const bins = Array.from({ length: Math.max(1, Math.floor(end / step)) }, () => ({ sent: 0, succeeded: 0 }));
   for (const { calledAt, completion } of calls) {
     const bin = bins[Math.floor(calledAt / step)];
     if (bin === undefined) continue;
-    bin.due++;
-    if (completion.type === 'ok') bin.answered++;
+    bin.sent++;
+    if (completion.type === 'ok') bin.succeeded++;
   }
   return bins;
 }
 
-export function Goodput({ flaw, place, width }: { flaw: FlawPage; place: number; width: number }): VNode | null {
+export function Goodput({ flaw, position, width }: { flaw: FlawPage; position: number; width: number }): VNode | null {
   const rows = useMemo(() => rowsOf(flaw), [flaw]);
   if (rows.length === 0) return null;
   const end = Math.max(...rows.map(({ loadEnd }) => loadEnd));
   const axis = timeAxis(0, end, Math.max(300, width - laneLabelWidth) - 12);
-  const peak = Math.max(1, ...rows.flatMap(({ bins }) => bins.map(({ due }) => due)));
+  const peak = Math.max(1, ...rows.flatMap(({ bins }) => bins.map(({ sent }) => sent)));
   const bottom = rows.length * rowHeight;
-  const pattern = `goodput-hatch-${place}`;
+  const pattern = `goodput-hatch-${position}`;
   const names = rows.map(
     ({ run }, row) => html`<text x="0" y=${row * rowHeight + 18} class="strong">${run.name}</text>
       <text x="0" y=${(row + 1) * rowHeight - barsHeight + 4} class="quiet">${formatCount((peak * 1e9) / step)}/s</text>
@@ -88,54 +88,57 @@ export function Goodput({ flaw, place, width }: { flaw: FlawPage; place: number;
   const picture = html`${hatch(pattern)}${rows.map((row, index) => plot(row, index * rowHeight, axis, peak, pattern))}${timeScale(axis, bottom)}`;
   return html`<section class="goodput"><h3>Goodput</h3>
     ${rows.map((row) => html`<p>${sentenceOf(row)}</p>`)}
-    ${frame(`Calls a second, and how many of them were answered. ${rows.map(sentenceOf).join(' ')}`, axis.width + 12, bottom + 24, names, picture)}
-    <p class="key"><span><svg width="26" height="14" aria-hidden="true"><g class="bars"><path class="ok" d="M2,1 h22 v12 h-22 z" /></g></svg> answered</span>
-      <span><svg width="26" height="14" aria-hidden="true"><path class="lost" d="M2,1 h22 v12 h-22 z" /></svg> called and not answered</span>
+    ${frame(`Requests and successes per second. ${rows.map(sentenceOf).join(' ')}`, axis.width + 12, bottom + 24, names, picture)}
+    <p class="key"><span><svg width="26" height="14" aria-hidden="true"><g class="bars"><path class="ok" d="M2,1 h22 v12 h-22 z" /></g></svg> succeeded</span>
+      <span><svg width="26" height="14" aria-hidden="true"><path class="unsuccessful" d="M2,1 h22 v12 h-22 z" /></svg> failed or timed out</span>
       <span><svg width="26" height="14" aria-hidden="true"><path class="hatch-stroke" d="M2,13 l12,-12 M9,13 l12,-12 M16,13 l8,-8" /></svg> trigger</span></p>
-    <details><summary>Show as table</summary><${Table} label="Goodput" heads=${['from', ...rows.flatMap(({ run }) => [`${run.name}: called`, 'answered'])]}>
+    <details><summary>Show as table</summary><${Table} label="Goodput" heads=${['from', ...rows.flatMap(({ run }) => [`${run.name}: sent`, 'succeeded'])]}>
       ${rows[0]?.bins.map(
         (_, bin) => html`<tr><td class="number">${momentText(bin * step)}</td>
-        ${rows.map(({ bins }) => html`<td class="number">${bins[bin]?.due ?? '–'}</td><td class="number">${bins[bin]?.answered ?? '–'}</td>`)}</tr>`,
+        ${rows.map(({ bins }) => html`<td class="number">${bins[bin]?.sent ?? '–'}</td><td class="number">${bins[bin]?.succeeded ?? '–'}</td>`)}</tr>`,
       )}<//></details>
   </section>` as VNode;
 }
 
-function sentenceOf({ run, gone, back, loadEnd }: Row): string {
-  const begin = `The ${run.name}: the trigger was gone after ${durationText(gone)}, and goodput was`;
-  if (back === undefined) return `${begin} still down when the load ended, ${durationText(loadEnd - gone)} later.`;
-  return back <= gone ? `${begin} there at once.` : `${begin} back ${durationText(back - gone)} later.`;
+function sentenceOf({ run, triggerEnd, recoveredAt, loadEnd }: Row): string {
+  const prefix = `In the ${run.name}, the trigger ended at ${durationText(triggerEnd)} and goodput`;
+  if (recoveredAt === undefined)
+    return `${prefix} had not recovered when the load ended, ${durationText(loadEnd - triggerEnd)} later.`;
+  return recoveredAt <= triggerEnd
+    ? `${prefix} recovered immediately.`
+    : `${prefix} recovered ${durationText(recoveredAt - triggerEnd)} later.`;
 }
 
 function plot(row: Row, top: number, axis: Axis, peak: number, pattern: string): unknown {
-  const { faults, gone, back, bins, loadEnd } = row;
+  const { faults, triggerEnd, recoveredAt, bins, loadEnd } = row;
   const floor = top + rowHeight - 10;
   const bars = (count: (bin: Row['bins'][number]) => number): string =>
     bins
-      .map((bin, place) => {
-        const [from, to] = [round(axis.x(place * step)), round(axis.x((place + 1) * step))];
+      .map((bin, position) => {
+        const [from, to] = [round(axis.x(position * step)), round(axis.x((position + 1) * step))];
         const height = round((count(bin) / peak) * barsHeight);
         return `M${from},${floor} v${-height} H${to} v${height} z`;
       })
       .join('');
-  const until = back ?? loadEnd;
+  const until = recoveredAt ?? loadEnd;
   const text =
-    back === undefined
-      ? `down for ${durationText(loadEnd - gone)}`
-      : back <= gone
-        ? 'there at once'
-        : `back after ${durationText(back - gone)}`;
+    recoveredAt === undefined
+      ? `down for ${durationText(loadEnd - triggerEnd)}`
+      : recoveredAt <= triggerEnd
+        ? 'recovered immediately'
+        : `recovered after ${durationText(recoveredAt - triggerEnd)}`;
   const lines = top + rowHeight - barsHeight - 20;
-  const x = Math.max(0, Math.min(axis.x(gone) + 6, axis.width - text.length * characterWidth - 8));
+  const x = Math.max(0, Math.min(axis.x(triggerEnd) + 6, axis.width - text.length * characterWidth - 8));
   return html`<g>
-    <path class="lost" d=${bars(({ due }) => due)} /><g class="bars"><path class="ok" d=${bars(({ answered }) => answered)} /></g>
+    <path class="unsuccessful" d=${bars(({ sent }) => sent)} /><g class="bars"><path class="ok" d=${bars(({ succeeded }) => succeeded)} /></g>
     ${faults.map((fault) => band(fault, axis, lines, floor, loadEnd, pattern))}
     ${bandLabels(faults, axis, top + 15)}
-    ${momentLine(axis.x(gone), lines - 12, floor, back === undefined ? 'anomaly' : '')}
-    <path class=${`span-line${back === undefined ? ' anomaly' : ''}`} d=${`M${axis.x(gone)},${lines} H${Math.max(axis.x(gone) + 2, axis.x(until))}`} />
-    <text x=${x} y=${lines - 4} class=${`band-label${back === undefined ? ' anomaly' : ''}`}>${text}</text>
+    ${momentLine(axis.x(triggerEnd), lines - 12, floor, recoveredAt === undefined ? 'anomaly' : '')}
+    <path class=${`span-line${recoveredAt === undefined ? ' anomaly' : ''}`} d=${`M${axis.x(triggerEnd)},${lines} H${Math.max(axis.x(triggerEnd) + 2, axis.x(until))}`} />
+    <text x=${x} y=${lines - 4} class=${`band-label${recoveredAt === undefined ? ' anomaly' : ''}`}>${text}</text>
     <line x1="0" x2=${axis.width} y1=${floor} y2=${floor} class="axis" />
   </g>`;
 }
 
-/** A tenth of a pixel is enough, and makes small pages. */
+/** Rounds to a tenth of a pixel, to keep pages small. */
 const round = (length: number): number => Math.round(length * 10) / 10;

@@ -1,7 +1,4 @@
-/**
- * The index of a suite: a grid of mechanisms and their patterns, each with a word and a glyph, and the sums that tell
- * whether the night was worth anything.
- */
+/** The index page of a suite: the totals, and a tile for each pattern, grouped by mechanism. */
 
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
@@ -39,13 +36,13 @@ import { durationText, hasVariants, plural } from '../../text.ts';
 
 type Status = FindingStatus | 'skipped';
 
-/** What each pattern came to the last time, by `resultKey`; what changed is told against it. */
+/** The previous status of each pattern, by `resultKey`. */
 export type PreviousStatuses = ReadonlyMap<string, Status>;
 
 const changes = ['new', 'still failing', 'resolved'] as const;
 type Change = (typeof changes)[number];
 
-/** A run that could not be judged is no failure, and resolves none. */
+/** An inconclusive result neither counts as a failure nor resolves one. */
 const isFailing = (status: Status | undefined): boolean =>
   status === 'not-reproduced' || status === 'regressed' || status === 'crashed';
 
@@ -69,13 +66,13 @@ export function IndexPage({
   const present = displayStatuses.filter((status) => totals.statuses.has(status));
   const worst = present[0] ?? 'skipped';
   const mechanisms = [...new Set(suite.findings.map(mechanismOf))];
-  return html`<main class="still index">
+  return html`<main class="static index">
     <header class=${`verdict ${statusClass(worst)}`}>
       <p class="crumb">pitchpole ${suite.version}, run ${suite.id}</p>
       <h1><span class="word"><span aria-hidden="true">${statusGlyph(worst)}</span> ${outcomesText(totals.statuses) || 'nothing was run'}</span></h1>
       ${suite.interrupted ? html`<p class="sentence">Interrupted: these are the results so far.</p>` : null}
       ${previous === undefined ? null : html`<${Changes} suite=${suite} previous=${previous} />`}
-      <dl class="facts">${worthOf(suite).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
+      <dl class="facts">${factsOf(suite).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
     </header>
     <p class="filter needs-js"><label>Filter <input type="search" id="filter" placeholder="name, fail …" /></label> <span id="filter-count" role="status"></span></p>
     ${mechanisms.map(
@@ -86,51 +83,51 @@ export function IndexPage({
     ${
       mutations.length === 0
         ? null
-        : html`<section><h2>How much do these tests find?</h2><dl class="facts wide">${mutations.map(
+        : html`<section><h2>Mutation testing</h2><dl class="facts wide">${mutations.map(
             (result) =>
               html`<div><dt><a href=${`./${mutantsPageName(result)}`}>${result.target}</a></dt><dd>${scoreWords(result)}</dd></div>`,
           )}</dl></section>`
     }
-    <section><h2>What the words mean</h2><dl class="facts wide">${present.map((status) => html`<div><dt>${statusGlyph(status)} ${statusLabel(status)}</dt><dd>${statusMeaning(status)}</dd></div>`)}</dl></section>
+    <section><h2>Legend</h2><dl class="facts wide">${present.map((status) => html`<div><dt>${statusGlyph(status)} ${statusLabel(status)}</dt><dd>${statusMeaning(status)}</dd></div>`)}</dl></section>
     <section><h2>Environment</h2><dl class="facts wide">${Object.entries(suite.environment).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl></section>
   </main>` as VNode;
 }
 
-/** What became of the patterns since each was run the last time, the failures with their names. */
+/** The patterns that started failing, still fail or were resolved since their last run. */
 function Changes({ suite, previous }: { suite: SuiteResult; previous: PreviousStatuses }): VNode {
-  const told = changes.flatMap((change) => {
-    const its = suite.findings.filter((finding) => changeOf(finding, previous) === change);
-    const links = its.map((finding) => html` <a href=${`./${pageName(finding)}`}>${finding.pattern.id}</a>`);
-    return its.length === 0 ? [] : [html`<li><b>${change}</b>: ${links}</li>`];
+  const items = changes.flatMap((change) => {
+    const findings = suite.findings.filter((finding) => changeOf(finding, previous) === change);
+    const links = findings.map((finding) => html` <a href=${`./${pageName(finding)}`}>${finding.pattern.id}</a>`);
+    return findings.length === 0 ? [] : [html`<li><b>${change}</b>: ${links}</li>`];
   });
-  if (told.length === 0) return html`<p class="changes">Since the last run: no new failure.</p>` as VNode;
-  return html`<div class="changes">Since the last run:<ul class="plain">${told}</ul></div>` as VNode;
+  if (items.length === 0) return html`<p class="changes">No new failures since the last run.</p>` as VNode;
+  return html`<div class="changes">Since the last run:<ul class="plain">${items}</ul></div>` as VNode;
 }
 
-/** Was it worth running? */
-function worthOf(suite: SuiteResult): (readonly [name: string, value: string])[] {
+/** How much the suite tested. */
+function factsOf(suite: SuiteResult): (readonly [name: string, value: string])[] {
   const { runs, operations, faults, unknowns } = totalsOf(suite);
   const marks = (suite.coverage ?? []).flatMap((coverage) => coverage.marks);
   const never = marks.filter((mark) => mark.runs === 0).length;
   return [
     ['patterns', `${formatCount(suite.findings.length)} in ${suite.world === 'sim' ? 'the simulator' : suite.world}`],
-    ['seeds', `${formatCount(suite.seeds)} from ${seedText(suite.baseSeed)} on`],
+    ['seeds', `${formatCount(suite.seeds)}, starting at ${seedText(suite.baseSeed)}`],
     ['runs', formatCount(runs)],
     ['operations', formatCount(operations)],
     ['faults injected', faults === 0 ? 'none: nothing was tested under faults' : formatCount(faults)],
     ['inconclusive runs', formatCount(unknowns)],
     ...(marks.length === 0
       ? []
-      : [['marked places never reached', `${formatCount(never)} of ${formatCount(marks.length)}`] as const]),
-    ['took', durationText(suite.milliseconds * 1e6)],
+      : [['code paths never reached', `${formatCount(never)} of ${formatCount(marks.length)}`] as const]),
+    ['duration', durationText(suite.milliseconds * 1e6)],
   ];
 }
 
-/** What the runs of the fixed variants reached; what they never did comes first, since it was not tested. */
+/** The marked code paths that the fixed variants reached, least covered first. */
 function coverageSection({ target, marks }: Coverage): VNode {
   const rows = marks.toSorted((a, b) => a.runs / a.wanted - b.runs / b.wanted);
   const seen = ({ runs, wanted }: Coverage['marks'][number]): string =>
-    runs === 0 ? 'never' : `${plural(runs, 'run')}${runs < wanted ? ` of ${formatCount(wanted)} wanted` : ''}`;
+    runs === 0 ? 'never' : `${plural(runs, 'run')}${runs < wanted ? ` (expected: ${formatCount(wanted)})` : ''}`;
   return html`<section><h2>Which code paths of ${target} were reached?</h2><dl class="facts wide">${rows.map(
     (mark) => html`<div><dt>${mark.name}</dt><dd>${seen(mark)}</dd></div>`,
   )}</dl></section>` as VNode;
@@ -169,7 +166,10 @@ function runsText(flaw: FlawFinding, { world }: Finding): string {
   const fixed =
     flaw.fixedConvicted.length > 0
       ? `failed on ${plural(flaw.fixedConvicted.length, 'seed')}`
-      : `passed ${plural(flaw.fixedTried - flaw.fixedUnknown, 'run')}`;
+      : `passed ${formatCount(flaw.fixedTried - flaw.fixedUnknown)} of ${plural(flaw.fixedTried, 'run')}`;
   if (!hasVariants(flaw.flaw, world)) return fixed;
-  return [...(flaw.flawedTried > 0 ? [flawed] : []), ...(flaw.fixedTried > 0 ? [`fixed: ${fixed}`] : [])].join('; ');
+  return [
+    ...(flaw.flawedTried > 0 ? [`buggy variant ${flawed}`] : []),
+    ...(flaw.fixedTried > 0 ? [`fixed variant ${fixed}`] : []),
+  ].join('; ');
 }

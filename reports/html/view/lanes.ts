@@ -1,9 +1,9 @@
 /**
- * The picture of the script as SVG: a lane a node (who led, who was down), a lane a process with a box for each
- * operation, and the faults as hatched, labelled bands behind them.
+ * Draws the excerpt as an SVG timeline: a lane per node, a lane per client with a box for each operation, and faults as hatched
+ * bands behind them.
  *
- * Colour never speaks alone: an `ok` box is solid, a `fail` box hollow and dashed, an `info` box has a ragged right
- * edge, and the operation that must not be is heavy and bears a cross.
+ * Nothing depends on colour alone: an `ok` box is solid, a `fail` box is dashed, an `info` box has a jagged right edge, and a
+ * violation is bold and has a cross.
  */
 
 import { html } from 'htm/preact';
@@ -32,7 +32,7 @@ export interface Moment {
 }
 
 export interface LanesProps {
-  /** Makes ids of patterns unique in the page. */
+  /** A prefix that keeps SVG ids unique within the page. */
   readonly id: string;
   readonly label: string;
   readonly axis: 'order' | 'time';
@@ -41,7 +41,7 @@ export interface LanesProps {
   readonly to: Nanos;
   readonly endedAt: Nanos;
   readonly operations: readonly Operation[];
-  /** Indices of those that must not be. */
+  /** Indices of the operations to mark as violations. */
   readonly wrong: ReadonlySet<number>;
   /** Selects the part of a long result that is drawn. */
   readonly focus: Focus;
@@ -52,14 +52,14 @@ export interface LanesProps {
   hrefOf(index: number): string;
 }
 
-/** So many states of nodes have room for their whole names. */
+/** Up to this many spans are drawn wide enough for their full labels. */
 const fewSpans = 8;
 const shortSpanWidth = 54;
 const nodeHeight = 30;
 const processHeight = 42;
 const labelHeight = 20;
 
-/** How much of a request and of its answer a box shows: as much as leaves the picture within its width. */
+/** Maximum lengths of a box's request and result. The first level that fits the width is used. */
 type Level = readonly [request: number, answer: number];
 const widest: Level = [30, 64];
 const levels: readonly Level[] = [widest, [30, 34], [18, 18], [12, 10], [8, 6]];
@@ -68,9 +68,9 @@ function boxText(operation: Operation, level: Level, { wrong, focus, operations 
   const steps = stepsText(operation, focus);
   if (steps !== undefined) return `#${operation.index} ${steps}`;
   const isWrong = wrong.has(operation.index);
-  // Where one answer is the whole failure, the others make room for it.
+  // A single violating operation is never shortened to make room for others.
   const [request, answer] = isWrong && wrong.size === 1 ? widest : level;
-  const least = isWrong && operation.completion.type !== 'ok' ? 24 : 0; // an error that is cut short tells nothing
+  const least = isWrong && operation.completion.type !== 'ok' ? 24 : 0; // keep errors long enough to be useful
   const rows = operation.input === null || (isWrong && wrong.size === 1) ? rowsText(operation, focus) : undefined;
   const gist = membershipText(operation, operations, focus) ?? rows;
   return `#${operation.index} ${requestText(operation, request)} ${gist ?? answerText(operation, Math.max(answer, least))}`;
@@ -88,7 +88,7 @@ export function Lanes(props: LanesProps): VNode {
       ...lane,
       spans: lane.spans
         .filter((span) => span.to >= props.from && span.from <= props.to)
-        // What begins at the very end is still seen.
+        // Keep a span that starts at the very end visible.
         .map((span) => ({ ...span, from: inside(span.from), to: Math.max(inside(span.to), inside(span.from) + 1) })),
     }))
     .map((lane) => ({ ...lane, marks: lane.marks.filter(({ at }) => at >= props.from && at <= props.to).slice(0, 40) }))
@@ -138,9 +138,11 @@ export function Lanes(props: LanesProps): VNode {
     html`
       ${visible.map((lane, row) => html`<text x="0" y=${top + row * nodeHeight + 19}>${shorten(lane.label, 12)}</text>`)}
       ${processes.map((process) => {
-        const asked = new Set(operations.filter((one) => one.process === process).map(({ node }) => node));
+        const contacted = new Set(
+          operations.filter((operation) => operation.process === process).map(({ node }) => node),
+        );
         return html`<text x="0" y=${processTop(process) + 18}>client ${process}</text>
-          <text x="0" y=${processTop(process) + 33} class="quiet">at ${shorten([...asked].join(', '), 9)}</text>`;
+          <text x="0" y=${processTop(process) + 33} class="quiet">at ${shorten([...contacted].join(', '), 9)}</text>`;
       })}`,
     html`
         ${hatch(`${props.id}-hatch`)}
@@ -160,11 +162,11 @@ export function Lanes(props: LanesProps): VNode {
 
 const rule = (y: number, width: number): unknown => html`<line x1="0" x2=${width} y1=${y} y2=${y} class="rule" />`;
 
-/** Events as spans up to the next one, so that each has room for its name; none where there is not enough for all. */
+/** Reserves room for each event's label, up to the next event. Returns nothing unless all labels fit. */
 function namedMarks(marks: NodeLane['marks'], end: Nanos, space: number): { from: Nanos; to: Nanos; width: number }[] {
-  const boxes = marks.map(({ at, label }, place) => ({
+  const boxes = marks.map(({ at, label }, position) => ({
     from: at,
-    to: marks[place + 1]?.at ?? end,
+    to: marks[position + 1]?.at ?? end,
     width: markWidth(label),
   }));
   return boxes.reduce((sum, { width }) => sum + width, 0) <= space ? boxes.filter(({ from, to }) => from < to) : [];
@@ -177,7 +179,7 @@ interface Label {
   readonly kind: string;
 }
 
-/** Labels over the lanes, each in the first row where it collides with no other. */
+/** Puts each label above the lanes, in the first row in which it overlaps no other. */
 function placeLabels(
   faults: readonly Fault[],
   moments: readonly Moment[],
@@ -200,7 +202,7 @@ function placeLabels(
     ends[row] = left + width;
     return { text, x: left, row, kind };
   });
-  // A line begins under its own label, so that it runs through none.
+  // A marker line starts below its own label, so that it does not cross it.
   const below = (text: string): number =>
     ((placed.find((label) => label.text === shorten(text, longest))?.row ?? 0) + 1) * labelHeight;
   return { placed, rows: ends.length, below };
@@ -219,7 +221,7 @@ function box(operation: Operation, text: string, axis: Axis, y: number, props: L
   ];
   const [top, height] = [y + 7, processHeight - 14];
   return html`<a href=${`#${props.hrefOf(operation.index)}`} class=${classes.filter(Boolean).join(' ')}
-      aria-label=${`${wrong ? 'must not be: ' : ''}operation ${operation.index}, client ${operation.process} at ${operation.node}: ${requestText(operation)} ${answerText(operation)}`}>
+      aria-label=${`${wrong ? 'violation: ' : ''}operation ${operation.index}, client ${operation.process} at ${operation.node}: ${requestText(operation)} ${answerText(operation)}`}>
     <title>#${operation.index} ${requestText(operation)} ${answerText(operation)} · ${momentText(operation.calledAt)}</title>
     <path d=${outline(operation, x, top, width, height)} class="shape" />
     ${fits ? html`<text x=${x + (wrong ? 20 : 7)} y=${top + 18}>${text}</text>` : null}
@@ -227,7 +229,7 @@ function box(operation: Operation, text: string, axis: Axis, y: number, props: L
   </a>`;
 }
 
-/** A box; where nobody knows what became of the operation, torn on the right. */
+/** An operation's box. The right edge is jagged if the outcome is unknown. */
 function outline({ completion }: Operation, x: number, y: number, width: number, height: number): string {
   if (completion.type !== 'info') return `M${x},${y} h${width} v${height} h${-width} z`;
   const tooth = Math.min(6, width / 2);

@@ -1,4 +1,4 @@
-/** How much a test finds: the mutants of a target, first those that nobody convicted, each with its change. */
+/** The mutation report of a target: each mutant with its change, survivors first. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import {
@@ -15,43 +15,43 @@ import { Table } from './table.ts';
 
 const about: Readonly<Partial<Record<MutantStatus, string>>> = {
   survived:
-    'Bugs that the patterns do not find. Each is a promise without a check, a fault or a load that is missing, or a change that is none. Those come first that change what happens in most runs.',
-  unknown: 'No check minded, and some runs could not be judged. A checker such as `crashes` says what is wrong there.',
-  unreached: 'Code that no run came by: a load, a fault or a setting is missing that leads there.',
-  untried: 'The time was over before their turn.',
-  equal: 'Marked beside the code as changes that are none.',
+    'No pattern detected these changes. Each points to a missing checker, fault or workload, or is equivalent to the original code. Mutants that affect the most runs come first.',
+  unknown: 'No checker failed, and some runs were inconclusive. A checker such as `crashes` can show the cause.',
+  unreached: 'No run reached this code. A workload, fault or setting that exercises it is missing.',
+  untried: 'The time limit was reached before these mutants ran.',
+  equal: 'Marked in the source as equivalent to the original code.',
 };
 
 const titles: Readonly<Partial<Record<MutantStatus, string>>> = {
-  survived: 'Not found',
-  unknown: 'Not found, and not always judged',
+  survived: 'Survived',
+  unknown: 'Survived, with inconclusive runs',
   unreached: 'Never reached',
   untried: 'Not tried',
-  equal: 'Equal',
+  equal: 'Equivalent',
 };
 
-/** @param index the page of the run that it belongs to, where it is part of one */
+/** @param index the index page of the suite, if the result is part of one */
 export function MutantsPage({ result, index }: { result: MutationResult; index: string | undefined }): VNode {
   const { mutants, target, baseSeed, pitchpole, milliseconds, files } = result;
   const { percent, missed } = scoreOf(mutants);
   const sections = Object.keys(about) as MutantStatus[];
   const found = mutants.filter(isFound);
-  return html`<main class="still index">
+  return html`<main class="static index">
     <header class=${`verdict ${missed === 0 ? 'pass' : 'inconclusive'}`}>
       <p class="crumb">${index === undefined ? `pitchpole ${pitchpole}` : html`<a href=${`./${index}`}>All patterns of this run</a>`}</p>
-      <h1><span class="word">${percent === undefined ? 'No score' : `${Math.floor(percent)} %`}</span> <span class="name">How much does the test of ${target} find?</span></h1>
+      <h1><span class="word">${percent === undefined ? 'No score' : `${Math.floor(percent)}%`}</span> <span class="name">Mutation score of ${target}</span></h1>
       <p class="sentence">${scoreWords(result)}.</p>
-      <p class="meaning">Small bugs were put into ${plural(files.length, 'file')}, one at a time, and the patterns were run until one convicted each.</p>
+      <p class="meaning">Small bugs were inserted into ${plural(files.length, 'file')}, one at a time. For each, the patterns ran until one failed.</p>
     </header>
     <p class="filter needs-js"><label>Filter <input type="search" id="filter" placeholder="lock.ts, EqualityOperator …" /></label> <span id="filter-count" role="status"></span></p>
     ${sections.map((status) => section(status, mutants))}
     ${
       found.length === 0
         ? null
-        : html`<section><h2>Found</h2><${Table} label="Mutants that were found" heads=${['place', 'change', 'found by', 'run']}>${found.map(row)}</${Table}></section>`
+        : html`<section><h2>Detected</h2><${Table} label="Detected mutants" heads=${['location', 'change', 'detected by', 'run']}>${found.map(row)}</${Table}></section>`
     }
     <section><h2>Environment</h2><dl class="facts wide"><div><dt>pitchpole</dt><dd>${pitchpole}</dd></div>
-      <div><dt>first seed</dt><dd>${seedText(baseSeed)}</dd></div><div><dt>took</dt><dd>${durationText(milliseconds * 1e6)}</dd></div></dl></section>
+      <div><dt>first seed</dt><dd>${seedText(baseSeed)}</dd></div><div><dt>duration</dt><dd>${durationText(milliseconds * 1e6)}</dd></div></dl></section>
   </main>` as VNode;
 }
 
@@ -73,7 +73,7 @@ function tile(mutant: MutantResult): VNode {
     <h3 class="mono">${placeOf(mutant)}</h3>
     <p>${mutant.kind}: ${meaningOf(mutant)}</p>
     <pre>${changeText(mutant)}</pre>
-    ${replay === undefined ? null : html`<p class="quiet">Make the change, and see a run that it alters:</p><code class="command">${replay}</code>`}
+    ${replay === undefined ? null : html`<p class="quiet">Apply the change, then replay an affected run:</p><code class="command">${replay}</code>`}
   </li>` as VNode;
 }
 

@@ -1,6 +1,6 @@
 /**
- * What moves in the page of a finding, in the order in which a person reads: the picture, why and how to prevent it, then
- * the evidence. Rendered once by the server and taken over by the app, from the same page and state.
+ * The interactive part of a finding's page: the timeline, the pattern's description and the evidence. It is rendered statically
+ * first, then hydrated by the app with the same data and state.
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
@@ -19,26 +19,27 @@ export function Page(props: ViewProps): VNode {
   const { page, state, actions } = props;
   const several = page.flaws.length > 1;
   const open = page.flaws[state.flaw];
-  // It counts all operations, and most keys change nothing in it.
+  // Memoized because it scans all operations and most key presses do not affect it.
   const evidence = useMemo(
     () => open && html`<${EvidenceSections} ...${props} flaw=${open} several=${several} />`,
-    [open, state.twin, state.width, state.live],
+    [open, state.variant, state.width, state.live],
   );
-  return html`${page.flaws.map((flaw, place) => {
-    const goodput = html`<${Goodput} flaw=${flaw} place=${place} width=${state.width} />
+  return html`${page.flaws.map((flaw, position) => {
+    const goodput = html`<${Goodput} flaw=${flaw} position=${position} width=${state.width} />
         ${flaw.stability === undefined ? null : html`<${Stability} map=${flaw.stability} />`}`;
-    const story = html`<${SummarySection} ...${props} flaw=${flaw} place=${place} />
-        <${Counterexample} flaw=${flaw} twin=${place === state.flaw ? state.twin : firstRun(flaw)} />`;
-    // The first picture is the one of the failure.
-    const isOfGoodput = flaw[flaw.told]?.verdicts.some(
+    const excerpt = html`<${SummarySection} ...${props} flaw=${flaw} position=${position} />
+        <${Counterexample} flaw=${flaw} variant=${position === state.flaw ? state.variant : firstRun(flaw)} />`;
+    // Show the failure first.
+    const isGoodputFailure = flaw[flaw.primary]?.verdicts.some(
       ({ checker, valid }) => checker === 'goodput' && valid === 'invalid',
     );
-    const sections = isOfGoodput ? [goodput, story] : [story, goodput];
+    const sections = isGoodputFailure ? [goodput, excerpt] : [excerpt, goodput];
     if (!several) return html`<div class="flaw">${sections}</div>`;
-    const isOpen = place === state.flaw;
+    const isOpen = position === state.flaw;
     const toggle = (event: Event): void => {
       const element = event.currentTarget as unknown as { open: boolean };
-      if (element.open && !isOpen) actions.set({ flaw: place, twin: firstRun(flaw), selected: undefined, full: false });
+      if (element.open && !isOpen)
+        actions.set({ flaw: position, variant: firstRun(flaw), selected: undefined, full: false });
     };
     return html`<details class="flaw" open=${isOpen} onToggle=${toggle}>
         <summary><h2><span class=${`status ${statusClass(flaw.status)}`}><span aria-hidden="true">${statusGlyph(flaw.status)}</span> ${statusLabel(flaw.status)}</span>
@@ -51,9 +52,9 @@ export function Page(props: ViewProps): VNode {
     ${state.help ? html`<${Help} close=${() => actions.set({ help: false })} />` : null}` as unknown as VNode;
 }
 
-/** Of the smallest run while that is looked at, else of the variant whose evidence counts. */
-function Counterexample({ flaw, twin }: { flaw: FlawPage; twin: Shown }): VNode | null {
-  const run = (twin === 'shrunk' ? flaw.shrunk : undefined) ?? flaw[flaw.told];
+/** The counterexample of the shrunk run while that is displayed, otherwise that of the primary variant. */
+function Counterexample({ flaw, variant }: { flaw: FlawPage; variant: Shown }): VNode | null {
+  const run = (variant === 'shrunk' ? flaw.shrunk : undefined) ?? flaw[flaw.primary];
   return run === undefined ? null : (html`<${CounterexampleSection} run=${run} />` as VNode);
 }
 
@@ -61,7 +62,7 @@ const keys: readonly (readonly [key: string, what: string])[] = [
   ['j / k', 'next / previous operation'],
   ['e', 'next anomaly'],
   ['f', 'next run'],
-  ['t', 'order or time'],
+  ['t', 'toggle axis: order or time'],
   ['h', 'excerpt or full history'],
   ['n', 'next section'],
   ['Escape', 'close'],
@@ -69,7 +70,7 @@ const keys: readonly (readonly [key: string, what: string])[] = [
 
 function Help({ close }: { close: () => void }): VNode {
   return html`<div class="help" role="dialog" aria-modal="true" aria-labelledby="help-title">
-    <h2 id="help-title">Keys</h2>
+    <h2 id="help-title">Keyboard shortcuts</h2>
     <dl>${keys.map(([key, what]) => html`<div><dt><kbd>${key}</kbd></dt><dd>${what}</dd></div>`)}</dl>
     <button ref=${(button: { focus(): void } | null) => button?.focus()} onClick=${close}>close</button>
   </div>` as VNode;

@@ -1,24 +1,22 @@
-/**
- * What the pictures of a run have in common: the hatching of faults, the bands, what nodes went through, the time axis.
- */
+/** Shared parts of the timelines: fault bands, node lanes and the time axis. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { Fault, Nanos } from '../../../harness/core/model/types.ts';
 import type { Axis, NodeLane } from '../../summary.ts';
 import { faultText, momentText } from '../../text.ts';
 
-/** Of the fixed-width face of the pictures, in pixels. */
+/** The width of a character in the timelines' monospace font, in pixels. */
 export const characterWidth = 7.3;
 export const laneLabelWidth = 92;
 
 export const shorten = (text: string, limit: number): string =>
   text.length > limit ? `${text.slice(0, limit - 1)}…` : text;
 
-/** The pattern behind faults; `id` is unique in the page. */
+/** The fill pattern of fault bands. `id` must be unique within the page. */
 export const hatch = (id: string): VNode =>
   html`<defs><pattern id=${id} width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><rect width="2" height="7" class="hatch-line" /></pattern></defs>` as VNode;
 
-/** The names of the lanes, which stay, beside the picture, which scrolls when it is wider than the page. */
+/** Fixed lane names next to a timeline that scrolls if it is wider than the page. */
 export const frame = (label: string, width: number, height: number, names: unknown, picture: unknown): VNode =>
   html`<div class="lanes"><svg class="lane-names" width=${laneLabelWidth} height=${height} aria-hidden="true">${names}</svg>
     <div class="lane-scroll" tabindex="0" role="group" aria-label=${label}><svg width=${width} height=${height}>${picture}</svg></div></div>` as VNode;
@@ -39,7 +37,7 @@ export function band(fault: Fault, axis: Axis, top: number, bottom: number, end:
     ${line(x, top, bottom, 'band-edge')}${line(x + width, top, bottom, 'band-edge')}</g>` as VNode;
 }
 
-/** Labels of faults in one row; what would cover another, or stand out on the right, is left to the pointer. */
+/** Fault labels in one row. A label that would overlap or overflow is omitted; the band's tooltip still shows it. */
 export function bandLabels(faults: readonly Fault[], axis: Axis, y: number): VNode[] {
   let free = 0;
   return faults.flatMap((fault) => {
@@ -55,7 +53,7 @@ export function bandLabels(faults: readonly Fault[], axis: Axis, y: number): VNo
 const markLabelLength = 28;
 const markSize = 8;
 
-/** What an event needs so that its name stands beside it. */
+/** The width of an event's marker and label. */
 export const markWidth = (label: string): number => Math.min(label.length, markLabelLength) * characterWidth + 10;
 
 /** Spans and marks of one lane, `height` tall. */
@@ -63,13 +61,13 @@ export function nodeLane(lane: NodeLane, axis: Axis, y: number, height: number):
   const spans = lane.spans.map((span) => {
     const x = axis.x(span.from);
     const width = Math.max(3, axis.x(span.to) - x);
-    const labels = [span.label, span.label.replace(/^leads, term |^holds the lock, token /, 't')];
+    const labels = [span.label, span.label.replace(/^leader, term |^holds the lock, token /, 't')];
     const label = labels.find((text) => text.length * characterWidth + 8 <= width) ?? '';
     return html`<g class=${`span ${span.kind}`}>
       <title>${`${lane.label}: ${span.label}, ${momentText(span.from)} to ${momentText(span.to)}`}</title>
       <rect x=${x} y=${y + 2} width=${width} height=${height - 4} rx="3" /><text x=${x + 5} y=${y + height / 2 + 4}>${label}</text></g>`;
   });
-  // A long run has thousands, which cover each other and make the page slow: of those in one place the last is drawn.
+  // Thousands of overlapping markers would slow down the page, so draw only the last one at each x coordinate.
   const drawn = [...new Map(lane.marks.map((mark) => [Math.floor(axis.x(mark.at) / markSize), mark])).values()];
   const taken = [...lane.spans.map(({ from }) => axis.x(from)), ...drawn.map(({ at }) => axis.x(at)), axis.width];
   const marks = drawn.map(({ at, label }) => {

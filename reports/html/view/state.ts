@@ -1,24 +1,21 @@
-/**
- * What the page shows just now. The server renders the first state, the app begins with the same one (so that it can
- * take over the markup that is there) and moves on from it.
- */
+/** The view state of a finding's page. The static markup and the app start from the same state, which hydration requires. */
 import type { FindingPage, FlawPage } from '../../model.ts';
 import type { RunPage } from '../../run-page.ts';
 import type { Shown } from '../../text.ts';
 
 export interface ViewState {
-  /** Place of the open flaw. */
+  /** Index of the expanded flaw. */
   readonly flaw: number;
-  readonly twin: Shown;
+  readonly variant: Shown;
   readonly axis: 'order' | 'time';
-  /** The whole history in place of the script. */
+  /** Show the full history instead of the excerpt. */
   readonly full: boolean;
   /** Index of the selected operation, in the open flaw and variant. */
   readonly selected?: number | undefined;
   readonly help: boolean;
-  /** True once the app runs: what needs it may be shown. */
+  /** True once the app has started. */
   readonly live: boolean;
-  /** Width for pictures, in pixels. */
+  /** The width of timelines and charts, in pixels. */
   readonly width: number;
 }
 
@@ -27,7 +24,7 @@ export interface Actions {
   download(run: RunPage, page: FindingPage): void;
 }
 
-/** Components that only the app has: charts on canvas, and what reacts to scrolling. */
+/** Components that need JavaScript, and are missing from the static markup. */
 export interface Slots {
   readonly Plots?: (props: { run: RunPage; width: number }) => unknown;
   readonly Timeline?: (props: {
@@ -53,7 +50,7 @@ export const firstState = (page: FindingPage): ViewState => {
   );
   return {
     flaw,
-    twin: firstRun(page.flaws[flaw]),
+    variant: firstRun(page.flaws[flaw]),
     axis: 'order',
     full: false,
     help: false,
@@ -62,11 +59,11 @@ export const firstState = (page: FindingPage): ViewState => {
   };
 };
 
-/** What is shown of a flaw at first: the smallest run where there is one, else the variant whose evidence counts. */
+/** The run shown first: the shrunk run if there is one, otherwise the primary variant. */
 export const firstRun = (flaw: FlawPage | undefined): Shown =>
-  flaw === undefined ? 'flawed' : flaw.shrunk === undefined ? flaw.told : 'shrunk';
+  flaw === undefined ? 'flawed' : flaw.shrunk === undefined ? flaw.primary : 'shrunk';
 
 export const noActions: Actions = { set: () => {}, download: () => {} };
 
-/** The address of an operation within the page, which is also the id of its row. */
-export const anchorOf = (flaw: FlawPage, twin: Shown, index: number): string => `${flaw.name}/${twin}/op${index}`;
+/** The URL fragment of an operation, which is also the id of its table row. */
+export const anchorOf = (flaw: FlawPage, variant: Shown, index: number): string => `${flaw.name}/${variant}/op${index}`;

@@ -1,7 +1,4 @@
-/**
- * The sections of one flaw that come first: the script with its picture and its list, and the counterexample as
- * numbered steps up to the operation that cannot come next.
- */
+/** The first sections of a finding's page: the excerpt's timeline, and the counterexample as numbered steps. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { formatCount } from '../../../harness/core/measure/format.ts';
@@ -17,27 +14,27 @@ import { focusOf, occurrences } from '../../gist.ts';
 import type { FlawPage } from '../../model.ts';
 import { operationsByIndex, type RunPage } from '../../run-page.ts';
 import { isAcknowledgement, nodeLanes } from '../../summary.ts';
-import { answerText, jsonText, momentText, plural, requestText, visible } from '../../text.ts';
+import { answerText, jsonText, momentText, plural, requestText, variantLabel, visible } from '../../text.ts';
 import { Cycle } from './cycle.ts';
 import { Futures } from './futures.ts';
 import { Lanes, type Moment } from './lanes.ts';
 import { anchorOf, firstRun, type ViewProps } from './state.ts';
 import { operationCells, operationHeads, Table } from './table.ts';
 
-/** Operations that must not be. A write that was acknowledged and then lost is right: what is wrong is the read without it. */
+/** The operations to mark as violations. For a lost write, that is the read that misses it, not the acknowledged write. */
 export function wrongOperations({ anomaly, history }: RunPage): ReadonlySet<number> {
   if (anomaly === undefined) return new Set();
   if (anomaly.counterexample !== undefined)
     return new Set(anomaly.counterexample.blocked.map(({ operation }) => operation));
   const proof = new Set(anomaly.operations);
   const proving = (history?.operations ?? []).filter(({ index }) => proof.has(index));
-  // So is the read that still had it, and so are the grants that tell who held a lock.
-  const isRight = (operation: Operation): boolean =>
+  // A read that still saw the write is also correct, and so are the grants that show the lock's holder.
+  const isCorrect = (operation: Operation): boolean =>
     isAcknowledgement(operation) ||
     (anomaly.name === 'lost-write' && occurrences(operation, proving)?.times === 1) ||
     (anomaly.name === 'stale-token-write' && operation.action === 'acquire');
-  const answered = proving.filter((operation) => !isRight(operation));
-  return answered.length === 0 ? proof : new Set(answered.map(({ index }) => index));
+  const violations = proving.filter((operation) => !isCorrect(operation));
+  return violations.length === 0 ? proof : new Set(violations.map(({ index }) => index));
 }
 
 export const momentsOf = (run: RunPage): Moment[] => [
@@ -47,17 +44,17 @@ export const momentsOf = (run: RunPage): Moment[] => [
   ...(run.cause?.at === undefined
     ? []
     : [{ at: run.cause.at, label: `⚑ ${run.cause.name} broken`, kind: 'divergence' as const }]),
-  ...(run.signal === undefined ? [] : [{ at: run.signal.at, label: '◆ signal fires', kind: 'signal' as const }]),
+  ...(run.signal === undefined ? [] : [{ at: run.signal.at, label: '◆ signal fired', kind: 'signal' as const }]),
 ];
 
-/** Where no operation proves it: what a node said at that moment, which seldom has room on its lane. */
+/** For an anomaly without operations: the node event at that time, whose label rarely fits on its lane. */
 function provingNote({ anomaly, history }: RunPage): string {
   if (anomaly?.operations.length !== 0) return '';
   const note = history?.events.findLast(({ kind, at }) => kind === 'note' && at === anomaly.at);
   return note?.data === undefined ? '' : visible(`: ${note.node} ${note.name} ${jsonText(note.data, 30)}`);
 }
 
-/** Nodes stand still now and then in every run; more than the three longest times would hide what else they did. */
+/** Keeps only the three longest stalls. Every run has some, and they would hide the other events. */
 function withFewStalls(history: History, from: Nanos, to: Nanos): History {
   const length = ({ data }: History['events'][number]): number => Number((data as JsonObject | undefined)?.ms);
   const stalls = history.events.filter(({ name, at }) => name === stallNote && at >= from && at <= to);
@@ -66,46 +63,52 @@ function withFewStalls(history: History, from: Nanos, to: Nanos): History {
 }
 
 export function SummarySection({
-  page,
   state,
   actions,
   slots,
   flaw,
-  place,
-}: ViewProps & { flaw: FlawPage; place: number }): VNode {
-  const open = place === state.flaw;
-  const twin = open ? state.twin : firstRun(flaw);
-  const run = flaw[twin];
+  position,
+}: ViewProps & { flaw: FlawPage; position: number }): VNode {
+  const open = position === state.flaw;
+  const variant = open ? state.variant : firstRun(flaw);
+  const run = flaw[variant];
   const { Timeline } = slots;
   const choices = (['shrunk', 'flawed', 'fixed'] as const).filter((which) => flaw[which] !== undefined);
   const full = open && state.full && Timeline !== undefined;
-  const select = (index: number): void => actions.set({ flaw: place, twin, selected: index });
+  const select = (index: number): void => actions.set({ flaw: position, variant, selected: index });
   return html`<section class="what-happened" aria-label="What happened">
     <h3>What happened</h3>
     <div class="controls needs-js">
-      ${choices.length > 1 && choice('Which run', choices, twin, (which) => actions.set({ flaw: place, twin: which, selected: undefined }))}
-      ${choice('How much', ['excerpt', 'full history'], full ? 'full history' : 'excerpt', (which) => actions.set({ flaw: place, twin, full: which !== 'excerpt' }))}
-      ${!full && choice('The axis', ['order', 'time'], state.axis, (axis) => actions.set({ axis }))}
+      ${choices.length > 1 && choice('Run', choices, variant, (which) => actions.set({ flaw: position, variant: which, selected: undefined }), variantLabel)}
+      ${choice('View', ['excerpt', 'full history'], full ? 'full history' : 'excerpt', (which) => actions.set({ flaw: position, variant, full: which !== 'excerpt' }))}
+      ${!full && choice('Axis', ['order', 'time'], state.axis, (axis) => actions.set({ axis }))}
     </div>
     ${run === undefined ? html`<p>There is no run to show.</p>` : null}
-    ${run !== undefined && full ? html`<${Timeline} key=${`${place}-${twin}`} run=${run} width=${state.width} selected=${state.selected} select=${select} />` : null}
-    ${run !== undefined && !full ? html`<${SummaryPicture} ...${{ page, state, actions, slots, flaw, place, run }} />` : null}
-    ${twin === 'shrunk' && flaw.shrinkage?.futures !== undefined ? html`<${Futures} futures=${flaw.shrinkage.futures} width=${state.width} />` : null}
+    ${run !== undefined && full ? html`<${Timeline} key=${`${position}-${variant}`} run=${run} width=${state.width} selected=${state.selected} select=${select} />` : null}
+    ${run !== undefined && !full ? html`<${SummaryPicture} state=${state} flaw=${flaw} position=${position} run=${run} />` : null}
+    ${variant === 'shrunk' && flaw.shrinkage?.futures !== undefined ? html`<${Futures} futures=${flaw.shrinkage.futures} width=${state.width} />` : null}
   </section>` as VNode;
 }
 
-/** Buttons of which one is pressed. */
-const choice = <T extends string>(label: string, words: readonly T[], now: T, choose: (word: T) => void): VNode =>
-  html`<span class="group" role="group" aria-label=${label}>${words.map(
-    (word) => html`<button aria-pressed=${word === now} onClick=${() => choose(word)}>${word}</button>`,
+/** A group of toggle buttons with one selected. */
+const choice = <T extends string>(
+  label: string,
+  options: readonly T[],
+  selected: T,
+  choose: (option: T) => void,
+  format: (option: T) => string = String,
+): VNode =>
+  html`<span class="group" role="group" aria-label=${label}>${options.map(
+    (option) =>
+      html`<button aria-pressed=${option === selected} onClick=${() => choose(option)}>${format(option)}</button>`,
   )}</span>` as VNode;
 
 function SummaryPicture({
   state,
   flaw,
-  place,
+  position,
   run,
-}: ViewProps & { flaw: FlawPage; place: number; run: RunPage }): VNode {
+}: Pick<ViewProps, 'state'> & { flaw: FlawPage; position: number; run: RunPage }): VNode {
   const { history, summary } = run;
   if (history === undefined || summary === undefined) {
     return html`<p>The history of this run was not kept. Replay it: <code>${run.replay}</code></p>` as VNode;
@@ -114,13 +117,11 @@ function SummaryPicture({
   const operations = summary.operations.flatMap((index) => byIndex.get(index) ?? []);
   const faults = history.faults.filter(({ id }) => summary.faults.includes(id));
   const wrong = wrongOperations(run);
-  const small = run.twin === 'shrunk' ? flaw.shrinkage : undefined;
+  const small = run.variant === 'shrunk' ? flaw.shrinkage : undefined;
   const shown = `${formatCount(operations.length)} of ${plural(small?.of.operations ?? run.totals.operations, 'operation')}${faultsText(faults.length, small?.of.faults ?? summary.totals.faults)}${small === undefined ? '' : `, ${small.nodes} of ${plural(small.of.nodes, 'node')}`}`;
   const left =
-    summary.leftOut > 0
-      ? ` ${plural(summary.leftOut, 'more operation')} that prove the same ${summary.leftOut === 1 ? 'is' : 'are'} left out.`
-      : '';
-  // In order the faults' ends cost little room, so they are shown whole.
+    summary.leftOut > 0 ? ` Not shown: ${plural(summary.leftOut, 'more operation')} with the same anomaly.` : '';
+  // On the order axis, showing the full duration of each fault takes little room.
   const [from, to] =
     state.axis === 'order'
       ? [
@@ -132,15 +133,15 @@ function SummaryPicture({
   return html`<div>
     <p class="quiet">${small === undefined ? `The ${run.name}` : 'The smallest run that still fails'}: ${shown}.${left}
       ${state.axis === 'order' ? ' In order, not to scale.' : ' To scale.'}</p>
-    <${Lanes} id=${`excerpt-${place}`} label=${`Timeline of the ${run.name}: ${shown}`} axis=${state.axis} width=${state.width}
+    <${Lanes} id=${`excerpt-${position}`} label=${`Timeline of the ${run.name}: ${shown}`} axis=${state.axis} width=${state.width}
       from=${from} to=${to} endedAt=${to} operations=${operations} wrong=${wrong} focus=${focusOf(run.anomaly, operations)} faults=${faults}
-      nodes=${nodeLanes(withFewStalls(history, from, to))} moments=${moments} selected=${place === state.flaw ? state.selected : undefined}
-      hrefOf=${(index: number) => anchorOf(flaw, run.twin, index)} />
+      nodes=${nodeLanes(withFewStalls(history, from, to))} moments=${moments} selected=${position === state.flaw ? state.selected : undefined}
+      hrefOf=${(index: number) => anchorOf(flaw, run.variant, index)} />
     <${Key} />
     ${
       operations.length === 0
         ? null
-        : html`<details class="list"><summary>The same as a list (${plural(operations.length, 'operation')})</summary>
+        : html`<details class="list"><summary>Show as table (${plural(operations.length, 'operation')})</summary>
       <${OperationTable} flaw=${flaw} run=${run} operations=${operations} wrong=${wrong} selected=${state.selected} />
     </details>`
     }
@@ -152,19 +153,18 @@ const faultsText = (shown: number, all: number): string =>
 
 const square = 'M2,1 h22 v12 h-22 z';
 
-/** Shapes first, colours second: name, class of the group, path, and a second one. */
+/** The legend's entries: label, CSS classes of the group and the shape, and SVG paths. */
 const keys: readonly (readonly [name: string, group: string, shape: string, path: string, more?: string])[] = [
   ['ok', 'box ok', 'shape', square],
-  ['failed: certainly not done', 'box fail', 'shape', square],
-  ['unknown: maybe done', 'box info', 'shape', 'M2,1 h22 l-5,3 l5,3 l-5,3 l5,3 h-22 z'],
-  ['must not be', 'box ok invalid', 'shape', square, 'M5,4 l6,6 m0,-6 l-6,6'],
+  ['failed (no effect)', 'box fail', 'shape', square],
+  ['outcome unknown', 'box info', 'shape', 'M2,1 h22 l-5,3 l5,3 l-5,3 l5,3 h-22 z'],
+  ['violation', 'box ok invalid', 'shape', square, 'M5,4 l6,6 m0,-6 l-6,6'],
   ['fault', '', 'hatch-stroke', 'M2,13 l12,-12 M9,13 l12,-12 M16,13 l8,-8'],
-  ['leads, or holds a lock', 'span leads', 'solid', square],
+  ['leader or lock holder', 'span leads', 'solid', square],
   ['down', 'span down', 'solid', square],
-  ['an event of a node', 'mark', '', 'M12,1 l5,6 l-5,6 l-5,-6 z'],
+  ['node event', 'mark', '', 'M12,1 l5,6 l-5,6 l-5,-6 z'],
 ];
 
-/** How to read the picture. */
 const Key = (): VNode =>
   html`<p class="key">${keys.map(
     ([name, group, shape, path, more]) =>
@@ -179,13 +179,13 @@ function OperationTable(props: {
   selected: number | undefined;
 }): VNode {
   const { flaw, run, operations, wrong } = props;
-  return html`<${Table} label="Operations of the script" heads=${operationHeads}>${operations.map((operation) => {
+  return html`<${Table} label="Operations in the excerpt" heads=${operationHeads}>${operations.map((operation) => {
     const bad = wrong.has(operation.index);
-    return html`<tr id=${anchorOf(flaw, run.twin, operation.index)} class=${bad ? 'wrong' : ''}><td>${bad ? '✕ ' : ''}${operation.index}</td>${operationCells(operation)}</tr>`;
+    return html`<tr id=${anchorOf(flaw, run.variant, operation.index)} class=${bad ? 'wrong' : ''}><td>${bad ? '✕ ' : ''}${operation.index}</td>${operationCells(operation)}</tr>`;
   })}<//>` as VNode;
 }
 
-/** How many steps before the end are shown unfolded. */
+/** The number of final steps that are shown expanded. */
 const shownSteps = 6;
 
 export function CounterexampleSection({ run }: { run: RunPage }): VNode | null {
@@ -195,9 +195,9 @@ export function CounterexampleSection({ run }: { run: RunPage }): VNode | null {
   const byIndex = operationsByIndex(run.history);
   const line = (index: number): VNode => operationLine(byIndex, index);
   return html`<section class="counterexample">
-    <h3>${cycle !== undefined ? 'The cycle' : counterexample === undefined ? 'The evidence' : 'Counterexample'}: ${anomaly.name}</h3>
+    <h3>${cycle !== undefined ? 'Cycle' : counterexample === undefined ? 'Evidence' : 'Counterexample'}: ${anomaly.name}</h3>
     <p>${anomaly.because}</p>
-    ${run.cause === undefined ? null : html`<p><strong>The cause:</strong> ${run.cause.because}${run.cause.at === undefined ? '' : ` (${run.cause.name}, ${momentText(run.cause.at)})`}</p>`}
+    ${run.cause === undefined ? null : html`<p><strong>Cause:</strong> ${run.cause.because}${run.cause.at === undefined ? '' : ` (${run.cause.name}, ${momentText(run.cause.at)})`}</p>`}
     ${
       cycle !== undefined
         ? html`<${Cycle} steps=${cycle} line=${line} />`
@@ -212,8 +212,7 @@ type ByIndex = ReadonlyMap<number, Operation>;
 
 const operationLine = (byIndex: ByIndex, index: number): VNode => {
   const operation = byIndex.get(index);
-  if (operation === undefined)
-    return html`<span class="mono">#${index} (not among the operations of this page)</span>` as VNode;
+  if (operation === undefined) return html`<span class="mono">#${index} (not included in this page)</span>` as VNode;
   return html`<span><span class="mono">#${index} ${requestText(operation)} <b>${answerText(operation, 60)}</b></span>
     <span class="quiet"> client ${operation.process} at ${operation.node}, ${momentText(operation.calledAt)} to ${operation.returnedAt === undefined ? '(open)' : momentText(operation.returnedAt)}</span></span>` as VNode;
 };
@@ -232,22 +231,22 @@ function Steps({ counterexample, byIndex }: { counterexample: Counterexample; by
   const { stations, state, blocked, model, key } = counterexample;
   const hidden = Math.max(0, stations.length - shownSteps);
   const cap = 200;
-  const item = (step: Counterexample['stations'][number], place: number): VNode =>
-    html`<li><span class="number-mark">${place + 1}</span><div>${operationLine(byIndex, step.operation)}
+  const item = (step: Counterexample['stations'][number], position: number): VNode =>
+    html`<li><span class="number-mark">${position + 1}</span><div>${operationLine(byIndex, step.operation)}
       <div class="state">state after: <code>${visible(step.state)}</code></div></div></li>` as VNode;
   return html`<div>
     <p class="quiet">The longest valid order of the operations${key === undefined ? '' : ` on ${key}`} for a ${model}
-      (${plural(stations.length, 'step')}), and what cannot come next.</p>
+      (${plural(stations.length, 'step')}), followed by the operations that cannot come next.</p>
     ${
       hidden > 0
         ? html`<details><summary>${plural(hidden, 'earlier step')}</summary>
       <ol class="steps">${hidden > cap ? html`<li class="more">showing the last ${cap} of ${formatCount(hidden)}</li>` : null}
-        ${stations.slice(Math.max(0, hidden - cap), hidden).map((step, place) => item(step, Math.max(0, hidden - cap) + place))}</ol></details>`
+        ${stations.slice(Math.max(0, hidden - cap), hidden).map((step, position) => item(step, Math.max(0, hidden - cap) + position))}</ol></details>`
         : null
     }
     <ol class="steps">
-      ${stations.slice(hidden).map((step, place) => item(step, hidden + place))}
-      <li class="state-before">state before what follows: <code>${visible(state)}</code></li>
+      ${stations.slice(hidden).map((step, position) => item(step, hidden + position))}
+      <li class="state-before">state at this point: <code>${visible(state)}</code></li>
       ${blocked.slice(0, 8).map(
         ({ operation, why }) => html`<li class="blocked"><span class="cross-mark" aria-hidden="true">✕</span>
         <div><strong>cannot come next: </strong>${operationLine(byIndex, operation)}<div class="why">${visible(why)}</div></div></li>`,

@@ -15,7 +15,7 @@ export const Table = (props: {
     <thead><tr>${props.heads.map((head) => html`<th scope="col">${head}</th>`)}</tr></thead>
     <tbody>${props.children}</tbody></table></div>` as VNode;
 
-export const operationHeads = ['#', 'client', 'node', 'operation', 'outcome', 'called', 'took'] as const;
+export const operationHeads = ['#', 'client', 'node', 'operation', 'outcome', 'invoked', 'latency'] as const;
 
 /** The cells of an operation after its number. */
 export const operationCells = (

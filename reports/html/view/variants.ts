@@ -1,6 +1,6 @@
 /**
- * Both variants under the same seed and the same faults, stacked on one time axis: what their nodes went through, how many
- * successes and failures there were, where they part, and which switch made the difference.
+ * Compares the two variants on one time axis: node states, operation outcomes, the first divergence, and the switches that
+ * differ.
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
@@ -30,14 +30,14 @@ export function VariantTable({ flaw, width }: { flaw: FlawPage; width: number })
       flaw.switches.length === 0
         ? null
         : html`<p>The only difference: ${flaw.about}.</p>
-    <${Table} label="The variants" heads=${['switch', 'flawed', 'fixed']}>
+    <${Table} label="Differences between the variants" heads=${['switch', 'buggy', 'fixed']}>
       ${flaw.switches.map(({ name, flawed, fixed }) => html`<tr><td><code>${name}</code></td><td><code>− ${flawed}</code></td><td><code>+ ${fixed}</code></td></tr>`)}<//>`
     }
     <p>${sameSeed ? 'Same seed, same faults. ' : ''}${
       flaw.divergence === undefined
         ? runs.length < 2
           ? ''
-          : 'No first divergence can be named.'
+          : 'The first divergence is unknown.'
         : `First divergence at ${momentText(flaw.divergence.at)}: ${flaw.divergence.what}.`
     } <span class="quiet">${flaw.tried}.</span></p>
     ${runs.length === 0 ? html`<p>The histories were not kept.</p>` : html`<${Picture} runs=${runs} endedAt=${endedAt} width=${width} divergence=${flaw.divergence?.at} />`}
@@ -82,7 +82,7 @@ function Picture(props: {
         ${divergence === undefined ? null : momentLine(axis.x(divergence), 0, bottom, 'divergence')}
         ${timeScale(axis, bottom)}`,
   )}
-    <p class="quiet">Bars: successes solid, failures hollow, unknown outcomes light on top; the highest bar is ${formatCount(peak)} operations. ${divergence === undefined ? '' : 'Dashed line: first divergence. '}Heavy line: anomaly.${runs.some(({ signal }) => signal !== undefined) ? ' Dotted line: signal.' : ''}</p></div>` as VNode;
+    <p class="quiet">Solid bars: ok. Hollow: failed. Light: unknown. The tallest bar is ${formatCount(peak)} operations. ${divergence === undefined ? '' : 'Dashed line: first divergence. '}${runs.some(({ anomaly }) => anomaly !== undefined) ? 'Bold line: anomaly.' : ''}${runs.some(({ signal }) => signal !== undefined) ? ' Dotted line: signal.' : ''}</p></div>` as VNode;
 }
 
 function variantRow(
@@ -97,7 +97,7 @@ function variantRow(
   const { history } = run;
   const floor = top + height - 12;
   const scale = (count: number): number => (count / peak) * barsHeight;
-  const hit = history.faults.filter(({ skipped }) => skipped === undefined);
+  const injected = history.faults.filter(({ skipped }) => skipped === undefined);
   const above = top + headHeight - 6;
   const bars = (from: (bin: Bin) => number, count: (bin: Bin) => number): string =>
     bins
@@ -108,8 +108,8 @@ function variantRow(
       })
       .join('');
   return html`<g>
-    ${hit.map((fault) => band(fault, axis, above, floor, history.endedAt, 'variants-hatch'))}
-    ${bandLabels(hit, axis, top + 15)}
+    ${injected.map((fault) => band(fault, axis, above, floor, history.endedAt, 'variants-hatch'))}
+    ${bandLabels(injected, axis, top + 15)}
     ${lanes.map((lane, row) => nodeLane(lane, axis, top + headHeight + row * laneHeight, laneHeight))}
     <g class="bars"><path class="ok" d=${bars(
       () => 0,
