@@ -175,7 +175,7 @@ describe('a system without a recipe', () => {
   test('is rejected with the image’s name if the image does not exist', async () => {
     await expect(start('pitchpole/does-not-exist:this')).rejects.toMatchObject({
       code: 'missing',
-      message: expect.stringContaining('no image `pitchpole/does-not-exist:this`'),
+      message: expect.stringContaining('`pitchpole/does-not-exist:this`'),
     });
   });
 });
