@@ -115,7 +115,7 @@ export function createCluster(parts: ClusterParts): Cluster {
     restart,
     tearWrite,
     trap: async () => {
-      throw new Error(`crash points are unavailable, ${impossible['crash-point']}`);
+      throw new Error(`crash points are unavailable (${impossible['crash-point']})`);
     },
     ...(membership === undefined
       ? {}

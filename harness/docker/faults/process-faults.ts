@@ -26,7 +26,7 @@ export function processFaults(
     inspect,
     active,
   );
-  const { nodeOf, record, activeFault, lease } = injector;
+  const { nodeOf, activeFault } = injector;
 
   const takeDownEach = async (
     ids: readonly NodeId[],
@@ -93,22 +93,7 @@ export function processFaults(
         agent.prove({ do: 'corrupt', node: id, folder: folderOf(id), corruption }),
       ),
     power: ({ nodes }) => cutPower(nodes, 'power-cut'),
-    async pause({ nodes }) {
-      const chosen = [...new Set(nodes)];
-      for (const id of chosen) {
-        pauseCounts.set(id, (pauseCounts.get(id) ?? 0) + 1);
-        if (pauseCounts.get(id) === 1 && nodeOf(id).running()) record(id, 'paused');
-      }
-      const { evidence, heal } = await lease({ kind: 'pause', nodes: chosen });
-      return activeFault(evidence, async () => {
-        const healed = await heal();
-        for (const id of chosen) {
-          pauseCounts.set(id, (pauseCounts.get(id) ?? 1) - 1);
-          if (pauseCounts.get(id) === 0 && nodeOf(id).running()) record(id, 'resumed');
-        }
-        return healed;
-      });
-    },
+    pause: ({ nodes }) => pauseNodes(injector, pauseCounts, nodes),
   };
 
   return {
@@ -139,6 +124,27 @@ export function processFaults(
       return undefined;
     },
   };
+}
+
+async function pauseNodes(
+  { nodeOf, record, activeFault, lease }: Injector,
+  pauseCounts: Map<NodeId, number>,
+  nodes: readonly NodeId[],
+): Promise<ActiveFault> {
+  const chosen = [...new Set(nodes)];
+  for (const id of chosen) {
+    pauseCounts.set(id, (pauseCounts.get(id) ?? 0) + 1);
+    if (pauseCounts.get(id) === 1 && nodeOf(id).running()) record(id, 'paused');
+  }
+  const { evidence, heal } = await lease({ kind: 'pause', nodes: chosen });
+  return activeFault(evidence, async () => {
+    const healed = await heal();
+    for (const id of chosen) {
+      pauseCounts.set(id, (pauseCounts.get(id) ?? 1) - 1);
+      if (pauseCounts.get(id) === 0 && nodeOf(id).running()) record(id, 'resumed');
+    }
+    return healed;
+  });
 }
 
 async function stopGracefully({ id, container }: ContainerNode): Promise<Evidence> {

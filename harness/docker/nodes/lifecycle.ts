@@ -16,11 +16,12 @@ const responseTimeouts = { builtIn: 10_000, system: 30_000 };
 
 export function createLifecycle(
   parts: ClusterParts,
-  { nodeOf, publishedPort, record, trackClockChange }: Injector,
+  injector: Injector,
   inspect: (id: NodeId, timeoutMs: number) => Promise<Inspection | undefined>,
   active: { readonly cuts: number },
 ) {
   const { target, agent, now } = parts;
+  const { nodeOf, record, trackClockChange } = injector;
   const responseTimeoutMs = target.system === undefined ? responseTimeouts.builtIn : responseTimeouts.system;
   const downCounts = new Map<NodeId, number>();
   const pauseCounts = new Map<NodeId, number>();
@@ -108,26 +109,7 @@ export function createLifecycle(
     action: (node: ContainerNode) => Promise<Evidence>,
   ): Promise<Evidence> => {
     downCounts.set(id, (downCounts.get(id) ?? 0) + 1);
-    return serialized(id, () => bringDown(nodeOf(id), kind, action));
-  };
-
-  const bringDown = async (
-    node: ContainerNode,
-    kind: NodeEvent['kind'],
-    action: (node: ContainerNode) => Promise<Evidence>,
-  ): Promise<Evidence> => {
-    const port = publishedPort(node);
-    const wasRunning = node.running();
-    node.expectEnd();
-    const evidence = await action(node);
-    if (wasRunning) record(node.id, kind);
-    await node.ended();
-    if (port === undefined || !wasRunning) return evidence;
-    const refused = await untilRefused(port);
-    return join([
-      evidence,
-      { took: refused, how: refused ? 'its port refuses connections' : 'its port still accepts connections' },
-    ]);
+    return serialized(id, () => bringDown(injector, nodeOf(id), kind, action));
   };
 
   return {
@@ -140,6 +122,27 @@ export function createLifecycle(
     bringUp,
     takeDown,
   };
+}
+
+/** Runs `action`, waits for the container to exit, and verifies that its port is closed. */
+async function bringDown(
+  { publishedPort, record }: Injector,
+  node: ContainerNode,
+  kind: NodeEvent['kind'],
+  action: (node: ContainerNode) => Promise<Evidence>,
+): Promise<Evidence> {
+  const port = publishedPort(node);
+  const wasRunning = node.running();
+  node.expectEnd();
+  const evidence = await action(node);
+  if (wasRunning) record(node.id, kind);
+  await node.ended();
+  if (port === undefined || !wasRunning) return evidence;
+  const refused = await untilRefused(port);
+  return join([
+    evidence,
+    { took: refused, how: refused ? 'its port refuses connections' : 'its port still accepts connections' },
+  ]);
 }
 
 async function untilRefused(port: number): Promise<boolean> {
