@@ -1,31 +1,30 @@
 /**
- * Whom to hit: the primary, anybody, a minority, everybody … Shared by all nemeses that hit whole nodes.
+ * Selects the nodes that a nemesis affects: the primary, random nodes, a minority and so on.
  *
- * Who is primary is asked of the nodes themselves, at that moment, and asked again for a
- * while when nobody says so; a cluster without a primary is skipped, not hit blindly.
+ * The primary is found by asking the nodes at injection time. If none claims to be the primary within the timeout, the
+ * fault is skipped.
  */
 import type { Cluster, DefinedNemesis, FaultContext, Heal } from '../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../harness/core/model/define.ts';
 import type { JsonObject, Nanos, NodeId } from '../harness/core/model/types.ts';
 import { choiceOption, durationOption, numberOption, stringOption } from './options.ts';
 
-/** The names of all options that are read here. */
-export const aimOptions = ['target', 'count', 'spare', 'role', 'patienceMs'] as const;
+/** The names of the options that `selectNodes` reads. */
+export const selectionOptions = ['target', 'count', 'spare', 'role', 'patienceMs'] as const;
 
 const targets = ['random', 'primary', 'others', 'minority', 'majority', 'all'] as const;
 
 /**
- * Reads the options that all of these nemeses share, and chooses.
+ * Selects nodes according to the options below. If no node qualifies, skips the fault and returns `undefined`. `others`
+ * means all nodes except the primary. A service name such as `api` picks from `api-1`, `api-2` and so on.
  *
- * - `target`: `random` (the default; `count` nodes, 1), `primary`, `others` (all but the primary), `minority`, `majority`, `all`,
- *   the name of a node, or the name of a service with replicas (`api` chooses `count` of `api-1`, `api-2` and so on).
- * - `spare`: `primary` leaves the primary out of a random choice.
- * - `role`: only nodes of this role.
- * - `patienceMs` (2000): how long to wait for a primary.
- *
- * Undefined, and the fault skipped, where there is nobody to aim at.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
  */
-export async function aim(context: FaultContext, options: JsonObject): Promise<readonly NodeId[] | undefined> {
+export async function selectNodes(context: FaultContext, options: JsonObject): Promise<readonly NodeId[] | undefined> {
   const { random } = context;
   const named = context.cluster.nodes.find((node) => node === options.target);
   if (named !== undefined) return [named];
@@ -42,9 +41,9 @@ export async function aim(context: FaultContext, options: JsonObject): Promise<r
     return undefined;
   }
   if (target === 'all') return nodes;
-  const known = target === 'primary' || target === 'others' || spare === 'primary';
-  const primary = known ? await findPrimary(context, options) : undefined;
-  if (known && primary === undefined) return undefined;
+  const needsPrimary = target === 'primary' || target === 'others' || spare === 'primary';
+  const primary = needsPrimary ? await findPrimary(context, options) : undefined;
+  if (needsPrimary && primary === undefined) return undefined;
   if (target === 'primary') return [primary as NodeId];
   const rest = nodes.filter((node) => node !== primary);
   if (target === 'others') return rest;
@@ -55,22 +54,22 @@ export async function aim(context: FaultContext, options: JsonObject): Promise<r
   }[target];
   const chosen = inOrder(nodes, random.shuffle(rest).slice(0, count));
   if (chosen.length > 0) return chosen;
-  context.skip(`${nodes.length} nodes have no ${target}`);
+  context.skip(`cannot pick \`${target}\` from a cluster of ${nodes.length}`);
   return undefined;
 }
 
-/** Those that lost their data in this run, and were not seen to have it again. */
-const bereft = new WeakMap<Cluster, Set<NodeId>>();
+/** The nodes that lost their data in this run and have not been seen to recover it. */
+const nodesWithoutData = new WeakMap<Cluster, Set<NodeId>>();
 
-/** How long to wait for those that lost their data before, and how often to look. */
-const patience: Nanos = 2_000_000_000;
+/** How long to wait for nodes to recover from an earlier data loss. */
+const recoveryTimeout: Nanos = 2_000_000_000;
 
 /**
- * For faults that take data: no more nodes than a majority can spare, counting those that are silent or have not caught up since
- * their data was taken, and only such as have peers, since nobody else has what the only node of its role keeps. All of them where
- * the option `unbounded` says `yes`. Skips the fault where none can be spared.
+ * Narrows `nodes` to those that can lose their data without destroying a majority of the copies. Nodes that are
+ * unresponsive or still recovering count as lost, and the only node of a role never qualifies. Skips the fault if no
+ * node qualifies. With `unbounded: 'yes'`, returns `nodes` unchanged.
  */
-export async function expendable(
+export async function limitToMinority(
   { cluster, skip, over }: FaultContext,
   options: JsonObject,
   nodes: readonly NodeId[],
@@ -78,66 +77,68 @@ export async function expendable(
   if (choiceOption(options, 'unbounded', ['no', 'yes'], 'no') === 'yes') return nodes;
   const { roles } = cluster;
   const members = membersOf(cluster);
-  const lost = bereft.get(cluster) ?? new Set();
-  bereft.set(cluster, lost);
-  const deadline = cluster.now() + patience;
-  let most = 0;
+  const lost = nodesWithoutData.get(cluster) ?? new Set();
+  nodesWithoutData.set(cluster, lost);
+  const deadline = cluster.now() + recoveryTimeout;
+  let budget = 0;
   for (;;) {
     for (const node of [...lost]) if (await cluster.hasCaughtUp?.(node)) lost.delete(node);
     const others = members.filter((node) => !nodes.includes(node));
-    const seen = await Promise.all(others.map((node) => cluster.inspect(node)));
-    const missing = others.filter((node, index) => seen[index] === undefined || lost.has(node)).length;
-    most = Math.floor((members.length - 1) / 2) - missing;
-    const mayChange = [...lost].some((node) => !nodes.includes(node)) && cluster.hasCaughtUp !== undefined;
-    if (most > 0 || !mayChange || over() || cluster.now() >= deadline) break;
-    await cluster.sleep(pollEvery);
+    const inspections = await Promise.all(others.map((node) => cluster.inspect(node)));
+    const missing = others.filter((node, index) => inspections[index] === undefined || lost.has(node)).length;
+    budget = Math.floor((members.length - 1) / 2) - missing;
+    const mayRecover = [...lost].some((node) => !nodes.includes(node)) && cluster.hasCaughtUp !== undefined;
+    if (budget > 0 || !mayRecover || over() || cluster.now() >= deadline) break;
+    await cluster.sleep(pollInterval);
   }
   const hasPeers = (node: NodeId): boolean =>
     cluster.nodes.some((other) => other !== node && roles[other] === roles[node]);
-  // Of those that are aimed at, whoever has lost its data already is taken first.
-  const inTurn = [...nodes].sort((a, b) => Number(lost.has(b)) - Number(lost.has(a)));
-  const chosen = inOrder(nodes, inTurn.filter(hasPeers).slice(0, Math.max(0, most)));
+  // Prefer nodes that have already lost their data.
+  const byPriority = [...nodes].sort((a, b) => Number(lost.has(b)) - Number(lost.has(a)));
+  const chosen = inOrder(nodes, byPriority.filter(hasPeers).slice(0, Math.max(0, budget)));
   for (const node of chosen) lost.add(node);
   if (chosen.length > 0) return chosen;
-  skip(`too few have a copy of what ${nodes.join(' ')} keeps; say \`unbounded: 'yes'\` to hit all the same`);
+  skip(`too few other nodes have the data of ${nodes.join(' ')}; set \`unbounded: 'yes'\` to inject the fault anyway`);
   return undefined;
 }
 
-/** Who belongs to the cluster now: of those a majority is reckoned, not of spares and of whoever has left. */
+/** The current members, excluding spares and nodes that have left. Majorities are based on these. */
 export const membersOf = ({ administration, nodes }: Cluster): readonly NodeId[] => administration?.members() ?? nodes;
 
-/** All nodes, or those of the option `role`. */
+/** All nodes, filtered by the `role` option. */
 export function candidates(cluster: Cluster, options: JsonObject): readonly NodeId[] {
   const role = stringOption(options, 'role', undefined);
   return role === undefined ? cluster.nodes : cluster.nodes.filter((node) => cluster.roles[node] === role);
 }
 
-/**
- * The node that believes itself primary; of several the one of the highest term. Where nodes do not say that, the one that
- * the traffic shows. Skips the fault where there is none.
- */
+/** Waits for a primary (see `primaryOf`). Skips the fault if there is none within `patienceMs`. */
 export async function findPrimary(context: FaultContext, options: JsonObject): Promise<NodeId | undefined> {
   const { cluster } = context;
-  const patience = cluster.now() + durationOption(options, 'patienceMs', 2000);
+  const deadline = cluster.now() + durationOption(options, 'patienceMs', 2000);
   for (;;) {
     const found = await primaryOf(cluster);
     if (found !== undefined) return found;
-    if (context.over() || cluster.now() >= patience) break;
-    await cluster.sleep(pollEvery);
+    if (context.over() || cluster.now() >= deadline) break;
+    await cluster.sleep(pollInterval);
   }
-  context.skip('no node said that it leads');
+  context.skip('no leader found');
   return undefined;
 }
 
-const pollEvery: Nanos = 50_000_000;
+const pollInterval: Nanos = 50_000_000;
 
-/** @param since where only the traffic shows it: from when on that counts; by default the last second */
+/**
+ * The node that claims leadership with the highest term. If nodes do not report leadership, it is inferred from
+ * traffic.
+ *
+ * @param since Only consider traffic from this time on. Default: the last second.
+ */
 export async function primaryOf(cluster: Cluster, since?: Nanos): Promise<NodeId | undefined> {
   if (cluster.hub !== undefined) return cluster.hub(since);
-  const said = await Promise.all(cluster.nodes.map((node) => cluster.inspect(node)));
+  const inspections = await Promise.all(cluster.nodes.map((node) => cluster.inspect(node)));
   let primary: NodeId | undefined;
   let highest = Number.NEGATIVE_INFINITY;
-  said.forEach((inspection, index) => {
+  inspections.forEach((inspection, index) => {
     if (inspection?.leads === undefined || inspection.leads.term <= highest) return;
     highest = inspection.leads.term;
     primary = cluster.nodes[index];
@@ -145,12 +146,12 @@ export async function primaryOf(cluster: Cluster, since?: Nanos): Promise<NodeId
   return primary;
 }
 
-/** The chosen in the cluster's order: a set is written in one way only. */
+/** Returns `chosen` in cluster order, so that a set of nodes is always printed the same way. */
 export const inOrder = (nodes: readonly NodeId[], chosen: readonly NodeId[]): NodeId[] =>
   nodes.filter((node) => chosen.includes(node));
 
-/** A nemesis that does one thing to whole nodes, and takes it back at the end. */
-export function againstNodes(fault: {
+/** Defines a nemesis that injects one process fault into the selected nodes. */
+export function processNemesis(fault: {
   readonly name: string;
   readonly about: string;
   readonly kind: 'kill' | 'stop' | 'pause' | 'power';
@@ -160,9 +161,9 @@ export function againstNodes(fault: {
     name: fault.name,
     about: fault.about,
     needs: [fault.kind],
-    options: aimOptions,
+    options: selectionOptions,
     async inject(context, options) {
-      const nodes = await aim(context, options);
+      const nodes = await selectNodes(context, options);
       if (nodes === undefined) return undefined;
       context.record(nodes, `${fault.verb} ${nodes.join(' ')}`);
       await context.inflict(context.cluster.inject({ kind: fault.kind, nodes }));
@@ -171,8 +172,14 @@ export function againstNodes(fault: {
   });
 }
 
-/** The heal of a loop in the background: waits for its end. Its failure is told then, not as an unhandled rejection before. */
+/** A `Heal` that waits for a background loop. If the loop fails, healing rejects, instead of an unhandled rejection. */
 export function endOf(loop: Promise<void>): Heal {
   loop.catch(() => undefined);
   return () => loop;
+}
+
+/** Sleeps in steps of at most `step`, and returns early if the fault ends. */
+export async function sleepUnlessOver({ cluster, over }: FaultContext, duration: Nanos, step: Nanos): Promise<void> {
+  const end = cluster.now() + duration;
+  while (!over() && cluster.now() < end) await cluster.sleep(Math.min(step, end - cluster.now()));
 }

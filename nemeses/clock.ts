@@ -1,33 +1,41 @@
-/**
- * Wall clocks that lie. `jump`: once, and back at the end. `strobe`: there and back again, over and over. The monotonic
- * clock is never touched, and neither is the machine's: only what a node is told.
- *
- * Options besides those of `aim`: `mode` (`jump`, `strobe`), `offsetMs` (drawn up to this far, forwards or backwards;
- * 10 000), `direction` (`either`, `forwards`, `backwards`), `everyMs` (strobe, 100).
- */
+/** Wall clock faults. They only change the time that a node sees, never its monotonic clock or the host's clock. */
 import type { FaultContext } from '../harness/core/faults/cluster.ts';
+import { formatDuration } from '../harness/core/measure/format.ts';
 import { defineNemesis } from '../harness/core/model/define.ts';
 import type { Nanos, NodeId } from '../harness/core/model/types.ts';
 import type { Random } from '../harness/core/util/random.ts';
-import { aim, aimOptions, endOf } from './aim.ts';
+import { endOf, selectionOptions, selectNodes } from './aim.ts';
 import { choiceOption, durationOption, numberOption } from './options.ts';
 
+/**
+ * Shifts wall clocks, and shifts them back when the fault ends.
+ *
+ * - `mode`: `jump` shifts the clock once, `strobe` shifts it back and forth repeatedly. Default: `jump`.
+ * - `offsetMs`: Maximum shift, in milliseconds. Each node shifts by 50% to 100% of it. Default: 10,000.
+ * - `direction`: `forwards`, `backwards` or `either`. Default: `either`.
+ * - `everyMs`: Time between shifts in `strobe` mode, in milliseconds. Default: 100.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ */
 export const clock = defineNemesis({
   name: 'clock',
-  about: 'makes wall clocks jump, once or over and over',
+  about: 'shifts wall clocks forwards or backwards, once or repeatedly',
   needs: ['clock'],
-  options: [...aimOptions, 'mode', 'offsetMs', 'direction', 'everyMs'],
+  options: [...selectionOptions, 'mode', 'offsetMs', 'direction', 'everyMs'],
   async inject(context, options) {
     const { cluster, random } = context;
     const mode = choiceOption(options, 'mode', ['jump', 'strobe'], 'jump');
-    const most = durationOption(options, 'offsetMs', 10_000);
+    const max = durationOption(options, 'offsetMs', 10_000);
     const direction = choiceOption(options, 'direction', directions, 'either');
     const every = durationOption(options, 'everyMs', 100);
-    const nodes = await aim(context, options);
+    const nodes = await selectNodes(context, options);
     if (nodes === undefined) return undefined;
-    const offsets = nodes.map((node): [NodeId, Nanos] => [node, drawn(random, most, direction)]);
-    const what = offsets.map(([node, offset]) => `${node} ${offset < 0 ? '−' : '+'}${Math.abs(offset / 1e6)} ms`);
-    context.record(nodes, mode === 'jump' ? what.join(', ') : `${what.join(', ')}, every ${every / 1e6} ms`);
+    const offsets = nodes.map((node): [NodeId, Nanos] => [node, drawOffset(random, max, direction)]);
+    const what = offsets.map(([node, offset]) => `${node} ${signed(offset)}`).join(', ');
+    context.record(nodes, mode === 'jump' ? what : `${what}, every ${formatDuration(every)}`);
     if (mode === 'jump') {
       for (const [node, offset] of offsets) await context.inflict(cluster.inject({ kind: 'clock', node, offset }));
       return undefined;
@@ -37,27 +45,29 @@ export const clock = defineNemesis({
 });
 
 /**
- * Wall clocks that run fast or slow, and are set right at the end.
+ * Makes wall clocks run fast or slow, and corrects them when the fault ends.
  *
- * Options besides those of `aim`: `ppm` (drawn up to so many parts per million; 50 000, which is 50 ms a second),
- * `direction` (`either`, `forwards`, `backwards`).
+ * - `ppm`: Maximum drift, in parts per million. Each node drifts by 50% to 100% of it. Default: 50,000.
+ * - `direction`: `forwards`, `backwards` or `either`. Default: `either`.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
  */
 export const drift = defineNemesis({
   name: 'drift',
   about: 'makes wall clocks run fast or slow',
   needs: ['drift'],
-  options: [...aimOptions, 'ppm', 'direction'],
+  options: [...selectionOptions, 'ppm', 'direction'],
   async inject(context, options) {
     const { cluster, random } = context;
-    const most = numberOption(options, 'ppm', 50_000, 1);
+    const max = numberOption(options, 'ppm', 50_000, 1);
     const direction = choiceOption(options, 'direction', directions, 'either');
-    const nodes = await aim(context, options);
+    const nodes = await selectNodes(context, options);
     if (nodes === undefined) return undefined;
-    const rates = nodes.map((node): [NodeId, number] => [node, drawn(random, most, direction)]);
-    context.record(
-      nodes,
-      rates.map(([node, ppm]) => `${node} ${ppm < 0 ? '−' : '+'}${Math.abs(ppm) / 1000} ms a second`).join(', '),
-    );
+    const rates = nodes.map((node): [NodeId, number] => [node, drawOffset(random, max, direction)]);
+    context.record(nodes, rates.map(([node, ppm]) => `${node} ${signed(ppm * 1000)} per second`).join(', '));
     for (const [node, ppm] of rates) await context.inflict(cluster.inject({ kind: 'drift', node, ppm }));
     return undefined;
   },
@@ -65,20 +75,22 @@ export const drift = defineNemesis({
 
 const directions = ['either', 'forwards', 'backwards'] as const;
 
-/** From half of the most to all of it; below 0 where it goes backwards. */
-function drawn(random: Random, most: number, direction: (typeof directions)[number]): number {
-  const size = Math.round(most * (0.5 + random.unit() / 2));
+const signed = (duration: Nanos): string => `${duration < 0 ? '−' : '+'}${formatDuration(Math.abs(duration))}`;
+
+/** Draws a value between 50% and 100% of `max`, negative for `backwards`. */
+function drawOffset(random: Random, max: number, direction: (typeof directions)[number]): number {
+  const size = Math.round(max * (0.5 + random.unit() / 2));
   const backwards = direction === 'backwards' || (direction === 'either' && random.chance(0.5));
   return backwards ? -size : size;
 }
 
 async function strobe(context: FaultContext, offsets: readonly [NodeId, Nanos][], every: Nanos): Promise<void> {
   while (!context.over()) {
-    const bent = [];
+    const jumps = [];
     for (const [node, offset] of offsets)
-      bent.push(await context.inflict(context.cluster.inject({ kind: 'clock', node, offset })));
+      jumps.push(await context.inflict(context.cluster.inject({ kind: 'clock', node, offset })));
     await context.cluster.sleep(every);
-    for (const active of bent) await active.heal();
+    for (const active of jumps) await active.heal();
     if (!context.over()) await context.cluster.sleep(every);
   }
 }

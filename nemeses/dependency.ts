@@ -1,35 +1,41 @@
 /**
- * A dependency that fails or is slow while it still answers: no process dies and no packet is lost, the service itself is
- * ill. Nodes of the role take the command `{ failureRate, latencyMs }` and obey until told otherwise.
+ * Degrades a dependency without killing a process or dropping a packet. The selected nodes receive the command `{
+ * failureRate, latencyMs }`, and both values are reset to 0 when the fault ends.
  *
- * Options besides those of `aim` (`role` is `dependency` where nothing is said, `target` is `all`): `failureRate` (0…1),
- * `latencyMs`; both 0 where left out, which is also what the nodes are told at the end.
+ * - `failureRate`: Fraction of requests that fail, from 0 to 1. Default: 0.
+ * - `latencyMs`: Response latency, in milliseconds. Default: 0.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `all`.
+ * - `role`: Only pick nodes with this role. Default: `dependency`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
  */
+import { percent } from '../harness/core/measure/format.ts';
 import { defineNemesis } from '../harness/core/model/define.ts';
-import { aim, aimOptions } from './aim.ts';
+import { selectionOptions, selectNodes } from './aim.ts';
 import { numberOption } from './options.ts';
 
 const healthy = { failureRate: 0, latencyMs: 0 } as const;
 
 export const dependency = defineNemesis({
   name: 'dependency',
-  about: 'makes a dependency fail or answer slowly',
+  about: 'makes a dependency fail or respond slowly',
   needs: ['control'],
-  options: [...aimOptions, 'failureRate', 'latencyMs'],
+  options: [...selectionOptions, 'failureRate', 'latencyMs'],
   async inject(context, options) {
-    const illness = {
+    const degraded = {
       failureRate: Math.min(1, numberOption(options, 'failureRate', healthy.failureRate)),
       latencyMs: numberOption(options, 'latencyMs', healthy.latencyMs),
     };
-    const nodes = await aim(context, { role: 'dependency', target: 'all', ...options });
+    const nodes = await selectNodes(context, { role: 'dependency', target: 'all', ...options });
     if (nodes === undefined) return undefined;
     const how = [
-      ...(illness.failureRate > 0 ? [`fails ${Math.round(illness.failureRate * 100)} %`] : []),
-      ...(illness.latencyMs > 0 ? [`takes ${illness.latencyMs} ms`] : []),
+      ...(degraded.failureRate > 0 ? [`${percent(degraded.failureRate)} failures`] : []),
+      ...(degraded.latencyMs > 0 ? [`${degraded.latencyMs} ms latency`] : []),
     ];
-    context.record(nodes, `${nodes.join(' ')} ${how.join(' and ') || 'is told to be healthy'}`);
+    context.record(nodes, `${nodes.join(' ')}: ${how.join(', ') || 'healthy'}`);
     for (const node of nodes)
-      await context.inflict(context.cluster.inject({ kind: 'control', node, command: illness, undo: healthy }));
+      await context.inflict(context.cluster.inject({ kind: 'control', node, command: degraded, undo: healthy }));
     return undefined;
   },
 });

@@ -1,5 +1,4 @@
-// The nemeses that any target can use, by name. A new one is a file and a line; one that only a single target needs belongs to
-// that target (`Target.nemeses`).
+// The general-purpose nemeses, by name. A nemesis that is specific to one target belongs in `Target.nemeses`.
 
 import { clock, drift } from './clock.ts';
 import { dependency } from './dependency.ts';

@@ -1,4 +1,4 @@
-/** A cluster that only writes down what is done to it: enough to see whom a nemesis hits, and what it takes back. */
+/** A mock cluster that logs the faults that a nemesis injects and heals. */
 
 import type {
   ActiveFault,
@@ -16,29 +16,27 @@ import { createRandom } from '../harness/core/util/random.ts';
 
 export const nodesOf = (count: number): NodeId[] => Array.from({ length: count }, (_, index) => `n${index + 1}`);
 
-/** Whether packets are lost at a node that come from that other one. */
+/** Whether node `at` drops packets from node `from`. */
 export const drops = (grudge: Grudge, at: NodeId, from: NodeId): boolean => (grudge.get(at) ?? []).includes(from);
 
-interface Circumstances {
+interface MockOptions {
   readonly nodes?: number;
-  /** The last ones. */
+  /** The number of nodes, counted from the end, that are not members. */
   readonly spares?: number;
-  /** The cluster lets nobody join or leave. */
+  /** The cluster rejects all membership changes. */
   readonly refuses?: boolean;
   readonly roles?: Readonly<Record<NodeId, string>>;
   readonly leads?: Readonly<Record<NodeId, number>>;
-  /** Down, or as good as that. */
-  readonly silent?: readonly NodeId[];
+  readonly unresponsive?: readonly NodeId[];
   readonly seed?: number;
-  readonly lastsMs?: number;
+  readonly durationMs?: number;
   readonly log?: string[];
 }
 
-/** Hits it, heals as the interpreter does, and tells. */
-export async function injectWith(nemesis: Nemesis, options: JsonObject, circumstances: Circumstances) {
-  const { seed = 1, lastsMs = 1000, leads = {}, silent = [], log = [], spares = 0, refuses = false } = circumstances;
-  const names = Object.keys(circumstances.roles ?? {});
-  const nodes = names.length > 0 ? names : nodesOf(circumstances.nodes ?? 5);
+function createMockCluster(setup: MockOptions, log: string[]) {
+  const { leads = {}, unresponsive = [], spares = 0, refuses = false } = setup;
+  const names = Object.keys(setup.roles ?? {});
+  const nodes = names.length > 0 ? names : nodesOf(setup.nodes ?? 5);
   const grudges: Grudge[] = [];
   let now = 0;
   const active = (what: string, healed = what): Promise<ActiveFault> => {
@@ -64,8 +62,8 @@ export async function injectWith(nemesis: Nemesis, options: JsonObject, circumst
       case 'drift':
         return active(`drift ${fault.node} ${fault.ppm}`);
       case 'control': {
-        const told = (command: JsonObject): string => `control ${fault.node} ${JSON.stringify(command)}`;
-        return active(told(fault.command), told(fault.undo));
+        const describe = (command: JsonObject): string => `control ${fault.node} ${JSON.stringify(command)}`;
+        return active(describe(fault.command), describe(fault.undo));
       }
       case 'disk-rot':
         return active(`${fault.corruption.kind} ${fault.nodes.join(' ')}`);
@@ -78,7 +76,7 @@ export async function injectWith(nemesis: Nemesis, options: JsonObject, circumst
   const cluster: Cluster = {
     world: 'sim',
     nodes,
-    roles: circumstances.roles ?? Object.fromEntries(nodes.map((node) => [node, 'replica'])),
+    roles: setup.roles ?? Object.fromEntries(nodes.map((node) => [node, 'replica'])),
     can: new Map<Capability, string>(),
     cannot: new Map(),
     now: () => now,
@@ -88,17 +86,17 @@ export async function injectWith(nemesis: Nemesis, options: JsonObject, circumst
       return Promise.resolve();
     },
     inspect: (node) => {
-      if (silent.includes(node)) return Promise.resolve(undefined);
+      if (unresponsive.includes(node)) return Promise.resolve(undefined);
       const term = leads[node];
       return Promise.resolve({ state: null, metrics: {}, ...(term === undefined ? {} : { leads: { term } }) });
     },
     inject,
     ...methodsOf(inject),
-    trap: async (hit, { operation, moment }) => ({
-      sprung: active(`trap ${hit.join(' ')} ${moment} ${operation}`),
+    trap: async (affected, { operation, moment }) => ({
+      sprung: active(`trap ${affected.join(' ')} ${moment} ${operation}`),
       disarm: () => 0,
     }),
-    tearWrite: (hit) => active(`tear ${hit}`),
+    tearWrite: (affected) => active(`tear ${affected}`),
     restart: () => Promise.resolve(undefined),
     services: { names: ['lin-kv'], inject },
     administration: {
@@ -110,6 +108,13 @@ export async function injectWith(nemesis: Nemesis, options: JsonObject, circumst
       },
     },
   };
+  return { cluster, active, grudges };
+}
+
+/** Runs a nemesis against the mock cluster, heals it as a real run would, and returns what happened. */
+export async function injectWith(nemesis: Nemesis, options: JsonObject, setup: MockOptions) {
+  const { seed = 1, durationMs = 1000, log = [] } = setup;
+  const { cluster, active, grudges } = createMockCluster(setup, log);
   let record: { nodes: readonly NodeId[]; what: string } | undefined;
   let skipped: string | undefined;
   const open: ActiveFault[] = [];
@@ -132,16 +137,16 @@ export async function injectWith(nemesis: Nemesis, options: JsonObject, circumst
         }),
       },
       random: createRandom(seed),
-      record: (hit, what) => {
-        record = { nodes: hit, what };
+      record: (affected, what) => {
+        record = { nodes: affected, what };
       },
       inflict: async (pending) => {
-        const landed = await pending;
+        const injected = await pending;
         const kept: ActiveFault = {
-          evidence: landed.evidence,
+          evidence: injected.evidence,
           heal: () => {
             open.splice(open.indexOf(kept), 1);
-            return landed.heal();
+            return injected.heal();
           },
         };
         open.push(kept);
@@ -150,11 +155,11 @@ export async function injectWith(nemesis: Nemesis, options: JsonObject, circumst
       skip: (reason) => {
         skipped ??= reason;
       },
-      over: () => now >= lastsMs * 1e6,
+      over: () => cluster.now() >= durationMs * 1e6,
     },
     options,
   );
   await heal?.();
-  for (const left of [...open].reverse()) await left.heal();
+  for (const remaining of [...open].reverse()) await remaining.heal();
   return { ...record, skipped, log, grudges };
 }

@@ -1,25 +1,31 @@
 /**
- * An operator gives nodes a command and takes it back at the end: to throttle, to split, to shed load. What the document
- * recommends against a failure is done by this (`Resolution`).
+ * Sends an operator command to nodes, for example to throttle or shed load, and undoes it when the fault ends. A
+ * pattern's `Resolution` is applied this way.
  *
- * Options besides those of `aim` (`target` is `all` where nothing is said): `command`, and `undo`, the command that takes it back.
+ * - `command`: The JSON object to pass to each node's `control` handler. Default: `{}`.
+ * - `undo`: The command that reverts it. Default: `{}`.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `all`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
  */
 import { defineNemesis } from '../harness/core/model/define.ts';
 import type { JsonObject } from '../harness/core/model/types.ts';
-import { aim, aimOptions } from './aim.ts';
+import { selectionOptions, selectNodes } from './aim.ts';
 import { objectOption } from './options.ts';
 
 export const operator = defineNemesis({
   name: 'operator',
-  about: "gives nodes an operator's command, and takes it back",
+  about: 'sends an operator command to nodes, then undoes it',
   needs: ['control'],
-  options: [...aimOptions, 'command', 'undo'],
+  options: [...selectionOptions, 'command', 'undo'],
   async inject(context, options) {
     const command: JsonObject = objectOption(options, 'command');
     const undo: JsonObject = objectOption(options, 'undo');
-    const nodes = await aim(context, { target: 'all', ...options });
+    const nodes = await selectNodes(context, { target: 'all', ...options });
     if (nodes === undefined) return undefined;
-    context.record(nodes, `${nodes.join(' ')} are told ${JSON.stringify(command)}`);
+    context.record(nodes, `sent ${JSON.stringify(command)} to ${nodes.join(' ')}`);
     for (const node of nodes) await context.inflict(context.cluster.inject({ kind: 'control', node, command, undo }));
     return undefined;
   },

@@ -1,25 +1,26 @@
-/** Faults of wall clocks: set forwards or backwards, fast or slow. */
+/** Wall clock faults: jumps and drift. */
 import type { FaultTable } from '../core/faults/faults.ts';
+import { formatDuration } from '../core/measure/format.ts';
 import type { Evidence, Nanos } from '../core/model/types.ts';
-import { type Injector, ms } from './injector.ts';
+import type { Injector } from './injector.ts';
 
 export function clockFaults({ hostOf, injure }: Injector): Required<Pick<FaultTable, 'clock' | 'drift'>> {
   return {
     async clock({ node, offset }) {
       const { clock } = hostOf(node);
-      const bend = (by: Nanos): Evidence => {
+      const shift = (by: Nanos): Evidence => {
         const before = clock.error();
-        clock.bend(by);
+        clock.shift(by);
         const after = clock.error();
         return {
           took: after - before === by && by !== 0,
-          how: `${node}: wall clock was off by ${ms(before)}, now by ${ms(after)}`,
+          how: `${node}: wall clock error changed from ${formatDuration(before)} to ${formatDuration(after)}`,
         };
       };
       return injure(
         `clock ${node} ${offset}`,
-        () => bend(offset),
-        () => bend(-offset),
+        () => shift(offset),
+        () => shift(-offset),
       );
     },
     async drift({ node, ppm }) {
@@ -32,17 +33,17 @@ export function clockFaults({ hostOf, injure }: Injector): Required<Pick<FaultTa
           clock.drift(ppm);
           return {
             took: ppm !== 0,
-            how: `${node}: wall clock is off by ${ms(before)} and gains ${ppm / 1e6} s a second`,
+            how: `${node}: wall clock error is ${formatDuration(before)}, drifting by ${formatDuration(ppm * 1000)} per second`,
           };
         },
         () => {
           const gained = clock.error() - before;
           clock.drift(-ppm);
-          // What it gained is taken back too: the clock is set, as a time daemon would at last.
-          clock.bend(-gained);
+          // Also remove the accumulated error, as a time daemon eventually would.
+          clock.shift(-gained);
           return {
             took: true,
-            how: `${node}: wall clock had gained ${ms(gained)}, and is off by ${ms(clock.error())} now`,
+            how: `${node}: wall clock drifted by ${formatDuration(gained)}, error is now ${formatDuration(clock.error())}`,
           };
         },
       );

@@ -4,7 +4,7 @@ import { createRandom } from '../core/util/random.ts';
 import { createClock } from './clock.ts';
 import { createScheduler } from './scheduler.ts';
 
-it('a timer is due when its own monotonic clock says so: never early, and not a nanosecond late', () => {
+it('a timer is due at the exact nanosecond that its monotonic clock reaches the deadline', () => {
   fc.assert(
     fc.property(
       fc.integer(),
@@ -28,17 +28,17 @@ it('a timer is due when its own monotonic clock says so: never early, and not a 
   );
 });
 
-it('the wall clock jumps both ways and back; the monotonic one does not notice', () => {
+it('shifting the wall clock does not affect the monotonic clock', () => {
   const scheduler = createScheduler();
   const clock = createClock(scheduler, createRandom(1), { offset: 0, driftPpm: 0 });
   const before = clock.monotonic();
-  clock.bend(-5000);
+  clock.shift(-5000);
   expect([clock.now(), clock.error(), clock.monotonic()]).toEqual([-5000, -5000, before]);
-  clock.bend(5000);
+  clock.shift(5000);
   expect(clock.now()).toBe(0);
 });
 
-it('clocks differ: in offset, rate and where the monotonic one began', () => {
+it('clocks differ in offset, rate and monotonic origin', () => {
   const scheduler = createScheduler();
   const clocks = [1, 2, 3].map((seed) => createClock(scheduler, createRandom(seed), { offset: 2e6, driftPpm: 50 }));
   expect(new Set(clocks.map((clock) => clock.monotonic())).size).toBe(3);

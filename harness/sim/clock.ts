@@ -1,6 +1,6 @@
 /**
- * A node's clocks. The wall clock is off, drifts and can be bent; the monotonic one only drifts, and starts anywhere,
- * so that a node which compares it with another's is soon found out.
+ * A node's clocks. The wall clock has an offset, drifts and can jump. The monotonic clock only drifts, and has a random
+ * origin to expose code that compares it across nodes.
  */
 import type { Clock } from '../core/model/node.ts';
 import type { Nanos } from '../core/model/types.ts';
@@ -9,25 +9,25 @@ import type { ClockOptions } from './options.ts';
 import type { Scheduler } from './scheduler.ts';
 
 export interface SimClock extends Clock {
-  /** Adds to the wall clock. */
-  bend(offset: Nanos): void;
-  /** Makes the wall clock run fast by so many parts per million more, from now on. */
+  /** Adds `offset` to the wall clock. */
+  shift(offset: Nanos): void;
+  /** Adds `ppm` parts per million to the wall clock's rate from now on. */
   drift(ppm: number): void;
-  /** How far the wall clock is off now, all told. */
+  /** The wall clock's current difference from true time. */
   error(): Nanos;
-  /** The first moment of true time at which the monotonic clock has advanced by `after`. */
+  /** The earliest true time at which the monotonic clock has advanced by `after`. */
   due(after: Nanos): Nanos;
-  /** The machine was dark: the monotonic clock starts anew, the wall clock runs on. */
+  /** After a power loss, the monotonic clock gets a new origin. The wall clock keeps running. */
   reboot(): void;
-  /** Shows this time already, until the world has come as far: its process is in the middle of a handler (`stalls.ts`). */
+  /** Reads as `until` until the scheduler catches up. Used while a handler is stalled (`stalls.ts`). */
   runAhead(until: Nanos): void;
 }
 
 export function createClock(scheduler: Scheduler, random: Random, options: ClockOptions): SimClock {
   const rate = 1 + (random.unit() * 2 - 1) * options.driftPpm * 1e-6;
   let offset = Math.round((random.unit() * 2 - 1) * options.offset);
-  const anywhere = (): Nanos => random.int(1, 1_000_000) * 1_000_000;
-  let base = anywhere();
+  const randomOrigin = (): Nanos => random.int(1, 1_000_000) * 1_000_000;
+  let base = randomOrigin();
   let ahead = 0;
   const time = (): Nanos => Math.max(scheduler.now, ahead);
   const elapsed = (): Nanos => Math.floor(time() * rate);
@@ -37,7 +37,7 @@ export function createClock(scheduler: Scheduler, random: Random, options: Clock
   return {
     now: () => elapsed() + offset + drifted(),
     monotonic: () => base + elapsed(),
-    bend(by) {
+    shift(by) {
       offset += by;
     },
     drift(ppm) {
@@ -52,7 +52,7 @@ export function createClock(scheduler: Scheduler, random: Random, options: Clock
       return Math.floor(guess * rate) >= target ? guess : guess + 1;
     },
     reboot() {
-      base = anywhere() - elapsed();
+      base = randomOrigin() - elapsed();
     },
     runAhead(until) {
       ahead = until;

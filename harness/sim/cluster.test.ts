@@ -9,21 +9,21 @@ const create = (options = {}) => {
 };
 
 describe('the cluster', () => {
-  it('knows what it can do, and why it cannot do the rest', async () => {
+  it('lists its capabilities, and a reason for each missing one', async () => {
     const { cluster } = create();
-    expect(cluster.can.get('control')).toBe("the node's own control handler");
+    expect(cluster.can.has('control')).toBe(true);
     expect([...cluster.cannot.keys()].sort()).toEqual(['cpu', 'files', 'membership', 'memory', 'upgrade']);
-    const deaf = create({
+    const withoutControl = create({
       node: (environment: Parameters<typeof toyNode>[0], variant: Parameters<typeof toyNode>[1]) => {
         const { control: _, ...rest } = toyNode(environment, variant);
         return rest;
       },
     });
-    expect(deaf.cluster.can.has('control')).toBe(false);
-    expect(deaf.cluster.cannot.get('control')).toBe("no node of toy takes an operator's commands");
+    expect(withoutControl.cluster.can.has('control')).toBe(false);
+    expect(withoutControl.cluster.cannot.get('control')).toBe('no node of toy accepts operator commands');
   });
 
-  it('inspects a node: its state, its metrics, and whether it leads', async () => {
+  it('reports the state, metrics and leadership of a node', async () => {
     const { cluster, ask, pass } = create();
     expect(await cluster.inspect('n1')).toBeUndefined();
     await pass(10 * ms);
@@ -37,7 +37,7 @@ describe('the cluster', () => {
     expect((await cluster.inspect('n2'))?.leads).toBeUndefined();
   });
 
-  it('hands out copies of what a node says of itself', async () => {
+  it('returns a copy of the inspected state', async () => {
     const members = ['n1'];
     const { cluster, pass } = create({
       node: (environment: Parameters<typeof toyNode>[0], variant: Parameters<typeof toyNode>[1]) => ({
@@ -51,38 +51,42 @@ describe('the cluster', () => {
     expect(before?.state).toEqual({ members: ['n1'], leads: false });
   });
 
-  it('refuses to hit a node that does not exist', async () => {
+  it('rejects a fault on an unknown node', async () => {
     const { cluster } = create();
-    await expect(cluster.kill(['n7'])).rejects.toThrow('there is no node n7 among n1 n2 n3');
+    await expect(cluster.inject({ kind: 'kill', nodes: ['n7'] })).rejects.toThrow('there is no node n7 among n1 n2 n3');
   });
 });
 
 describe('evidence', () => {
-  it('of a cut names every link, and its heal says what carries again', async () => {
+  it('of a cut names every link, and healing counts the restored ones', async () => {
     const { cluster } = create();
-    const cut = await cluster.cut(
-      new Map([
+    const cut = await cluster.inject({
+      kind: 'cut',
+      grudge: new Map([
         ['n1', ['n2', 'n3']],
         ['n2', ['n1']],
       ]),
-    );
-    expect(cut.evidence).toEqual({ took: true, how: '3 of 3 links drop what arrives: n2 ↛ n1, n3 ↛ n1, n1 ↛ n2' });
-    const other = await cluster.cut(new Map([['n1', ['n2']]]));
-    expect((await cut.heal()).how).toBe('2 of 3 links carry again; 1 are still cut by another fault');
-    expect((await cut.heal()).how).toBe('2 of 3 links carry again; 1 are still cut by another fault');
-    expect((await other.heal()).how).toBe('1 of 1 links carry again');
+    });
+    expect(cut.evidence).toEqual({ took: true, how: '3 of 3 links cut: n2 ↛ n1, n3 ↛ n1, n1 ↛ n2' });
+    const other = await cluster.inject({ kind: 'cut', grudge: new Map([['n1', ['n2']]]) });
+    expect((await cut.heal()).how).toBe('2 of 3 links restored; 1 still cut by another fault');
+    expect((await cut.heal()).how).toBe('2 of 3 links restored; 1 still cut by another fault');
+    expect((await other.heal()).how).toBe('1 of 1 links restored');
   });
 
-  it('of a cut of nothing is that it did not take', async () => {
+  it('of a fault without links or nodes is that it had no effect', async () => {
     const { cluster } = create();
-    expect((await cluster.cut(new Map([['n1', []]]))).evidence.took).toBe(false);
-    expect((await cluster.kill([])).evidence).toMatchObject({ took: false, how: 'no node was named' });
+    expect((await cluster.inject({ kind: 'cut', grudge: new Map([['n1', []]]) })).evidence.took).toBe(false);
+    expect((await cluster.inject({ kind: 'kill', nodes: [] })).evidence).toMatchObject({
+      took: false,
+      nothingToDo: true,
+    });
   });
 
-  it('of a cut is true: what the links carry stops and comes back', async () => {
+  it('of a cut matches the traffic, which stops and resumes', async () => {
     const { cluster, pass, lines } = create({ messages: true });
     await pass(50 * ms);
-    const cut = await cluster.cut(new Map([['n1', ['n2']]]));
+    const cut = await cluster.inject({ kind: 'cut', grudge: new Map([['n1', ['n2']]]) });
     lines.length = 0;
     await pass(100 * ms);
     await cut.heal();
@@ -96,39 +100,59 @@ describe('evidence', () => {
     expect(count('n2', 'n1', 'receivedAt')).toBeGreaterThan(3);
   });
 
-  it('of a bent clock is the clock: overlapping bends add up and each takes back its own', async () => {
+  it('of overlapping clock shifts shows that they add up and are healed independently', async () => {
     const { cluster } = create({ clock: { offset: 0, driftPpm: 0 } });
-    const ahead = await cluster.bendClock('n1', 5000 * ms);
-    const behind = await cluster.bendClock('n1', -8000 * ms);
-    expect(ahead.evidence).toEqual({ took: true, how: 'n1: wall clock was off by 0.00 ms, now by 5000.00 ms' });
-    expect(behind.evidence.how).toBe('n1: wall clock was off by 5000.00 ms, now by -3000.00 ms');
-    expect((await ahead.heal()).how).toBe('n1: wall clock was off by -3000.00 ms, now by -8000.00 ms');
-    expect((await behind.heal()).how).toBe('n1: wall clock was off by -8000.00 ms, now by 0.00 ms');
+    const ahead = await cluster.inject({ kind: 'clock', node: 'n1', offset: 5000 * ms });
+    const behind = await cluster.inject({ kind: 'clock', node: 'n1', offset: -8000 * ms });
+    expect(ahead.evidence).toEqual({ took: true, how: 'n1: wall clock error changed from 0 ms to 5 s' });
+    expect(behind.evidence.how).toBe('n1: wall clock error changed from 5 s to -3 s');
+    expect((await ahead.heal()).how).toBe('n1: wall clock error changed from -3 s to -8 s');
+    expect((await behind.heal()).how).toBe('n1: wall clock error changed from -8 s to 0 ms');
   });
 
-  it('of a command is what the node answers, and its heal is the undo, once', async () => {
+  it("of a command is the node's reply, and healing sends the undo command", async () => {
     const { cluster, ask, pass } = create();
-    const early = await cluster.control('n1', { failing: true }, { failing: false });
-    expect(early.evidence).toMatchObject({ took: false, how: 'n1 is down and takes no commands' });
+    const early = await cluster.inject({
+      kind: 'control',
+      node: 'n1',
+      command: { failing: true },
+      undo: { failing: false },
+    });
+    expect(early.evidence).toMatchObject({ took: false, how: 'n1 is down and cannot accept commands' });
     await pass(10 * ms);
-    const active = await cluster.control('n1', { failing: true }, { failing: false });
-    expect(active.evidence.how).toBe('n1 was told {"failing":true} and says {"failing":true}');
+    const active = await cluster.inject({
+      kind: 'control',
+      node: 'n1',
+      command: { failing: true },
+      undo: { failing: false },
+    });
+    expect(active.evidence.how).toBe('n1 received {"failing":true} and replied {"failing":true}');
     expect(await ask('n1', { verb: 'read' }, 100 * ms)).toEqual({ kind: 'lost', reason: 'timeout' });
     expect((await active.heal()).took).toBe(true);
     expect(await ask('n1', { verb: 'read' }, 100 * ms)).toMatchObject({ kind: 'answer' });
   });
 
-  it('of a command to a process that has died since: it is gone with it; to a stopped one: it waits', async () => {
+  it('of an undo shows that it is dropped for a dead process and queued for a paused one', async () => {
     const { cluster, ask, pass } = create();
     await pass(10 * ms);
-    const first = await cluster.control('n1', { failing: true }, { failing: false });
-    await (await cluster.kill(['n1'])).heal();
-    expect((await first.heal()).how).toBe('n1: the process that was told is gone, and the command with it');
+    const first = await cluster.inject({
+      kind: 'control',
+      node: 'n1',
+      command: { failing: true },
+      undo: { failing: false },
+    });
+    await (await cluster.inject({ kind: 'kill', nodes: ['n1'] })).heal();
+    expect((await first.heal()).how).toContain('nothing to undo');
     await pass(1);
-    const second = await cluster.control('n1', { failing: true }, { failing: false });
-    const still = await cluster.pause(['n1']);
-    expect((await second.heal()).how).toBe('n1 is stopped; {"failing":false} waits for it');
-    await still.heal();
+    const second = await cluster.inject({
+      kind: 'control',
+      node: 'n1',
+      command: { failing: true },
+      undo: { failing: false },
+    });
+    const paused = await cluster.inject({ kind: 'pause', nodes: ['n1'] });
+    expect((await second.heal()).how).toBe('n1 is paused; {"failing":false} is queued');
+    await paused.heal();
     expect(await ask('n1', { verb: 'read' }, 100 * ms)).toMatchObject({ kind: 'answer' });
   });
 });

@@ -1,8 +1,8 @@
 /**
- * The nemesis's hands in the simulator. Evidence is read from the simulated state after the action, never assumed.
+ * The simulator's `Cluster`. Evidence is read from the simulated state after each action, never assumed.
  *
- * Faults are counted, not switched. Two overlapping cuts of one link need two heals, a node that two
- * faults hold down starts when the second lets go, and each heal heals only what its own fault did, once.
+ * Faults are reference-counted: a link that was cut twice needs two heals, and a node killed by two faults restarts
+ * when both are healed. Each heal undoes only its own fault, once.
  */
 import { caughtUp } from '../core/faults/caught-up.ts';
 import type { Capability, Cluster } from '../core/faults/cluster.ts';
@@ -25,21 +25,20 @@ export function createCluster(parts: ClusterParts): Cluster {
   const { target, variant, nodes, roles, scheduler, fingerprint, network, hosts, acted } = parts;
   const injector = createInjector(parts);
   const { hostOf } = injector;
-  const processes = processFaults(injector);
-  const { restart, ...life } = processes;
+  const { restart, ...lifecycle } = processFaults(injector);
   const can = new Map<Capability, string>(means);
   const cannot = new Map<Capability, string>(lacking);
   if ([...hosts.values()].some((host) => host.process()?.node?.control !== undefined)) {
-    can.set('control', "the node's own control handler");
+    can.set('control', "calls the node's control handler");
   } else {
-    cannot.set('control', `no node of ${target.name} takes an operator's commands`);
+    cannot.set('control', `no node of ${target.name} accepts operator commands`);
   }
   const { membership } = target;
-  if (membership === undefined) cannot.set('membership', `the members of ${target.name} stay the same`);
+  if (membership === undefined) cannot.set('membership', `${target.name} has a fixed membership`);
   else can.set('membership', membershipMeans);
 
   const table: FaultTable = {
-    ...life,
+    ...lifecycle,
     ...networkFaults(injector, network),
     ...diskFaults(injector),
     ...clockFaults(injector),
@@ -72,11 +71,11 @@ export function createCluster(parts: ClusterParts): Cluster {
       const host = hostOf(node);
       const process = host.process();
       if (process === undefined || !host.up() || host.paused()) return undefined;
-      const seen = host.show((running) => copyJson(running.inspect()));
-      // It has crashed of the question.
-      if (seen === undefined) return undefined;
-      const leads = target.leads?.(seen);
-      return { state: seen, metrics: { ...process.metrics }, ...(leads === undefined ? {} : { leads }) };
+      const state = host.observe((running) => copyJson(running.inspect()));
+      // The node crashed in `inspect`.
+      if (state === undefined) return undefined;
+      const leads = target.leads?.(state);
+      return { state, metrics: { ...process.metrics }, ...(leads === undefined ? {} : { leads }) };
     },
     inject,
     ...methodsOf(inject),
@@ -87,10 +86,10 @@ export function createCluster(parts: ClusterParts): Cluster {
   Object.assign(cluster, caughtUp(target, nodes, cluster.inspect));
   if (membership === undefined) return cluster;
   const { sleep, inspect } = cluster;
-  const connection = parts.connection(operator, nodes[0] as NodeId);
+  const connection = parts.connection(operatorProcess, nodes[0] as NodeId);
   const ask = (node: NodeId, body: Json, timeout: Nanos): Promise<Reply> =>
     new Promise((resolve) => connection.request(node, body, timeout, resolve));
-  // After its end no time passes, and who sleeps never wakes.
+  // Time stops when the simulator closes, so a retry loop never wakes up again.
   const closed = (): boolean => false;
   return {
     ...cluster,
@@ -98,70 +97,75 @@ export function createCluster(parts: ClusterParts): Cluster {
   };
 }
 
-/** No client of the load has this number. */
-const operator = -1;
+/** The operator's process number, which no workload client uses. */
+const operatorProcess = -1;
 
-/** What the simulator can do, whatever is in it. */
+/** The capabilities that the simulator has for every target, and how each is implemented. */
 export const means: ReadonlyMap<Capability, string> = new Map<Capability, string>([
-  ['kill', 'the process object is thrown away'],
-  ['stop', 'the process object is thrown away'],
-  ['wipe', 'the process object is thrown away, and the files of its simulated disk'],
-  ['pause', 'what reaches the process waits'],
-  ['power', 'unsynced sectors of the simulated disk are lost or torn'],
-  ['cut', 'the simulated network drops what arrives'],
-  ['hold', 'the simulated network keeps what arrives until it is let go'],
-  ['reset', 'clients of the process are told so, and what is on its way is lost'],
-  ['slow', 'the simulated network delays what is sent'],
-  ['loss', 'the simulated network drops some of what is sent'],
-  ['duplication', 'the simulated network sends some of it twice'],
-  ['reordering', 'the simulated network holds some of it back'],
-  ['bandwidth', 'the simulated network carries so many bytes a second'],
-  ['corruption', 'the simulated network changes values inside messages'],
-  ['clock', "the node's simulated wall clock"],
-  ['drift', "the rate of the node's simulated wall clock"],
+  ['kill', 'discards the simulated process'],
+  ['stop', 'discards the simulated process'],
+  ['wipe', 'discards the simulated process and its files'],
+  ['pause', 'queues all events for the process'],
+  ['power', 'loses or tears unsynced sectors of the simulated disk'],
+  ['cut', 'drops messages on arrival'],
+  ['hold', 'queues messages until healed'],
+  ['reset', 'resets client connections and drops messages in flight'],
+  ['slow', 'delays messages'],
+  ['loss', 'drops random messages'],
+  ['duplication', 'delivers random messages twice'],
+  ['reordering', 'delays random messages'],
+  ['bandwidth', 'limits the bytes sent per second'],
+  ['corruption', 'changes values inside messages'],
+  ['clock', 'shifts the simulated wall clock'],
+  ['drift', 'changes the rate of the simulated wall clock'],
   ...diskMeans,
-  ['crash-point', 'each operation of a simulated disk is seen, and the machine dies of the chosen one'],
-  ['torn-write', 'the machine dies in the middle of a write to its simulated disk, of which a part is there'],
-  ['connections', 'idle connections take the places of a simulated node'],
-  ['disk-rot', 'bits of the simulated disk are flipped, files cut short'],
+  ['crash-point', 'crashes the node at a chosen operation of the simulated disk'],
+  ['torn-write', 'cuts the power during a write to the simulated disk'],
+  ['connections', "fills the node's connection limit with idle connections"],
+  ['disk-rot', 'flips bits or truncates files on the simulated disk'],
 ]);
 
+/** The capabilities that the simulator never has, and why. */
 export const lacking: ReadonlyMap<Capability, string> = new Map([
-  ['cpu', 'handlers take no time in the simulator; `slow` and `pause` stand in for it'],
-  ['memory', 'the simulator does not count the memory of a node'],
-  ['files', 'a simulated node has no file descriptors'],
-  ['upgrade', 'a simulated node is no image'],
+  ['cpu', 'simulated handlers use no CPU time; use `slow` or `pause` instead'],
+  ['memory', 'the simulator does not track memory use'],
+  ['files', 'simulated nodes have no file descriptors'],
+  ['upgrade', 'simulated nodes do not run from an image'],
 ]);
 
 const controlFault =
   ({ hostOf, injure }: Injector): NonNullable<FaultTable['control']> =>
   async ({ node, command, undo }) => {
     const host = hostOf(node);
-    let commanded = 0;
-    const tell = (body: Json): Evidence => {
-      const deaf = host.up() ? (host.paused() ? 'stopped' : undefined) : 'down';
-      if (deaf !== undefined)
-        return { took: false, how: `${node} is ${deaf} and takes no commands`, nothingToDo: true };
+    let incarnation = 0;
+    const sendCommand = (body: Json): Evidence => {
+      if (!host.up() || host.paused()) {
+        const state = host.up() ? 'paused' : 'down';
+        return { took: false, how: `${node} is ${state} and cannot accept commands`, nothingToDo: true };
+      }
       if (host.process()?.node?.control === undefined)
-        return { took: false, how: `${node} takes no commands`, nothingToDo: true };
+        return { took: false, how: `${node} does not accept commands`, nothingToDo: true };
       const answer = host.call((running) => copyJson(running.control?.(body) ?? null));
       return answer === undefined
-        ? { took: false, how: `${node} crashed of ${JSON.stringify(body)}` }
-        : { took: true, how: `${node} was told ${JSON.stringify(body)} and says ${JSON.stringify(answer)}` };
+        ? { took: false, how: `${node} crashed on the command ${JSON.stringify(body)}` }
+        : { took: true, how: `${node} received ${JSON.stringify(body)} and replied ${JSON.stringify(answer)}` };
     };
     return injure(
       `control ${node} ${JSON.stringify(command)}`,
       () => {
-        commanded = host.incarnation();
-        return tell(command);
+        incarnation = host.incarnation();
+        return sendCommand(command);
       },
       () => {
-        if (host.incarnation() !== commanded || !host.up()) {
-          return { took: true, how: `${node}: the process that was told is gone, and the command with it` };
+        if (host.incarnation() !== incarnation || !host.up()) {
+          return {
+            took: true,
+            how: `${node}: the process that received the command has exited, so there is nothing to undo`,
+          };
         }
-        if (!host.paused()) return tell(undo);
-        host.take(() => host.process()?.node?.control?.(undo), undefined);
-        return { took: true, how: `${node} is stopped; ${JSON.stringify(undo)} waits for it` };
+        if (!host.paused()) return sendCommand(undo);
+        host.dispatch(() => host.process()?.node?.control?.(undo), undefined);
+        return { took: true, how: `${node} is paused; ${JSON.stringify(undo)} is queued` };
       },
     );
   };

@@ -1,6 +1,6 @@
 /**
- * What one incarnation of a node sees of the simulated world; the variant of what `docker/entry.ts` builds from sockets and
- * files. Whatever a dead process left behind (a timer, a sync that completes, a late reply) finds it dead and does nothing.
+ * The simulated `Environment` of one process, the counterpart of `docker/entry.ts`. Timers, syncs and replies that
+ * outlive their process have no effect.
  */
 import type { Recorder } from '../core/history/history.ts';
 import type { Environment } from '../core/model/node.ts';
@@ -25,21 +25,22 @@ export interface EnvironmentParts extends DiskAccessParts {
   seal(body: Json): number;
   send(from: number, to: NodeId, body: Json): void;
   mark(name: string): void;
-  readonly take: Host['take'];
+  readonly dispatch: Host['dispatch'];
   readonly stalls: Stalls | undefined;
-  /** The process stands still for so long, from within a handler. */
+  /** Stalls the process for `length` nanoseconds. Called from inside a handler. */
   stall(length: Nanos): void;
 }
 
 interface Timer {
   handler: () => unknown;
   readonly alarm: Alarm;
-  /** It rang while the process was paused, and nobody has moved it since. */
-  late: boolean;
+  /** The timer has fired, but its handler has not run yet. Setting or cancelling the timer clears this. */
+  pending: boolean;
 }
 
 export function createEnvironment(parts: EnvironmentParts): Environment {
-  const { id, index, nodes, roles, scheduler, fingerprint, recorder, clock, random, process, seal, send, take } = parts;
+  const { id, index, nodes, roles, scheduler, fingerprint, recorder, clock, random, process, seal, send, dispatch } =
+    parts;
   const { metrics } = process;
   const write = (name: string, data: Json): void => {
     fingerprint.fold(eventCode.note, scheduler.now, index, checksumText(name), checksumJson(data));
@@ -49,11 +50,11 @@ export function createEnvironment(parts: EnvironmentParts): Environment {
     self: id,
     nodes,
     roles,
-    clock: { now: lookedAt(clock.now, parts), monotonic: lookedAt(clock.monotonic, parts) },
+    clock: { now: withStalls(clock.now, parts), monotonic: withStalls(clock.monotonic, parts) },
     timers: createTimers(parts),
     network: {
       send(to, body) {
-        // Who was hit in the middle of a handler and has caught that says nothing any more.
+        // A process that was killed during this handler may have caught the exception.
         if (!process.alive) return;
         if (!isAhead(process, scheduler)) {
           send(index, to, body);
@@ -90,51 +91,51 @@ export function createEnvironment(parts: EnvironmentParts): Environment {
     return (error) => {
       if (!process.alive) return;
       fingerprint.fold(eventCode.sync, scheduler.now, index, process.incarnation, error === undefined ? 0 : 1);
-      take(done, error);
+      dispatch(done, error);
     };
   }
 }
 
-/** The clock as the node reads it: behind some looks the node stands still for a while. */
-function lookedAt(
+/** Wraps a clock so that the process occasionally stalls right after reading it. */
+function withStalls(
   read: () => Nanos,
   { stalls, stall, process }: Pick<EnvironmentParts, 'stalls' | 'stall' | 'process'>,
 ): () => Nanos {
   if (stalls === undefined) return read;
   return () => {
-    const seen = read();
-    if (process.isShown) return seen;
+    const time = read();
+    if (process.isObserved) return time;
     const length = stalls();
     if (length > 0 && process.alive) stall(length);
-    return seen;
+    return time;
   };
 }
 
 function createTimers(parts: EnvironmentParts): Environment['timers'] {
-  const { index, scheduler, fingerprint, clock, process, take } = parts;
+  const { index, scheduler, fingerprint, clock, process, dispatch } = parts;
   const timers = new Map<string, Timer>();
 
-  const ring = (timer: Timer): void => {
+  const fire = (timer: Timer): void => {
     if (!process.alive) return;
     fingerprint.fold(eventCode.timer, scheduler.now, index, process.incarnation, 0);
-    timer.late = true;
-    take(handle, timer);
+    timer.pending = true;
+    dispatch(handle, timer);
   };
   const handle = (timer: Timer): unknown => {
-    if (!timer.late) return undefined;
-    timer.late = false;
+    if (!timer.pending) return undefined;
+    timer.pending = false;
     return timer.handler();
   };
   const create = (name: string): Timer => {
     const timer: Timer = {
       handler: () => {},
-      late: false,
+      pending: false,
       alarm: createAlarm(
         scheduler,
-        () => ring(timer),
-        // Names may be made up as the node goes along, such as one for each call: they must not pile up.
+        () => fire(timer),
+        // Nodes may generate names, such as one per request, so idle timers must be removed.
         () => {
-          if (!timer.late && timers.get(name) === timer) timers.delete(name);
+          if (!timer.pending && timers.get(name) === timer) timers.delete(name);
         },
       ),
     };
@@ -144,16 +145,16 @@ function createTimers(parts: EnvironmentParts): Environment['timers'] {
 
   return {
     set(name, after, handler) {
-      if (!(after < Number.POSITIVE_INFINITY)) throw new RangeError(`timer ${name} cannot ring after ${after} ns`);
+      if (!(after < Number.POSITIVE_INFINITY)) throw new RangeError(`timer ${name} has an invalid delay: ${after} ns`);
       const timer = timers.get(name) ?? create(name);
       timer.handler = handler;
-      timer.late = false;
+      timer.pending = false;
       timer.alarm.set(clock.due(after));
     },
     cancel(name) {
       const timer = timers.get(name);
       if (timer === undefined) return;
-      timer.late = false;
+      timer.pending = false;
       timer.alarm.cancel();
     },
   };

@@ -1,19 +1,19 @@
 /**
- * The run's hash: every event is folded into 64 bits, so that two runs of one seed can be compared without keeping
- * either. Two 32-bit lanes of multiply and xor: it has to tell runs apart, not to resist an adversary.
+ * A 64-bit hash of all events in a run, so that two runs can be compared without storing either. It uses two 32-bit
+ * multiply-xor lanes and is not cryptographic.
  */
 import type { Json, Nanos } from '../core/model/types.ts';
 
 export interface Fingerprint {
-  /** The numbers are the event's participants and a checksum; their low 32 bits count. */
+  /** `a`, `b` and `c` identify the participants and the payload. Only their low 32 bits are used. */
   fold(kind: EventCode, time: Nanos, a: number, b: number, c: number): void;
   hex(): string;
 }
 
-/** Told of each event as it enters the hash, to find out where two runs part. */
+/** Receives each hashed event. Used to find where two runs diverge. */
 export type Trace = (kind: EventCode, time: Nanos, a: number, b: number, c: number) => void;
 
-/** What can happen, as it enters the hash. */
+/** The code under which each kind of event is hashed. */
 export const eventCode = {
   deliver: 1,
   lose: 2,
@@ -61,14 +61,14 @@ function createHash(seed: number): Fingerprint {
   };
 }
 
-/** FNV-1a of a text. */
+/** FNV-1a. */
 export function checksumText(text: string): number {
   let hash = 0x811c9dc5 | 0;
   for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
   return hash;
 }
 
-/** Of everything in it; for what is rare. */
+/** Hashes the entire value. Too slow for frequent events. */
 export const checksumJson = (value: Json): number => checksumText(JSON.stringify(value) ?? '');
 
 const hex32 = (value: number): string => (value >>> 0).toString(16).padStart(8, '0');

@@ -25,22 +25,22 @@ describe('while node code runs', () => {
     for (const release of open.splice(0)) release();
   });
 
-  for (const [what, touch] of Object.entries(forbidden)) {
-    it(`${what} throws and says what to use; outside it works`, () => {
+  for (const [what, use] of Object.entries(forbidden)) {
+    it(`${what} throws and names the alternative, but works outside the node`, () => {
       open.push(guardGlobals());
-      touch();
+      use();
       const before = enterNode('n1');
       try {
-        expect(touch).toThrow(`node n1 touched ${what}, which no seed can reproduce: use environment.`);
-        outside(touch);
+        expect(use).toThrow(`node n1 used ${what}, which is not deterministic: use environment.`);
+        outside(use);
       } finally {
         leaveNode(before);
       }
-      touch();
+      use();
     });
   }
 
-  it('a node that looks at the real clock has crashed, and the history names what it touched', async () => {
+  it('a node that reads the real clock crashes, and the history names the call', async () => {
     const { world, lines, pass } = createToyWorld({
       node: (environment, variant) => ({ ...toyNode(environment, variant), start: () => void Date.now() }),
     });
@@ -51,7 +51,7 @@ describe('while node code runs', () => {
 });
 
 describe('the globals', () => {
-  it('are themselves again when the last of several worlds is closed', async () => {
+  it('are restored when the last world is closed', async () => {
     const names = ['Date', 'setTimeout', 'setImmediate', 'queueMicrotask', 'fetch', 'crypto'] as const;
     const descriptors = () => names.map((name) => Object.getOwnPropertyDescriptor(globalThis, name));
     const others = () => [Date.now, Math.random, performance.now, process.hrtime, process.hrtime.bigint];
@@ -65,7 +65,7 @@ describe('the globals', () => {
     expect([descriptors(), others()]).toEqual(before);
   });
 
-  it('behave as ever while a world is open', () => {
+  it('work normally outside node code while a world is open', () => {
     const release = guardGlobals();
     const date = new Date(0);
     expect(date instanceof Date).toBe(true);

@@ -1,44 +1,44 @@
 /**
- * While node code runs, the real world is out of reach: clocks, timers, randomness and the network throw an error that
- * names what was touched. A node that looks at any of these would not be reproducible, and would lie in silence.
+ * Makes real clocks, timers, randomness and `fetch` throw while node code runs. A node that used them would silently
+ * become irreproducible.
  *
- * The globals are replaced once, while any world is open, by functions that look at one variable; node code runs between
- * `enterNode` and `leaveNode`. What an async function of a node does later is not seen: node code is synchronous.
+ * The globals are wrapped once, for as long as any world is open, and the wrappers check a single variable. Node code
+ * runs between `enterNode` and `leaveNode`. Asynchronous continuations are not guarded, since node code is synchronous.
  */
 import type { NodeId } from '../core/model/types.ts';
 import { useMicrotask, watchMicrotasks } from './microtasks.ts';
 
-/** Whose code runs now. */
-let inside: NodeId | undefined;
+/** The node whose code is running. */
+let currentNode: NodeId | undefined;
 
-/** Returns what `leaveNode` must be given. */
+/** Returns the value to pass to `leaveNode`. */
 export function enterNode(node: NodeId): NodeId | undefined {
-  const before = inside;
-  inside = node;
+  const before = currentNode;
+  currentNode = node;
   return before;
 }
 
 export function leaveNode(before: NodeId | undefined): void {
-  inside = before;
+  currentNode = before;
 }
 
-export const isInNode = (): boolean => inside !== undefined;
+export const isInNode = (): boolean => currentNode !== undefined;
 
-/** Runs harness code that was called by a node. */
+/** Runs harness code, unguarded, from inside a node's handler. */
 export function outside<T>(action: () => T): T {
-  const before = inside;
-  inside = undefined;
+  const before = currentNode;
+  currentNode = undefined;
   try {
     return action();
   } finally {
-    inside = before;
+    currentNode = before;
   }
 }
 
 let holders = 0;
 let restore: (() => void) | undefined;
 
-/** Guards the globals until the returned function has been called as often as this one. */
+/** Guards the globals and returns a release function. They are restored when every caller has released them. */
 export function guardGlobals(): () => void {
   if (holders++ === 0) restore = replaceGlobals();
   let held = true;
@@ -53,17 +53,23 @@ export function guardGlobals(): () => void {
 }
 
 function forbid(what: string, instead: string): void {
-  if (inside !== undefined) {
-    throw new Error(`node ${inside} touched ${what}, which no seed can reproduce: use environment.${instead} instead`);
+  if (currentNode !== undefined) {
+    throw new Error(`node ${currentNode} used ${what}, which is not deterministic: use environment.${instead} instead`);
   }
 }
 
-const ofEveryFunction: ReadonlySet<string | symbol> = new Set(['length', 'name', 'prototype', 'arguments', 'caller']);
+const standardFunctionKeys: ReadonlySet<string | symbol> = new Set([
+  'length',
+  'name',
+  'prototype',
+  'arguments',
+  'caller',
+]);
 
 function replaceGlobals(): () => void {
   const undo: (() => void)[] = [watchMicrotasks()];
 
-  /** Replaces a property; whoever has replaced it in the meantime keeps it when we leave. */
+  /** Replaces a property. The undo step leaves it alone if other code has replaced it since. */
   const put = (owner: object, name: string, descriptor: PropertyDescriptor): void => {
     const original = Object.getOwnPropertyDescriptor(owner, name);
     Object.defineProperty(owner, name, { configurable: true, enumerable: original?.enumerable ?? true, ...descriptor });
@@ -83,22 +89,22 @@ function replaceGlobals(): () => void {
       if (name === 'queueMicrotask') useMicrotask();
       return Reflect.apply(original, this, parameters);
     };
-    // setTimeout carries its promisified variant, hrtime its bigint.
+    // Keep extra properties, such as `setTimeout[promisify.custom]` and `hrtime.bigint`.
     for (const key of Reflect.ownKeys(original)) {
       const extra = Object.getOwnPropertyDescriptor(original, key);
-      if (extra !== undefined && !ofEveryFunction.has(key)) Object.defineProperty(value, key, extra);
+      if (extra !== undefined && !standardFunctionKeys.has(key)) Object.defineProperty(value, key, extra);
     }
     put(owner, name, { value, writable: true });
   };
 
-  // By way of globalThis: the lint that bans these names here would otherwise ban the guard as well.
+  // Accessed through globalThis, because the determinism lint rule bans these names here.
   const { Date: RealDate, performance: realPerformance, process: realProcess } = globalThis;
   put(globalThis, 'Date', {
     writable: true,
     value: new Proxy(RealDate, {
-      construct(_, parameters, asked) {
+      construct(_, parameters, newTarget) {
         forbid('new Date()', 'clock.now()');
-        return Reflect.construct(RealDate, parameters, asked) as object;
+        return Reflect.construct(RealDate, parameters, newTarget) as object;
       },
       apply(_, self, parameters) {
         forbid('Date()', 'clock.now()');
@@ -116,7 +122,7 @@ function replaceGlobals(): () => void {
   }
   guardFunction(globalThis, 'fetch', 'fetch', 'network');
 
-  // Behind an accessor: the object itself is made when it is first asked for, and that takes time.
+  // Wrap the getter instead of reading it: Node.js creates the object lazily, which is slow.
   const cryptography = Object.getOwnPropertyDescriptor(globalThis, 'crypto');
   if (cryptography?.get !== undefined) {
     put(globalThis, 'crypto', {

@@ -1,11 +1,11 @@
 /**
- * What all faults of the simulated cluster share: each enters the run's hash, each is undone once, and whoever awaits it
- * runs before time passes.
+ * The behavior common to all simulated faults: each is hashed, each is healed at most once, and code that awaits it
+ * runs before time advances.
  */
 import type { ActiveFault } from '../core/faults/cluster.ts';
 import { allOf } from '../core/faults/evidence.ts';
 import type { Connection, Target } from '../core/model/target.ts';
-import type { Evidence, Nanos, NodeId, VariantSettings } from '../core/model/types.ts';
+import type { Evidence, NodeId, VariantSettings } from '../core/model/types.ts';
 import { assert } from '../core/util/errors.ts';
 import { checksumText, eventCode, type Fingerprint } from './fingerprint.ts';
 import type { Host } from './host.ts';
@@ -24,17 +24,18 @@ export interface ClusterParts {
   readonly hosts: ReadonlyMap<NodeId, Host>;
   readonly idleCounts: IdleConnections;
   connection(process: number, node: NodeId): Connection;
-  /** Called when a promise was given out or resolved: those who wait for it must run before time passes. */
+  /** Call this when a promise is created or resolved, so that its continuations run before time advances. */
   acted(): void;
 }
 
-/** `H` is what a fault hits: the simulator's hosts, or the processes of the process world. */
+/** `H` is the type of a node: a simulated host, or a machine of the process world. */
 export interface Injector<H = Host> {
   hostOf(node: NodeId): H;
-  /** The hosts of these nodes, each once. */
+  /** The hosts of these nodes, without duplicates. */
   hostsOf(ids: readonly NodeId[]): H[];
+  /** Runs `apply` and returns the active fault. `what` is part of the run's hash. */
   injure(what: string, apply: () => Evidence, heal: () => Evidence): Promise<ActiveFault>;
-  /** One fault that hits several nodes alike. */
+  /** Applies the same fault to each of several nodes. */
   injureEach(
     what: string,
     ids: readonly NodeId[],
@@ -51,7 +52,6 @@ export function createInjector({ nodes, scheduler, fingerprint, hosts, acted }: 
   };
   const hostsOf = (ids: readonly NodeId[]): Host[] => [...new Set(ids)].map(hostOf);
 
-  /** Every action goes through here: it enters the hash, and whoever awaits it runs before time passes. */
   const act = async <T>(what: string, action: () => T): Promise<T> => {
     acted();
     fingerprint.fold(eventCode.fault, scheduler.now, 0, 0, checksumText(what));
@@ -65,7 +65,7 @@ export function createInjector({ nodes, scheduler, fingerprint, hosts, acted }: 
       return {
         evidence,
         heal: () => {
-          // Again, the same answer; but whoever awaits it is to be heard.
+          // A repeated call returns the same evidence, but its caller must still resume before time advances.
           acted();
           healed ??= act(`heal ${what}`, heal);
           return healed;
@@ -78,10 +78,10 @@ export function createInjector({ nodes, scheduler, fingerprint, hosts, acted }: 
     hostsOf,
     injure,
     async injureEach(what, ids, apply, heal) {
-      const hit = hostsOf(ids);
+      const selected = hostsOf(ids);
       const each = (action: (host: Host) => Evidence): Evidence =>
         together(
-          hit.map((host) => {
+          selected.map((host) => {
             const evidence = action(host);
             return { ...evidence, how: `${host.id}: ${evidence.how}` };
           }),
@@ -96,5 +96,3 @@ export function createInjector({ nodes, scheduler, fingerprint, hosts, acted }: 
 }
 
 export const together = (parts: readonly Evidence[]): Evidence => allOf(parts, ' | ');
-
-export const ms = (time: Nanos): string => `${(time / 1e6).toFixed(2)} ms`;

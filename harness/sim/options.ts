@@ -1,38 +1,35 @@
-/**
- * Every knob of the simulator, each one documented field with a default. Patterns and tests turn them; left alone, the
- * world is a healthy rack with an honest tail.
- */
+/** The simulator's options. The defaults model a healthy rack with realistic tail latency. */
 import type { DiskOperation } from '../core/faults/cluster.ts';
 import type { Nanos, NodeId } from '../core/model/types.ts';
 import type { Trace } from './fingerprint.ts';
 import type { DelayOptions } from './network/delay.ts';
 
 export interface NetworkOptions {
-  /** Of each link, client links included; the median is drawn once per link and direction. */
+  /** The delay of every link, including client links. Default: a median of 250 to 700 µs per link and direction. */
   readonly delay: DelayOptions;
-  /** Probability that a message between two nodes is lost. Clients' connections are TCP: theirs are not. */
+  /** Probability that a message between nodes is lost. Client connections are reliable. Default: 0. */
   readonly loss: number;
-  /** Probability that a message arrives twice, the second time after a delay of its own. */
+  /** Probability that a message is delivered twice, with independent delays. Default: 0. */
   readonly duplication: number;
-  /** True: delays are independent, so messages overtake each other. False: each link keeps its order, as one TCP connection. */
+  /** Whether messages can overtake each other. If false, each link preserves order, like TCP. Default: true. */
   readonly reordering: boolean;
-  /** What a node takes to reach itself. */
+  /** The delay of a node's messages to itself, in nanoseconds. Default: 20 µs. */
   readonly loopback: Nanos;
 }
 
 export interface DiskOptions {
-  /** Of a sync; the median is drawn once per disk. */
+  /** The duration of a sync. Default: a median of 300 to 900 µs per disk. */
   readonly sync: DelayOptions;
-  /** Of the sectors (512 bytes) that were not synced when the power failed: the share that survives whole. */
+  /** Probability that an unsynced 512-byte sector survives a power loss intact. Default: 0.35. */
   readonly survive: number;
-  /** And the share that is torn; the rest vanishes. */
+  /** Probability that it is torn. Otherwise it is lost. Default: 0.3. */
   readonly tear: number;
 }
 
 export interface ClockOptions {
-  /** Wall clocks start off by at most this much, either way. */
+  /** The maximum initial wall clock error in either direction, in nanoseconds. Default: 2 ms. */
   readonly offset: Nanos;
-  /** Rates are off by at most so many parts per million, either way. */
+  /** The maximum rate error in either direction, in parts per million. Default: 50. */
   readonly driftPpm: number;
 }
 
@@ -40,13 +37,13 @@ export interface SimOptions {
   readonly network?: Partial<NetworkOptions>;
   readonly disk?: Partial<DiskOptions>;
   readonly clock?: Partial<ClockOptions>;
-  /** Nodes start within this time of each other. */
+  /** Nodes start at random times within this many nanoseconds. Default: 5 ms. */
   readonly startJitter?: Nanos;
-  /** The run ends with an error after so many events: for nodes that may go on for ever without any time passing. */
+  /** Abort the run after this many events, to catch nodes that loop without time advancing. Default: no limit. */
   readonly mostEvents?: number;
-  /** Told of every event. */
+  /** Called for every event. */
   readonly trace?: Trace;
-  /** Told of every operation of every disk, before it is done. */
+  /** Called before every disk operation. */
   diskOperation?(operation: SeenDiskOperation): void;
 }
 
@@ -59,10 +56,10 @@ export interface SeenDiskOperation extends DiskExtent {
 }
 
 export interface DiskExtent {
-  /** Where in the file an append or a write begins, and of how many bytes it is. */
+  /** The byte range of an append or write. */
   readonly offset?: number;
   readonly length?: number;
-  /** What a renamed file was called before. */
+  /** The old name of a renamed file. */
   readonly from?: string;
 }
 

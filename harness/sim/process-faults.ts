@@ -1,4 +1,4 @@
-/** Faults that end or stop processes, and what their machines lose by it. */
+/** Faults that kill, stop or pause simulated processes. */
 import type { Cluster } from '../core/faults/cluster.ts';
 import type { FaultTable } from '../core/faults/faults.ts';
 import type { Evidence } from '../core/model/types.ts';
@@ -13,23 +13,23 @@ export function processFaults({
   injure,
   injureEach,
 }: Injector): Required<Pick<FaultTable, ProcessFault>> & Pick<Cluster, 'restart'> {
-  /** Takes the process down, does something to the machine meanwhile, and tells what. */
+  /** Takes the process down, then runs `after`, which may change the machine and returns details for the evidence. */
   const down = (host: Host, how: Parameters<Host['holdDown']>[0], after: (loss: PowerLoss | undefined) => string) => {
-    const before = life(host);
+    const before = status(host);
     const loss = host.holdDown(how);
-    const more = after(loss);
-    return { took: !host.up(), how: `${before} before, ${life(host)} now${more === '' ? '' : `; ${more}`}` };
+    const details = after(loss);
+    return { took: !host.up(), how: `${before} → ${status(host)}${details === '' ? '' : `; ${details}`}` };
   };
-  const nothingMore = (): string => '';
+  const noDetails = (): string => '';
 
   return {
-    kill: ({ nodes }) => injureEach('kill', nodes, (host) => down(host, 'killed', nothingMore), release),
-    stop: ({ nodes }) => injureEach('stop', nodes, (host) => down(host, 'stopped', nothingMore), release),
+    kill: ({ nodes }) => injureEach('kill', nodes, (host) => down(host, 'killed', noDetails), release),
+    stop: ({ nodes }) => injureEach('stop', nodes, (host) => down(host, 'stopped', noDetails), release),
     wipe: ({ nodes }) =>
       injureEach(
         'wipe',
         nodes,
-        (host) => down(host, 'killed', () => `${host.disk.wipe()} files are gone, ${host.disk.list().length} are left`),
+        (host) => down(host, 'killed', () => `${host.disk.wipe()} files deleted, ${host.disk.list().length} left`),
         release,
       ),
     async restart(ids) {
@@ -39,14 +39,14 @@ export function processFaults({
           const started = hostsOf(ids).filter((host) => host.restart());
           return {
             took: true,
-            how: started.map((host) => `${host.id}: had died, ${lifeAfterStart(host)}`).join(' | '),
+            how: started.map((host) => `${host.id}: restarted after a crash, ${statusAfterStart(host)}`).join(' | '),
           };
         },
         () => ({ took: true, how: '' }),
       );
       return evidence.how === '' ? undefined : evidence;
     },
-    power: ({ nodes }) => injureEach('power-cut', nodes, (host) => down(host, 'power-cut', fate), release),
+    power: ({ nodes }) => injureEach('power-cut', nodes, (host) => down(host, 'power-cut', describeLoss), release),
     async 'disk-rot'({ nodes, corruption }) {
       const damaged = new Set<Host>();
       return injureEach(
@@ -55,12 +55,12 @@ export function processFaults({
         (host) => {
           const { disk } = host;
           if (!disk.list().some((file) => (disk.read(file)?.length ?? 0) > 0)) {
-            return { took: false, how: 'there is nothing on its disk to damage', nothingToDo: true };
+            return { took: false, how: 'no data on disk to corrupt', nothingToDo: true };
           }
           damaged.add(host);
           return down(host, 'killed', () => `${disk.corrupt(corruption)}`);
         },
-        (host) => (damaged.has(host) ? release(host) : { took: true, how: 'nothing was done to it' }),
+        (host) => (damaged.has(host) ? release(host) : { took: true, how: 'nothing to heal' }),
       );
     },
     pause: ({ nodes }) =>
@@ -68,34 +68,34 @@ export function processFaults({
         'pause',
         nodes,
         (host) => {
-          host.holdStill();
-          const how = host.up() ? life(host) : `${life(host)}; one that starts is stopped at once`;
+          host.pause();
+          const how = host.up() ? status(host) : `${status(host)}; the next process will start paused`;
           return { took: host.paused(), how };
         },
         (host) => {
-          host.releaseStill();
-          return { took: true, how: host.paused() ? 'released, but another fault stops it' : life(host) };
+          host.resume();
+          return { took: true, how: host.paused() ? 'still paused by another fault' : status(host) };
         },
       ),
   };
 }
 
-const life = (host: Host): string =>
-  !host.up() ? 'no process' : `process ${host.incarnation()}${host.paused() ? ', stopped' : ' runs'}`;
+const status = (host: Host): string =>
+  host.up() ? `process ${host.incarnation()} ${host.paused() ? 'paused' : 'running'}` : 'no process';
 
 function release(host: Host): Evidence {
   host.releaseDown();
   return {
     took: true,
-    how: host.heldDown() ? 'released, but another fault holds it down' : lifeAfterStart(host),
+    how: host.heldDown() ? 'still down because of another fault' : statusAfterStart(host),
   };
 }
 
-/** One that crashes as it starts was started all the same: the history has the crash, and tells whether a fault excuses it. */
-const lifeAfterStart = (host: Host): string => (host.up() ? life(host) : 'it was started and has crashed');
+/** A crash during startup is not a failed heal. It is recorded in the history and checked there. */
+const statusAfterStart = (host: Host): string => (host.up() ? status(host) : 'crashed during startup');
 
-const fate = (loss: PowerLoss | undefined): string =>
+const describeLoss = (loss: PowerLoss | undefined): string =>
   loss === undefined
     ? ''
-    : `of ${loss.sectors} unsynced sectors ${loss.survived} survived, ${loss.torn} were torn, ` +
-      `${loss.vanished} vanished; ${loss.undone} changes of the directory were undone`;
+    : `${loss.sectors} unsynced sectors (${loss.survived} kept, ${loss.torn} torn, ${loss.vanished} lost), ` +
+      `${loss.undone} directory changes rolled back`;

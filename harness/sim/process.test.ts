@@ -1,4 +1,4 @@
-/** Life and death of a node's process, as its clients and its peers see it. */
+/** The lifecycle of a simulated process, as its clients and peers see it. */
 import { describe, expect, it } from 'vitest';
 import type { NodeFactory } from '../core/model/node.ts';
 import type { Reply } from '../core/model/target.ts';
@@ -17,7 +17,7 @@ function create(options: ToyOptions = {}) {
   return { ...toyWorld, events, cluster: toyWorld.world.cluster };
 }
 
-/** Keeps what happened to it, by name of the event, across incarnations. */
+/** Logs the events that n1 handles, across restarts. */
 function recordingNode(log: string[]): NodeFactory {
   return (environment, variant) => {
     const inner = toyNode(environment, variant);
@@ -46,21 +46,21 @@ function recordingNode(log: string[]): NodeFactory {
 }
 
 describe('kill -9', () => {
-  it('ends the process, keeps what was written without a sync, and healing starts it again', async () => {
+  it('ends the process but keeps unsynced writes, and healing restarts it', async () => {
     const { ask, cluster, pass, events } = create({ variant: { careless: true } });
     await pass(20 * ms);
     for (let i = 0; i < 5; i++) await ask('n1', { verb: 'add' });
-    const active = await cluster.kill(['n1']);
-    expect(active.evidence).toEqual({ took: true, how: 'n1: process 1 runs before, no process now' });
+    const active = await cluster.inject({ kind: 'kill', nodes: ['n1'] });
+    expect(active.evidence).toEqual({ took: true, how: 'n1: process 1 running → no process' });
     expect(await ask('n1', { verb: 'read' })).toEqual({ kind: 'refused', reason: 'connection refused' });
     expect(await cluster.inspect('n1')).toBeUndefined();
-    expect(await active.heal()).toEqual({ took: true, how: 'n1: process 2 runs' });
+    expect(await active.heal()).toEqual({ took: true, how: 'n1: process 2 running' });
     await pass(1);
     expect(await ask('n1', { verb: 'read' })).toEqual({ kind: 'answer', body: { count: 5 } });
     expect(events('n1')).toEqual(['started', 'killed', 'started']);
   });
 
-  it('resets requests that are under way, so that nobody knows', async () => {
+  it('resets requests in flight, leaving their outcome unknown', async () => {
     const { world, cluster, pass } = create({
       node: (environment, variant) => ({ ...toyNode(environment, variant), onRequest() {} }),
     });
@@ -68,14 +68,14 @@ describe('kill -9', () => {
     const replies: Reply[] = [];
     world.connection(0, 'n1').request('n1', { verb: 'add' }, 1000 * ms, (reply) => replies.push(reply));
     await pass(20 * ms);
-    await cluster.kill(['n1']);
+    await cluster.inject({ kind: 'kill', nodes: ['n1'] });
     await pass(100 * ms);
     expect(replies).toEqual([{ kind: 'lost', reason: 'reset' }]);
     await pass(2000 * ms);
     expect(replies.length).toBe(1);
   });
 
-  it('loses messages sent to the process that died, even when another has started since', async () => {
+  it('loses messages sent to the dead process, even if a new one has started', async () => {
     const network = {
       delay: { median: [10 * ms, 10 * ms] as const, spread: 0, tailChance: 0, tailShape: 1, max: 20 * ms },
     };
@@ -84,19 +84,19 @@ describe('kill -9', () => {
     await pass(20 * ms);
     world.connection(0, 'n2').request('n2', {}, 1000 * ms, () => {});
     await pass(15 * ms);
-    await (await cluster.kill(['n1'])).heal();
+    await (await cluster.inject({ kind: 'kill', nodes: ['n1'] })).heal();
     await pass(20 * ms);
     expect(log.filter((entry) => entry.startsWith('message'))).toEqual([]);
     expect(lines.filter((line) => line.includes('"lost":"down"')).length).toBe(1);
   });
 
-  it('lets two faults hold one node down until both have healed', async () => {
+  it('keeps a node down until both of two overlapping kills are healed', async () => {
     const { cluster, pass, events } = create();
     await pass(20 * ms);
-    const first = await cluster.kill(['n1', 'n2']);
-    const second = await cluster.kill(['n1']);
+    const first = await cluster.inject({ kind: 'kill', nodes: ['n1', 'n2'] });
+    const second = await cluster.inject({ kind: 'kill', nodes: ['n1'] });
     expect(second.evidence.took).toBe(true);
-    expect((await first.heal()).how).toBe('n1: released, but another fault holds it down | n2: process 2 runs');
+    expect((await first.heal()).how).toBe('n1: still down because of another fault | n2: process 2 running');
     await first.heal();
     expect(await cluster.inspect('n1')).toBeUndefined();
     await second.heal();
@@ -104,25 +104,25 @@ describe('kill -9', () => {
     expect(events('n1')).toEqual(['started', 'killed', 'started']);
   });
 
-  it('does not bring back timers or syncs of the process that died', async () => {
+  it('cancels the timers and syncs of the dead process', async () => {
     const log: string[] = [];
     const { cluster, pass } = create({ node: recordingNode(log) });
     await pass(20 * ms);
-    await (await cluster.kill(['n1'])).heal();
+    await (await cluster.inject({ kind: 'kill', nodes: ['n1'] })).heal();
     await pass(200 * ms);
     expect(log).toEqual(['start', 'start', 'early after 30', 'moved']);
   });
 });
 
 describe('a power cut', () => {
-  it('loses what was acknowledged without a sync, and nothing that was synced', async () => {
+  it('loses unsynced writes but no synced ones', async () => {
     let lostSome = false;
     for (let seed = 0; seed < 12; seed++) {
       for (const careless of [false, true]) {
         const { ask, cluster, pass } = create({ seed, variant: { careless } });
         await pass(20 * ms);
         for (let i = 0; i < 300; i++) await ask('n1', { verb: 'add' });
-        const active = await cluster.powerCut(['n1']);
+        const active = await cluster.inject({ kind: 'power', nodes: ['n1'] });
         expect(active.evidence.how).toContain('unsynced sectors');
         await active.heal();
         await pass(1);
@@ -136,33 +136,33 @@ describe('a power cut', () => {
 });
 
 describe('a pause', () => {
-  it('lets what arrives wait and handles it at the resume, in the order in which it came', async () => {
+  it('queues events and handles them in order on resume', async () => {
     const log: string[] = [];
     const { world, cluster, pass } = create({ node: recordingNode(log), startJitter: 1 });
     await pass(10 * ms);
-    const active = await cluster.pause(['n1']);
-    expect(active.evidence).toEqual({ took: true, how: 'n1: process 1, stopped' });
+    const active = await cluster.inject({ kind: 'pause', nodes: ['n1'] });
+    expect(active.evidence).toEqual({ took: true, how: 'n1: process 1 paused' });
     expect(await cluster.inspect('n1')).toBeUndefined();
     await pass(28 * ms);
-    // After both timers rang.
+    // Both timers have fired by now.
     world.connection(0, 'n2').request('n2', {}, 1000 * ms, () => {});
     await pass(22 * ms);
     const replies: Reply[] = [];
     world.connection(1, 'n1').request('n1', {}, 1000 * ms, (reply) => replies.push(reply));
     await pass(40 * ms);
     expect([log, replies]).toEqual([['start'], []]);
-    expect((await active.heal()).how).toBe('n1: process 1 runs');
+    expect((await active.heal()).how).toBe('n1: process 1 running');
     expect(log[1]).toBe('early after 100');
     expect(log.slice(2)).toEqual(['moved', 'message {"type":"hello"}', 'request']);
     await pass(20 * ms);
     expect(replies).toEqual([{ kind: 'answer', body: null }]);
   });
 
-  it('does not ring a timer that an earlier waiting message has moved', async () => {
+  it('does not fire a timer that an earlier queued message resets', async () => {
     const log: string[] = [];
     const { world, cluster, pass } = create({ node: recordingNode(log), startJitter: 1 });
     await pass(10 * ms);
-    const active = await cluster.pause(['n1']);
+    const active = await cluster.inject({ kind: 'pause', nodes: ['n1'] });
     world.connection(0, 'n2').request('n2', {}, 1000 * ms, () => {});
     await pass(80 * ms);
     await active.heal();
@@ -171,40 +171,40 @@ describe('a pause', () => {
     expect(log.at(-1)).toBe('moved');
   });
 
-  it('lets a client run into its timeout', async () => {
+  it('makes clients time out', async () => {
     const { ask, cluster, pass } = create();
     await pass(20 * ms);
-    await cluster.pause(['n1']);
+    await cluster.inject({ kind: 'pause', nodes: ['n1'] });
     expect(await ask('n1', { verb: 'read' }, 300 * ms)).toEqual({ kind: 'lost', reason: 'timeout' });
   });
 
-  it('and a kill compose: the process that starts under a pause stands still until that is over', async () => {
+  it('also applies to a process that restarts during it', async () => {
     const { cluster, pass, events, ask } = create();
     await pass(20 * ms);
-    const still = await cluster.pause(['n1']);
-    const down = await cluster.kill(['n1']);
-    expect((await down.heal()).how).toBe('n1: process 2, stopped');
+    const paused = await cluster.inject({ kind: 'pause', nodes: ['n1'] });
+    const down = await cluster.inject({ kind: 'kill', nodes: ['n1'] });
+    expect((await down.heal()).how).toBe('n1: process 2 paused');
     await pass(50 * ms);
     expect(await cluster.inspect('n1')).toBeUndefined();
-    await still.heal();
+    await paused.heal();
     expect(await ask('n1', { verb: 'read' })).toEqual({ kind: 'answer', body: { count: 0 } });
     expect(events('n1')).toEqual(['started', 'paused', 'killed', 'started', 'paused', 'resumed']);
   });
 
-  it('of a node that is down holds the process that starts', async () => {
+  it('takes effect on a node that is down', async () => {
     const { cluster, pass } = create();
     await pass(20 * ms);
-    const down = await cluster.kill(['n1']);
-    const still = await cluster.pause(['n1']);
-    expect(still.evidence.took).toBe(true);
-    await still.heal();
+    const down = await cluster.inject({ kind: 'kill', nodes: ['n1'] });
+    const paused = await cluster.inject({ kind: 'pause', nodes: ['n1'] });
+    expect(paused.evidence.took).toBe(true);
+    await paused.heal();
     await down.heal();
     expect(await cluster.inspect('n1')).toBeDefined();
   });
 });
 
 describe('a node whose handler throws', () => {
-  it('has crashed: the history says of what, and it stays down until somebody starts it', async () => {
+  it('crashes, has the error recorded, and stays down until restarted', async () => {
     const { ask, cluster, pass, lines, world } = create();
     await pass(20 * ms);
     await ask('n1', { verb: 'bomb', to: 'n2' });
@@ -212,14 +212,14 @@ describe('a node whose handler throws', () => {
     expect(await ask('n2', { verb: 'read' })).toEqual({ kind: 'refused', reason: 'connection refused' });
     expect(lines.some((line) => line.includes('"kind":"crashed","name":"Error: n2 was bombed"'))).toBe(true);
     expect(world.crashes.map(({ node }) => node)).toEqual(['n2']);
-    const active = await cluster.kill(['n2']);
+    const active = await cluster.inject({ kind: 'kill', nodes: ['n2'] });
     expect(active.evidence.took).toBe(true);
     await active.heal();
     await pass(1);
     expect(await ask('n2', { verb: 'read' })).toEqual({ kind: 'answer', body: { count: 0 } });
   });
 
-  it('that crashes as it is started again was started all the same: the crash is in the history', async () => {
+  it('during startup has the crash recorded, and the heal still succeeds', async () => {
     let starts = 0;
     const { cluster, pass, events } = create({
       count: 1,
@@ -229,27 +229,30 @@ describe('a node whose handler throws', () => {
       },
     });
     await pass(10 * ms);
-    const active = await cluster.kill(['n1']);
-    expect(await active.heal()).toEqual({ took: true, how: 'n1: it was started and has crashed' });
+    const active = await cluster.inject({ kind: 'kill', nodes: ['n1'] });
+    expect(await active.heal()).toEqual({ took: true, how: 'n1: crashed during startup' });
     expect(events('n1')).toEqual(['started', 'killed', 'crashed']);
   });
 
-  it('is started by its supervisor, but not where a fault holds it down', async () => {
+  it('is restarted by the supervisor, unless a fault keeps it down', async () => {
     const { ask, cluster, pass, events } = create();
     await pass(20 * ms);
     expect(await cluster.restart(['n1', 'n2'])).toBeUndefined();
     await ask('n1', { verb: 'bomb', to: 'n2' });
     await pass(20 * ms);
-    const down = await cluster.kill(['n2']);
+    const down = await cluster.inject({ kind: 'kill', nodes: ['n2'] });
     expect(await cluster.restart(['n1', 'n2'])).toBeUndefined();
     await down.heal();
     await ask('n1', { verb: 'bomb', to: 'n2' });
     await pass(20 * ms);
-    expect(await cluster.restart(['n1', 'n2'])).toEqual({ took: true, how: 'n2: had died, process 3 runs' });
+    expect(await cluster.restart(['n1', 'n2'])).toEqual({
+      took: true,
+      how: 'n2: restarted after a crash, process 3 running',
+    });
     expect(events('n2')).toEqual(['started', 'crashed', 'started', 'crashed', 'started']);
   });
 
-  it('crashes of its factory and of a question, too', async () => {
+  it('also crashes if its factory or inspect throws', async () => {
     const broken = create({
       node: () => {
         throw new TypeError('no');
@@ -257,21 +260,21 @@ describe('a node whose handler throws', () => {
     });
     await broken.pass(10 * ms);
     expect(broken.events('n1')).toEqual(['crashed']);
-    const shy = create({
+    const uninspectable = create({
       node: (environment, variant) => ({
         ...toyNode(environment, variant),
         inspect: () => {
-          throw new Error('ask not');
+          throw new Error('inspect failed');
         },
       }),
     });
-    await shy.pass(10 * ms);
-    expect(await shy.cluster.inspect('n1')).toBeUndefined();
-    expect(shy.events('n1')).toEqual(['started', 'crashed']);
+    await uninspectable.pass(10 * ms);
+    expect(await uninspectable.cluster.inspect('n1')).toBeUndefined();
+    expect(uninspectable.events('n1')).toEqual(['started', 'crashed']);
   });
 
-  it('crashes when it changes a message, sends what is not JSON, answers twice, or is asynchronous', async () => {
-    const crimes: NodeFactory[] = [
+  it('crashes if it mutates a message, sends invalid JSON or to an unknown node, replies twice, or is async', async () => {
+    const badNodes: NodeFactory[] = [
       (environment, variant) => ({
         ...toyNode(environment, variant),
         onMessage: (_, body) => Object.assign(body as { type: string }, { type: 'changed' }),
@@ -289,18 +292,18 @@ describe('a node whose handler throws', () => {
         onRequest: (_, reply) => [reply(1), reply(2)],
       }),
     ];
-    crimes.push((environment, variant) => ({ ...toyNode(environment, variant), start: async () => {} }));
+    badNodes.push((environment, variant) => ({ ...toyNode(environment, variant), start: async () => {} }));
     const errors: string[] = [];
-    for (const node of crimes) {
+    for (const node of badNodes) {
       const { ask, pass, world } = create({ node });
       await pass(60 * ms);
       await ask('n1', { verb: 'read' });
       errors.push(String(world.crashes[0]?.error));
     }
     expect(errors[0]).toContain('TypeError: Cannot assign to read only property');
-    expect(errors[1]).toBe('TypeError: a message holds NaN: only JSON may leave a node');
+    expect(errors[1]).toBe('TypeError: a message contains NaN, which is not valid JSON');
     expect(errors[2]).toBe('Error: there is no node n9 to send to');
     expect(errors[3]).toBe('Error: a request was answered twice');
-    expect(errors[4]).toContain('node code is synchronous');
+    expect(errors[4]).toContain('node code must be synchronous');
   });
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { createAlarm, createScheduler } from './scheduler.ts';
 
 describe('the scheduler', () => {
-  it('runs what it was given by time, and in the order given where times are equal', () => {
+  it('runs entries in time order, and in insertion order at equal times', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 20 }), { maxLength: 700 }), (times) => {
         const scheduler = createScheduler();
@@ -21,9 +21,9 @@ describe('the scheduler', () => {
       fc.property(fc.array(fc.integer({ min: -3, max: 9 }), { minLength: 1, maxLength: 500 }), (gaps) => {
         const scheduler = createScheduler();
         const pending: { time: number; sequence: number }[] = [];
-        let given = 0;
+        let scheduled = 0;
         const put = (gap: number): void => {
-          const entry = { time: Math.max(scheduler.now + gap, scheduler.now), sequence: given++ };
+          const entry = { time: Math.max(scheduler.now + gap, scheduler.now), sequence: scheduled++ };
           pending.push(entry);
           scheduler.at(scheduler.now + gap, run, entry);
         };
@@ -40,7 +40,7 @@ describe('the scheduler', () => {
     );
   });
 
-  it('never lets time go backwards: what should have been earlier happens now', () => {
+  it('runs an entry in the past at the current time', () => {
     const scheduler = createScheduler();
     const seen: number[] = [];
     scheduler.at(10, () => scheduler.at(5, () => seen.push(scheduler.now), undefined), undefined);
@@ -50,15 +50,15 @@ describe('the scheduler', () => {
 });
 
 describe('an alarm', () => {
-  it('rings exactly at its last deadline, however often it was moved or cancelled', () => {
+  it('fires exactly at its last deadline, however often it was moved or cancelled', () => {
     const move = fc.record({ at: fc.integer({ min: 0, max: 50 }), to: fc.option(fc.integer({ min: 0, max: 60 })) });
     fc.assert(
       fc.property(fc.array(move, { maxLength: 40 }), (moves) => {
         const scheduler = createScheduler();
-        const rings: number[] = [];
-        const alarm = createAlarm(scheduler, () => rings.push(scheduler.now));
+        const fired: number[] = [];
+        const alarm = createAlarm(scheduler, () => fired.push(scheduler.now));
         const ordered = moves.map((step, i) => ({ ...step, i })).sort((a, b) => a.at - b.at || a.i - b.i);
-        // Moves come first at any moment, so that the oracle is simple: whoever stands when time moves on, rings.
+        // At equal times moves run first, so the alarm fires if its deadline is still set after them.
         const expected: number[] = [];
         let deadline: number | undefined;
         for (let time = 0; time <= 60; time++) {
@@ -74,28 +74,28 @@ describe('an alarm', () => {
         for (const { at, to } of ordered)
           scheduler.at(at, () => (to === null ? alarm.cancel() : alarm.set(to)), undefined);
         while (scheduler.step());
-        expect(rings).toEqual(expected);
+        expect(fired).toEqual(expected);
         expect(alarm.armed()).toBe(false);
       }),
     );
   });
 
-  it('holds one entry in the heap while its deadline moves away', () => {
+  it('uses one heap entry while its deadline is postponed', () => {
     const scheduler = createScheduler();
     const alarm = createAlarm(scheduler, () => {});
     for (let i = 1; i < 1000; i++) alarm.set(i);
     expect(scheduler.size()).toBe(1);
   });
 
-  it('may be set again by its own ring', () => {
+  it('can be set again from its own callback', () => {
     const scheduler = createScheduler();
-    const rings: number[] = [];
+    const fired: number[] = [];
     const alarm = createAlarm(scheduler, () => {
-      rings.push(scheduler.now);
-      if (rings.length < 4) alarm.set(scheduler.now + 10);
+      fired.push(scheduler.now);
+      if (fired.length < 4) alarm.set(scheduler.now + 10);
     });
     alarm.set(10);
     while (scheduler.step());
-    expect(rings).toEqual([10, 20, 30, 40]);
+    expect(fired).toEqual([10, 20, 30, 40]);
   });
 });

@@ -1,21 +1,21 @@
 /**
- * Virtual time: one binary heap on (integer time, sequence). What is scheduled for the same moment happens in the order
- * in which it was scheduled, so that a run depends on nothing but its seed.
+ * Virtual time: a binary heap ordered by time and then by sequence number. Events scheduled for the same time run in
+ * the order in which they were scheduled, so a run depends only on its seed.
  *
- * The heap is our own and not flatqueue: its priority is one number, and a time in nanoseconds leaves too few of a
- * double's 53 bits for the sequence. Keys live in typed arrays and an event is a function with its subject, so that
- * scheduling a message allocates no closure.
+ * A library heap such as flatqueue has a single numeric priority, and a time in nanoseconds leaves too few of a
+ * double's 53 bits for the sequence number. Keys are stored in typed arrays, and an event is a function plus its
+ * argument, so scheduling a message allocates no closure.
  */
 import type { Nanos } from '../core/model/types.ts';
 
 export interface Scheduler {
-  /** The present moment. Only `step` moves it. */
+  /** The current time. Only `step` advances it. */
   readonly now: Nanos;
-  /** Runs `action(subject)` at `time`, or now where that has passed. */
+  /** Runs `action(subject)` at `time`, or at the current time if `time` is in the past. */
   at<T>(time: Nanos, action: (subject: T) => void, subject: T): void;
-  /** Moves time to the earliest entry and runs it; false when nothing is scheduled. */
+  /** Advances to the earliest entry and runs it. Returns false if nothing is scheduled. */
   step(): boolean;
-  /** Entries that wait; for tests and measurements. */
+  /** The number of pending entries, for tests and benchmarks. */
   size(): number;
 }
 
@@ -23,7 +23,7 @@ export function createScheduler(): Scheduler {
   let capacity = 256;
   let times = new Float64Array(capacity);
   let sequences = new Float64Array(capacity);
-  /** Where the entry's action and subject are: these stay put while the keys are sifted. */
+  /** Indexes into `actions` and `subjects`, which do not move when keys are sifted. */
   let slots = new Int32Array(capacity);
   let free = new Int32Array(capacity);
   for (let i = 0; i < capacity; i++) free[i] = i;
@@ -33,20 +33,20 @@ export function createScheduler(): Scheduler {
   let sequence = 0;
 
   const grow = (): void => {
-    const wider = <T extends Float64Array | Int32Array>(from: T, to: T): T => {
+    const copyInto = <T extends Float64Array | Int32Array>(from: T, to: T): T => {
       to.set(from);
       return to;
     };
     const doubled = capacity * 2;
-    times = wider(times, new Float64Array(doubled));
-    sequences = wider(sequences, new Float64Array(doubled));
-    slots = wider(slots, new Int32Array(doubled));
-    free = wider(free, new Int32Array(doubled));
+    times = copyInto(times, new Float64Array(doubled));
+    sequences = copyInto(sequences, new Float64Array(doubled));
+    slots = copyInto(slots, new Int32Array(doubled));
+    free = copyInto(free, new Int32Array(doubled));
     for (let i = capacity; i < doubled; i++) free[i] = i;
     capacity = doubled;
   };
 
-  /** Puts the keys in at `hole`, moving later parents down. */
+  /** Inserts the keys at index `from`, moving later parents down. */
   const siftUp = (from: number, time: number, order: number, slot: number): void => {
     let hole = from;
     while (hole > 0) {
@@ -63,7 +63,7 @@ export function createScheduler(): Scheduler {
     slots[hole] = slot;
   };
 
-  /** Puts the last entry's keys in at the root, moving earlier children up. */
+  /** Inserts the keys at the root, moving earlier children up. */
   const siftDown = (time: number, order: number, slot: number): void => {
     let hole = 0;
     for (;;) {
@@ -118,27 +118,27 @@ export function createScheduler(): Scheduler {
 }
 
 /**
- * A deadline that may be moved at will and costs one heap entry: an entry that comes up too early is put back at the
- * deadline, instead of leaving a cancelled entry behind with every move (an election timer moves with every heartbeat).
+ * A movable deadline that uses a single heap entry. An entry that comes due too early is rescheduled, so frequent moves
+ * (an election timer moves on every heartbeat) leave no cancelled entries behind.
  */
 export interface Alarm {
   set(deadline: Nanos): void;
   cancel(): void;
-  /** True while the deadline stands. */
+  /** Whether a deadline is set. */
   armed(): boolean;
 }
 
-/** @param idle told when the alarm neither stands nor has an entry in the heap: nothing remembers it any more. */
-export function createAlarm(scheduler: Scheduler, ring: () => void, idle?: () => void): Alarm {
+/** @param idle Called when the alarm has neither a deadline nor a heap entry, and can be discarded. */
+export function createAlarm(scheduler: Scheduler, fire: () => void, idle?: () => void): Alarm {
   let deadline = Number.POSITIVE_INFINITY;
-  /** When our one live entry comes up. Entries that come up at any other time are stale. */
+  /** The time of the live heap entry. Entries at any other time are stale. */
   let entry = Number.POSITIVE_INFINITY;
   const wake = (): void => {
     if (entry !== scheduler.now) return;
     entry = Number.POSITIVE_INFINITY;
     if (deadline <= scheduler.now) {
       deadline = Number.POSITIVE_INFINITY;
-      ring();
+      fire();
     }
     arm();
     if (entry === Number.POSITIVE_INFINITY) idle?.();

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { createSeal } from './seal.ts';
 
-it('freezes the first messages of each kind, however late they come, and some of those that follow', () => {
+it('freezes the first messages of each type, and a sample of the later ones', () => {
   const seal = createSeal();
   const frozen = (type: string, count: number): readonly boolean[] =>
     Array.from({ length: count }, (_, number) => {
@@ -18,8 +18,8 @@ it('freezes the first messages of each kind, however late they come, and some of
   expect(frozen('install', 5)).not.toContain(false);
 });
 
-it('is the same for two worlds: what one has sent decides nothing in the other', () => {
-  const [one, other] = [createSeal(), createSeal()];
-  const checksums = (seal: typeof one) => Array.from({ length: 300 }, (_, count) => seal({ type: 'ping', count }));
-  expect(checksums(one)).toEqual(checksums(other));
+it('samples independently in each world', () => {
+  const [first, second] = [createSeal(), createSeal()];
+  const checksums = (seal: typeof first) => Array.from({ length: 300 }, (_, count) => seal({ type: 'ping', count }));
+  expect(checksums(first)).toEqual(checksums(second));
 });

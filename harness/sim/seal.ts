@@ -1,20 +1,20 @@
 /**
- * What leaves a node. Sender and receiver share the object, so neither may change it, and a frozen one throws at whoever tries;
- * what the harness keeps of a node's own state is copied, since a node goes on changing it.
+ * Protects data that leaves a node. Sender and receiver share a message object, so it is frozen to make any mutation
+ * throw. State that the harness keeps is copied, because the node continues to change it.
  *
- * To freeze every message is a fifth of a run's cost. So of each kind the first ones are frozen, and then one in so many. Code that
- * changes what it shares does so again and again, and crashes its node of the first one that is frozen.
+ * Freezing every message would take 20% of a run's time, so only a sample is frozen. Code that mutates shared messages
+ * does so repeatedly, and crashes on the first frozen one.
  */
 import type { Json } from '../core/model/types.ts';
 
-/** So many of each kind, and then one in so many. */
-const sealedAtFirst = 100;
-const sealedLater = 8;
+/** The first 100 messages of each type are frozen, and then every 8th. */
+const initialSamples = 100;
+const sampleInterval = 8;
 
-/** For one world, since what is frozen may depend on nothing but its seed. Kinds are told apart by `type`. */
+/** Creates a sampler for one world, so that what is frozen depends only on the seed. Groups messages by `type`. */
 export function createSeal(): typeof seal {
   const kinds = new Map<unknown, { sent: number }>();
-  /** One message often goes to several nodes. */
+  /** Caches the last result, because a message is often broadcast. */
   let last: Json = null;
   let lastChecksum = 0;
   return (body) => {
@@ -29,14 +29,14 @@ export function createSeal(): typeof seal {
     const { sent } = kind;
     kind.sent = sent + 1;
     last = body;
-    lastChecksum = sent < sealedAtFirst || sent % sealedLater === 0 ? seal(body) : 0;
+    lastChecksum = sent < initialSamples || sent % sampleInterval === 0 ? seal(body) : 0;
     return lastChecksum;
   };
 }
 
 /**
- * Freezes a message through and through, and returns a checksum of its upper levels for the run's hash. Something that is frozen
- * already is taken to be frozen all the way down: a leader sends the same log entries again and again.
+ * Deep-freezes a message and returns a checksum of its top level for the run's hash. An object that is already frozen
+ * is assumed to be deeply frozen, because a leader resends the same log entries many times.
  */
 export function seal(body: Json): number {
   if (typeof body !== 'object' || body === null) return checksumOf(body);
@@ -63,11 +63,12 @@ export function seal(body: Json): number {
 export function copyJson(value: Json): Json {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return (value as readonly Json[]).map(copyJson);
-  // Copied at one stroke and healed: every node is observed ten times a second, and field by field is several times slower.
+  // Spreading and then fixing up is several times faster than copying field by field, and every node is observed ten
+  // times per second.
   const copy: { [key: string]: Json } = { ...(value as { readonly [key: string]: Json }) };
   for (const name in copy) {
     const field = copy[name];
-    // As JSON has it: in a container the field would not arrive either.
+    // Match JSON, which drops the field when the node runs in a container.
     if (field === undefined) delete copy[name];
     else if (typeof field === 'object' && field !== null) copy[name] = copyJson(field);
   }
@@ -91,8 +92,8 @@ function freeze(value: object): void {
 function checksumOf(value: unknown): number {
   switch (typeof value) {
     case 'number':
-      // JSON would make null of it.
-      if (value - value !== 0) throw new TypeError(`a message holds ${value}: only JSON may leave a node`);
+      // JSON would turn NaN and Infinity into null.
+      if (value - value !== 0) throw new TypeError(`a message contains ${value}, which is not valid JSON`);
       return (value | 0) ^ ((value / 0x1_0000_0000) | 0) ^ ((value * 0x1_0000) | 0);
     case 'string': {
       let sum = value.length;
@@ -106,6 +107,6 @@ function checksumOf(value: unknown): number {
     case 'undefined':
       return 2;
     default:
-      throw new TypeError(`a message holds a ${typeof value}: only JSON may leave a node`);
+      throw new TypeError(`a message contains a ${typeof value}, which is not valid JSON`);
   }
 }

@@ -1,4 +1,4 @@
-/** Nodes that stand still in the middle of a handler: what they see of it, and what others do. */
+/** Stalls in the middle of a handler, as the node and its peers see them. */
 import { expect, test } from 'vitest';
 import type { HistoryLine } from '../core/history/history.ts';
 import type { NodeFactory } from '../core/model/node.ts';
@@ -7,11 +7,11 @@ import { createToyWorld } from './toy.fixture.ts';
 
 const ms = 1_000_000;
 
-/** Answers with the times of two looks at its clock, and tells the next node between them. */
-const watcher: NodeFactory = ({ clock, network, nodes, note, self }) => ({
+/** Reads its clock twice, and sends both times to a peer and to the client. */
+const clockReader: NodeFactory = ({ clock, network, nodes, note, self }) => ({
   start() {},
   onMessage() {
-    note('told', null);
+    note('received', null);
   },
   onRequest(_body, reply) {
     const first = clock.monotonic();
@@ -25,33 +25,33 @@ const watcher: NodeFactory = ({ clock, network, nodes, note, self }) => ({
 const eventsIn = (lines: readonly string[]): NodeEvent[] =>
   lines.map((line) => JSON.parse(line) as HistoryLine).flatMap((line) => (line.t === 'event' ? [line] : []));
 
-async function ask(seed: number, node = watcher) {
+async function ask(seed: number, node = clockReader) {
   const { world, lines, ask: send, pass } = createToyWorld({ seed, node, stalls: true });
   await pass(10 * ms);
-  const asked: { from: number; to: number; passed: number }[] = [];
+  const requests: { from: number; to: number; passed: number }[] = [];
   for (let turn = 0; turn < 200; turn++) {
     const from = world.now();
     const { body } = (await send('n1', null)) as { body: { first: number; second: number } };
-    asked.push({ from, to: world.now(), passed: body.second - body.first });
+    requests.push({ from, to: world.now(), passed: body.second - body.first });
     await world.cluster.inspect('n1');
     await pass(5 * ms);
   }
-  return { asked, events: eventsIn(lines), hash: world.hash() };
+  return { requests, events: eventsIn(lines), hash: world.hash() };
 }
 
-test('time passes between two looks at the clock, in some of the runs, and the answer comes that much later', async () => {
+test('in some runs, time passes between two clock reads and the reply is delayed accordingly', async () => {
   const runs = await Promise.all(Array.from({ length: 8 }, (_, seed) => ask(seed)));
   const stalled = runs.filter(({ events }) => events.some(({ name }) => name === stallNote));
   expect(stalled.length).toBeGreaterThan(0);
   expect(stalled.length).toBeLessThan(runs.length);
-  const all = runs.flatMap(({ asked }) => asked);
+  const all = runs.flatMap(({ requests }) => requests);
   expect(all.filter(({ passed }) => passed > ms).length).toBeGreaterThan(2);
   for (const { from, to, passed } of all) expect(to - from).toBeGreaterThanOrEqual(passed);
 });
 
-test('whoever dies meanwhile has neither answered nor sent anything', async () => {
+test('a process that dies during a stall sends no reply and no message', async () => {
   for (let seed = 0; ; seed++) {
-    const { world, lines, pass } = createToyWorld({ seed, node: watcher, stalls: true });
+    const { world, lines, pass } = createToyWorld({ seed, node: clockReader, stalls: true });
     await pass(10 * ms);
     const { length } = lines;
     let reply: unknown;
@@ -59,19 +59,19 @@ test('whoever dies meanwhile has neither answered nor sent anything', async () =
       reply = got;
     });
     await pass(2 * ms);
-    const stood = eventsIn(lines.slice(length)).find(({ name }) => name === stallNote);
-    if (stood === undefined || (stood.data as { ms: number }).ms < 5) continue;
+    const stall = eventsIn(lines.slice(length)).find(({ name }) => name === stallNote);
+    if (stall === undefined || (stall.data as { ms: number }).ms < 5) continue;
     const killed = await world.cluster.inject({ kind: 'kill', nodes: ['n1'] });
     await pass(50 * ms);
     expect(reply).toEqual({ kind: 'lost', reason: 'reset' });
-    expect(eventsIn(lines).filter(({ name }) => name === 'told')).toEqual([]);
+    expect(eventsIn(lines).filter(({ name }) => name === 'received')).toEqual([]);
     expect(await killed.heal()).toMatchObject({ took: true });
     return;
   }
 });
 
 test('without stalls a handler takes no time', async () => {
-  const { ask: send, pass, lines } = createToyWorld({ node: watcher });
+  const { ask: send, pass, lines } = createToyWorld({ node: clockReader });
   await pass(10 * ms);
   for (let turn = 0; turn < 50; turn++) {
     const { body } = (await send('n1', null)) as { body: { first: number; second: number } };
@@ -81,10 +81,10 @@ test('without stalls a handler takes no time', async () => {
   expect(eventsIn(lines).filter(({ name }) => name === stallNote)).toEqual([]);
 });
 
-test('a node that looks at its clock to show itself takes the same course', async () => {
-  const curious: NodeFactory = (environment, settings) => ({
-    ...watcher(environment, settings),
+test('reading the clock in inspect does not change the run', async () => {
+  const readsClockInInspect: NodeFactory = (environment, settings) => ({
+    ...clockReader(environment, settings),
     inspect: () => ({ leads: environment.clock.monotonic() > 0 }),
   });
-  for (let seed = 0; seed < 4; seed++) expect((await ask(seed, curious)).hash).toBe((await ask(seed)).hash);
+  for (let seed = 0; seed < 4; seed++) expect((await ask(seed, readsClockInInspect)).hash).toBe((await ask(seed)).hash);
 });

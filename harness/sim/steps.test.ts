@@ -4,7 +4,7 @@ import type { NodeFactory } from '../core/model/node.ts';
 import type { NodeStep, Rules } from '../core/model/rules.ts';
 import { createSimWorld } from './world.ts';
 
-/** Answers what it has synced, and tells itself later. */
+/** Replies after a sync, and later sends itself a message. */
 const node: NodeFactory = ({ disk, timers, network, self }) => ({
   start() {},
   onMessage() {},
@@ -53,7 +53,7 @@ async function run(rules?: Rules) {
   return { hash: world.hash(), events: recorder.end(world.now()).events };
 }
 
-test('rules see each step with its cause and its effects, and change nothing of the run', async () => {
+test('rules see the cause and effects of each step, without changing the run', async () => {
   const steps: NodeStep[] = [];
   const { hash } = await run(() => (step) => void steps.push(step));
   expect(steps).toMatchObject([
@@ -67,12 +67,12 @@ test('rules see each step with its cause and its effects, and change nothing of 
   expect(hash).toBe((await run()).hash);
 });
 
-test('a broken rule is told once', async () => {
+test('a broken rule is reported once', async () => {
   const { events } = await run(() => () => ({ name: 'rule', because: 'it is broken' }));
   expect(events.filter(({ kind }) => kind === 'note')).toMatchObject([{ data: { invariant: 'rule' } }]);
 });
 
-test('a rule that throws breaks the run, and is no crash of the node', async () => {
+test('a rule that throws aborts the run instead of crashing the node', async () => {
   const broken = () => {
     throw new Error('a bug of the rule');
   };

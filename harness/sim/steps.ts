@@ -1,4 +1,4 @@
-/** Stands between a node and its environment, and writes down each step for a scenario's `rules`. It changes nothing of the run. */
+/** Wraps a node and its environment to record each step for a scenario's `rules`. Does not affect the run. */
 import type { Disk, Environment, Node } from '../core/model/node.ts';
 import type { Cause, DiskCall, NodeStep } from '../core/model/rules.ts';
 import type { Json, Nanos, NodeId } from '../core/model/types.ts';
@@ -14,8 +14,8 @@ interface Draft extends NodeStep {
 
 export interface StepRecorder {
   watch(environment: Environment, create: (environment: Environment) => Node): Node;
-  /** The step that has just ended, once; undefined where the node was only looked at. */
-  take(show: () => Json): NodeStep | undefined;
+  /** Returns the step that just ended, once. Returns `undefined` if the node was only inspected. */
+  take(inspect: () => Json): NodeStep | undefined;
 }
 
 export function createStepRecorder(node: NodeId, now: () => Nanos): StepRecorder {
@@ -25,7 +25,7 @@ export function createStepRecorder(node: NodeId, now: () => Nanos): StepRecorder
     step = { node, from, to: from, cause, sent: [], answers: [], disk: [], timers: [], state: null };
     return cause;
   };
-  const called = (operation: DiskCall['operation'], file: string): DiskCall => {
+  const recordCall = (operation: DiskCall['operation'], file: string): DiskCall => {
     const call = { operation, file };
     step?.disk.push(call);
     return call;
@@ -34,24 +34,24 @@ export function createStepRecorder(node: NodeId, now: () => Nanos): StepRecorder
     begin({ kind: 'sync', call, failed: error !== undefined });
     return done(error);
   };
-  const told =
+  const recorded =
     <Rest extends unknown[]>(operation: DiskCall['operation'], act: (file: string, ...rest: Rest) => void) =>
     (file: string, ...rest: Rest): void => {
       act(file, ...rest);
-      called(operation, file);
+      recordCall(operation, file);
     };
   const watchDisk = (disk: Disk): Disk => ({
     ...disk,
-    append: told('append', disk.append),
-    write: told('write', disk.write),
-    truncate: told('truncate', disk.truncate),
-    remove: told('remove', disk.remove),
+    append: recorded('append', disk.append),
+    write: recorded('write', disk.write),
+    truncate: recorded('truncate', disk.truncate),
+    remove: recorded('remove', disk.remove),
     rename(from, to) {
       disk.rename(from, to);
-      called('rename', to);
+      recordCall('rename', to);
     },
-    sync: (file, done) => disk.sync(file, synced(called('sync', file), done)),
-    syncDirectory: (done) => disk.syncDirectory(synced(called('sync-directory', ''), done)),
+    sync: (file, done) => disk.sync(file, synced(recordCall('sync', file), done)),
+    syncDirectory: (done) => disk.syncDirectory(synced(recordCall('sync-directory', ''), done)),
   });
   const watchEnvironment = ({ disk, network, timers, ...rest }: Environment): Environment => ({
     ...rest,
@@ -82,9 +82,9 @@ export function createStepRecorder(node: NodeId, now: () => Nanos): StepRecorder
       begin({ kind: 'message', from, body });
       return inner.onMessage(from, body);
     },
-    onRequest(asked, reply) {
-      const request = begin({ kind: 'request', body: asked });
-      return inner.onRequest(asked, (body) => {
+    onRequest(requestBody, reply) {
+      const request = begin({ kind: 'request', body: requestBody });
+      return inner.onRequest(requestBody, (body) => {
         step?.answers.push({ request, body });
         reply(body);
       });
@@ -100,16 +100,16 @@ export function createStepRecorder(node: NodeId, now: () => Nanos): StepRecorder
   });
   return {
     watch(environment, create) {
-      // The process before may have died in the middle of one.
+      // The previous process may have died during a step.
       step = undefined;
       return watchNode(create(watchEnvironment(environment)));
     },
-    take(show) {
+    take(inspect) {
       const ended = step;
       if (ended === undefined) return undefined;
       step = undefined;
       ended.to = now();
-      ended.state = show();
+      ended.state = inspect();
       return ended;
     },
   };

@@ -1,6 +1,6 @@
 /**
- * A toy cluster for the simulator's own tests: each node greets the others at an interval, and keeps a counter on disk
- * that it acknowledges once it is synced. With `careless` it acknowledges before.
+ * A toy cluster for the simulator's tests. Each node pings the others periodically and keeps a counter on disk. It
+ * acknowledges an increment after syncing it, or before if `careless` is set.
  */
 
 import { createRecorder, type Recorder } from '../core/history/history.ts';
@@ -14,26 +14,26 @@ import { createSimWorld, type SimWorld } from './world.ts';
 export const toyNode: NodeFactory = (environment, variant) => {
   const { self, nodes, timers, network, disk, metrics, clock, random } = environment;
   let count = 0;
-  let heard = 0;
+  let received = 0;
   let failing = false;
-  const greet = (): void => {
+  const ping = (): void => {
     for (const node of nodes) if (node !== self) network.send(node, { type: 'ping', count, at: clock.now() });
-    timers.set('greet', 20_000_000 + random.int(0, 1_000_000), greet);
+    timers.set('ping', 20_000_000 + random.int(0, 1_000_000), ping);
   };
   return {
     start() {
-      // Records of four bytes, of which a torn last one is ignored.
+      // Records are four bytes long. A torn last record is ignored.
       count = Math.floor((disk.read('log')?.length ?? 0) / 4);
       disk.append('log', new Uint8Array(0));
       disk.truncate('log', count * 4);
       disk.syncDirectory(() => {});
       environment.note('recovered', { count });
-      greet();
+      ping();
     },
     onMessage(from, body) {
-      heard++;
+      received++;
       const { type } = body as { type: string };
-      if (type === 'ping') network.send(from, { type: 'pong', heard });
+      if (type === 'ping') network.send(from, { type: 'pong', received });
       if (type === 'bomb') throw new Error(`${self} was bombed`);
     },
     onRequest(body, reply) {
@@ -47,7 +47,7 @@ export const toyNode: NodeFactory = (environment, variant) => {
       if (variant.careless === true) reply(answer);
       else disk.sync('log', () => reply(answer));
     },
-    inspect: () => ({ count, heard, leads: self === nodes[0] }),
+    inspect: () => ({ count, received, leads: self === nodes[0] }),
     control(body) {
       failing = (body as { failing: boolean }).failing;
       return { failing };
@@ -81,14 +81,14 @@ export interface ToyWorld {
   readonly world: SimWorld;
   readonly recorder: Recorder;
   readonly lines: string[];
-  /** Lets so much time pass. */
+  /** Advances time by `duration` nanoseconds. */
   pass(duration: number): Promise<void>;
-  /** One request, awaited. */
+  /** Sends one request and waits for the reply. */
   ask(node: NodeId, body: Json, timeout?: number): Promise<unknown>;
 }
 
 export function createToyWorld(options: ToyOptions = {}): ToyWorld {
-  const { seed = 1, count = 3, messages = false, variant = {}, node = toyNode, ...knobs } = options;
+  const { seed = 1, count = 3, messages = false, variant = {}, node = toyNode, ...simOptions } = options;
   const roles = rolesOf(count);
   const lines: string[] = [];
   const header: HistoryHeader = {
@@ -103,7 +103,7 @@ export function createToyWorld(options: ToyOptions = {}): ToyWorld {
     schedule: [],
   };
   const recorder = createRecorder(header, (line) => lines.push(line));
-  const world = createSimWorld({ target: { ...toy, node }, variant, roles, seed, recorder, messages, ...knobs });
+  const world = createSimWorld({ target: { ...toy, node }, variant, roles, seed, recorder, messages, ...simOptions });
   let clients = 0;
   const pass = async (duration: number): Promise<void> => {
     let over = false;

@@ -1,22 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import { createToyWorld, type ToyOptions } from './toy.fixture.ts';
 
-async function eventful(options: ToyOptions): Promise<{ hash: string; text: string; events: number }> {
+async function runWithFaults(options: ToyOptions): Promise<{ hash: string; text: string; events: number }> {
   const { world, lines, recorder, pass } = createToyWorld({ count: 5, messages: true, ...options });
   const { cluster } = world;
   let over = false;
   const nemesis = async (): Promise<void> => {
     await cluster.sleep(100 * ms);
-    const cut = await cluster.cut(new Map([['n1', ['n2', 'n3']]]));
-    const slow = await cluster.disturb(['n4'], { kind: 'slow', mean: 20 * ms, jitter: 10 * ms });
+    const cut = await cluster.inject({ kind: 'cut', grudge: new Map([['n1', ['n2', 'n3']]]) });
+    const slow = await cluster.inject({ kind: 'slow', mean: 20 * ms, jitter: 10 * ms, nodes: ['n4'] });
     await cluster.sleep(100 * ms);
-    const killed = await cluster.kill(['n2']);
+    const killed = await cluster.inject({ kind: 'kill', nodes: ['n2'] });
     await cluster.sleep(50 * ms);
-    const dark = await cluster.powerCut(['n3']);
-    const still = await cluster.pause(['n5']);
-    const bent = await cluster.bendClock('n1', 5000 * ms);
+    const powerCut = await cluster.inject({ kind: 'power', nodes: ['n3'] });
+    const paused = await cluster.inject({ kind: 'pause', nodes: ['n5'] });
+    const shifted = await cluster.inject({ kind: 'clock', node: 'n1', offset: 5000 * ms });
     await cluster.sleep(100 * ms);
-    for (const active of [cut, slow, killed, dark, still, bent]) await active.heal();
+    for (const active of [cut, slow, killed, powerCut, paused, shifted]) await active.heal();
     await cluster.sleep(100 * ms);
     over = true;
   };
@@ -40,32 +40,32 @@ async function eventful(options: ToyOptions): Promise<{ hash: string; text: stri
 
 const ms = 1_000_000;
 
-describe('one seed, one execution', () => {
-  it('repeats every byte of the history and the hash, faults and all', async () => {
+describe('determinism', () => {
+  it('the same seed gives the same history and hash, including faults', async () => {
     for (const seed of [1, 2, 0xffffffff]) {
       const network = { loss: 0.05, duplication: 0.05 };
-      const first = await eventful({ seed, network });
-      const again = await eventful({ seed, network });
+      const first = await runWithFaults({ seed, network });
+      const again = await runWithFaults({ seed, network });
       expect(again).toEqual(first);
       expect(first.events).toBeGreaterThan(1000);
     }
   });
 
-  it('does not depend on whether messages are recorded: a replay may look closer', async () => {
-    const [silent, talkative] = [await eventful({ messages: false }), await eventful({ messages: true })];
-    expect(silent.hash).toBe(talkative.hash);
-    expect(talkative.text.length).toBeGreaterThan(2 * silent.text.length);
+  it('recording messages does not change the run', async () => {
+    const [unrecorded, recorded] = [await runWithFaults({ messages: false }), await runWithFaults({ messages: true })];
+    expect(unrecorded.hash).toBe(recorded.hash);
+    expect(recorded.text.length).toBeGreaterThan(2 * unrecorded.text.length);
   });
 
-  it('gives another execution for another seed', async () => {
+  it('different seeds give different runs', async () => {
     const hashes = new Set<string>();
-    for (let seed = 0; seed < 20; seed++) hashes.add((await eventful({ seed })).hash);
+    for (let seed = 0; seed < 20; seed++) hashes.add((await runWithFaults({ seed })).hash);
     expect(hashes.size).toBe(20);
   });
 });
 
-describe('the loop', () => {
-  it('lets promises run to their end before time goes on, however many microtasks they take', async () => {
+describe('the event loop', () => {
+  it('drains all microtasks before time advances', async () => {
     const { world } = createToyWorld();
     const trail: string[] = [];
     const deep = async (depth: number): Promise<void> => (depth === 0 ? undefined : deep(depth - 1));
@@ -76,7 +76,7 @@ describe('the loop', () => {
         const woken = world.now();
         await deep(100);
         await world.cluster.inspect('n1');
-        await (await world.cluster.pause(['n1'])).heal();
+        await (await world.cluster.inject({ kind: 'pause', nodes: ['n1'] })).heal();
         expect(world.now()).toBe(woken);
         trail.push(`${name} ${world.now() / ms}`);
       }
@@ -85,11 +85,11 @@ describe('the loop', () => {
     void actor('a', 30);
     void actor('b', 20);
     await world.run(() => over === 2);
-    // At 60 the one who went to sleep first wakes first.
+    // At 60 ms, the actor that went to sleep first wakes first.
     expect(trail).toEqual(['b 20', 'a 30', 'b 40', 'a 60', 'b 60', 'b 80', 'a 90', 'b 100', 'a 120', 'a 150']);
   });
 
-  it('does so for clients and scheduled actions that were made into promises, too', async () => {
+  it('also drains promises that wrap client requests and scheduled actions', async () => {
     const { world } = createToyWorld();
     let finished = 0;
     const client = async (): Promise<void> => {
@@ -109,7 +109,7 @@ describe('the loop', () => {
     expect(world.now()).toBe(finished);
   });
 
-  it('never acts early, and takes a time that has passed as now', async () => {
+  it('never runs an action early, and runs an overdue one immediately', async () => {
     const { world, pass } = createToyWorld();
     await pass(50 * ms);
     const seen: number[] = [];
@@ -119,11 +119,11 @@ describe('the loop', () => {
     expect(seen).toEqual([50 * ms, Math.ceil(70.2 * ms)]);
   });
 
-  it('says so when nothing is left that could finish the run', async () => {
+  it('fails if the run has not finished and nothing is scheduled', async () => {
     const { world } = createToyWorld({
       node: () => ({ start() {}, onMessage() {}, onRequest() {}, inspect: () => null }),
     });
-    await expect(world.run(() => false)).rejects.toThrow('the simulated world stands still at 0.00');
+    await expect(world.run(() => false)).rejects.toThrow('the simulation is stuck at');
   });
 
   it('ends when the world is closed', async () => {
@@ -135,7 +135,7 @@ describe('the loop', () => {
 });
 
 describe('a client', () => {
-  it('gets exactly one reply, the timeout at its very nanosecond, and no late answer after it', async () => {
+  it('gets exactly one outcome per request, and times out exactly at the deadline', async () => {
     const { world, pass } = createToyWorld({
       node: (environment) => ({
         start() {},
@@ -160,7 +160,7 @@ describe('a client', () => {
     expect(replies).toEqual(['10 answer', '200 answer', '400 lost 300', '900 lost 300']);
   });
 
-  it('draws from a stream of its own, and has no addresses here', () => {
+  it('has its own random stream and no network addresses', () => {
     const { world } = createToyWorld();
     const [first, second, again] = [world.connection(0, 'n1'), world.connection(1, 'n1'), world.connection(0, 'n2')];
     const drawn = [first, second, again].map((connection) => connection.random.int(0, 1e9));
@@ -170,10 +170,10 @@ describe('a client', () => {
   });
 });
 
-it('a held link is a clogged pipe: nothing is lost', async () => {
+it('a held link loses no messages', async () => {
   const { world, pass, lines } = createToyWorld({ messages: true });
   await pass(30 * ms);
-  const clogged = await world.cluster.hold(new Map([['n2', ['n1']]]));
+  const clogged = await world.cluster.inject({ kind: 'hold', grudge: new Map([['n2', ['n1']]]) });
   lines.length = 0;
   await pass(200 * ms);
   expect(lines.filter((line) => line.includes('"from":"n1","to":"n2"'))).toEqual([]);

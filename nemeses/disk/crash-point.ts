@@ -1,47 +1,54 @@
 /**
- * Nodes that die at a chosen operation of their disks, in the middle of what they are doing: between a write and its sync,
- * or just before a file is renamed. They come back at the end of the fault.
+ * Crashes nodes at a chosen disk operation, for example between a write and its sync, and restarts them when the fault
+ * ends. The selected nodes share one operation counter and crash together. The fault is skipped if they never reach the
+ * operation.
  *
- * The fault waits. It hits when the nodes come to that point, and is skipped where they never do.
- *
- * Options besides those of `aim`, whose nodes are counted together and die together: `operation` (1: the first from now on),
- * `moment` (`after`; `before`, `midway`), `kind` (any; `append`, `write`, `truncate`, `rename`, `remove`, `sync`,
- * `sync-directory`), `file` (any; a regular expression), `by` (`power`; `kill`).
+ * - `operation`: Crash at the Nth matching operation after the fault starts. Default: 1.
+ * - `moment`: Crash `before`, `midway` through or `after` the operation. Default: `after`.
+ * - `kind`: Only count `append`, `write`, `truncate`, `rename`, `remove`, `sync` or `sync-directory`. Default: `any`.
+ * - `file`: Only count files whose name matches this regular expression. Default: any file.
+ * - `by`: `power` loses unsynced data, `kill` keeps it. Default: `power`.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
  */
 
 import { type CrashPoint, crashMoments, diskOperations } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject, Nanos } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import { aim, aimOptions } from '../aim.ts';
+import { selectionOptions, selectNodes } from '../aim.ts';
 import { choiceOption, numberOption, patternOption } from '../options.ts';
 
 export const crashPoint = defineNemesis({
   name: 'crash-point',
-  about: 'lets nodes die at a chosen operation of their disks, and starts them again at the end',
+  about: 'crashes nodes at a chosen disk operation, then restarts them',
   needs: ['crash-point'],
-  options: [...aimOptions, 'operation', 'moment', 'kind', 'file', 'by'],
+  options: [...selectionOptions, 'operation', 'moment', 'kind', 'file', 'by'],
   async inject(context, options) {
     const { cluster } = context;
     const point = readPoint(options);
-    const nodes = await aim(context, options);
+    const nodes = await selectNodes(context, options);
     if (nodes === undefined) return undefined;
     const { sprung, disarm } = await cluster.trap(nodes, point);
-    const landed = sprung.then(() => true);
-    let hit = false;
-    while (!hit && !context.over()) hit = await Promise.race([landed, cluster.sleep(pollEvery).then(() => false)]);
-    if (!hit) {
-      context.skip(`${nodes.join(' ')} came to ${disarm()} of ${point.operation} such operations of their disks`);
+    const triggered = sprung.then(() => true);
+    let crashed = false;
+    while (!crashed && !context.over())
+      crashed = await Promise.race([triggered, cluster.sleep(pollInterval).then(() => false)]);
+    if (!crashed) {
+      context.skip(`${nodes.join(' ')} reached only ${disarm()} of ${point.operation} matching disk operations`);
       return undefined;
     }
-    context.record(nodes, `${nodes.join(' ')} died ${textOf(point)}`);
+    context.record(nodes, `${nodes.join(' ')} crashed ${describe(point)}`);
     await context.inflict(sprung);
     return undefined;
   },
 });
 
-/** How long a fault that is over may go on waiting. */
-const pollEvery: Nanos = 50_000_000;
+/** How often to check whether the fault has ended. */
+const pollInterval: Nanos = 50_000_000;
 
 function readPoint(options: JsonObject): CrashPoint {
   const kind = choiceOption(options, 'kind', ['any', ...diskOperations], 'any');
@@ -55,5 +62,5 @@ function readPoint(options: JsonObject): CrashPoint {
   };
 }
 
-const textOf = ({ operation, moment, kinds, file }: CrashPoint): string =>
+const describe = ({ operation, moment, kinds, file }: CrashPoint): string =>
   `${moment === 'midway' ? 'in the middle of' : moment} ${kinds?.join(' or ') ?? 'operation'} ${operation}${file === undefined ? '' : ` of ${file.source}`}`;

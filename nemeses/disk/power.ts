@@ -1,9 +1,17 @@
-/** A power failure: what was written but not synced is lost or torn, unlike after `kill`. The machine comes back at the end. */
-import { againstNodes } from '../aim.ts';
+/**
+ * Cuts the power, and restarts the nodes when the fault ends. Unlike `kill`, this loses or tears unsynced data.
+ *
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ */
+import { processNemesis } from '../aim.ts';
 
-export const power = againstNodes({
+export const power = processNemesis({
   name: 'power',
-  about: 'cuts the power of nodes, so that unsynced data is lost, and starts them again at the end',
+  about: 'cuts the power, losing unsynced data, then restarts the nodes',
   kind: 'power',
   verb: 'power cut of',
 });

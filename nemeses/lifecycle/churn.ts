@@ -1,10 +1,13 @@
 /**
- * Restarts without end: one random node after the other is killed and started again, so that elections and recoveries meet
- * each other. One at a time: a majority is up throughout.
+ * Kills and restarts random nodes continuously, so that elections and recoveries overlap. Only one node is down at a
+ * time.
  *
- * Options: `downMs` (200), `everyMs` (500): from one restart to the next kill; `role`.
+ * - `downMs`: How long each node stays down, in milliseconds. Default: 200.
+ * - `everyMs`: Time from one restart to the next kill, in milliseconds. Default: 500.
+ * - `role`: Only pick nodes with this role. Default: any role.
  */
 import type { FaultContext } from '../../harness/core/faults/cluster.ts';
+import { formatDuration } from '../../harness/core/measure/format.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { Nanos, NodeId } from '../../harness/core/model/types.ts';
 import { candidates, endOf } from '../aim.ts';
@@ -12,14 +15,14 @@ import { durationOption } from '../options.ts';
 
 export const churn = defineNemesis({
   name: 'churn',
-  about: 'kills and restarts one random node after the other',
+  about: 'repeatedly kills and restarts random nodes, one at a time',
   needs: ['kill'],
   options: ['downMs', 'everyMs', 'role'],
   async inject(context, options) {
     const nodes = candidates(context.cluster, options);
     const down = durationOption(options, 'downMs', 200);
     const every = durationOption(options, 'everyMs', 500);
-    context.record(nodes, `${nodes.join(' ')} restarted one after the other, ${down / 1e6} ms each`);
+    context.record(nodes, `${nodes.join(' ')} restarted one at a time, down for ${formatDuration(down)} each`);
     return endOf(restart(context, nodes, down, every));
   },
 });

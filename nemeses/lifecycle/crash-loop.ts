@@ -1,13 +1,17 @@
 /**
- * Nodes that die in the middle of their work, at whichever operation of their disks it happens to be, and are back within
- * milliseconds, again and again: a vote half written, a record between its write and its sync.
+ * Repeatedly crashes nodes at random disk operations and restarts them within milliseconds, to catch a half-written
+ * vote or a record between its write and its sync.
  *
- * Who works on its disk dies; where nobody does for a while, anybody. Which operation and which moment of it is drawn each time, half of
- * the time the last moment before a sync is done: whoever was told too early has been told by then.
+ * Half of the crash points are just before a sync completes, when any premature acknowledgement has been sent. If no
+ * node uses its disk for a while, a random node is crashed instead.
  *
- * Options: `role`, `target` (`all`, or the name of a node), `by` (`power`; `kill`), `downMs` (50: they are down for up to so long),
- * `everyMs` (200: from one start to the next trap, on average), `file` (any; a regular expression), `during` (`work`; `takeover`: each time the
- * primary is killed first, so that those die who take its place, such as while they write their votes).
+ * - `target`: The nodes that may crash: `all` or a node name. Default: `all`.
+ * - `role`: Only crash nodes with this role. Default: any role.
+ * - `by`: `power` loses unsynced data, `kill` keeps it. Default: `power`.
+ * - `downMs`: Maximum time that a node stays down, in milliseconds. Default: 50.
+ * - `everyMs`: Mean time from a restart to arming the next crash point, in milliseconds. Default: 200.
+ * - `file`: Only crash at files whose name matches this regular expression. Default: any file.
+ * - `during`: `takeover` kills the primary first, so that the crashes fall into the election. Default: `work`.
  */
 import {
   type ActiveFault,
@@ -15,26 +19,27 @@ import {
   crashMoments,
   type FaultContext,
 } from '../../harness/core/faults/cluster.ts';
+import { formatDuration } from '../../harness/core/measure/format.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject, Nanos, NodeId } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import { aim, endOf, primaryOf } from '../aim.ts';
+import { endOf, primaryOf, selectNodes } from '../aim.ts';
 import { choiceOption, durationOption, patternOption } from '../options.ts';
 
 export const crashLoop = defineNemesis({
   name: 'crash-loop',
-  about: 'lets nodes die at any operation of their disks and starts them within milliseconds, again and again',
+  about: 'repeatedly crashes nodes at random disk operations and restarts them within milliseconds',
   needs: ['crash-point'],
   options: ['target', 'role', 'by', 'downMs', 'everyMs', 'file', 'during'],
   async inject(context, options) {
     const plan = readPlan(options);
-    const nodes = await aim(context, { target: 'all', ...options });
+    const nodes = await selectNodes(context, { target: 'all', ...options });
     if (nodes === undefined) return undefined;
     context.record(
       nodes,
-      `${nodes.join(' ')} die at operations of their disks, and are back within ${plan.down / 1e6} ms`,
+      `${nodes.join(' ')} crash at disk operations and restart within ${formatDuration(plan.down)}`,
     );
-    return endOf(crashAgainAndAgain(context, nodes, plan));
+    return endOf(crashRepeatedly(context, nodes, plan));
   },
 });
 
@@ -54,11 +59,11 @@ const readPlan = (options: JsonObject): Plan => ({
   ...defined({ file: patternOption(options, 'file') }),
 });
 
-/** Counted for each node by itself: the first operations of a process are the ones that it begins with. */
-const mostOperations = 4;
-const pollEvery: Nanos = 5_000_000;
+/** Each node crashes at one of its next few operations, counted per node. */
+const maxOperation = 4;
+const pollInterval: Nanos = 5_000_000;
 
-async function crashAgainAndAgain(context: FaultContext, nodes: readonly NodeId[], plan: Plan): Promise<void> {
+async function crashRepeatedly(context: FaultContext, nodes: readonly NodeId[], plan: Plan): Promise<void> {
   const { cluster, random, over, inflict } = context;
   while (!over()) {
     const primary = plan.takeover ? await primaryOf(cluster) : undefined;
@@ -68,9 +73,9 @@ async function crashAgainAndAgain(context: FaultContext, nodes: readonly NodeId[
     const traps = await Promise.all(nodes.map((node) => cluster.trap([node], drawPoint(context, plan))));
     for (const { sprung } of traps) void sprung.then((active) => dead.push(active));
     const until = cluster.now() + 2 * plan.every;
-    while (dead.length === 0 && !over() && cluster.now() < until) await cluster.sleep(pollEvery);
+    while (dead.length === 0 && !over() && cluster.now() < until) await cluster.sleep(pollInterval);
     for (const { disarm } of traps) disarm();
-    // A process does most of its writing when it starts, or soon after.
+    // A process writes most during and shortly after startup, so a restart creates new crash points.
     if (dead.length === 0 && !over()) dead.push(await cluster.inject({ kind: plan.by, nodes: [random.pick(nodes)] }));
     await cluster.sleep(random.int(1_000_000, Math.max(1_000_000, plan.down)));
     for (const active of dead) await (await inflict(Promise.resolve(active))).heal();
@@ -80,9 +85,9 @@ async function crashAgainAndAgain(context: FaultContext, nodes: readonly NodeId[
 }
 
 function drawPoint({ random }: FaultContext, { by, file, takeover }: Plan): CrashPoint {
-  const aimed = { by, ...defined({ file }) };
+  const common = { by, ...defined({ file }) };
   if (random.chance(takeover ? 0.8 : 0.5)) {
-    return { ...aimed, kinds: ['sync'], operation: takeover ? 1 : random.int(1, 2), moment: 'midway' };
+    return { ...common, kinds: ['sync'], operation: takeover ? 1 : random.int(1, 2), moment: 'midway' };
   }
-  return { ...aimed, operation: random.int(1, mostOperations), moment: random.pick(crashMoments) };
+  return { ...common, operation: random.int(1, maxOperation), moment: random.pick(crashMoments) };
 }

@@ -1,9 +1,17 @@
-/** kill -9 of processes. What they wrote is still there when they are started again, at the end of the fault. */
-import { againstNodes } from '../aim.ts';
+/**
+ * Kills processes with SIGKILL, and restarts them when the fault ends. Written data is kept, even if it was not synced.
+ *
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ */
+import { processNemesis } from '../aim.ts';
 
-export const kill = againstNodes({
+export const kill = processNemesis({
   name: 'kill',
-  about: 'kills processes (kill -9) and starts them again at the end',
+  about: 'kills processes (SIGKILL), then restarts them',
   kind: 'kill',
   verb: 'killed',
 });

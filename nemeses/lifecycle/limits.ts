@@ -1,40 +1,69 @@
-/**
- * Too little of something: processor, memory, file descriptors. In containers only.
- *
- * Options besides those of `aim`: `share` (cpu, 0.1 of a core), `megabytes` (memory, 64), `count` (files, 16).
- */
+/** Resource limits. Containers only. */
 import type { Limit } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject } from '../../harness/core/model/types.ts';
-import { aim, aimOptions } from '../aim.ts';
+import { selectionOptions, selectNodes } from '../aim.ts';
 import { namesRead, numberOption, shareOption } from '../options.ts';
 
-export const cpu = limiting('cpu', 'gives nodes a small share of a processor', (options) => ({
+/**
+ * Throttles the CPU.
+ *
+ * - `share`: CPU time, as a fraction of one core from 0 to 1. Default: 0.1.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ */
+export const cpu = limitNemesis('cpu', 'limits the CPU time of nodes', (options) => ({
   kind: 'cpu',
   share: shareOption(options, 'share', 0.1),
 }));
 
-export const memory = limiting('memory', 'gives nodes little memory', (options) => ({
+/**
+ * Lowers the memory limit.
+ *
+ * - `megabytes`: The limit, in MiB. Default: 64.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ */
+export const memory = limitNemesis('memory', 'limits the memory of nodes', (options) => ({
   kind: 'memory',
   bytes: numberOption(options, 'megabytes', 64, 1) * 1024 * 1024,
 }));
 
-export const files = limiting('files', 'gives nodes few file descriptors, and so few connections', (options) => ({
+/**
+ * Lowers the limit on open file descriptors, which also limits connections.
+ *
+ * - `count`: Maximum number of open file descriptors. Default: 16.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ */
+export const files = limitNemesis('files', 'limits the open files and sockets of nodes', (options) => ({
   kind: 'files',
   count: numberOption(options, 'count', 16, 1),
 }));
 
-function limiting<const Name extends Limit['kind']>(name: Name, about: string, read: (options: JsonObject) => Limit) {
+function limitNemesis<const Name extends Limit['kind']>(
+  name: Name,
+  about: string,
+  read: (options: JsonObject) => Limit,
+) {
   return defineNemesis({
     name,
     about,
     needs: [name],
-    options: [...aimOptions, ...namesRead(read)],
+    options: [...selectionOptions, ...namesRead(read)],
     async inject(context, options) {
       const limit = read(options);
-      // `count` says how many files here, not how many nodes.
-      const { count: _, ...aimed } = options;
-      const nodes = await aim(context, aimed);
+      // Here, `count` is the number of file descriptors, not of nodes.
+      const { count: _, ...selection } = options;
+      const nodes = await selectNodes(context, selection);
       if (nodes === undefined) return undefined;
       context.record(nodes, `${nodes.join(' ')} limited: ${JSON.stringify(limit)}`);
       await context.inflict(context.cluster.inject({ ...limit, nodes }));

@@ -1,9 +1,17 @@
-/** SIGSTOP and SIGCONT: a process that stands still and then goes on as if no time had passed, as in a long collection. */
-import { againstNodes } from '../aim.ts';
+/**
+ * Pauses processes with SIGSTOP, and resumes them with SIGCONT when the fault ends. Resembles a long GC pause.
+ *
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ */
+import { processNemesis } from '../aim.ts';
 
-export const pause = againstNodes({
+export const pause = processNemesis({
   name: 'pause',
-  about: 'stops processes (SIGSTOP) and lets them go on at the end',
+  about: 'pauses processes (SIGSTOP), then resumes them',
   kind: 'pause',
   verb: 'paused',
 });

@@ -1,33 +1,44 @@
-/**
- * Processes that are asked to end, and end in their own time: what an operator or an orchestrator does every day.
- *
- * - `stop`: SIGTERM, and started again at the end. Options: those of `aim`.
- * - `rolling-restart`: one node after the other, each once, the next when the one before has answered again.
- *   Options: `downMs` (200), `role`.
- * - `wipe`: kill -9, and it comes back with an empty disk, as a machine that was replaced. Options: those of `aim`, and
- *   `unbounded` (`yes`: also more than a majority can spare, and the only node of its role, whose data nobody else has).
- */
+/** The routine operations of an operator or orchestrator: shutting down, restarting and replacing nodes. */
 import type { FaultContext } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { Nanos, NodeId } from '../../harness/core/model/types.ts';
-import { againstNodes, aim, aimOptions, candidates, endOf, expendable } from '../aim.ts';
+import { candidates, endOf, limitToMinority, processNemesis, selectionOptions, selectNodes } from '../aim.ts';
 import { durationOption } from '../options.ts';
 
-export const stop = againstNodes({
+/**
+ * Shuts processes down with SIGTERM, and restarts them when the fault ends.
+ *
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ */
+export const stop = processNemesis({
   name: 'stop',
-  about: 'stops processes as an operator does (SIGTERM) and starts them again at the end',
+  about: 'shuts processes down gracefully (SIGTERM), then restarts them',
   kind: 'stop',
   verb: 'stopped',
 });
 
+/**
+ * Kills processes, and restarts them on an empty disk when the fault ends, as if the machine had been replaced.
+ *
+ * - `unbounded`: `yes` allows wiping more than a minority, or the only node of a role. Default: `no`.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ */
 export const wipe = defineNemesis({
   name: 'wipe',
-  about: 'kills processes and empties their disks; they rejoin with nothing at the end',
+  about: 'kills processes, deletes their data, then restarts them',
   needs: ['wipe'],
-  options: [...aimOptions, 'unbounded'],
+  options: [...selectionOptions, 'unbounded'],
   async inject(context, options) {
-    const nodes = await aim(context, options);
-    const chosen = nodes === undefined ? undefined : await expendable(context, options, nodes);
+    const nodes = await selectNodes(context, options);
+    const chosen = nodes === undefined ? undefined : await limitToMinority(context, options, nodes);
     if (chosen === undefined) return undefined;
     context.record(chosen, `wiped ${chosen.join(' ')}`);
     await context.inflict(context.cluster.inject({ kind: 'wipe', nodes: chosen }));
@@ -35,19 +46,25 @@ export const wipe = defineNemesis({
   },
 });
 
+/**
+ * Restarts each node once, and waits for it to respond before moving on to the next.
+ *
+ * - `downMs`: How long each node stays down, in milliseconds. Default: 200.
+ * - `role`: Only restart nodes with this role. Default: any role.
+ */
 export const rollingRestart = defineNemesis({
   name: 'rolling-restart',
-  about: 'stops and starts one node after the other, each when the one before answers again',
+  about: 'restarts every node in turn, waiting for each to come back',
   needs: ['stop'],
   options: ['downMs', 'role'],
   async inject(context, options) {
     const nodes = candidates(context.cluster, options);
-    context.record(nodes, `${nodes.join(' ')} restarted one after the other`);
+    context.record(nodes, `${nodes.join(' ')} restarted in turn`);
     return endOf(roll(context, nodes, durationOption(options, 'downMs', 200)));
   },
 });
 
-const pollEvery: Nanos = 20_000_000;
+const pollInterval: Nanos = 20_000_000;
 
 async function roll({ cluster, inflict, over }: FaultContext, nodes: readonly NodeId[], down: Nanos): Promise<void> {
   for (const node of nodes) {
@@ -55,6 +72,6 @@ async function roll({ cluster, inflict, over }: FaultContext, nodes: readonly No
     const stopped = await inflict(cluster.inject({ kind: 'stop', nodes: [node] }));
     await cluster.sleep(down);
     await stopped.heal();
-    while (!over() && (await cluster.inspect(node)) === undefined) await cluster.sleep(pollEvery);
+    while (!over() && (await cluster.inspect(node)) === undefined) await cluster.sleep(pollInterval);
   }
 }

@@ -1,9 +1,11 @@
 /**
- * A rolling upgrade under load: one node after the other is stopped and started on another image, with its data, and at the end
- * they go back one by one. In between versions are mixed, while other faults may go on.
+ * A rolling upgrade under load. Restarts one node at a time from another image, keeping its data, and rolls back in
+ * reverse order when the fault ends. In between, the cluster runs mixed versions.
  *
- * Options: `image`; `betweenMs` (1000), how long one version waits for the next node to change; `role`; `back` (`yes`; `no`: they stay on it,
- * for systems that cannot read what a later version wrote).
+ * - `image`: The image to upgrade to. Without it, the fault is skipped. Default: none.
+ * - `betweenMs`: Time between an upgraded node responding and the next upgrade, in milliseconds. Default: 1,000.
+ * - `role`: Only upgrade nodes with this role. Default: any role.
+ * - `back`: `no` skips the rollback, for systems that cannot read a newer version's data. Default: `yes`.
  */
 import type { ActiveFault, FaultContext } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
@@ -13,32 +15,30 @@ import { choiceOption, durationOption, stringOption } from '../options.ts';
 
 export const upgrade = defineNemesis({
   name: 'upgrade',
-  about: 'moves one node after the other to another image, with its data, and back at the end',
+  about: 'performs a rolling upgrade to another image, then rolls it back',
   needs: ['upgrade'],
   options: ['image', 'betweenMs', 'role', 'back'],
   async inject(context, options) {
     const image = stringOption(options, 'image', '');
     if (image === '') {
-      context.skip(
-        'nobody said to which image: {"nemesis": "upgrade", "options": {"image": "store:2.0"}, "lasts": "5s"}',
-      );
+      context.skip('the `image` option is required, for example {"image": "store:2.0"}');
       return undefined;
     }
     const isKept = choiceOption(options, 'back', ['yes', 'no'], 'yes') === 'no';
     const between = durationOption(options, 'betweenMs', 1000);
     const nodes = context.random.shuffle(candidates(context.cluster, options));
-    context.record(nodes, `${nodes.join(' ')} are to move to ${image}, one after the other`);
+    context.record(nodes, `${nodes.join(' ')} to ${image}, one at a time`);
     const move = (node: NodeId) =>
       context.inflict(context.cluster.inject({ kind: 'upgrade', nodes: [node], image, isKept }));
-    // The first one is the proof that it can be done.
+    // Upgrade the first node before returning, to provide the fault's evidence.
     for (const node of nodes.slice(0, 1)) await move(node);
     return endOf(roll(context, nodes, between, move));
   },
 });
 
-const pollEvery: Nanos = 20_000_000;
+const pollInterval: Nanos = 20_000_000;
 
-/** From the second on, each when the one before has served for a while. */
+/** Upgrades the remaining nodes, each after the previous one has been up for `between`. */
 async function roll(
   { cluster, over }: FaultContext,
   nodes: readonly NodeId[],
@@ -46,7 +46,7 @@ async function roll(
   move: (node: NodeId) => Promise<ActiveFault>,
 ): Promise<void> {
   for (const [index, node] of nodes.slice(1).entries()) {
-    while (!over() && (await cluster.inspect(nodes[index] as NodeId)) === undefined) await cluster.sleep(pollEvery);
+    while (!over() && (await cluster.inspect(nodes[index] as NodeId)) === undefined) await cluster.sleep(pollInterval);
     await cluster.sleep(between);
     if (over()) return;
     await move(node);

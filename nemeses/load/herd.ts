@@ -1,23 +1,30 @@
 /**
- * All clients wait and then go at the same instant, again and again: what a restart, the end of an outage or a common
- * expiry does to those who waited for it.
+ * Repeatedly holds back all clients and releases them at the same instant, as happens after a restart, an outage or a
+ * shared expiry. The options that select nodes only apply with `after: 'restart'`.
  *
- * Options: `everyMs` (300), `clients` (32; added where the scenario has fewer), `withinMs` (50: so close together they must
- * have gone at least once), `after` (`nothing`, or `restart`: while they wait nodes are killed, and the herd comes down on
- * them as soon as they are back; then those of `aim` too).
+ * - `everyMs`: Time between releases, in milliseconds. Default: 300.
+ * - `clients`: Minimum number of clients. More are added if the scenario has fewer. Default: 32.
+ * - `withinMs`: The fault took effect if several requests started within this many milliseconds. Default: 50.
+ * - `after`: `restart` kills nodes while the clients wait, and releases the clients as they restart. Default: `nothing`.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
  */
 import type { FaultContext } from '../../harness/core/faults/cluster.ts';
 import type { Herd } from '../../harness/core/faults/load.ts';
+import { formatDuration } from '../../harness/core/measure/format.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { Nanos, NodeId } from '../../harness/core/model/types.ts';
-import { aim, aimOptions, endOf } from '../aim.ts';
+import { endOf, selectionOptions, selectNodes, sleepUnlessOver } from '../aim.ts';
 import { choiceOption, durationOption, numberOption } from '../options.ts';
 
 export const thunderingHerd = defineNemesis({
   name: 'thundering-herd',
-  about: 'lets all clients wait and then go at the same instant, again and again',
+  about: 'repeatedly makes all clients send a request at the same instant',
   needs: ['herd'],
-  options: [...aimOptions, 'everyMs', 'clients', 'withinMs', 'after'],
+  options: [...selectionOptions, 'everyMs', 'clients', 'withinMs', 'after'],
   async inject(context, options) {
     const { cluster, load, record, inflict, skip } = context;
     const every = durationOption(options, 'everyMs', 300);
@@ -28,32 +35,34 @@ export const thunderingHerd = defineNemesis({
       skip(`cannot kill here: ${cluster.cannot.get('kill')}`);
       return undefined;
     }
-    const killed = restarts ? await aim(context, options) : [];
+    const killed = restarts ? await selectNodes(context, options) : [];
     if (killed === undefined) return undefined;
     const after = restarts ? `, each time after ${killed.join(' ')} restarted` : '';
-    record(restarts ? killed : cluster.nodes, `${clients} clients go together every ${every / 1e6} ms${after}`);
+    record(
+      restarts ? killed : cluster.nodes,
+      `${clients} clients released together every ${formatDuration(every)}${after}`,
+    );
     const herd = await load.gather(clients, within);
     await inflict(Promise.resolve(herd));
-    return endOf(stampede(context, herd, killed, every));
+    return endOf(releaseRepeatedly(context, herd, killed, every));
   },
 });
 
-async function stampede(context: FaultContext, herd: Herd, killed: readonly NodeId[], every: Nanos): Promise<void> {
+async function releaseRepeatedly(
+  context: FaultContext,
+  herd: Herd,
+  killed: readonly NodeId[],
+  every: Nanos,
+): Promise<void> {
   const { cluster, inflict, over } = context;
-  // They have come together already.
+  // The clients are already waiting.
   if (killed.length === 0) await herd.go();
   while (!over()) {
     const down = killed.length === 0 ? undefined : await inflict(cluster.inject({ kind: 'kill', nodes: killed }));
-    await pass(context, every);
+    await sleepUnlessOver(context, every, pollInterval);
     await down?.heal();
     await herd.go();
   }
 }
 
-/** In small steps, so that clients are not kept waiting when the fault is over. */
-async function pass({ cluster, over }: FaultContext, duration: Nanos): Promise<void> {
-  const end = cluster.now() + duration;
-  while (!over() && cluster.now() < end) await cluster.sleep(Math.min(pollEvery, end - cluster.now()));
-}
-
-const pollEvery: Nanos = 50_000_000;
+const pollInterval: Nanos = 50_000_000;

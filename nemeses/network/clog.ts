@@ -1,58 +1,66 @@
-/**
- * Pipes that hold back what they carry, and then let all of it through at once: late messages in a burst, none lost.
- *
- * - `clog`: everything that the chosen nodes send to others, until the end. Options: those of `aim`.
- * - `swizzle` (after FoundationDB): a random subset is clogged one by one, and let go in another order.
- *   Options: `everyMs` (100), `role`.
- */
+/** Faults that queue packets and later deliver them in a burst. No packet is lost. */
 import type { ActiveFault, FaultContext } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { NodeId } from '../../harness/core/model/types.ts';
-import { aim, aimOptions, candidates, endOf } from '../aim.ts';
+import { candidates, endOf, selectionOptions, selectNodes } from '../aim.ts';
 import { durationOption } from '../options.ts';
 import { mute } from './grudge.ts';
 
+/**
+ * Queues everything that the selected nodes send to other nodes until the fault ends.
+ *
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ */
 export const clog = defineNemesis({
   name: 'clog',
-  about: 'holds back all that nodes send, and lets it through in a burst at the end',
+  about: 'queues the packets that nodes send, then delivers them in a burst',
   needs: ['hold'],
-  options: aimOptions,
+  options: selectionOptions,
   async inject(context, options) {
     const { cluster } = context;
-    if (isAlone(context)) return undefined;
-    const nodes = await aim(context, options);
+    if (skipSingleNode(context)) return undefined;
+    const nodes = await selectNodes(context, options);
     if (nodes === undefined) return undefined;
-    context.record(nodes, `what ${nodes.join(' ')} send is held back`);
+    context.record(nodes, `packets from ${nodes.join(' ')} queued`);
     for (const node of nodes)
       await context.inflict(cluster.inject({ kind: 'hold', grudge: mute(node, cluster.nodes) }));
     return undefined;
   },
 });
 
+/**
+ * FoundationDB's swizzle: clogs a random subset of nodes one by one, then unclogs them in random order.
+ *
+ * - `everyMs`: Time between steps, in milliseconds. Default: 100.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ */
 export const swizzle = defineNemesis({
   name: 'swizzle',
-  about: 'clogs some nodes one by one and lets them go in another order',
+  about: 'clogs random nodes one by one, then unclogs them in random order',
   needs: ['hold'],
   options: ['everyMs', 'role'],
   async inject(context, options) {
-    if (isAlone(context)) return undefined;
+    if (skipSingleNode(context)) return undefined;
     const { random } = context;
     const all = candidates(context.cluster, options);
     const chosen = random.shuffle(all).slice(0, random.int(1, all.length));
     const order = random.shuffle(chosen);
-    context.record(chosen, `${chosen.join(' ')} clogged in this order, let go in the order ${order.join(' ')}`);
-    return endOf(choreography(context, chosen, order, durationOption(options, 'everyMs', 100)));
+    context.record(chosen, `clogged ${chosen.join(' ')}, then unclogged ${order.join(' ')}`);
+    return endOf(holdAndRelease(context, chosen, order, durationOption(options, 'everyMs', 100)));
   },
 });
 
-/** Who is alone sends nothing that could be held back. */
-function isAlone({ cluster, skip }: FaultContext): boolean {
+function skipSingleNode({ cluster, skip }: FaultContext): boolean {
   if (cluster.nodes.length > 1) return false;
-  skip('one node has no network between nodes');
+  skip('a single node has no links to other nodes');
   return true;
 }
 
-async function choreography(
+async function holdAndRelease(
   { cluster, inflict, over }: FaultContext,
   chosen: readonly NodeId[],
   order: readonly NodeId[],

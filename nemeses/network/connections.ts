@@ -1,21 +1,26 @@
 /**
- * Connections that are opened, held and never used: nodes that run well and have no place left for those who want something.
+ * Opens idle connections and holds them, so that otherwise healthy nodes cannot accept clients. The default exceeds the
+ * limit of a built-in mechanism (256) and the default limit of many servers.
  *
- * Options besides those of `aim`: `connections` (300 to each node; more than a node of ours takes, and as many as most
- * servers take by default).
+ * - `connections`: Number of connections per node. Default: 300.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
  */
 import { defineNemesis } from '../../harness/core/model/define.ts';
-import { aim, aimOptions } from '../aim.ts';
+import { selectionOptions, selectNodes } from '../aim.ts';
 import { numberOption } from '../options.ts';
 
 export const connectionExhaustion = defineNemesis({
   name: 'connection-exhaustion',
-  about: 'opens many idle connections to nodes and holds them, which uses up their limit',
+  about: 'exhausts the connection limit of nodes with idle connections',
   needs: ['connections'],
-  options: [...aimOptions, 'connections'],
+  options: [...selectionOptions, 'connections'],
   async inject(context, options) {
     const count = numberOption(options, 'connections', 300, 1);
-    const nodes = await aim(context, options);
+    const nodes = await selectNodes(context, options);
     if (nodes === undefined) return undefined;
     context.record(nodes, `${count} idle connections to ${nodes.join(' ')}`);
     await context.inflict(context.cluster.inject({ kind: 'connections', nodes, count }));

@@ -1,31 +1,57 @@
-/**
- * What befalls packets between nodes: loss, duplicates, overtaking, a narrow pipe, altered contents. Each is a nemesis of
- * its own, with one number that says how much of it; they share their aim (`aim.ts`), and packets of clients pass untouched.
- *
- * Options besides those of `aim`: `share` (loss 0.2, duplicate 0.2, reorder 0.3, corrupt 0.05), `byMs` (reorder, 50),
- * `bytesPerSecond` (bandwidth, 20 000).
- */
+/** Faults in the packets that the selected nodes send to other nodes. Client traffic is not affected. */
 import type { Disturbance } from '../../harness/core/faults/cluster.ts';
+import { formatCount, formatDuration, percent } from '../../harness/core/measure/format.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject } from '../../harness/core/model/types.ts';
-import { aim, aimOptions } from '../aim.ts';
+import { selectionOptions, selectNodes } from '../aim.ts';
 import { durationOption, namesRead, numberOption, shareOption } from '../options.ts';
 
-export const loss = disturbing({
+/**
+ * Drops packets at random.
+ *
+ * - `share`: Fraction of packets to drop, from 0 to 1. Default: 0.2.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ */
+export const loss = disturbanceNemesis({
   name: 'loss',
-  about: 'loses some of the packets that nodes send to other nodes',
+  about: 'drops some packets between nodes',
   read: (options) => ({ kind: 'loss', share: shareOption(options, 'share', 0.2) }),
 });
 
-export const duplicate = disturbing({
+/**
+ * Duplicates packets at random.
+ *
+ * - `share`: Fraction of packets to deliver twice, from 0 to 1. Default: 0.2.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ */
+export const duplicate = disturbanceNemesis({
   name: 'duplicate',
-  about: 'delivers some of the packets between nodes twice',
+  about: 'delivers some packets between nodes twice',
   read: (options) => ({ kind: 'duplication', share: shareOption(options, 'share', 0.2) }),
 });
 
-export const reorder = disturbing({
+/**
+ * Delays packets at random, so that later ones overtake them.
+ *
+ * - `share`: Fraction of packets to delay, from 0 to 1. Default: 0.3.
+ * - `byMs`: The delay, in milliseconds. Default: 50.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ */
+export const reorder = disturbanceNemesis({
   name: 'reorder',
-  about: 'holds some of the packets between nodes back, so that later ones overtake them',
+  about: 'delivers some packets between nodes out of order',
   read: (options) => ({
     kind: 'reordering',
     share: shareOption(options, 'share', 0.3),
@@ -33,21 +59,52 @@ export const reorder = disturbing({
   }),
 });
 
-export const bandwidth = disturbing({
+/**
+ * Limits each selected node's outgoing bandwidth.
+ *
+ * - `bytesPerSecond`: The limit, in bytes per second. Default: 20,000.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ */
+export const bandwidth = disturbanceNemesis({
   name: 'bandwidth',
-  about: 'lets only so many bytes a second through from nodes to other nodes',
+  about: 'limits the bandwidth between nodes',
   read: (options) => ({ kind: 'bandwidth', bytesPerSecond: numberOption(options, 'bytesPerSecond', 20_000, 1) }),
 });
 
-export const corrupt = disturbing({
+/**
+ * Changes a value inside random messages.
+ *
+ * - `share`: Fraction of messages to corrupt, from 0 to 1. Default: 0.05.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ */
+export const corrupt = disturbanceNemesis({
   name: 'corrupt',
-  about: 'changes values inside some of the messages between nodes, unnoticed',
+  about: 'silently corrupts some messages between nodes',
   read: (options) => ({ kind: 'corruption', share: shareOption(options, 'share', 0.05) }),
 });
 
-export const slow = disturbing({
+/**
+ * Delays every packet.
+ *
+ * - `meanMs`: Mean added latency, in milliseconds. Default: 100.
+ * - `jitterMs`: Maximum deviation from the mean, in milliseconds. Default: 50.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ */
+export const slow = disturbanceNemesis({
   name: 'slow',
-  about: 'delays what nodes send to other nodes',
+  about: 'adds latency between nodes',
   read: (options) => ({
     kind: 'slow',
     mean: durationOption(options, 'meanMs', 100),
@@ -55,7 +112,7 @@ export const slow = disturbing({
   }),
 });
 
-function disturbing<const Name extends string>(kind: {
+function disturbanceNemesis<const Name extends string>(kind: {
   readonly name: Name;
   readonly about: string;
   read(options: JsonObject): Disturbance;
@@ -65,33 +122,31 @@ function disturbing<const Name extends string>(kind: {
     name,
     about,
     needs: [kind.read({}).kind],
-    options: [...aimOptions, ...namesRead(kind.read)],
+    options: [...selectionOptions, ...namesRead(kind.read)],
     async inject(context, options) {
       const disturbance = kind.read(options);
-      const nodes = await aim(context, options);
+      const nodes = await selectNodes(context, options);
       if (nodes === undefined) return undefined;
-      context.record(nodes, `${nodes.join(' ')}: ${inWords(disturbance)}`);
+      context.record(nodes, `${nodes.join(' ')}: ${describe(disturbance)}`);
       await context.inflict(context.cluster.inject({ ...disturbance, nodes }));
       return undefined;
     },
   });
 }
 
-function inWords(disturbance: Disturbance): string {
+function describe(disturbance: Disturbance): string {
   switch (disturbance.kind) {
     case 'slow':
-      return `slower by ${disturbance.mean / 1e6} ± ${disturbance.jitter / 1e6} ms`;
+      return `delayed by ${formatDuration(disturbance.mean)} ± ${formatDuration(disturbance.jitter)}`;
     case 'loss':
       return `${percent(disturbance.share)} lost`;
     case 'duplication':
-      return `${percent(disturbance.share)} doubled`;
+      return `${percent(disturbance.share)} duplicated`;
     case 'reordering':
-      return `${percent(disturbance.share)} late by ${disturbance.by / 1e6} ms`;
+      return `${percent(disturbance.share)} delayed by ${formatDuration(disturbance.by)}`;
     case 'bandwidth':
-      return `${disturbance.bytesPerSecond} bytes a second`;
+      return `${formatCount(disturbance.bytesPerSecond)} bytes per second`;
     case 'corruption':
-      return `${percent(disturbance.share)} altered`;
+      return `${percent(disturbance.share)} corrupted`;
   }
 }
-
-const percent = (share: number): string => `${Math.round(share * 1000) / 10} %`;

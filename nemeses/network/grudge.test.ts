@@ -7,16 +7,16 @@ import { drops, nodesOf } from '../inject.fixture.ts';
 import { apart, bridge, deaf, halves, majoritiesRing, mute } from './grudge.ts';
 
 const clusters = fc.tuple(fc.integer({ min: 1, max: 12 }).map(nodesOf), fc.integer().map(createRandom));
-const hears = (grudge: Grudge, nodes: readonly NodeId[], node: NodeId): NodeId[] =>
+const sees = (grudge: Grudge, nodes: readonly NodeId[], node: NodeId): NodeId[] =>
   nodes.filter((other) => !drops(grudge, node, other));
 
 describe('shapes', () => {
-  test('halves: everybody is on one side, the larger side is a majority, and no packet crosses', () => {
+  test('halves: every node is on one side, the larger side is a majority, and no packet crosses', () => {
     fc.assert(
       fc.property(clusters, ([nodes, random]) => {
         const [larger, smaller] = halves(nodes, random);
         expect([...larger, ...smaller].toSorted()).toEqual(nodes.toSorted());
-        // Two nodes have no majority but both, and are parted all the same.
+        // Two nodes are split although neither is a majority.
         if (nodes.length === 2) expect(smaller.length).toBe(1);
         else expect(larger.length).toBeGreaterThan(nodes.length / 2);
         const grudge = apart([larger, smaller]);
@@ -26,13 +26,13 @@ describe('shapes', () => {
     );
   });
 
-  test('majorities ring: each node hears and is heard by a majority, and no two hear the same one', () => {
+  test('majorities ring: links are symmetric, and each node sees a different majority', () => {
     fc.assert(
       fc.property(clusters, ([nodes, random]) => {
         const grudge = majoritiesRing(nodes, random);
         expect(grudge === undefined).toBe(nodes.length < 4);
         if (grudge === undefined) return;
-        const seen = nodes.map((node) => hears(grudge, nodes, node));
+        const seen = nodes.map((node) => sees(grudge, nodes, node));
         for (const [index, node] of nodes.entries()) {
           expect(seen[index]).toContain(node);
           expect(seen[index]?.length).toBeGreaterThan(nodes.length / 2);
@@ -43,20 +43,20 @@ describe('shapes', () => {
     );
   });
 
-  test('five nodes have a ring, and each hears just its two neighbours', () => {
+  test('in a ring of five, each node sees only its two neighbors', () => {
     const nodes = nodesOf(5);
     const grudge = majoritiesRing(nodes, createRandom(1)) as Grudge;
-    expect(nodes.map((node) => hears(grudge, nodes, node).length)).toEqual([3, 3, 3, 3, 3]);
+    expect(nodes.map((node) => sees(grudge, nodes, node).length)).toEqual([3, 3, 3, 3, 3]);
   });
 
-  test('bridge: the middle hears all, the sides hear each other only through it', () => {
+  test('bridge: the middle node sees all nodes, and the two sides do not see each other', () => {
     fc.assert(
       fc.property(clusters, ([nodes, random]) => {
         const drawn = bridge(nodes, random);
         expect(drawn === undefined).toBe(nodes.length < 3);
         if (drawn === undefined) return;
         const { grudge, middle, groups } = drawn;
-        expect(hears(grudge, nodes, middle)).toEqual(nodes);
+        expect(sees(grudge, nodes, middle)).toEqual(nodes);
         for (const a of groups[0])
           for (const b of groups[1]) expect(drops(grudge, a, b) && drops(grudge, b, a)).toBe(true);
         expect(nodes.every((node) => !drops(grudge, node, middle))).toBe(true);
@@ -64,11 +64,11 @@ describe('shapes', () => {
     );
   });
 
-  test('one way: the deaf hears nobody and is heard, the mute is the other way round', () => {
+  test('one-way: a deaf node only sends, and a mute node only receives', () => {
     const nodes = nodesOf(3);
-    expect(hears(deaf('n1', nodes), nodes, 'n1')).toEqual(['n1']);
-    expect(hears(deaf('n1', nodes), nodes, 'n2')).toEqual(nodes);
-    expect(hears(mute('n1', nodes), nodes, 'n1')).toEqual(nodes);
-    expect(hears(mute('n1', nodes), nodes, 'n2')).toEqual(['n2', 'n3']);
+    expect(sees(deaf('n1', nodes), nodes, 'n1')).toEqual(['n1']);
+    expect(sees(deaf('n1', nodes), nodes, 'n2')).toEqual(nodes);
+    expect(sees(mute('n1', nodes), nodes, 'n1')).toEqual(nodes);
+    expect(sees(mute('n1', nodes), nodes, 'n2')).toEqual(['n2', 'n3']);
   });
 });

@@ -1,18 +1,18 @@
 /**
- * Shapes of network partitions as grudges: for each node, those whose packets it drops (one-way, as Jepsen's). Pure, so
- * that what a shape promises can be tested without a network.
+ * Partition shapes. As in Jepsen, a grudge maps each node to the nodes whose packets it drops. These functions are
+ * pure, so they can be tested without a network.
  */
 import type { Grudge } from '../../harness/core/faults/cluster.ts';
 import type { NodeId } from '../../harness/core/model/types.ts';
 import type { Random } from '../../harness/core/util/random.ts';
 
-/** Nobody of one group hears anybody of another. */
+/** Drops all packets between different groups. */
 export function apart(groups: readonly (readonly NodeId[])[]): Grudge {
   const all = groups.flat();
   return new Map(groups.flatMap((group) => group.map((node) => [node, all.filter((other) => !group.includes(other))])));
 }
 
-/** Two groups, the larger one a majority: five nodes are split into three and two. Of two nodes each is alone. */
+/** Splits the nodes into a majority and a minority, such as three and two. Two nodes are split one and one. */
 export function halves(nodes: readonly NodeId[], random: Random): [larger: NodeId[], smaller: NodeId[]] {
   const shuffled = random.shuffle(nodes);
   const majority = nodes.length === 2 ? 1 : Math.floor(nodes.length / 2) + 1;
@@ -20,8 +20,8 @@ export function halves(nodes: readonly NodeId[], random: Random): [larger: NodeI
 }
 
 /**
- * Every node hears a majority, and no two hear the same one: each hears its neighbours on a ring, and is heard by them.
- * Undefined for fewer than four nodes, where a majority on both sides is everybody.
+ * Arranges the nodes in a ring, so that each sees a different majority made of its neighbors. Returns `undefined` for
+ * fewer than four nodes, which would all be neighbors.
  */
 export function majoritiesRing(nodes: readonly NodeId[], random: Random): Grudge | undefined {
   const ring = random.shuffle(nodes);
@@ -32,7 +32,7 @@ export function majoritiesRing(nodes: readonly NodeId[], random: Random): Grudge
   return new Map(ring.map((node, index) => [node, ring.filter((_, other) => distance(index, other) > reach)]));
 }
 
-/** Two groups that do not hear each other, and one node that hears and is heard by both. Undefined below three nodes. */
+/** Two separated groups, and one node that is connected to both. Returns `undefined` for fewer than three nodes. */
 export function bridge(
   nodes: readonly NodeId[],
   random: Random,
@@ -44,10 +44,10 @@ export function bridge(
   return { grudge: apart(groups), middle, groups };
 }
 
-/** The node hears nobody, but everybody hears it. */
+/** The node can send, but receives nothing. */
 export const deaf = (node: NodeId, nodes: readonly NodeId[]): Grudge =>
   new Map([[node, nodes.filter((other) => other !== node)]]);
 
-/** Nobody hears the node, but it hears everybody. */
+/** The node can receive, but all packets that it sends are dropped. */
 export const mute = (node: NodeId, nodes: readonly NodeId[]): Grudge =>
   new Map(nodes.filter((other) => other !== node).map((other) => [other, [node]]));

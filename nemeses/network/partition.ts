@@ -1,14 +1,15 @@
 /**
- * Network partitions between nodes; clients reach every node as before, which is what makes a deposed primary dangerous.
+ * Partitions the network between nodes. Clients can still reach every node, which is what makes a deposed primary
+ * dangerous.
  *
- * Options:
- * - `shape`: `halves` (the default), `isolate-primary`, `isolate-random`, `majorities-ring`, `bridge`, `one-way`, or
- *   `random` (any of these).
- * - `companions` (isolate-…, 0): how many others share the cut-off side. `spare` (isolate-random): `primary` leaves the
- *   primary out of the choice. `node` (isolate-random): this one, in place of a choice.
- * - `of` (one-way, `random`): `primary` or `random`; `direction` (one-way, `either`): `deaf` (hears nobody) or `mute`
- *   (nobody hears it).
- * - `role`: only nodes of this role are parted. `patienceMs` (2000): how long to wait for a primary.
+ * - `shape`: `halves`, `isolate-primary`, `isolate-random`, `majorities-ring`, `bridge`, `one-way` or `random`. Default: `halves`.
+ * - `companions`: For `isolate-*`, the number of other nodes on the isolated side. Default: 0.
+ * - `spare`: For `isolate-random`, `primary` excludes the primary from the pick. Default: `nobody`.
+ * - `node`: For `isolate-random`, the node to isolate. Default: a random node.
+ * - `of`: For `one-way`, the affected node: `primary` or `random`. Default: `random`.
+ * - `direction`: For `one-way`, `deaf` drops incoming packets and `mute` outgoing ones. Default: `either`.
+ * - `role`: Only partition nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
  */
 import type { FaultContext, Grudge } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
@@ -19,7 +20,7 @@ import { apart, bridge, deaf, halves, majoritiesRing, mute } from './grudge.ts';
 
 const shapes = ['halves', 'isolate-primary', 'isolate-random', 'majorities-ring', 'bridge', 'one-way'] as const;
 
-/** Who is hit, in words, and what each node drops. */
+/** A partition: the affected nodes, its description and the packets to drop. */
 interface Cut {
   readonly nodes: readonly NodeId[];
   readonly what: string;
@@ -28,15 +29,15 @@ interface Cut {
 
 export const partition = defineNemesis({
   name: 'partition',
-  about: 'cuts the network between nodes: halves, one node alone, overlapping majorities, a bridge, one way only',
+  about: 'partitions the network: into halves, around one node, as a ring or bridge, or one-way',
   needs: ['cut'],
   options: ['shape', 'companions', 'spare', 'node', 'of', 'direction', 'role', 'patienceMs'],
   async inject(context, options) {
     const wanted = choiceOption(options, 'shape', [...shapes, 'random'], 'halves');
     const nodes = candidates(context.cluster, options);
-    if (nodes.length < 2) return skipped(context, `${nodes.length} nodes have no network between them`);
+    if (nodes.length < 2) return skipped(context, `a partition needs at least 2 nodes (found ${nodes.length})`);
     const shape = wanted === 'random' ? context.random.pick(shapesFor(nodes.length)) : wanted;
-    const cut = await draw[shape](context, nodes, options);
+    const cut = await builders[shape](context, nodes, options);
     if (cut === undefined) return undefined;
     context.record(cut.nodes, cut.what);
     await context.inflict(context.cluster.inject({ kind: 'cut', grudge: cut.grudge }));
@@ -44,34 +45,35 @@ export const partition = defineNemesis({
   },
 });
 
-/** Those that so many nodes can have. */
+/** The shapes that are possible with `count` nodes. */
 const shapesFor = (count: number): readonly (typeof shapes)[number][] =>
   shapes.filter((shape) => (shape === 'majorities-ring' ? count >= 4 : shape !== 'bridge' || count >= 3));
 
-type Drawing = (context: FaultContext, nodes: readonly NodeId[], options: JsonObject) => Promise<Cut | undefined>;
+type CutBuilder = (context: FaultContext, nodes: readonly NodeId[], options: JsonObject) => Promise<Cut | undefined>;
 
-const draw: Readonly<Record<(typeof shapes)[number], Drawing>> = {
-  halves: async (context, nodes) => parted(nodes, halves(nodes, context.random)),
+const builders: Readonly<Record<(typeof shapes)[number], CutBuilder>> = {
+  halves: async (context, nodes) => split(nodes, halves(nodes, context.random)),
   'isolate-primary': async (context, nodes, options) => {
     const primary = await findPrimary(context, options);
-    return primary === undefined ? undefined : alone(context, primary, nodes, options);
+    return primary === undefined ? undefined : isolate(context, primary, nodes, options);
   },
   'isolate-random': async (context, nodes, options) => {
-    if (options.node !== undefined) return alone(context, choiceOption(options, 'node', nodes, ''), nodes, options);
+    if (options.node !== undefined) return isolate(context, choiceOption(options, 'node', nodes, ''), nodes, options);
     const spared = choiceOption(options, 'spare', ['nobody', 'primary'], 'nobody') === 'primary';
     const primary = spared ? await findPrimary(context, options) : undefined;
     if (spared && primary === undefined) return undefined;
-    return alone(context, context.random.pick(nodes.filter((node) => node !== primary)), nodes, options);
+    return isolate(context, context.random.pick(nodes.filter((node) => node !== primary)), nodes, options);
   },
   'majorities-ring': async (context, nodes) => {
     const grudge = majoritiesRing(nodes, context.random);
-    if (grudge === undefined) return skipped(context, `${nodes.length} nodes have no ring of different majorities`);
-    const what = nodes.map((node) => `${node} hears ${heard(nodes, grudge, node)}`).join(', ');
+    if (grudge === undefined)
+      return skipped(context, `a majorities ring needs at least 4 nodes (found ${nodes.length})`);
+    const what = nodes.map((node) => `${node} sees ${visibleFrom(nodes, grudge, node)}`).join(', ');
     return { nodes, what, grudge };
   },
   bridge: async (context, nodes) => {
     const drawn = bridge(nodes, context.random);
-    if (drawn === undefined) return skipped(context, `${nodes.length} nodes are too few for a bridge`);
+    if (drawn === undefined) return skipped(context, `a bridge needs at least 3 nodes (found ${nodes.length})`);
     const { grudge, middle, groups } = drawn;
     return { nodes, what: `${braced(nodes, groups[0])} — ${middle} — ${braced(nodes, groups[1])}`, grudge };
   },
@@ -83,7 +85,7 @@ const draw: Readonly<Record<(typeof shapes)[number], Drawing>> = {
     const isDeaf = direction === 'deaf' || (direction === 'either' && context.random.chance(0.5));
     return {
       nodes: [node],
-      what: isDeaf ? `${node} hears nobody` : `nobody hears ${node}`,
+      what: isDeaf ? `${node} cannot receive` : `${node} cannot send`,
       grudge: isDeaf ? deaf(node, nodes) : mute(node, nodes),
     };
   },
@@ -94,14 +96,14 @@ function skipped(context: FaultContext, reason: string): undefined {
   return undefined;
 }
 
-function alone(context: FaultContext, node: NodeId, nodes: readonly NodeId[], options: JsonObject): Cut {
+function isolate(context: FaultContext, node: NodeId, nodes: readonly NodeId[], options: JsonObject): Cut {
   const others = context.random.shuffle(nodes.filter((other) => other !== node));
   const companions = others.slice(0, numberOption(options, 'companions', 0));
   const side = [node, ...companions];
-  return { ...parted(nodes, [side, others.slice(companions.length)]), nodes: inOrder(nodes, side) };
+  return { ...split(nodes, [side, others.slice(companions.length)]), nodes: inOrder(nodes, side) };
 }
 
-const parted = (nodes: readonly NodeId[], groups: readonly (readonly NodeId[])[]): Cut => ({
+const split = (nodes: readonly NodeId[], groups: readonly (readonly NodeId[])[]): Cut => ({
   nodes,
   what: groups.map((group) => braced(nodes, group)).join(' | '),
   grudge: apart(groups),
@@ -109,5 +111,5 @@ const parted = (nodes: readonly NodeId[], groups: readonly (readonly NodeId[])[]
 
 const braced = (nodes: readonly NodeId[], group: readonly NodeId[]): string => `{${inOrder(nodes, group).join(' ')}}`;
 
-const heard = (nodes: readonly NodeId[], grudge: Grudge, node: NodeId): string =>
+const visibleFrom = (nodes: readonly NodeId[], grudge: Grudge, node: NodeId): string =>
   nodes.filter((other) => other !== node && !(grudge.get(node) ?? []).includes(other)).join(' ');

@@ -1,141 +1,140 @@
 /**
- * One partition after the other, aimed at whoever leads: cut off until another leads, and back again before that one is cut
- * off in turn. What a change of leaders leaves behind comes to light when a former leader is elected again, and that takes
- * many changes in a short time.
+ * Repeatedly isolates the leader until another is elected, then heals and isolates the new one. Some bugs only appear
+ * when a former leader is re-elected, which takes many leader changes in a short time.
  *
- * It learns how long an election takes, and then slows packets by a part of that, and keeps two of the others from hearing
- * each other. So both stand for the same term, or lead in it, and neither knows of the other.
+ * After measuring how long an election takes, it also delays packets by a fraction of that time and separates two of
+ * the remaining nodes, so that both run for the same term without knowing of each other. If no leader can be found, it
+ * uses random shapes of `partition`, alternating between short and long ones.
  *
- * Option: `role`, only nodes of this role are parted. Where nobody leads, or nobody can tell who does, the partitions are of all shapes (`partition`), short and long by turns.
+ * - `role`: Only partition nodes with this role. Default: any role.
  */
 import type { ActiveFault, FaultContext } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { Nanos, NodeId } from '../../harness/core/model/types.ts';
-import { candidates, endOf, primaryOf } from '../aim.ts';
+import { candidates, endOf, primaryOf, sleepUnlessOver } from '../aim.ts';
 import { apart } from './grudge.ts';
 import { partition } from './partition.ts';
 
 const ms: Nanos = 1_000_000;
-const pollEvery: Nanos = 30 * ms;
-/** So long somebody who leads is waited for: at first, when nobody was found once, and when nobody was found again. */
-const patience: readonly Nanos[] = [1000 * ms, 3000 * ms, 300 * ms];
+const pollInterval: Nanos = 30 * ms;
+/** How long to wait for a leader after 0, 1 and more consecutive misses. */
+const leaderTimeouts: readonly Nanos[] = [1000 * ms, 3000 * ms, 300 * ms];
 const longestElection: Nanos = 5000 * ms;
 
 export const partitions = defineNemesis({
   name: 'partitions',
-  about: 'one partition after the other: whoever leads is cut off until another does, again and again',
+  about: 'repeatedly isolates the leader until another one is elected',
   needs: ['cut', 'slow'],
   options: ['role'],
   async inject(context, options) {
     const nodes = candidates(context.cluster, options);
     if (nodes.length < 2) {
-      context.skip('one node has no network between nodes');
+      context.skip('a single node has no links to other nodes');
       return undefined;
     }
-    context.record(nodes, 'whoever leads is cut off until another does, again and again');
-    // The first one here, so that its evidence is that of the whole.
-    return endOf(changing(context, await open(context, nodes, undefined, 0), nodes));
+    context.record(nodes, 'isolating each new leader');
+    // Start the first partition before returning, to provide the fault's evidence.
+    return endOf(partitionRepeatedly(context, await startPartition(context, nodes, undefined, 0), nodes));
   },
 });
 
-/** A partition that stands, and who was cut off, if that is known. */
-interface Standing {
+interface ActivePartition {
   readonly faults: readonly ActiveFault[];
-  /** What slows the packets that still get through. */
-  readonly slowness?: ActiveFault | undefined;
+  /** The packet delay that accompanies the partition. */
+  readonly slowdown?: ActiveFault | undefined;
+  /** The isolated leader, if one was found. */
   readonly deposed?: NodeId;
   readonly since: Nanos;
 }
 
-async function changing(context: FaultContext, first: Standing, nodes: readonly NodeId[]): Promise<void> {
+async function partitionRepeatedly(
+  context: FaultContext,
+  first: ActivePartition,
+  nodes: readonly NodeId[],
+): Promise<void> {
   const { cluster, random, over } = context;
-  const sleep = (least: number, most: number): Promise<void> => pause(context, random.int(least * ms, most * ms));
-  let standing = first;
+  const sleep = (min: number, max: number): Promise<void> =>
+    sleepUnlessOver(context, random.int(min * ms, max * ms), pollInterval);
+  let current = first;
   let election: Nanos | undefined;
   let misses = first.deposed === undefined ? 1 : 0;
   while (!over()) {
-    const { deposed, since } = standing;
+    const { deposed, since } = current;
     if (deposed === undefined) {
-      // Every other one is as long as Maelstrom's are on the average, so that nodes and clients give each other up.
+      // Every second partition is about as long as Maelstrom's, so that nodes and clients time out.
       await (misses % 2 === 1 ? sleep(1000, 2000) : sleep(5000, 15_000));
     } else {
       const limit = election === undefined ? longestElection : Math.min(longestElection, 3 * election);
-      const next = await leader(context, since, limit, deposed);
-      // The shortest, since slow packets make them longer, and these are slowed by it.
+      const next = await waitForLeader(context, since, limit, deposed);
+      // Keep the minimum. The packet delay is derived from it and lengthens elections, which would feed back.
       if (next !== undefined) election = Math.min(election ?? Infinity, cluster.now() - since);
-      // Both sides take requests for a while, and one of them in vain: as many as can be.
-      await standing.slowness?.heal();
+      // Let both sides accept as many requests as possible, although one side cannot commit them.
+      await current.slowdown?.heal();
       await sleep(300, 900);
     }
-    for (const active of [...standing.faults].reverse()) await active.heal();
+    for (const active of [...current.faults].reverse()) await active.heal();
     await sleep(100, 700);
     if (over()) return;
-    standing = await open(context, nodes, election, misses);
-    misses = standing.deposed === undefined ? misses + 1 : 0;
+    current = await startPartition(context, nodes, election, misses);
+    misses = current.deposed === undefined ? misses + 1 : 0;
   }
 }
 
-async function open(
+async function startPartition(
   context: FaultContext,
   nodes: readonly NodeId[],
   election: Nanos | undefined,
   misses: number,
-): Promise<Standing> {
+): Promise<ActivePartition> {
   const { cluster, random } = context;
-  const wait = patience[Math.min(misses, 2)] as Nanos;
-  const leading = nodes.length < 3 ? undefined : await leader(context, undefined, wait);
+  const wait = leaderTimeouts[Math.min(misses, 2)] as Nanos;
+  const leader = nodes.length < 3 ? undefined : await waitForLeader(context, undefined, wait);
   const faults: ActiveFault[] = [];
   const inflict = async (pending: Promise<ActiveFault>): Promise<ActiveFault> => {
     const active = await context.inflict(pending);
     faults.push(active);
     return active;
   };
-  if (leading === undefined) {
+  if (leader === undefined) {
     const shapes = ['halves', 'isolate-random', 'one-way', ...(nodes.length > 3 ? ['majorities-ring', 'bridge'] : [])];
     const shape = nodes.length < 3 ? 'halves' : random.pick(shapes);
     await partition.inject({ ...context, inflict, record: () => {} }, { shape });
     return { faults, since: cluster.now() };
   }
-  const others = random.shuffle(nodes.filter((node) => node !== leading));
-  const grudge = new Map(apart([[leading], others]));
-  let slowness: ActiveFault | undefined;
+  const others = random.shuffle(nodes.filter((node) => node !== leader));
+  const grudge = new Map(apart([[leader], others]));
+  let slowdown: ActiveFault | undefined;
   if (election !== undefined && random.chance(0.7)) {
-    const [one, other, ...voters] = others as [NodeId, NodeId, ...NodeId[]];
-    // Of three nodes the two that are left have to hear each other, or nobody leads.
+    const [rivalA, rivalB, ...voters] = others as [NodeId, NodeId, ...NodeId[]];
+    // In a cluster of three, the two remaining nodes must stay connected to elect a leader.
     const rivals = voters.length > 1;
     if (rivals) {
-      grudge.set(one, [leading, other]);
-      grudge.set(other, [leading, one]);
+      grudge.set(rivalA, [leader, rivalB]);
+      grudge.set(rivalB, [leader, rivalA]);
     }
-    // Those whose requests for votes come late are rarely elected, and the rivals have time to stand both.
+    // Delayed nodes rarely win an election, which gives both rivals time to become candidates.
     const delay = Math.round(election / (rivals ? 4 : 8));
-    slowness = await inflict(
+    slowdown = await inflict(
       cluster.inject({ kind: 'slow', nodes: rivals ? voters : nodes, mean: delay, jitter: delay }),
     );
   }
   await inflict(cluster.inject({ kind: 'cut', grudge }));
-  return { faults, slowness, deposed: leading, since: cluster.now() };
+  return { faults, slowdown, deposed: leader, since: cluster.now() };
 }
 
-/** Who leads, by what happened since then, but for one; undefined where that is not known in time. */
-async function leader(
+/** Waits up to `limit` for a leader other than `except`. `since` is passed to `primaryOf`. */
+async function waitForLeader(
   { cluster, over }: FaultContext,
   since: Nanos | undefined,
   limit: Nanos,
-  but?: NodeId,
+  except?: NodeId,
 ): Promise<NodeId | undefined> {
   const end = cluster.now() + limit;
   while (!over()) {
     const found = await primaryOf(cluster, since);
-    if (found !== undefined && found !== but) return found;
+    if (found !== undefined && found !== except) return found;
     if (cluster.now() >= end) return undefined;
-    await cluster.sleep(pollEvery);
+    await cluster.sleep(pollInterval);
   }
   return undefined;
-}
-
-/** Ends early when the fault does. */
-async function pause({ cluster, over }: FaultContext, time: Nanos): Promise<void> {
-  const end = cluster.now() + time;
-  while (!over() && cluster.now() < end) await cluster.sleep(Math.min(pollEvery, end - cluster.now()));
 }

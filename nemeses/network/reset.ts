@@ -1,20 +1,29 @@
-/** Connections break: to clients, who cannot know what became of their requests, and between nodes. Over and over until the end. */
+/**
+ * Repeatedly resets the connections of nodes to their clients and peers. Requests in flight have an unknown outcome.
+ *
+ * - `everyMs`: Time between resets, in milliseconds. Default: 200.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ */
+import { formatDuration } from '../../harness/core/measure/format.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
-import { aim, aimOptions, endOf } from '../aim.ts';
+import { endOf, selectionOptions, selectNodes } from '../aim.ts';
 import { durationOption } from '../options.ts';
 
-/** Options besides those of `aim`: `everyMs` (200). */
 export const reset = defineNemesis({
   name: 'reset',
-  about: "breaks nodes' connections to clients and to each other, over and over",
+  about: 'repeatedly resets the client and peer connections of nodes',
   needs: ['reset'],
-  options: [...aimOptions, 'everyMs'],
+  options: [...selectionOptions, 'everyMs'],
   async inject(context, options) {
     const { cluster } = context;
     const every = durationOption(options, 'everyMs', 200);
-    const nodes = await aim(context, options);
+    const nodes = await selectNodes(context, options);
     if (nodes === undefined) return undefined;
-    context.record(nodes, `connections of ${nodes.join(' ')} broken every ${every / 1e6} ms`);
+    context.record(nodes, `connections of ${nodes.join(' ')} every ${formatDuration(every)}`);
     const loop = async (): Promise<void> => {
       while (!context.over()) {
         await context.inflict(cluster.inject({ kind: 'reset', nodes }));

@@ -1,53 +1,64 @@
 /**
- * Faults between nodes and the services that they ask (Maelstrom's `lin-kv` and the like). A partition of the nodes does not
- * touch these ways, so whoever wants to know what a program does without an answer says so.
+ * Faults between nodes and the services that they call, such as Maelstrom's `lin-kv`. Partitions do not affect these
+ * links.
  *
- * Options besides those of `aim`, which say whose requests are meant: `how`:
- * - `cut`: nothing gets through in either direction;
- * - `deaf`: requests are carried out, and the answers are lost;
- * - `slow`: answers to everybody are late by `meanMs` (1000) ± `jitterMs` (900), and so at times later than anybody waits;
- * - `loss`: of all answers to everybody `share` (0.3) are lost, so that a program gets as far as its second request;
- * - `any` (the default): one of these.
+ * `cut` drops all traffic between the selected nodes and the services. `deaf` delivers their requests but drops the
+ * replies. `slow` delays the replies to all nodes, sometimes beyond their timeouts. `loss` drops only some replies to
+ * all nodes, so that a program can get past its first request.
+ *
+ * - `how`: `cut`, `deaf`, `slow`, `loss`, or `any` for a random one. Default: `any`.
+ * - `meanMs`: For `slow`, the mean delay, in milliseconds. Default: 1,000.
+ * - `jitterMs`: For `slow`, the maximum deviation from the mean, in milliseconds. Default: 900.
+ * - `share`: For `loss`, the fraction of replies to drop, from 0 to 1. Default: 0.3.
+ * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
+ * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
+ * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
+ * - `role`: Only pick nodes with this role. Default: any role.
+ * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
  */
+import { formatDuration, percent } from '../../harness/core/measure/format.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
-import { aim, aimOptions } from '../aim.ts';
+import { selectionOptions, selectNodes } from '../aim.ts';
 import { choiceOption, durationOption, numberOption } from '../options.ts';
 
-const ways = ['cut', 'deaf', 'slow', 'loss'] as const;
+const modes = ['cut', 'deaf', 'slow', 'loss'] as const;
 
 export const services = defineNemesis({
   name: 'services',
-  about: 'keeps nodes from the services that they ask: cut off, answers lost, or late',
+  about: 'drops or delays traffic between nodes and the services that they call',
   needs: [],
-  options: [...aimOptions, 'how', 'meanMs', 'jitterMs', 'share'],
+  options: [...selectionOptions, 'how', 'meanMs', 'jitterMs', 'share'],
   async inject(context, options) {
     const { services } = context.cluster;
     if (services === undefined) {
-      context.skip('cannot reach services here: only programs have them (`-w process`)');
+      context.skip('cannot reach services here: they only exist in the process world (`-w process`)');
       return undefined;
     }
-    const wanted = choiceOption(options, 'how', [...ways, 'any'], 'any');
-    const how = wanted === 'any' ? context.random.pick(ways) : wanted;
+    const wanted = choiceOption(options, 'how', [...modes, 'any'], 'any');
+    const how = wanted === 'any' ? context.random.pick(modes) : wanted;
     const slow = {
       kind: 'slow',
       mean: durationOption(options, 'meanMs', 1000),
       jitter: durationOption(options, 'jitterMs', 900),
     } as const;
     if (how === 'slow') {
-      context.record(context.cluster.nodes, `answers of services late by ${slow.mean / 1e6} ± ${slow.jitter / 1e6} ms`);
+      context.record(
+        context.cluster.nodes,
+        `replies delayed by ${formatDuration(slow.mean)} ± ${formatDuration(slow.jitter)}`,
+      );
       await context.inflict(services.inject({ ...slow, nodes: services.names }));
       return undefined;
     }
     if (how === 'loss') {
       const share = Math.min(1, numberOption(options, 'share', 0.3));
-      context.record(context.cluster.nodes, `${Math.round(share * 100)} % of the services' answers are lost`);
+      context.record(context.cluster.nodes, `${percent(share)} of replies lost`);
       await context.inflict(services.inject({ kind: 'loss', share, nodes: services.names }));
       return undefined;
     }
-    const nodes = await aim(context, options);
+    const nodes = await selectNodes(context, options);
     if (nodes === undefined) return undefined;
-    const told = how === 'cut' ? 'cannot reach any service' : 'hears no answer of a service';
-    context.record(nodes, `${nodes.join(' ')} ${told}`);
+    const effect = how === 'cut' ? 'cannot reach any service' : 'cannot receive replies from services';
+    context.record(nodes, `${nodes.join(' ')} ${effect}`);
     const grudge = new Map(nodes.map((node) => [node, services.names]));
     if (how === 'cut') for (const service of services.names) grudge.set(service, nodes);
     await context.inflict(services.inject({ kind: 'cut', grudge }));

@@ -1,4 +1,4 @@
-/** Whether a node that lost its data has it again: asked of all nodes, and read by the target. */
+/** Builds `Cluster.hasCaughtUp`: inspects every node and lets the target compare their states. */
 
 import type { Target } from '../model/target.ts';
 import type { NodeId } from '../model/types.ts';

@@ -1,8 +1,8 @@
 /**
- * What a nemesis may lay hands on, and what it owes: every fault comes with the way to heal it, and both bring evidence.
+ * The interface between nemeses and the cluster under test. Every injected fault can be healed, and both injecting and
+ * healing return evidence that they took effect.
  *
- * These are promises in both worlds. In the simulator they resolve without virtual time passing,
- * except for `sleep`, which the scheduler drives.
+ * The methods are asynchronous in every world. In the simulator, only `sleep` advances virtual time.
  */
 
 import type { Evidence, Json, JsonObject, Nanos, NodeId, WorldKind } from '../model/types.ts';
@@ -13,138 +13,172 @@ import type { Load, LoadAbility } from './load.ts';
 
 export type * from './faults.ts';
 
-/** What a process asks of its disk and may die of; reading leaves nothing behind. */
+/** The disk operations at which a crash can be injected. Reads change nothing and are not included. */
 export const diskOperations = ['append', 'write', 'truncate', 'rename', 'remove', 'sync', 'sync-directory'] as const;
 export type DiskOperation = (typeof diskOperations)[number];
 
 /**
- * `before`: the operation is not done. `midway`: of a write only a part is there, a sync is under way and not done.
- * `after`: it is done, and the process does not hear of it.
+ * When the process dies, relative to a disk operation.
+ *
+ * - `before`: The operation has not started.
+ * - `midway`: A write is partly done, or a sync has started but not finished.
+ * - `after`: The operation is done, but the process has not been notified.
  */
 export const crashMoments = ['before', 'midway', 'after'] as const;
 export type CrashMoment = (typeof crashMoments)[number];
 
-/** A point in the work of disks at which machines die. */
+/** The disk operation at which `Cluster.trap` crashes its nodes. */
 export interface CrashPoint {
-  /** The how many-th operation it is, from 1, since the trap was set; those of all its nodes are counted together. */
+  /** Crash at the Nth matching operation after the trap is set. Counted from 1, across all nodes of the trap. */
   readonly operation: number;
+  /** When to crash, relative to that operation. */
   readonly moment: CrashMoment;
-  /** Only operations of these kinds count. */
+  /** Only count these kinds of operation. Default: all. */
   readonly kinds?: readonly DiskOperation[];
-  /** Only files whose names match count; a directory has no name. */
+  /** Only count files whose name matches. The directory has the empty name. Default: all. */
   readonly file?: RegExp;
-  /** Whether the processes are killed, or their machines lose their power. */
+  /** `kill` kills the process. `power` also loses unsynced data. */
   readonly by: 'kill' | 'power';
 }
 
-/** Set, and not yet sprung. */
+/** An armed crash point. */
 export interface Trap {
-  /** When it springs; never where it does not. */
+  /** Resolves when the nodes crash. Stays pending if they never reach the crash point. */
   readonly sprung: Promise<ActiveFault>;
-  /** Takes it away. Returns how many operations have counted. */
+  /** Removes the trap and returns the number of operations that it counted. */
   disarm(): number;
 }
 
-/** A fault that is in force: `heal` undoes it, once, and proves that it did. */
+/** A fault that has been injected and not yet healed. */
 export interface ActiveFault {
+  /** Whether the injection took effect, and how that was verified. */
   readonly evidence: Evidence;
-  /** What it came to while it stood, where that can be told only then: asked for once, just before it is healed. */
+  /** Evidence that is only available at the end of the fault. Called once, just before `heal`. */
   effect?(): Evidence;
+  /** Undoes the fault and verifies the result. Further calls return the same evidence. */
   heal(): Promise<Evidence>;
 }
 
+/** A snapshot of one node, as reported by the node. */
 export interface Inspection {
+  /** The value of `Node.inspect` or `System.inspect`. */
   readonly state: Json;
+  /** Counters and gauges by name. */
   readonly metrics: Readonly<Record<string, number>>;
+  /** Set if the node considers itself the leader. */
   readonly leads?: { readonly term: number };
 }
 
-/** Who belongs to the cluster, and how an operator changes that. */
+/** Reads and changes cluster membership, as an operator would. */
 export interface Administration {
-  /** Those who belong to it; who was asked to join or to leave counts as if it had. */
+  /** The current members. A requested join or leave counts as completed. */
   members(): readonly NodeId[];
-  /** Members and spares that no fault has moved: they are where they began, and stay there. */
+  /** The members and spares whose membership no active fault has changed. */
   settled(): readonly NodeId[];
   /**
-   * Has a node join or leave. Asks until a quorum says that it is so, or until it is given up; whatever came of it, healing
-   * brings the node back to where it began, and takes as long as that takes.
+   * Asks the cluster to add or remove a node, and retries until a quorum confirms it or `givenUp` returns true. In
+   * either case, healing restores the node's original membership, however long that takes.
    */
   move(node: NodeId, move: 'join' | 'leave', givenUp: () => boolean): Promise<ActiveFault>;
 }
 
+/** The running system under test, as a nemesis sees it. */
 export interface Cluster extends ClusterMethods {
+  /** Where the nodes run: `sim`, `docker` or `process`. */
   readonly world: WorldKind;
+  /** All node IDs, in a fixed order. */
   readonly nodes: readonly NodeId[];
+  /** The role of each node, from `Target.roles`. */
   readonly roles: Readonly<Record<NodeId, string>>;
-  /** What can be done here, and by which means; `undefined` value never occurs: an absent key cannot be done. */
+  /** The faults that this cluster supports, each with a description of how it is injected. */
   readonly can: ReadonlyMap<Capability, string>;
-  /** Why an absent capability is absent. */
+  /** The faults that this cluster does not support, each with the reason. */
   readonly cannot: ReadonlyMap<Capability, string>;
+  /** Nanoseconds since the run started. */
   now(): Nanos;
+  /** Waits for `duration` nanoseconds, of virtual time in the simulator. */
   sleep(duration: Nanos): Promise<void>;
-  /** What the node says of itself; undefined when it is down, paused or does not answer in time. */
+  /** Asks a node for its state. Resolves to `undefined` if the node is down, paused or does not answer in time. */
   inspect(node: NodeId): Promise<Inspection | undefined>;
-  /** Whether a node that lost its data has it again; absent where the target cannot tell. */
+  /** Whether a node that lost its data has recovered it. Only present if the target defines `hasCaughtUp`. */
   hasCaughtUp?(node: NodeId): Promise<boolean>;
-  /** Injects one fault. It stands until it is healed, and others may stand beside it. */
+  /**
+   * Injects a fault, which stays active until it is healed. Faults may overlap.
+   *
+   * @example await context.inflict(cluster.inject({ kind: 'kill', nodes: ['n1'] }));
+   */
   inject(fault: FaultSpec): Promise<ActiveFault>;
   /**
-   * Who leads, as far as the traffic since then (a second ago) shows: the node at one end of nearly all messages. There where
-   * nodes do not say it themselves.
+   * Infers the leader from traffic: the node that sent or received nearly all messages. Only present if nodes do not
+   * report leadership themselves.
+   *
+   * @param since Start of the interval to examine, in nanoseconds. Default: 1 s ago.
    */
   hub?(since?: Nanos): NodeId | undefined;
-  /** Starts those that have died by themselves and that no fault holds down, as a supervisor does. Undefined where there is none. */
+  /**
+   * Restarts nodes that crashed on their own, as a supervisor would, unless a fault keeps them down. Resolves to
+   * `undefined` if there was nothing to restart.
+   */
   restart(nodes: readonly NodeId[]): Promise<Evidence | undefined>;
-  /** Hits all of the nodes at once when their work on their disks comes to this point. */
+  /** Crashes all of `nodes` together when their disk activity reaches `point`. */
   trap(nodes: readonly NodeId[], point: CrashPoint): Promise<Trap>;
   /**
-   * Cuts the node's power while it writes: of what it was writing to that file, and had not synced, only a first part is there
-   * when it starts again. Undefined where it writes nothing for two seconds.
+   * Cuts a node's power during a write, so that only a prefix of the unsynced data in that file survives. Resolves to
+   * `undefined` if the node writes nothing for 2 s.
    */
   tearWrite(node: NodeId): Promise<ActiveFault | undefined>;
-  /** There where `can` has `membership`. */
+  /** Membership changes. Only present if `can` has `membership`. */
   readonly administration?: Administration;
-  /** Where the nodes ask services: these, and the way between them and the nodes. Only programs have them. */
+  /** The services that nodes call, and the network in between. Only present in the `process` world. */
   readonly services?: { readonly names: readonly string[] } & Pick<Cluster, 'inject'>;
 }
 
+/** The first argument of a nemesis's `inject` function. */
 export interface FaultContext {
+  /** The system under test. */
   readonly cluster: Cluster;
-  /** The run's own clients. */
+  /** Controls the workload's clients. */
   readonly load: Load;
+  /** This fault's own random stream, derived from the seed. */
   readonly random: Random;
-  /** Opens the fault's record; called once, when the target is known. */
+  /** Records the affected nodes and a short description in the history. Call it once the nodes are chosen. */
   record(nodes: readonly NodeId[], what: string): void;
-  /** Keeps the active fault's evidence, and heals it with the fault in reverse order. Returns it for those who heal early. */
+  /**
+   * Records the evidence of an injected fault and heals it when the nemesis ends, last fault first. Returns the fault
+   * so that it can be healed earlier.
+   */
   inflict(active: Promise<ActiveFault>): Promise<ActiveFault>;
-  /** Says why there is nothing to hit, such as "nobody leads". The fault is recorded as skipped. */
+  /** Records the fault as skipped, with a reason such as "no leader found". */
   skip(reason: string): void;
-  /** True when the fault must end now: its time is over or the run is being interrupted. Loops look at it. */
+  /** True once the fault's duration has elapsed or the run is interrupted. Loops must check it. */
   over(): boolean;
 }
 
-/** Heals everything that the nemesis injected and that still stands. */
+/** Heals whatever the nemesis injected that is still active. */
 export type Heal = () => Promise<void>;
 
 /**
- * Injects now, and returns how to heal: it cannot be forgotten. Most nemeses leave that to `inflict` and return nothing; one that
- * loops in the background returns its own, which runs first.
+ * Injects a fault. Most nemeses pass their faults to `inflict`, which heals them, and return `undefined`. A nemesis
+ * that loops in the background returns its own `Heal`, which runs first.
  */
 export type Inject = (context: FaultContext, options: JsonObject) => Promise<Heal | undefined>;
 
+/** The description of a nemesis. */
 export interface NemesisFacts {
+  /** The name used in fault plans and on the command line. */
   readonly name: string;
+  /** Required capabilities. If one is missing, the fault is skipped. */
   readonly needs: readonly (Capability | LoadAbility)[];
-  /** One line for `list` and for the report. */
+  /** A one-line description for `pitchpole list` and the report. */
   readonly about: string;
-  /** The names of its options: others are refused before anything runs. Whatever is given is passed on where they are not said. */
+  /** The accepted option names. Any other option is rejected before the run. Default: accept all. */
   readonly options?: readonly string[];
 }
 
-/** `hit` is the former name of `inject`; nemeses that have it go on working. */
+/** A named fault injector. `strike` is a deprecated alias of `inject`. */
 export type Nemesis = NemesisFacts & ({ inject: Inject; strike?: Inject } | { inject?: undefined; strike: Inject });
 
-/** What `defineNemesis` makes of one: it can be called by either name. */
+/** A nemesis returned by `defineNemesis`, which has both `inject` and its deprecated alias. */
 export type DefinedNemesis<T extends Nemesis = Nemesis> = T & { readonly inject: Inject; readonly strike: Inject };
 
 export const injectionOf = (nemesis: Nemesis): Inject => nemesis.inject ?? nemesis.strike;

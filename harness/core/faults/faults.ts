@@ -1,109 +1,117 @@
 /**
- * Every kind of fault, as data: what is done, to whom, and how much of it. A new kind is a line here, its injection in each
- * world that can do it, and a nemesis that says when it happens.
+ * Every kind of fault, as data. To add a kind, declare it here, implement it in each world that can support it, and
+ * write a nemesis that injects it.
  */
 
 import type { JsonObject, Nanos, NodeId } from '../model/types.ts';
 import type { ActiveFault } from './cluster.ts';
 
-/** What befalls packets that a node sends to other nodes. Shares are probabilities, packet by packet. */
+/** A fault in the packets that a node sends to other nodes. `share` is a probability per packet, from 0 to 1. */
 export type Disturbance =
+  /** Delays every packet by `mean` ± `jitter` nanoseconds. */
   | { readonly kind: 'slow'; readonly mean: Nanos; readonly jitter: Nanos }
+  /** Drops packets. */
   | { readonly kind: 'loss'; readonly share: number }
+  /** Delivers packets twice. */
   | { readonly kind: 'duplication'; readonly share: number }
-  /** So many are held back by so much, and overtaken. */
+  /** Delays packets by `by` nanoseconds, so that later ones overtake them. */
   | { readonly kind: 'reordering'; readonly share: number; readonly by: Nanos }
+  /** Limits throughput. Excess packets queue up. */
   | { readonly kind: 'bandwidth'; readonly bytesPerSecond: number }
-  /** A value inside the message is changed, and nobody notices but the receiver. */
+  /** Silently changes a value inside a message. */
   | { readonly kind: 'corruption'; readonly share: number };
 
-/** What a disk does to a running process. */
+/** A disk fault under a running process. `share` is a probability per sync, from 0 to 1. */
 export type DiskFault =
   /** Writes fail with ENOSPC. */
   | { readonly kind: 'disk-full' }
   /** Writes fail with EROFS. */
   | { readonly kind: 'disk-read-only' }
-  /** Each sync takes so much longer. */
+  /** Each sync takes `by` nanoseconds longer. */
   | { readonly kind: 'disk-slow'; readonly by: Nanos }
-  /** This share of all syncs fails with EIO. */
+  /** Syncs fail with EIO. */
   | { readonly kind: 'disk-error'; readonly share: number }
-  /** This share of all syncs is acknowledged and not done: a write cache that lies. */
+  /** Syncs report success without making the data durable. */
   | { readonly kind: 'disk-ignores-sync'; readonly share: number };
 
-/** What happens to bytes that are on the disk already. */
+/** Damage to data that is already on disk. */
 export type Corruption =
-  /** `byte`: of this one, counted from the file's beginning. */
+  /** `bit-flip` flips `bits` bits, in the byte at offset `byte`. Default: random bytes. */
   (
     | { readonly kind: 'bit-flip'; readonly bits: number; readonly byte?: number }
-    /** So many bytes are missing at the end of a file. */
+    /** Removes `bytes` bytes from the end of a file. */
     | { readonly kind: 'truncate'; readonly bytes: number }
   ) & {
-    /** Only files whose names match this regular expression. */
+    /** Only damage files whose name matches this regular expression. Default: any file. */
     readonly file?: string;
   };
 
+/** A resource limit on a process. */
 export type Limit =
-  /** Of one core. */
+  /** CPU time, as a fraction of one core. */
   | { readonly kind: 'cpu'; readonly share: number }
+  /** Memory, in bytes. */
   | { readonly kind: 'memory'; readonly bytes: number }
   /** Open file descriptors. */
   | { readonly kind: 'files'; readonly count: number };
 
-/** For each node, those whose packets it drops: one-way, as Jepsen's grudge. */
+/** Maps each node to the nodes whose packets it drops. One-directional, like a grudge in Jepsen. */
 export type Grudge = ReadonlyMap<NodeId, readonly NodeId[]>;
 
 interface OnNodes {
+  /** The nodes to inject the fault into. */
   readonly nodes: readonly NodeId[];
 }
 
-/** What happens to processes, whole. */
+/** A fault that affects a whole process. */
 type ProcessFault =
-  /** kill -9; written data stays. Healing starts the process again. */
+  /** SIGKILL. Written data is kept. Healing restarts the process. */
   | { readonly kind: 'kill' }
-  /** Asks the processes to end (SIGTERM) and waits until they have. Healing starts them again. */
+  /** Sends SIGTERM and waits for the process to exit. Healing restarts it. */
   | { readonly kind: 'stop' }
-  /** kill -9, and the data is gone. Healing starts the process on an empty disk. */
+  /** SIGKILL, then deletes all data. Healing restarts the process on an empty disk. */
   | { readonly kind: 'wipe' }
-  /** The machine goes dark: unsynced data is lost. Healing starts it again. */
+  /** Power loss: unsynced data is lost or torn. Healing restarts the process. */
   | { readonly kind: 'power' }
-  /** SIGSTOP; healing is SIGCONT. */
+  /** SIGSTOP. Healing sends SIGCONT. */
   | { readonly kind: 'pause' }
-  /** Breaks the nodes' connections, to clients and to each other; what was on its way is lost. There is nothing to heal. */
+  /** Resets connections to clients and peers, losing data in flight. There is nothing to heal. */
   | { readonly kind: 'reset' }
-  /** Kills the processes and damages what is on their disks; healing starts them on what is left. */
+  /** Kills the process and corrupts a file. Healing restarts the process on the corrupted data. */
   | { readonly kind: 'disk-rot'; readonly corruption: Corruption }
-  /** Takes so many of each node's connections for clients, and does nothing with them; healing gives them back. */
+  /** Opens `count` idle client connections to each node. Healing closes them. */
   | { readonly kind: 'connections'; readonly count: number }
-  /** Stops the processes and starts them from another image, with their data; healing takes them back, unless they stay there. */
+  /** Restarts the process from `image`, keeping its data. Healing rolls back, unless `isKept` is true. */
   | { readonly kind: 'upgrade'; readonly image: string; readonly isKept: boolean };
 
+/** The argument of `Cluster.inject`. */
 export type FaultSpec =
   | (OnNodes & (ProcessFault | Disturbance | DiskFault | Limit))
-  /** Drops packets between nodes as the grudge says; clients are not touched. */
+  /** Drops packets between nodes. Clients are not affected. */
   | { readonly kind: 'cut'; readonly grudge: Grudge }
-  /** Holds back what a grudge names, as a clogged pipe does; healing lets all of it through, in its order. */
+  /** Queues packets between nodes instead of dropping them. Healing delivers them in order. */
   | { readonly kind: 'hold'; readonly grudge: Grudge }
-  /** Adds `offset` to the node's wall clock; healing takes it away again. */
+  /** Adds `offset` nanoseconds to the node's wall clock. Healing subtracts them. */
   | { readonly kind: 'clock'; readonly node: NodeId; readonly offset: Nanos }
-  /** The node's wall clock runs fast (or slow, where negative) by so many parts per million; healing sets it right. */
+  /** Speeds up the node's wall clock by `ppm` parts per million, or slows it if negative. Healing corrects it. */
   | { readonly kind: 'drift'; readonly node: NodeId; readonly ppm: number }
-  /** An operator's command to a node, and the one that takes it back. */
+  /** Sends an operator command to a node. Healing sends `undo`. */
   | { readonly kind: 'control'; readonly node: NodeId; readonly command: JsonObject; readonly undo: JsonObject };
 
 export type FaultKind = FaultSpec['kind'];
 export type FaultOf<Kind extends FaultKind> = Extract<FaultSpec, { readonly kind: Kind }>;
 
-/** What a world may or may not be able to do here; a nemesis names its needs. The last three are no single fault. */
+/** Something that a nemesis can require of a world: a kind of fault, or one of three compound abilities. */
 export type Capability = FaultKind | 'membership' | 'crash-point' | 'torn-write';
 
-/** How a world injects each kind that it can. */
+/** A world's implementation of each kind of fault that it supports. */
 export type FaultTable = { readonly [Kind in FaultKind]?: (fault: FaultOf<Kind>) => Promise<ActiveFault> };
 
-/** One way in for all kinds: looks the fault up in the world's table. */
+/** Builds `Cluster.inject` from a world's fault table. */
 export const injectFrom =
   (table: FaultTable, cannot: ReadonlyMap<Capability, string>) =>
   async (fault: FaultSpec): Promise<ActiveFault> => {
     const inject = table[fault.kind] as ((fault: FaultSpec) => Promise<ActiveFault>) | undefined;
-    if (inject === undefined) throw new Error(`there is no fault ${fault.kind} here: ${cannot.get(fault.kind) ?? ''}`);
+    if (inject === undefined) throw new Error(`cannot inject ${fault.kind} here: ${cannot.get(fault.kind) ?? ''}`);
     return inject(fault);
   };

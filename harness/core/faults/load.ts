@@ -1,9 +1,9 @@
 /**
- * What a nemesis may do to the run's own clients: more of them, all at once, all after the same key. Unlike a cluster's
- * abilities these are the same in every world, because the clients are ours and not the target's.
+ * Lets a nemesis change the load: add clients, synchronize them or skew their keys. This works the same in every world,
+ * because the clients belong to the harness.
  *
- * All of it is the workload's own load. What the extra clients ask comes from the workload's generator
- * and stands in the history, so a checker sees every effect that it had, and nothing has to be ignored.
+ * Extra operations come from the workload's generator and are recorded in the history, so checkers see all of their
+ * effects.
  */
 
 import type { Skew } from '../generators/skew.ts';
@@ -13,31 +13,31 @@ import type { ActiveFault } from './cluster.ts';
 export type LoadAbility = 'overload' | 'key-skew' | 'herd';
 
 export interface Load {
-  /** By which means; an absent key cannot be done. */
+  /** The supported abilities, each with a description of how it works. */
   readonly can: ReadonlyMap<LoadAbility, string>;
-  /** Why an absent ability is absent. */
+  /** The unsupported abilities, each with the reason. */
   readonly cannot: ReadonlyMap<LoadAbility, string>;
-  /** Clients of the scenario. */
+  /** The number of clients in the scenario. */
   readonly clients: number;
-  /** Operations a second that the scenario asks for. */
+  /** The scenario's rate, in operations per second. */
   readonly rate: number;
   /**
-   * `factor` times the scenario's rate, whatever becomes of the operations (an open loop): as many clients more as that
-   * takes, at most `clients` in all. Of several surges the strongest counts.
+   * Multiplies the rate by `factor`, regardless of response times (an open loop). Adds clients as needed, up to a total
+   * of `clients`. If surges overlap, the largest applies.
    */
   surge(factor: number, clients: number): Promise<ActiveFault>;
-  /** Keys are drawn so; of several the last one counts. */
+  /** Changes the key distribution. If skews overlap, the latest applies. */
   skew(skew: Skew): Promise<ActiveFault>;
-  /** Clients ask for nothing until it is healed. */
+  /** Stops all clients from sending requests until healed. */
   hush(): Promise<ActiveFault>;
   /**
-   * Clients ask for nothing more until they are let go; more are added where fewer than `clients` are free. It took
-   * effect if at least once several of them went within `within`.
+   * Holds clients back until `go` is called, adding clients if fewer than `clients` are free. The fault took effect if,
+   * at least once, several of them sent a request within `within` nanoseconds.
    */
   gather(clients: number, within: Nanos): Promise<Herd>;
 }
 
 export interface Herd extends ActiveFault {
-  /** Every client that waits gets one operation, now; then they wait again. */
+  /** Lets every waiting client send one operation now, and then wait again. */
   go(): Promise<void>;
 }

@@ -1,10 +1,10 @@
 /**
- * The operator who has nodes join and leave a running cluster: asks whoever leads, and believes only what a quorum of the
- * members then says of itself. The same in every world, over the clients' port.
+ * Adds and removes nodes of a running cluster through the client port, in any world. Requests go to the leader, and a
+ * change only counts once a quorum of the members reports it.
  *
- * Nobody may know what became of a wish. An answer is lost, a leader falls with the change in its log,
- * and the next one commits it after all. So whoever was asked to move is brought back though it never seemed to have moved,
- * and only a leader of at least the term that was last asked can say that it is.
+ * A request that seems to have failed may still take effect: the reply can be lost, or the next leader can commit the
+ * entry. So healing reverts every requested change, and only trusts a leader whose term is at least the highest term
+ * contacted so far.
  */
 
 import type { Membership, Reply } from '../model/target.ts';
@@ -17,31 +17,30 @@ export interface Operator {
   readonly variant: VariantSettings;
   sleep(duration: Nanos): Promise<void>;
   inspect(node: NodeId): Promise<Inspection | undefined>;
-  /** Asks at a node's client port. */
+  /** Sends a request to a node's client port. */
   ask(node: NodeId, body: Json, timeout: Nanos): Promise<Reply>;
-  /** The world is gone, and nobody will ever answer. */
+  /** True once the world has shut down and no request can succeed. */
   closed(): boolean;
 }
 
-/** For `Cluster.can`. */
-export const membershipMeans = 'an operator asks whoever leads, where the target has members to change';
+/** The description in `Cluster.can`. */
+export const membershipMeans = 'sends join and leave requests to the leader, if the target supports them';
 
 type Move = 'join' | 'leave';
 
-/** Between two attempts, and for one of them. */
-const pause: Nanos = 50_000_000;
-const attempt: Nanos = 500_000_000;
+const retryDelay: Nanos = 50_000_000;
+const requestTimeout: Nanos = 500_000_000;
 
 export function createAdministration(operator: Operator): Administration {
   const { membership, nodes, variant, sleep, inspect, ask, closed } = operator;
   const first = membership.first(nodes, variant);
   const members = new Set(first);
-  /** How many faults keep each from where it began. */
+  /** The number of active faults that have changed each node's membership. */
   const moved = new Map<NodeId, number>();
-  /** The latest in which anybody was asked. */
+  /** The highest term of any leader contacted so far. */
   let term = 0;
 
-  const lookRound = async (): Promise<readonly (readonly [NodeId, Inspection])[]> => {
+  const inspectAll = async (): Promise<readonly (readonly [NodeId, Inspection])[]> => {
     const seen = await Promise.all(nodes.map((node) => inspect(node)));
     return nodes.flatMap((node, index) => {
       const inspection = seen[index];
@@ -51,7 +50,7 @@ export function createAdministration(operator: Operator): Administration {
 
   const findLeader = async (): Promise<NodeId | undefined> => {
     let leader: NodeId | undefined;
-    for (const [node, { leads }] of await lookRound()) {
+    for (const [node, { leads }] of await inspectAll()) {
       if (leads === undefined || leads.term < term) continue;
       term = leads.term;
       leader = node;
@@ -59,47 +58,52 @@ export function createAdministration(operator: Operator): Administration {
     return leader;
   };
 
-  /** In words, who says that the node is a member, or none: more than half of the latest members that so many know of. */
+  /** Describes the quorum that confirms the move, if any: a majority of the newest configuration that has one. */
   const confirm = async (node: NodeId, move: Move): Promise<string | undefined> => {
-    const known = new Map<number, { readonly members: readonly NodeId[]; readonly by: NodeId[] }>();
-    for (const [by, { state }] of await lookRound()) {
+    const byVersion = new Map<number, { readonly members: readonly NodeId[]; readonly by: NodeId[] }>();
+    for (const [by, { state }] of await inspectAll()) {
       const shown = membership.shown(state);
       if (shown?.members.includes(by) !== true) continue;
-      const same = known.get(shown.version) ?? { members: shown.members, by: [] };
-      known.set(shown.version, same);
-      same.by.push(by);
+      const group = byVersion.get(shown.version) ?? { members: shown.members, by: [] };
+      byVersion.set(shown.version, group);
+      group.by.push(by);
     }
-    const [latest] = [...known]
+    const [latest] = [...byVersion]
       .filter(([, { members, by }]) => by.length > members.length / 2)
-      .toSorted(([one], [other]) => other - one);
+      .toSorted(([a], [b]) => b - a);
     if (latest === undefined) return undefined;
-    const [, said] = latest;
-    if (said.members.includes(node) !== (move === 'join')) return undefined;
-    return `${said.by.join(' ')} say that the members are ${said.members.join(' ')}`;
+    const [, quorum] = latest;
+    if (quorum.members.includes(node) !== (move === 'join')) return undefined;
+    return `confirmed by ${quorum.by.join(' ')} (members: ${quorum.members.join(' ')})`;
   };
 
-  /** Asks until it is so. At each turn it is looked whether to go on. */
-  const bring = async (node: NodeId, move: Move, givenUp: () => boolean): Promise<Evidence & { asked: boolean }> => {
-    let because = 'there was no time for it';
+  /** Retries until the move is confirmed or `givenUp` returns true. */
+  const requestMove = async (
+    node: NodeId,
+    move: Move,
+    givenUp: () => boolean,
+  ): Promise<Evidence & { asked: boolean }> => {
+    let reason = 'the fault ended before the first attempt';
     let asked = false;
     while (!givenUp()) {
       const leader = await findLeader();
       if (leader === undefined) {
-        because = 'nobody led';
+        reason = 'no leader found';
       } else {
         asked = true;
-        const reply = await ask(leader, membership.request(move, node), attempt);
+        const reply = await ask(leader, membership.request(move, node), requestTimeout);
         const answer = reply.kind === 'answer' ? membership.answer(reply.body) : { done: false, because: reply.reason };
-        const said = answer.done ? await confirm(node, move) : undefined;
-        if (said !== undefined) return { took: true, how: `${leader} let ${node} ${move}, and ${said}`, asked };
-        because = answer.done ? 'no quorum of the members said so' : `${leader} said: ${answer.because}`;
+        const confirmation = answer.done ? await confirm(node, move) : undefined;
+        if (confirmation !== undefined)
+          return { took: true, how: `${leader} let ${node} ${move}, ${confirmation}`, asked };
+        reason = answer.done ? 'not confirmed by a quorum' : `request to ${leader} failed: ${answer.because}`;
       }
-      await sleep(pause);
+      await sleep(retryDelay);
     }
-    return { took: false, how: `${node} could not ${move}: ${because}`, asked };
+    return { took: false, how: `${node} could not ${move}: ${reason}`, asked };
   };
 
-  const place = (node: NodeId, move: Move): void => {
+  const setMembership = (node: NodeId, move: Move): void => {
     if (move === 'join') members.add(node);
     else members.delete(node);
   };
@@ -109,12 +113,14 @@ export function createAdministration(operator: Operator): Administration {
     settled: () => nodes.filter((node) => !moved.has(node)),
     async move(node, move, givenUp) {
       moved.set(node, (moved.get(node) ?? 0) + 1);
-      place(node, move);
-      const { asked, ...evidence } = await bring(node, move, () => givenUp() || closed());
-      const goBack = async (): Promise<Evidence> => {
+      setMembership(node, move);
+      const { asked, ...evidence } = await requestMove(node, move, () => givenUp() || closed());
+      const restore = async (): Promise<Evidence> => {
         const back = first.includes(node) ? 'join' : 'leave';
-        place(node, back);
-        const { took, how } = asked ? await bring(node, back, closed) : { took: true, how: 'nobody was asked' };
+        setMembership(node, back);
+        const { took, how } = asked
+          ? await requestMove(node, back, closed)
+          : { took: true, how: 'no request was sent' };
         const others = (moved.get(node) ?? 1) - 1;
         if (others > 0) moved.set(node, others);
         else if (took) moved.delete(node);
@@ -124,7 +130,7 @@ export function createAdministration(operator: Operator): Administration {
       return {
         evidence,
         heal() {
-          healed ??= goBack();
+          healed ??= restore();
           return healed;
         },
       };

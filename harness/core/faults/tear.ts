@@ -1,10 +1,11 @@
-/** Where a write is cut off when the power fails under it: disks write by sectors, and a sector may be written in part. */
+/** In bytes. Disks write sector by sector, and a power loss can leave a sector partly written. */
 export const sectorSize = 512;
 
 /**
- * How much of it is there: to the end of one of its sectors, or to a byte inside one. Never all of it.
+ * Returns how many bytes of a torn write survive. The write ends at a sector boundary or inside a sector, and is never
+ * complete.
  *
- * @param int draws an integer from `min` to `max`, both included
+ * @param int Draws an integer from `min` to `max`, inclusive.
  */
 export function tear(offset: number, length: number, int: (min: number, max: number) => number): number {
   const first = sectorSize - (offset % sectorSize);

@@ -1,47 +1,47 @@
 /**
- * JSON whose whole numbers keep their digits: JavaScript rounds those beyond 2^53, such as snowflake ids.
+ * JSON with exact integers. JavaScript rounds integers above 2^53, such as Snowflake IDs.
  *
- * Such a number is carried as a marked text, so that values stay plain JSON, can be compared and stored,
- * and become the same number again where they are written with `writeExactly`.
+ * Such an integer is represented as a string with a marker prefix, so values remain plain JSON that can be compared and
+ * stored. `writeExactly` turns it back into a number.
  */
 import type { Json } from '../model/types.ts';
 
 const mark = '\u0000whole:';
-const markWritten = JSON.stringify(mark).slice(1, -1);
+const escapedMark = JSON.stringify(mark).slice(1, -1);
 const manyDigits = /\d{16}/;
 const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?/g;
 const whole = /^-?[1-9]\d{15,}$/;
-const marked = new RegExp(`"${markWritten.replace('\\', '\\\\')}(-?\\d+)"`, 'g');
+const marked = new RegExp(`"${escapedMark.replace('\\', '\\\\')}(-?\\d+)"`, 'g');
 
 const isRounded = (token: string): boolean => whole.test(token) && !Number.isSafeInteger(Number(token));
 
-/** @throws SyntaxError as `JSON.parse` does. */
+/** @throws SyntaxError if the text is not valid JSON. */
 export function parseExactly(text: string): unknown {
   if (!manyDigits.test(text)) return JSON.parse(text);
-  return JSON.parse(text.replace(stringOrNumber, (token) => (isRounded(token) ? `"${markWritten}${token}"` : token)));
+  return JSON.parse(text.replace(stringOrNumber, (token) => (isRounded(token) ? `"${escapedMark}${token}"` : token)));
 }
 
 export function writeExactly(value: Json): string {
   const text = JSON.stringify(value);
-  return text.includes(markWritten) ? text.replace(marked, '$1') : text;
+  return text.includes(escapedMark) ? text.replace(marked, '$1') : text;
 }
 
-/** The same with plain digits in place of the marked texts: as histories keep such numbers. */
+/** Replaces marked strings with plain digit strings, which is how histories store large integers. */
 export function withPlainDigits(value: Json): Json {
   const text = JSON.stringify(value);
-  return text.includes(markWritten) ? (JSON.parse(text.replaceAll(markWritten, '')) as Json) : value;
+  return text.includes(escapedMark) ? (JSON.parse(text.replaceAll(escapedMark, '')) as Json) : value;
 }
 
-/** A whole number as histories keep it: as digits where JavaScript would round it. */
+/** An integer in a history: a string of digits if a number would be rounded. */
 export type Whole = number | string;
 
 export const isWhole = (value: unknown): value is Whole =>
   Number.isInteger(value) || (typeof value === 'string' && /^-?\d+$/.test(value));
 
-/** To be written as the number that it is. */
+/** Marks an integer so that `writeExactly` writes it as a number. */
 export const exactly = (whole: Whole): Json => (typeof whole === 'string' ? `${mark}${whole}` : whole);
 
-/** Below 0 where `a` is the smaller, 0 where they are equal. */
+/** A comparator for sorting in ascending order. */
 export function compareWhole(a: Whole, b: Whole): number {
   if (typeof a === 'number' && typeof b === 'number') return a - b;
   const difference = BigInt(a) - BigInt(b);

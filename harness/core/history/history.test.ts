@@ -21,7 +21,7 @@ const rebuild = (lines: Iterable<string>): ReturnType<ReturnType<typeof createBu
 };
 
 describe('a history', () => {
-  it('is the same in memory and read back from its lines', () => {
+  it('is the same in memory as when rebuilt from its lines', () => {
     const lines: string[] = [];
     const recorder = createRecorder(header, (line) => lines.push(line));
     const write = recorder.invoke({ action: 'write', input: 1, key: 'k0' }, 0, 'n1', 10, 'main');
@@ -52,7 +52,7 @@ describe('a history', () => {
     expect(history.operations[0]?.returnedAt).toBeUndefined();
   });
 
-  it('refuses a return without an invocation', () => {
+  it('rejects a return without an invocation', () => {
     const builder = createBuilder(header);
     expect(() => builder.add({ t: 'return', index: 3, at: 1, completion: { type: 'ok', output: 1 } })).toThrow('3');
   });

@@ -1,9 +1,9 @@
 /**
- * The history as it grows: a recorder that keeps it in memory and, where a sink is given, hands out each line as it
- * happens, so that a killed controller leaves a readable file.
+ * Records a history in memory and, optionally, streams it line by line, so that a killed controller leaves a readable
+ * file.
  *
- * One line is one thing that happened. The first line is the header, the last one says that the run ended; a file
- * without it is a run that was cut short, and still worth checking.
+ * Each line is one event. The first is the header and the last is `end`. A file without `end` comes from an interrupted
+ * run and can still be checked.
  */
 import type {
   Completion,
@@ -35,7 +35,7 @@ export type HistoryLine =
 
 export interface Recorder {
   readonly header: HistoryHeader;
-  /** Returns the operation's index. `due`: when it should have been called, where that was earlier. */
+  /** Returns the operation's index. `due` is the scheduled time of an operation that started late. */
   invoke(
     invocation: Invocation,
     process: number,
@@ -51,18 +51,18 @@ export interface Recorder {
   observe(observation: Observation): void;
   event(event: NodeEvent): void;
   message(message: Message): void;
-  /** What has been recorded until now; it grows on. */
+  /** A live view of the history recorded so far. */
   soFar(): History;
-  /** Ends the recording; nothing may be recorded afterwards. */
+  /** Ends the recording. Nothing may be recorded afterwards. */
   end(at: Nanos): History;
 }
 
-/** @param sink gets each line, without the newline, as it is recorded. */
+/** @param sink Receives each line as it is recorded, without the newline. */
 export function createRecorder(header: HistoryHeader, sink?: (line: string) => void): Recorder {
   const log = createLog(header);
   let operations = 0;
   let faults = 0;
-  // Most runs are never stored: without a sink no line is made, and what is recorded is kept as it came.
+  // Most runs are never stored, so lines are only built if there is a sink.
   const write = sink === undefined ? undefined : (line: HistoryLine): void => sink(JSON.stringify(line));
   write?.({ t: 'header', ...header });
   return {
@@ -110,7 +110,7 @@ export function createRecorder(header: HistoryHeader, sink?: (line: string) => v
   };
 }
 
-/** The lines of a finished history, as they would have been recorded: written again they give the same history. */
+/** Serializes a finished history. Reading the lines back gives the same history. */
 export function* linesOf(history: History): Generator<string> {
   yield JSON.stringify({ t: 'header', ...history.header });
   const lines: { at: Nanos; order: number; line: HistoryLine }[] = [];
@@ -145,7 +145,7 @@ export function* linesOf(history: History): Generator<string> {
   if (history.complete) yield JSON.stringify({ t: 'end', at: history.endedAt });
 }
 
-/** Puts a history together from its lines; the reader of files validates them first. */
+/** Rebuilds a history from its lines, which the caller must have validated. */
 export function createBuilder(header: HistoryHeader): { add(line: HistoryLine): void; history(): History } {
   const log = createLog(header);
   return {
@@ -155,8 +155,15 @@ export function createBuilder(header: HistoryHeader): { add(line: HistoryLine): 
           break;
         case 'invoke':
           log.invoke(
-            ...([line.index, line.process, line.node, line.action, line.key, line.input] as const),
-            ...([line.phase, line.at, line.due] as const),
+            line.index,
+            line.process,
+            line.node,
+            line.action,
+            line.key,
+            line.input,
+            line.phase,
+            line.at,
+            line.due,
           );
           break;
         case 'return':
@@ -194,7 +201,7 @@ export function createBuilder(header: HistoryHeader): { add(line: HistoryLine): 
   };
 }
 
-/** An operation while it may still return: the same object is completed in place, since a run makes thousands. */
+/** Operations are completed in place instead of copied, because a run has thousands. */
 type OpenOperation = { -readonly [Field in keyof Operation]: Operation[Field] };
 
 const open: Completion = { type: 'info', error: 'still open when the run ended' };
@@ -207,7 +214,7 @@ function createLog(header: HistoryHeader) {
   const messages: Message[] = [];
   let latest: Nanos = 0;
   let complete = false;
-  const seen = (at: Nanos): void => {
+  const advanceTo = (at: Nanos): void => {
     if (at > latest) latest = at;
   };
   return {
@@ -222,7 +229,7 @@ function createLog(header: HistoryHeader) {
       calledAt: Nanos,
       dueAt: Nanos | undefined,
     ): void {
-      seen(calledAt);
+      advanceTo(calledAt);
       const operation: OpenOperation = { index, process, node, action, input, calledAt, completion: open };
       if (key !== undefined) operation.key = key;
       if (phase !== undefined) operation.phase = phase;
@@ -232,33 +239,33 @@ function createLog(header: HistoryHeader) {
     complete(index: number, completion: Completion, at: Nanos): void {
       const operation = operations[index];
       if (operation === undefined) throw new Error(`operation ${index} returned before it was invoked`);
-      seen(at);
+      advanceTo(at);
       operation.returnedAt = at;
       operation.completion = completion;
     },
     fault(fault: Omit<Fault, 'healed' | 'until'>): void {
-      seen(fault.from);
+      advanceTo(fault.from);
       faults[fault.id] = { ...fault, healed: [] };
     },
     heal(id: number, until: Nanos, healed: Fault['healed']): void {
       const fault = faults[id];
-      if (fault === undefined) throw new Error(`fault ${id} healed before it hit`);
-      seen(until);
+      if (fault === undefined) throw new Error(`fault ${id} was healed before it was injected`);
+      advanceTo(until);
       faults[id] = { ...fault, until, healed };
     },
     observe(observation: Observation): void {
-      seen(observation.at);
+      advanceTo(observation.at);
       observations.push(observation);
     },
     event(event: NodeEvent): void {
-      seen(event.at);
+      advanceTo(event.at);
       events.push(event);
     },
     message(message: Message): void {
       messages.push(message);
     },
     end(at: Nanos): void {
-      seen(at);
+      advanceTo(at);
       complete = true;
     },
     history: (): History => ({
@@ -266,7 +273,7 @@ function createLog(header: HistoryHeader) {
       operations,
       faults,
       observations,
-      // What containers note arrives when it arrives; whoever reads a history reads it in the order of time.
+      // Events from containers can arrive out of order.
       events: events.sort((a, b) => a.at - b.at),
       messages,
       endedAt: latest,

@@ -1,22 +1,24 @@
 /**
- * What was fitted to the faults and the load of its own scenario, and says nothing under those that a person chose instead:
- * limits (six elections in five seconds, a log so long), alerts, and the expectation that a flaw shows.
+ * Limits, alerts and the expectation that a flaw is detected are calibrated to a scenario's own faults and load. They
+ * do not apply if the user overrides either.
  *
- * A limit that is not judged is no doubt about the run. Whoever puts a mechanism under another fault plan asks
- * whether its guarantees hold, and those are judged under any.
+ * Skipping a limit does not make a run inconclusive: the guarantees are still checked under any fault plan.
  */
 import type { Changes } from './types.ts';
 import { abstained, type Checker } from './verdict.ts';
 
-/** Whether faults and load are the scenario's. Its length and the size of the cluster may differ: limits are rates and sizes. */
+/**
+ * Whether the run uses the scenario's faults and load. Duration and cluster size may differ, since limits are rates and
+ * sizes.
+ */
 export const isAsPlanned = ({ rate, concurrency, workload, otherFaults }: Changes = {}): boolean =>
   [rate, concurrency, workload, otherFaults].every((change) => change === undefined);
 
-/** For a pattern's checkers that hold a run to a limit: judges the whole run as planned, or not at all, and says so. */
+/** Wraps a checker that enforces a limit, so that it is skipped if the user overrides the faults or the load. */
 export const onlyAsPlanned = (checker: Checker): Checker => ({
   name: checker.name,
   check: (history) =>
     isAsPlanned(history.header.changed)
       ? checker.check(history)
-      : abstained(checker.name, "not judged: its limit is for the pattern's own faults and load"),
+      : abstained(checker.name, "not checked: its limit only applies to the pattern's own faults and load"),
 });

@@ -1,23 +1,23 @@
-/** The statements of the document, each with what is known of it. */
+/** Claims from a specification, and the results of testing them. */
 
 export const claimStatuses = ['confirmed', 'refuted', 'undecided', 'out-of-reach', 'not-tried'] as const;
 export type ClaimStatus = (typeof claimStatuses)[number];
 
 export interface ClaimVerdict {
   readonly status: ClaimStatus;
-  /** What was measured, or why nothing was. */
+  /** What was measured, or why nothing was measured. */
   readonly because: string;
-  /** Repeats the measurement. */
+  /** The command that repeats the measurement. */
   readonly command?: string;
 }
 
 export interface JudgedClaim extends ClaimVerdict {
   readonly id: string;
-  /** Where it stands in the document. */
+  /** The line number in the specification. */
   readonly line: number;
   readonly chapter: string;
   readonly kind: string;
   readonly claim: string;
-  /** It must have a measurement, or a reason of its own for having none. */
+  /** The claim needs either a measurement or a specific reason why it has none. */
   readonly isRequired: boolean;
 }

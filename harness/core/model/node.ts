@@ -1,110 +1,122 @@
 /**
- * The border between node code and the world. The same node runs in the simulator and in a container, so it may touch
- * nothing but its `Environment`: no real clock, timer, socket, file or randomness.
+ * The interface between node code and its world. The same node runs in the simulator and in a container, so it must use
+ * only its `Environment`, never real clocks, timers, sockets, files or randomness.
  *
- * Everything is a synchronous handler: the world calls, the node acts and returns. Nothing is awaited, so nothing can
- * depend on the order of microtasks.
+ * All handlers are synchronous, so behavior cannot depend on the order of microtasks.
  */
 import type { Random } from '../util/random.ts';
 import type { Json, Nanos, NodeId, VariantSettings } from './types.ts';
 
-/** A factory, because a crash throws the object away: what a node must remember goes through `disk` and `sync`. */
+/** Creates a node each time its process starts. Only state that was written to `disk` survives a restart. */
 export type NodeFactory = (environment: Environment, variant: VariantSettings) => Node;
 
+/** The event handlers of one process. A handler that throws crashes the node. */
 export interface Node {
-  /** Called once, when the process has started; reads the disk and arms the timers. */
+  /** Called once when the process starts. Recover from disk and set timers here. */
   start(): void;
-  /** A message from another node. Neither side may change it: many are frozen, and throw. */
+  /** Handles a message from another node. Do not modify `body`: it is shared with the sender and may be frozen. */
   onMessage(from: NodeId, body: Json): void;
-  /** A client's request. `reply` may be called later, once; never calling it leaves the client to its timeout. */
+  /** Handles a client request. Call `reply` at most once, now or later. Without a reply, the client times out. */
   onRequest(body: Json, reply: (body: Json) => void): void;
   /**
-   * What the harness may see: role, term, sizes. Read-only, and looked at before the next handler only: it may be the
-   * same object each time, filled anew.
+   * Returns the state that the harness may observe, such as role, term and sizes. The harness only reads the result,
+   * and only until the next handler runs, so the same object may be reused.
    */
   inspect(): Json;
   /**
-   * The same for the target's invariants, which are looked at after every handler: undefined where nothing that they read has changed
-   * since they were last shown it. Without it they are shown what `inspect` says.
+   * A faster `inspect` for the target's invariants, which are checked after every handler. Returns `undefined` if
+   * nothing that they read has changed since the last call. Default: `inspect`.
    */
   inspectChanged?(): Json | undefined;
-  /** An operator's command, such as a dependency's failure rate. Returns what is now in effect. */
+  /** Handles an operator command, such as setting a failure rate. Returns the settings now in effect. */
   control?(body: Json): Json;
 }
 
+/** Everything that a node may use to interact with the outside. */
 export interface Environment {
+  /** This node's ID. */
   readonly self: NodeId;
-  /** All nodes of the cluster, this one included, in a fixed order. */
+  /** All nodes of the cluster, including this one, in a fixed order. */
   readonly nodes: readonly NodeId[];
-  /** What each node is for, as the target named it (`replica`, `caller`, `dependency`). */
+  /** The role of each node, such as `replica`, `caller` or `dependency`. */
   readonly roles: Readonly<Record<NodeId, string>>;
+  /** This node's wall clock and monotonic clock. */
   readonly clock: Clock;
+  /** Named one-shot timers. */
   readonly timers: Timers;
+  /** Sends messages to other nodes. */
   readonly network: Network;
+  /** This node's files. */
   readonly disk: Disk;
+  /** This node's random stream, derived from the seed. */
   readonly random: Random;
+  /** Counters and gauges, sampled into the history. */
   readonly metrics: Metrics;
-  /** Puts an event into the history, such as `note('leader', { term: 4 })`. */
+  /** Records an event in the history, for example `note('leader', { term: 4 })`. */
   note(name: string, data: Json): void;
-  /** Says that the run came by here (`a follower truncated its log`): the simulator counts for a suite what was never reached. */
+  /** Marks a code path as reached, for example `mark('a follower truncated its log')`. See `Target.marks`. */
   mark(name: string): void;
 }
 
 export interface Clock {
-  /** Wall clock: nanoseconds since the run began, plus whatever this node's clock is off by. May jump, even backwards. */
+  /** The wall clock: nanoseconds since the run started, plus this node's clock error. Can jump in either direction. */
   now(): Nanos;
-  /** Never jumps; its rate may drift. Only differences mean anything. */
+  /** The monotonic clock, in nanoseconds. It never jumps but may drift. Only differences are meaningful. */
   monotonic(): Nanos;
 }
 
-/** So many connections of clients a node of ours takes at a time; more are refused. A real system has a limit of its own. */
+/** Maximum concurrent client connections per node. Real systems have their own limits. */
 export const mostConnections = 256;
 
 export interface Timers {
-  /** Runs `handler` once, `after` nanoseconds from now on the monotonic clock. Setting a name again replaces it. */
+  /** Runs `handler` once, `after` nanoseconds from now on the monotonic clock. Replaces a timer with the same name. */
   set(name: string, after: Nanos, handler: () => void): void;
+  /** Cancels the timer with this name, if there is one. */
   cancel(name: string): void;
 }
 
 export interface Network {
   /**
-   * Sends and forgets. May be lost, delayed, doubled or overtaken; never altered. A message to oneself is delivered like
-   * any other, after this handler has returned.
+   * Sends a message, which may be lost, delayed, duplicated or reordered. Only the `corrupt` nemesis alters it. A
+   * message to the node itself is delivered after the current handler returns.
    */
   send(to: NodeId, body: Json): void;
 }
 
 /**
- * Files of bytes. Reads see every earlier write of this process at once; what survives a power failure is only what
- * was synced. A process that is killed keeps its writes (the operating system has them), a machine that loses power
- * does not: unsynced sectors (512 bytes) survive, vanish or are torn one by one.
+ * A flat directory of files. Writes are visible to reads immediately, and survive a killed process because the
+ * operating system has them. Only synced data is sure to survive a power loss: each unsynced 512-byte sector is kept,
+ * lost or torn independently.
  */
 export interface Disk {
-  /** The whole file, or undefined where there is none. A copy: changing it changes nothing. */
+  /** Returns a copy of the whole file, or `undefined` if it does not exist. */
   read(file: string): Uint8Array | undefined;
-  /** Adds at the end; creates the file where there is none. */
+  /** Appends to a file, creating it if necessary. */
   append(file: string, bytes: Uint8Array): void;
-  /** Overwrites from `offset` on; may lengthen the file (a gap reads as zeros). */
+  /** Writes at a byte offset, extending the file if necessary. A gap reads as zeros. */
   write(file: string, offset: number, bytes: Uint8Array): void;
+  /** Sets the length of a file, in bytes. */
   truncate(file: string, length: number): void;
-  /** Atomic for readers; durable after `syncDirectory`. */
+  /** Renames a file atomically. Durable after `syncDirectory`. */
   rename(from: string, to: string): void;
+  /** Deletes a file. Durable after `syncDirectory`. */
   remove(file: string): void;
-  /** Names of all files, sorted. */
+  /** Returns all file names, sorted. */
   list(): readonly string[];
   /**
-   * `done` runs in a later handler, when all earlier writes to this file are durable, or with an error when they are not. After an
-   * error a second sync does not make them durable, although it succeeds: they have to be written again. That holds for the next
-   * process too, which still reads them.
+   * Makes all earlier writes to the file durable, then calls `done` in a later handler.
+   *
+   * If `done` receives an error, the data must be written again. It remains readable, even after a process restart, and
+   * a second sync succeeds without making it durable.
    */
   sync(file: string, done: (error?: Error) => void): void;
-  /** The same for creations, renames and removals. */
+  /** Like `sync`, for file creations, renames and deletions. */
   syncDirectory(done: (error?: Error) => void): void;
 }
 
-/** Named as in the document's "Monitoring Metrics" lists; exported as Prometheus text in containers. */
+/** A node's metrics. In containers, they are exported in the Prometheus text format. */
 export interface Metrics {
-  /** Adds to a counter (by 1 where nothing is said). */
+  /** Increments a counter. Default for `by`: 1. */
   add(name: string, by?: number): void;
   /** Sets a gauge. */
   set(name: string, value: number): void;

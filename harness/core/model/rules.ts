@@ -1,41 +1,46 @@
 /**
- * Rules of a protocol, held against every step of every node in the simulator: what it heard, and what it did about it. They convict a
- * wrong step when it is made, where a history shows only the few that come to harm a client.
+ * Protocol rules, checked against every step of every node in the simulator. They catch an incorrect step when it
+ * happens, whereas a history only shows the few that end up affecting a client.
  */
 import type { DiskOperation } from '../faults/cluster.ts';
 import type { Violation } from './target.ts';
 import type { Json, Nanos, NodeId, VariantSettings } from './types.ts';
 
+/** A disk operation that a handler started. */
 export interface DiskCall {
   readonly operation: DiskOperation;
-  /** Empty for the directory; of a rename the new name. */
+  /** The file name: empty for the directory, and the new name for a rename. */
   readonly file: string;
 }
 
+/** The event that triggered a handler. */
 export type Cause =
   | { readonly kind: 'start' }
   | { readonly kind: 'message'; readonly from: NodeId; readonly body: Json }
   | { readonly kind: 'request' | 'command'; readonly body: Json }
   | { readonly kind: 'timer'; readonly name: string }
-  /** `call` is the very object that stood in the `disk` of an earlier step. */
+  /** `call` is the same object that appeared in `disk` of an earlier step. */
   | { readonly kind: 'sync'; readonly call: DiskCall; readonly failed: boolean };
 
-/** One handler of a node, from its beginning to its end. One in which the process dies is no step. */
+/** One complete run of a handler. A handler during which the process dies produces no step. */
 export interface NodeStep {
   readonly node: NodeId;
-  /** By the node's monotonic clock. They differ where it stood still in between. */
+  /** Start time on the node's monotonic clock, in nanoseconds. */
   readonly from: Nanos;
+  /** End time on the same clock. Later than `from` if the process stalled. */
   readonly to: Nanos;
   readonly cause: Cause;
+  /** The messages that the handler sent. */
   readonly sent: readonly { readonly to: NodeId; readonly body: Json }[];
-  /** `request` is the very `cause` of this step or of an earlier one. */
+  /** The replies to clients. `request` is the same object as the `cause` of this step or an earlier one. */
   readonly answers: readonly { readonly request: Cause & { readonly body: Json }; readonly body: Json }[];
+  /** The disk operations that the handler started. */
   readonly disk: readonly DiskCall[];
-  /** Those that it has set. */
+  /** The timers that the handler set, with their delays in nanoseconds. */
   readonly timers: readonly { readonly name: string; readonly after: Nanos }[];
-  /** What `inspect` shows afterwards: the node's own, so copy what is to be kept. */
+  /** The result of `inspect` after the handler. The node may reuse this object, so copy what you keep. */
   readonly state: Json;
 }
 
-/** Made anew for each run. The checker `invariants` reports what is broken. */
+/** Creates the rule check for one run. The `invariants` checker reports the violations. */
 export type Rules = (variant: VariantSettings, nodes: readonly NodeId[]) => (step: NodeStep) => Violation | undefined;

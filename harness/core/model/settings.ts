@@ -1,4 +1,4 @@
-/** The settings of a mechanism: the reference's values, and what a variant says otherwise. */
+/** Reads a mechanism's settings: its reference values, overridden by a variant. */
 import { HarnessError } from '../util/errors.ts';
 import type { JsonObject } from './types.ts';
 
@@ -7,7 +7,7 @@ type Choices<Reference> = {
   readonly [K in keyof Reference as Reference[K] extends string ? K : never]: readonly string[];
 };
 
-/** What a reference written `as const` has, widened to what it may hold; of a text, one of its choices. */
+/** Widens the types of an `as const` reference. A string setting becomes the union of its choices. */
 export type SettingsOf<Reference, Texts = Readonly<Record<never, never>>> = {
   readonly [K in keyof Reference]: K extends keyof Texts
     ? Texts[K] extends readonly (infer Choice)[]
@@ -19,10 +19,11 @@ export type SettingsOf<Reference, Texts = Readonly<Record<never, never>>> = {
 };
 
 /**
- * Names that the reference does not have, and values of another type than its own, are left alone.
+ * Returns `reference` with the values of `variant` applied. Ignores unknown names and values of the wrong type.
  *
- * @param choices of each setting that is a text: what it may be
- * @throws HarnessError for a text that is none of them
+ * @param choices The allowed values of each string setting.
+ * @throws HarnessError if a string is not one of its choices.
+ * @example const { leaseMs } = readSettings({ leaseMs: 100 }, variant);
  */
 export function readSettings<
   const Reference extends Readonly<Record<string, Setting>>,
@@ -46,7 +47,7 @@ export function readSettings<
 function refuse(name: string, given: string, allowed: readonly string[]): never {
   throw new HarnessError({
     code: 'bad-usage',
-    message: `The setting \`${name}\` is ${JSON.stringify(given)}.`,
-    hint: `It is one of ${allowed.join(', ')}.`,
+    message: `The setting \`${name}\` cannot be ${JSON.stringify(given)}.`,
+    hint: `Use one of: ${allowed.join(', ')}.`,
   });
 }

@@ -1,25 +1,25 @@
 /**
- * The stability map: where goodput comes back after a trigger, by load and by how long the trigger lasted. An overload that outlives
- * its trigger (a metastable failure, Bronson et al., HotOS 2021) needs enough of both, and the map shows how much is enough.
+ * The stability map shows whether goodput recovers after a trigger, for each combination of load and trigger duration.
+ * An overload that outlasts its trigger is a metastable failure (Bronson et al., HotOS 2021).
  */
 import type { JsonObject, Nanos } from './types.ts';
 
 export interface StabilityField {
-  /** `overloaded`: most calls fail at this load even without a trigger. */
+  /** `back`: goodput recovered. `away`: it did not. `overloaded`: most calls fail even without a trigger. */
   readonly outcome: 'back' | 'away' | 'overloaded';
-  /** After the trigger's end, where it came back. */
+  /** Time from the end of the trigger to recovery, in nanoseconds. */
   readonly after?: Nanos;
 }
 
 export interface StabilityMap {
   readonly trigger: { readonly nemesis: string; readonly options: JsonObject };
-  /** How long goodput had time to come back. */
+  /** The time allowed for recovery, in nanoseconds. */
   readonly watched: Nanos;
-  /** Calls a second, rising: the columns. */
+  /** The columns: calls per second, ascending. */
   readonly rates: readonly number[];
-  /** Of the trigger, rising: the rows. */
+  /** The rows: trigger durations in nanoseconds, ascending. */
   readonly lengths: readonly Nanos[];
-  /** Rows of columns, for each variant that was tried. */
+  /** The results of each tested variant, indexed by row and then column. */
   readonly fields: {
     readonly flawed?: readonly (readonly StabilityField[])[];
     readonly fixed?: readonly (readonly StabilityField[])[];

@@ -1,6 +1,4 @@
-/**
- * What is put to the test: a target with its nodes, clients and failure patterns, and the workloads that drive it.
- */
+/** Targets (the systems under test, with their nodes, clients and patterns) and the workloads that drive them. */
 
 import type { Nemesis } from '../faults/cluster.ts';
 import type { Generator } from '../generators/generator.ts';
@@ -42,202 +40,234 @@ export type {
 } from './pattern.ts';
 export { flawOf, isExpected } from './pattern.ts';
 
-/** What a request to a node's client port came to. */
+/** The outcome of a request to a node's client port. */
 export type Reply =
+  /** The node replied. */
   | { readonly kind: 'answer'; readonly body: Json }
-  /** Certainly not performed: nothing listened, the connection was never made. */
+  /** The request definitely had no effect: the connection was never established. */
   | { readonly kind: 'refused'; readonly reason: string }
-  /** Nobody knows: no answer in time, the connection broke after the request was sent. */
+  /** The outcome is unknown: the request timed out, or the connection broke after it was sent. */
   | { readonly kind: 'lost'; readonly reason: string };
 
-/** A client's way to the nodes; the same in both worlds. Nothing retries, queues or reconnects in silence behind it. */
+/** A client's access to the nodes, in any world. It never retries, queues or reconnects implicitly. */
 export interface Connection {
-  /** The logical process that this client serves. */
+  /** The number of this client's logical process. */
   readonly process: number;
-  /** The node it is bound to. */
+  /** The node that this client is bound to. */
   readonly node: NodeId;
+  /** All nodes of the cluster. */
   readonly nodes: readonly NodeId[];
+  /** This client's random stream, derived from the seed. */
   readonly random: Random;
+  /** Nanoseconds since the run started. */
   now(): Nanos;
-  /** Runs `action` after a delay; for clients that wait between attempts. */
+  /** Runs `action` after `delay` nanoseconds, for example to back off between attempts. */
   after(delay: Nanos, action: () => void): void;
-  /** Asks a node of one of our mechanisms (its `onRequest`); `done` runs exactly once. */
+  /** Sends a request to a node's `onRequest` handler. `timeout` is in nanoseconds. Calls `done` exactly once. */
   request(node: NodeId, body: Json, timeout: Nanos, done: (reply: Reply) => void): void;
-  /** `host:port` on the loopback interface of a published port; containers only. */
+  /** The loopback `host:port` of a node's published port. Containers only. Default for `port`: the client port. */
   address(node: NodeId, port?: number): string;
 }
 
+/** Performs the workload's operations against the target. */
 export interface Client {
-  /** Carries one operation; `done` runs exactly once. One operation at a time. */
+  /** Performs one operation and calls `done` exactly once. A client has one operation in flight at a time. */
   invoke(invocation: Invocation, done: (completion: Completion) => void): void;
+  /** Releases the client's resources. */
   close(): void;
 }
 
+/** Creates the client of one logical process. */
 export type ClientFactory = (connection: Connection, variant: VariantSettings) => Client;
 
-/** How the image of a system is made: Debian packages, and what else it needs, upon the base image. */
+/** Describes how to build a system's image on top of the Debian base image. */
 export interface ImageRecipe {
+  /** The image's name, and its folder under `/opt`. */
   readonly name: string;
-  /** In place of the base image: what several have in common, such as a JDK, is made and stored once. */
+  /** The recipe to build on, so that shared layers such as a JDK are built once. Default: the base image. */
   readonly upon?: ImageRecipe;
+  /** Debian packages to install. */
   readonly packages: readonly string[];
-  /** Packages that this release of Debian lacks are taken from its backports. */
+  /** Install packages that this Debian release lacks from its backports. Default: false. */
   readonly backports?: boolean;
-  /** An image of others that has the same in the same places: taken instead, where a registry gives it. */
+  /** A public image with the same contents and paths. It is used instead if it can be pulled. */
   readonly published?: string;
-  /** What Maven Central has, as `group:artifact:version`: with all that they need they are in `/opt/<name>/libs`. */
+  /** Maven Central artifacts (`group:artifact:version`), installed with their dependencies in `/opt/<name>/libs`. */
   readonly jars?: readonly string[];
-  /** Packages of conda-forge, as `name=version`: their programs are in `/opt/<name>/conda/bin`. */
+  /** conda-forge packages (`name=version`). Their programs are installed in `/opt/<name>/conda/bin`. */
   readonly conda?: readonly string[];
-  /** Commands in Go, as `package@version`: compiled into `/opt/<name>/go`. */
+  /** Go commands (`package@version`), compiled into `/opt/<name>/go`. */
   readonly go?: readonly string[];
-  /** Wheels of PyPI, as `name==version`: unpacked into `/opt/<name>/wheels`. */
+  /** PyPI wheels (`name==version`), unpacked into `/opt/<name>/wheels`. */
   readonly wheels?: readonly string[];
-  /** Packages of npm, as `name@version`: unpacked into `/opt/<name>/npm/node_modules`; their scripts are not run. */
+  /** npm packages (`name@version`), unpacked into `/opt/<name>/npm/node_modules` without running their scripts. */
   readonly npm?: readonly string[];
-  /** For bash, as root: run once in the new image, such as to make an empty database with which every run begins. */
+  /** A bash script that runs once as root in the new image, for example to initialize an empty database. */
   readonly prepare?: string;
 }
 
+/** A real system that runs in containers. */
 export interface System {
-  /** Where an image has to be made for it. Without a recipe `container` names images that the engine has or can pull. */
+  /** The image to build. Without a recipe, `container` must name images that the engine has or can pull. */
   readonly image?: ImageRecipe;
-  /** More of them, where its containers run from several. Only those are made that a container names. */
+  /** Additional images. Only those that a container uses are built. */
   readonly images?: readonly ImageRecipe[];
-  /** One cluster keeps a small machine busy, as several JVMs do: a suite never runs two such at once. */
+  /** One cluster saturates a small machine, so a suite never runs two at once. Default: false. */
   readonly isHeavy?: boolean;
-  /** `addresses` are the nodes' host names on the private network. */
+  /** Describes a node's container. Node IDs are also the host names on the private network. */
   container(node: NodeId, nodes: readonly NodeId[], variant: VariantSettings): SystemContainer;
-  /** Containers beside the nodes, by their host names, such as a database. No fault is aimed at them, and they have to live. */
+  /** Supporting containers by host name, such as a database. They receive no faults and must stay up. */
   helpers?(nodes: readonly NodeId[], variant: VariantSettings): Readonly<Record<string, SystemContainer>>;
   /**
-   * Asks one node for its state through its loopback address; throws or rejects where it does not answer. Without it nothing is
-   * known of a node but whether it serves.
+   * Fetches a node's state from its loopback address, and rejects if the node does not answer. Without it, the harness
+   * only knows whether a node is ready.
    */
   inspect?(address: string, node: NodeId): Promise<Json>;
-  /** True when the node serves: the run begins when all do. Without it the container's health check says so, or its open port. */
+  /** Whether a node is ready. The run starts when all are. Default: the health check, or else an open port. */
   ready?(address: string): Promise<boolean>;
   /**
-   * Asked again and again once every node serves, until it says by what it is seen that they work together, such as a value that was
-   * written at the primary and read at every replica. The run begins then, and the report quotes it. It may do what that takes, as
-   * joining nodes into a cluster. `addresses` are on loopback, by node.
+   * Forms the cluster and verifies that the nodes work together, for example by writing to the primary and reading from
+   * every replica. Called repeatedly once all nodes are ready, until it returns a description of the proof. The run then
+   * starts, and the report quotes the description. `addresses` has each node's loopback address.
    */
   assemble?(addresses: Readonly<Record<NodeId, string>>, variant: VariantSettings): Promise<string | undefined>;
-  /** Carries out an operator's command at one node, such as a promotion, and returns what came of it; rejects where it was not done. */
+  /** Runs an operator command on a node, such as a promotion, and returns the result. Rejects if it failed. */
   control?(address: string, command: JsonObject): Promise<Json>;
 }
 
-/** What must hold over all nodes at every moment, whatever the load; made anew for each run. */
+/** Checks properties that must hold across all nodes at all times. Created once per run. */
 export interface Invariants {
   /**
-   * Told after each event of the simulator what the node in question shows of itself (`Node.inspect`, not to be changed).
-   * Says what is broken, where something is.
+   * Called after each simulator event with the state of the affected node (`Node.inspect`), which it must not modify.
+   * Returns a violation if there is one.
    */
   see(node: NodeId, state: Json): Violation | undefined;
 }
 
+/** A broken invariant or protocol rule. */
 export interface Violation {
-  /** From the literature, such as `election-safety`: it is the anomaly's name too. */
+  /** The standard name, such as `election-safety`. Also used as the name of the anomaly. */
   readonly name: string;
-  /** One sentence with the values, without a full stop. */
+  /** One sentence with the values involved, without a final period. */
   readonly because: string;
-  /** It is about what was synced: a node whose data was taken or damaged before is excused. */
+  /** It concerns synced data, so it is tolerated on a node whose disk was wiped or corrupted. Default: false. */
   readonly onDisk?: boolean;
 }
 
-/** How the members of a running cluster are changed, by requests to a node's client port. */
+/** Describes how to change the members of a running cluster through a node's client port. */
 export interface Membership {
-  /** With whom a cluster of these nodes begins; the others are spares. */
+  /** The initial members. The other nodes are spares. */
   first(nodes: readonly NodeId[], variant: VariantSettings): readonly NodeId[];
+  /** Builds the request that adds or removes `node`. */
   request(move: 'join' | 'leave', node: NodeId): Json;
-  /** What came of a request. Done means committed. */
+  /** Interprets the reply. `done` means that the change is committed, and `because` explains a failure. */
   answer(body: Json): { readonly done: boolean; readonly because: string };
-  /** Of an inspection: the members in force there, where that is known to be committed. Later ones have a higher version. */
+  /** Reads the committed membership from a node's state, if known. Later memberships have a higher version. */
   shown(state: Json): { readonly members: readonly NodeId[]; readonly version: number } | undefined;
 }
 
+/** A system under test. Create one with `defineTarget` or `defineService`. */
 export interface Target {
+  /** The name used on the command line and in reports. */
   readonly name: string;
-  /** `library`: one of npm, in nodes of ours. */
+  /**
+   * `mechanism`: node code written against `Environment`. `library`: an npm package inside such nodes. `system`: a real
+   * program.
+   */
   readonly kind: 'mechanism' | 'system' | 'library';
-  /** `P5` on the card. */
+  /** A short label for the report, such as `P5`. */
   readonly label?: string;
+  /** The worlds that the target can run in. */
   readonly worlds: readonly WorldKind[];
-  /** The command that installs what its nodes need and is not there; undefined where nothing is missing. */
+  /** Returns the command that installs missing dependencies, or `undefined` if none are missing. */
   install?(): string | undefined;
-  /** Why its authors have never run it. `list` and `doctor` say so, and it runs only where it is named. */
+  /** Why the target has never been run. Shown by `list` and `doctor`. Such a target only runs if selected by name. */
   readonly untested?: string;
-  /** Node ids and what each is for, for a cluster of `count`. */
+  /** Returns the ID and role of each node in a cluster of `count` nodes. */
   roles(count: number): Readonly<Record<NodeId, string>>;
+  /** The cluster size, unless the scenario or `--nodes` sets one. */
   readonly defaultNodes: number;
-  /** Where not every node takes requests of clients: the role of those that do. */
+  /** The role of the nodes that accept client requests. Default: all nodes do. */
   readonly clientRole?: string;
-  /** All switches and settings of the reference, with the values that make it correct. */
+  /** All settings, with the values under which the target is correct. */
   readonly reference: VariantSettings;
-  /** A mechanism has a node factory, a system a container. */
+  /** The node code of a mechanism or library. */
   readonly node?: NodeFactory;
+  /** The containers of a real system. */
   readonly system?: System;
-  /** By workload name. */
+  /** A client for each supported workload, by workload name. */
   readonly clients: Readonly<Record<string, ClientFactory>>;
-  /** Reads from an inspection whether the node believes itself primary, and of which term. */
+  /** Returns the term if a node's state shows that it considers itself the leader. */
   leads?(state: Json): { readonly term: number } | undefined;
   /**
-   * Whether a node that lost its data has again what the others have, by what all say of themselves. Without it a machine that was
-   * wiped is never taken for whole again in a run.
+   * Whether a node that lost its data has caught up with the others, given the state of each. Without it, a wiped node
+   * counts as missing its data for the rest of the run.
    */
   hasCaughtUp?(state: Json, others: readonly Json[]): boolean;
-  /** Where nodes can join and leave; without it everybody is a member from the beginning to the end. */
+  /** How nodes join and leave. Default: all nodes are members for the whole run. */
   readonly membership?: Membership;
-  /** See `checkers/coordination/invariants.ts`, which has to be among the scenario's checkers. */
+  /** Creates the invariants for one run. The scenario must include the `invariants` checker. */
   invariants?(): Invariants;
-  /** What a suite of all its patterns must reach: names given to `Environment.mark`, and in how many runs of the fixed variants. */
+  /** Coverage goals for a full suite: for each `Environment.mark` name, how many fixed-variant runs must reach it. */
   readonly marks?: Readonly<Record<string, number>>;
   /** Thresholds that checkers need, such as `electionTimeoutMs`. */
   facts?(variant: VariantSettings): JsonObject;
   /**
-   * Faults, workloads and checkers that only make sense for this target. They are known by their names wherever the general
-   * ones are: in scenarios, in fault plans, on the command line.
+   * Nemeses specific to this target. Like the built-in ones, they are available by name in scenarios, in fault plans
+   * and on the command line.
    */
   readonly nemeses?: readonly Nemesis[];
+  /** Workloads specific to this target. */
   readonly workloads?: readonly Workload[];
+  /** Checker factories specific to this target, by name. */
   readonly checkers?: Readonly<Record<string, (options: never) => Checker>>;
+  /** The failure patterns to test. */
   readonly patterns: readonly FailurePattern[];
 }
 
+/** The parameters of a run that a workload's generators receive. */
 export interface WorkloadPlan {
+  /** How long the load runs, in nanoseconds. */
   readonly duration: Nanos;
-  /** Operations per second over all clients. */
+  /** Operations per second, across all clients. */
   readonly rate: number;
+  /** The workload's random stream, derived from the seed. */
   readonly random: Random;
+  /** All nodes of the cluster. */
   readonly nodes: readonly NodeId[];
+  /** The role of each node. */
   readonly roles: Readonly<Record<NodeId, string>>;
+  /** The scenario's workload options. */
   readonly options: JsonObject;
-  /** What has happened until now, for last reads that go on until they have found all of it. */
+  /** Returns the history so far, for final reads that continue until they have seen every write. */
   readonly soFar?: () => History;
 }
 
-/** What an action does to what is kept; `repeatable-write`: doing it twice is as good as once, as of adding to a set. */
+/** How an action affects stored state. A `repeatable-write` is idempotent, like adding to a set. */
 export type Effect = 'read' | 'write' | 'repeatable-write' | 'none';
 
-/** What clients do, and what must hold of it whatever the target. */
+/** The operations that clients perform and the properties that must hold, independent of the target. */
 export interface Workload {
+  /** The name used in scenarios, in `Target.clients` and on the command line. */
   readonly name: string;
+  /** A one-line description for `pitchpole list`. */
   readonly about: string;
-  /** For the linearizability checker, and for `pitchpole check` on the stored file. */
+  /** The model for the linearizability checker and `pitchpole check`, such as `cas-register`. */
   readonly model?: string;
-  /** The load; the harness ends it at `duration`. */
+  /** Generates the main load. The harness stops it after `plan.duration`. */
   generator(plan: WorkloadPlan): Generator;
   /**
-   * Where it draws its keys as the context's `skew` says, if that says anything: how many are in use at a time, and which
-   * of them an operation asks for.
+   * Set this if the generator honors its context's `skew`. `count` returns the number of keys in use at a time, and
+   * `of` returns the keys that an operation accesses.
    */
   readonly keys?: { count(plan: WorkloadPlan): number; of(invocation: Invocation): readonly string[] };
   /**
-   * By action, for `--sabotage`, where its name (`read`, `get`, `write`, `add` …) does not say it. A read that may be old where nothing
-   * else is promised is `none`.
+   * The effect of each action, for `--sabotage`. Use `none` for a read that is allowed to be stale. Default: inferred
+   * from the action's name (`read`, `get`, `write`, `add` and so on).
    */
   readonly effects?: Readonly<Record<string, Effect>>;
-  /** Reads after all is healed and quiet. */
+  /** Generates the final reads, which run after all faults are healed and the cluster has settled. */
   final?(plan: WorkloadPlan): Generator;
+  /** Returns the checkers for this workload's histories, given the workload options. */
   checkers(options: JsonObject): readonly Checker[];
 }

@@ -1,6 +1,4 @@
-/**
- * What a run needs of a world, be it simulated or real: a clock to schedule by, a cluster to hit, connections for clients.
- */
+/** A world is the backend that a run executes in. It provides a clock, a cluster and client connections. */
 
 import type { Cluster } from '../faults/cluster.ts';
 import type { Recorder } from '../history/history.ts';
@@ -11,20 +9,23 @@ import type { Nanos, NodeId, VariantSettings, WorldKind } from './types.ts';
 export interface World {
   readonly kind: WorldKind;
   readonly cluster: Cluster;
+  /** Nanoseconds since the run started. */
   now(): Nanos;
-  /** Runs `action` at `time`, never early. */
+  /** Runs `action` at `time` or later, never earlier. */
   at(time: Nanos, action: () => void): void;
+  /** Opens a connection for a client process that is bound to `node`. */
   connection(process: number, node: NodeId): Connection;
-  /** Lets time pass until `finished()` holds; it is looked at after every scheduled action and completion. */
+  /** Runs until `finished()` returns true. It is checked after every scheduled action and completion. */
   run(finished: () => boolean): Promise<void>;
-  /** Fingerprint of everything that happened, as hex; only where the world is deterministic. */
+  /** A hex hash of all events so far. Deterministic worlds only. */
   hash?(): string;
-  /** What the nodes marked (`Environment.mark`), each time, in that order; only where marks are kept. */
+  /** Every call of `Environment.mark`, in order. Only in worlds that record marks. */
   marks?(): readonly string[];
-  /** Stops all nodes and leaves nothing behind. Idempotent. */
+  /** Stops all nodes and releases all resources. Idempotent. */
   close(): Promise<void>;
 }
 
+/** Reseeds all random streams with `salt` at time `at`, to explore an alternative continuation of a run. */
 export interface Fork {
   readonly at: Nanos;
   readonly salt: number;
@@ -38,14 +39,14 @@ export interface WorldOptions {
   readonly recorder: Recorder;
   /** Record every message between nodes. */
   readonly messages: boolean;
-  /** From this moment on the seed's draws are replaced by others: one of the run's futures. Simulator only. */
+  /** Simulator only. */
   readonly fork?: Fork;
-  /** Nodes stand still in the middle of a handler now and then. Simulator only. */
+  /** Occasionally stall nodes in the middle of a handler. Simulator only. Default: false. */
   readonly stalls?: boolean;
   /** Simulator only. */
   readonly rules?: Rules;
-  /** Containers only: what node `n1` writes is kept in `<logs>.n1.log`. */
+  /** Path prefix for node output: `n1` logs to `<logs>.n1.log`. Containers only. */
   readonly logs?: string;
-  /** Who interrupts the run does not wait for nodes that are still coming up. */
+  /** Aborts the wait for nodes that are still starting. */
   readonly signal?: AbortSignal;
 }

@@ -1,4 +1,4 @@
-/** Nodes that die at a chosen operation of their disks: what is there afterwards, and who has heard what. */
+/** Crash points: what survives on disk, and which replies and messages get out. */
 import { expect, it } from 'vitest';
 import type { CrashPoint, Trap } from '../../core/faults/cluster.ts';
 import { tear } from '../../core/faults/tear.ts';
@@ -18,7 +18,7 @@ async function create(options: ToyOptions = {}) {
   await pass(100 * ms);
   const set = (point: Partial<CrashPoint>, nodes = ['n1']): Promise<Trap> =>
     world.cluster.trap(nodes, { operation: 1, moment: 'after', by: 'power', ...point });
-  /** What is left of the counter when the machine has come back. */
+  /** Restarts the node and returns its recovered counter. */
   const countAfter = async ({ sprung }: Trap): Promise<unknown> => {
     await pass(100 * ms);
     const active = await sprung;
@@ -31,22 +31,22 @@ async function create(options: ToyOptions = {}) {
 }
 
 it.each([
-  // A write of an unsynced log, then its sync, of which the client is told at the end.
+  // The toy node appends to its log, syncs it, and then replies.
   ['before', 'append', 'kill', 3],
   ['after', 'append', 'kill', 4],
   ['after', 'append', 'power', 3],
   ['before', 'sync', 'kill', 4],
   ['midway', 'sync', 'power', 3],
   ['after', 'sync', 'power', 4],
-] as const)('%s %s: the machine dies (%s), leaves a count of %4$i, and nobody is answered', async (...point) => {
-  const [moment, operation, by, left] = point;
+] as const)('%s %s, by %s: recovers a count of %4$i and sends no reply', async (...point) => {
+  const [moment, operation, by, remaining] = point;
   const { ask, set, countAfter } = await create(loseAll);
   const trap = await set({ moment, kinds: [operation], by });
   expect(await ask('n1', add)).toEqual({ kind: 'lost', reason: 'reset' });
-  expect(await countAfter(trap)).toBe(left);
+  expect(await countAfter(trap)).toBe(remaining);
 });
 
-it('an answer that was given before the sync is out when the power goes midway', async () => {
+it('a reply sent before the sync is delivered when the power fails during the sync', async () => {
   const { ask, set, countAfter } = await create({
     ...loseAll,
     variant: { careless: true },
@@ -65,7 +65,7 @@ it('an answer that was given before the sync is out when the power goes midway',
   expect(await countAfter(trap)).toBe(3);
 });
 
-it('operations are counted over all nodes of the trap, which die together', async () => {
+it('operations are counted across all nodes of the trap, which crash together', async () => {
   const { ask, set, world, lines } = await create();
   const trap = await set({ operation: 3, kinds: ['append'] }, ['n1', 'n2']);
   await ask('n1', add);
@@ -79,7 +79,7 @@ it('operations are counted over all nodes of the trap, which die together', asyn
   await (await trap.sprung).heal();
 });
 
-it('only the files that were named count, and one that is disarmed never springs', async () => {
+it('only matching files are counted, and a disarmed trap never fires', async () => {
   const { ask, set } = await create();
   const other = await set({ file: /^snapshot/ });
   const late = await set({ operation: 100 });
@@ -89,8 +89,8 @@ it('only the files that were named count, and one that is disarmed never springs
   for (let i = 0; i < 100; i++) expect(await ask('n1', add)).toMatchObject({ kind: 'answer' });
 });
 
-it('a node that catches what ends it says nothing and writes nothing any more', async () => {
-  const heard: unknown[] = [];
+it('a killed node that catches the exception can neither send nor write', async () => {
+  const received: unknown[] = [];
   const stubborn: NodeFactory = (environment, variant) => {
     const { disk, network, self } = environment;
     const attempt = (action: () => void): void => {
@@ -102,7 +102,7 @@ it('a node that catches what ends it says nothing and writes nothing any more', 
     };
     return {
       ...toyNode(environment, variant),
-      onMessage: (_, body) => void heard.push((body as { type: string }).type),
+      onMessage: (_, body) => void received.push((body as { type: string }).type),
       onRequest(body, reply) {
         if ((body as { verb: string }).verb === 'read') return reply({ count: disk.read('log')?.length ?? 0 });
         for (let i = 0; i < 3; i++) attempt(() => disk.append('log', new Uint8Array(4)));
@@ -114,27 +114,27 @@ it('a node that catches what ends it says nothing and writes nothing any more', 
   const trap = await set({ operation: 2, by: 'kill' });
   expect(await ask('n1', add)).toEqual({ kind: 'lost', reason: 'reset' });
   await pass(10 * ms);
-  // Three before, and two of three now.
+  // Three earlier requests with three appends each, plus two appends of this request.
   expect(await countAfter(trap)).toBe((3 * 3 + 2) * 4);
-  expect(heard).not.toContain('still here');
+  expect(received).not.toContain('still here');
   expect(lines.join()).not.toContain('crashed');
 });
 
-it('a torn write has reached the disk in part, with all that was written to the file before', async () => {
+it('a torn write is partly durable, along with all earlier writes to the file', async () => {
   const { ask, pass, world } = await create({ ...loseAll, variant: { careless: true } });
   for (let i = 0; i < 4; i++) await ask('n1', add);
   const pending = world.cluster.tearWrite('n1');
   await ask('n1', add);
   await pass(ms);
   const active = await pending;
-  expect(active?.evidence.how).toMatch(/; of a write to log [123] of 4 bytes are there$/);
+  expect(active?.evidence.how).toMatch(/; [123] of 4 bytes written to log$/);
   expect(await active?.heal()).toMatchObject({ took: true });
   await pass(ms);
-  // The three from before and four that were never synced; of the last one the node makes nothing.
+  // Three records from the setup and four unsynced ones. The node ignores the torn record.
   expect(await ask('n1', { verb: 'read' })).toMatchObject({ body: { count: 7 } });
 });
 
-it('where nothing is written for two seconds there is nothing to tear', async () => {
+it('tearWrite gives up if nothing is written for 2 s', async () => {
   const { pass, world } = await create();
   const pending = world.cluster.tearWrite('n1');
   await pass(2001 * ms);
@@ -142,15 +142,15 @@ it('where nothing is written for two seconds there is nothing to tear', async ()
   expect(await world.cluster.inspect('n1')).toBeDefined();
 });
 
-it('a torn write ends inside a sector or at the end of one, and is never whole', () => {
+it('a torn write ends inside a sector or at a boundary, and is never complete', () => {
   const random = createRandom(1);
   const kinds = new Set<string>();
   for (let i = 0; i < 2000; i++) {
     const [offset, length] = [random.int(0, 2000), random.int(2, 2000)];
-    const left = tear(offset, length, random.int);
-    expect(left).toBeGreaterThan(0);
-    expect(left).toBeLessThan(length);
-    kinds.add((offset + left) % 512 === 0 ? 'at an end' : 'inside');
+    const remaining = tear(offset, length, random.int);
+    expect(remaining).toBeGreaterThan(0);
+    expect(remaining).toBeLessThan(length);
+    kinds.add((offset + remaining) % 512 === 0 ? 'at an end' : 'inside');
   }
   expect(kinds.size).toBe(2);
 });

@@ -1,69 +1,71 @@
 /**
- * Crash points: machines that die at a chosen operation of their disks. The faults are those of `kill` and `powerCut`; here
- * is only when they fall.
+ * Crash points: triggers a `kill` or `power` fault at a chosen disk operation.
  *
- * It falls in the middle of a handler, not between two events. What the handler had sent by then is on
- * its way, and what it would have done next never happens.
+ * The crash happens in the middle of a handler. Messages that the handler has already sent stay in flight, and the rest
+ * of the handler has no effect.
  */
 import type { ActiveFault, Cluster } from '../../core/faults/cluster.ts';
 import type { Nanos, NodeId } from '../../core/model/types.ts';
 import { outside } from '../guard.ts';
 import type { Injector } from '../injector.ts';
-import type { Witness } from './disk-access.ts';
+import type { DiskHook } from './disk-access.ts';
 
 export const createTrap =
   ({ hostsOf }: Injector, inject: Cluster['inject']): Cluster['trap'] =>
   async (nodes, { operation: wanted, moment, kinds, file, by }) => {
     const hosts = hostsOf(nodes);
     let count = 0;
-    let givenUp = false;
-    let spring: (active: ActiveFault) => void = () => {};
+    let disarmed = false;
+    let resolveSprung: (active: ActiveFault) => void = () => {};
     const sprung = new Promise<ActiveFault>((resolve) => {
-      spring = resolve;
+      resolveSprung = resolve;
     });
-    const witness: Witness = (operation, name) => {
+    const hook: DiskHook = (operation, name) => {
       if (kinds?.includes(operation) === false || file?.test(name) === false) return undefined;
       return ++count === wanted ? { moment, fire } : undefined;
     };
     const remove = (): void => {
-      for (const { witnesses } of hosts) {
-        const place = witnesses.indexOf(witness);
-        if (place >= 0) witnesses.splice(place, 1);
+      for (const { diskHooks } of hosts) {
+        const index = diskHooks.indexOf(hook);
+        if (index >= 0) diskHooks.splice(index, 1);
       }
     };
     const disarm = (): number => {
-      givenUp = true;
+      disarmed = true;
       remove();
       return count;
     };
     const fire = (torn?: string): void => {
       const active = outside(() => inject({ kind: by, nodes }));
-      // Not before the handler has ended: until then the dead are kept from their disk.
-      void active.then((landed) => {
-        // A sync that was under way when the trap was taken away: nobody waits for what comes of it, so the nodes start again at once.
-        if (givenUp) return void landed.heal();
+      // The hook stays until the handler has returned, because it blocks the dead process's disk access.
+      void active.then((fault) => {
+        // The trap was disarmed during a sync. No caller will heal this fault, so restart the nodes now.
+        if (disarmed) return void fault.heal();
         remove();
-        const { took, how } = landed.evidence;
-        spring(torn === undefined ? landed : { ...landed, evidence: { took, how: `${how}; ${torn}` } });
+        const { took, how } = fault.evidence;
+        resolveSprung(torn === undefined ? fault : { ...fault, evidence: { took, how: `${how}; ${torn}` } });
       });
     };
-    for (const { witnesses } of hosts) witnesses.push(witness);
+    for (const { diskHooks } of hosts) diskHooks.push(hook);
     return { sprung, disarm };
   };
 
-/** How long a node has to write something, before there is nothing to tear. */
-const patience: Nanos = 2_000_000_000;
+/** How long `tearWrite` waits for a write. */
+const writeTimeout: Nanos = 2_000_000_000;
 
 export async function tearWrite(
   { trap, sleep }: Pick<Cluster, 'trap' | 'sleep'>,
   node: NodeId,
 ): Promise<ActiveFault | undefined> {
   const { sprung, disarm } = await trap([node], {
-    ...{ operation: 1, moment: 'midway', kinds: ['append', 'write'], by: 'power' },
+    operation: 1,
+    moment: 'midway',
+    kinds: ['append', 'write'],
+    by: 'power',
   });
-  const inVain = sleep(patience).then(() => {
+  const timeout = sleep(writeTimeout).then(() => {
     disarm();
     return undefined;
   });
-  return Promise.race([sprung, inVain]);
+  return Promise.race([sprung, timeout]);
 }

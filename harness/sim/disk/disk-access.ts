@@ -1,130 +1,130 @@
 /**
- * A process's way to its disk. Witnesses may stand there: they see each operation before it is done, and can have the
- * machine die of it. Without any, and that is nearly always, they cost one look at an empty list.
+ * A process's access to its disk. Hooks see each operation before it runs and can crash the machine. Usually there are
+ * none, and the only cost is a length check.
  *
- * Who is killed in the middle of a handler leaves it by an exception. Node code may catch that, as it
- * may catch a full disk; so whatever a dead process still asks of its disk throws again.
+ * A process that is killed during a handler leaves it by an exception. Node code might catch that, as it might catch
+ * ENOSPC, so every later disk call of a dead process throws too.
  */
 import type { CrashMoment, DiskOperation } from '../../core/faults/cluster.ts';
 import { tear } from '../../core/faults/tear.ts';
 import type { Disk } from '../../core/model/node.ts';
 import type { Nanos } from '../../core/model/types.ts';
 import type { Random } from '../../core/util/random.ts';
-import type { Process } from '../host.ts';
 import type { DiskExtent } from '../options.ts';
+import type { Process } from '../process.ts';
 import type { Scheduler } from '../scheduler.ts';
 import type { SimDisk } from './disk.ts';
 
-/** Told of each operation; answers where the process must die of it. `file` is empty for the directory. */
-export type Witness = (operation: DiskOperation, file: string, extent: DiskExtent) => Death | undefined;
+/** Called before each operation. Returns a crash to trigger one. `file` is empty for the directory. */
+export type DiskHook = (operation: DiskOperation, file: string, extent: DiskExtent) => PlannedCrash | undefined;
 
-export interface Death {
+export interface PlannedCrash {
   readonly moment: CrashMoment;
-  /** Ends the process, at once. `torn` says what is there of its last write, where that was torn. */
+  /** Kills the process immediately. `torn` describes the torn write, if there was one. */
   fire(torn?: string): void;
 }
 
 export interface DiskAccessParts {
   readonly disk: SimDisk;
   readonly process: Process;
-  readonly witnesses: readonly Witness[];
+  readonly diskHooks: readonly DiskHook[];
   readonly scheduler: Scheduler;
-  /** For where a write is torn. */
+  /** Decides where a write is torn. */
   readonly random: Random;
 }
 
 type Done = (error?: Error) => void;
 
-/** @param completion makes of a node's callback one that is called in its turn, where the process still lives */
+/** @param completion Wraps a node's callback so that it runs as a handler, and only if the process is still alive. */
 export function createDiskAccess(
-  { disk, process, witnesses, scheduler, random }: DiskAccessParts,
+  { disk, process, diskHooks, scheduler, random }: DiskAccessParts,
   completion: (done: Done) => Done,
 ): Disk {
-  const askWitnesses = (operation: DiskOperation, file: string, extent: DiskExtent = {}): Death | undefined => {
+  const runHooks = (operation: DiskOperation, file: string, extent: DiskExtent = {}): PlannedCrash | undefined => {
     if (!process.alive) throw new Error('the process is dead');
-    let death: Death | undefined;
-    // All of them count, whoever hits.
-    for (const witness of witnesses) death = witness(operation, file, extent) ?? death;
-    return death;
+    let crash: PlannedCrash | undefined;
+    // Every hook counts the operation, even if an earlier one triggers a crash.
+    for (const hook of diskHooks) crash = hook(operation, file, extent) ?? crash;
+    return crash;
   };
-  const trappedBy = (death: Death, torn?: string): never => {
-    death.fire(torn);
+  const die = (crash: PlannedCrash, torn?: string): never => {
+    crash.fire(torn);
     throw new Error('the process was killed in the middle of a handler');
   };
 
-  /** What is done at once: `half` does it in part, where that is possible, and says how far it came. */
+  /** Runs a synchronous operation. `partial`, if given, performs part of it and describes the result. */
   const change = (
     operation: DiskOperation,
     file: string,
-    whole: () => void,
-    { half, ...extent }: DiskExtent & { half?: () => string } = {},
+    complete: () => void,
+    { partial, ...extent }: DiskExtent & { partial?: () => string } = {},
   ): void => {
-    const death = askWitnesses(operation, file, extent);
-    if (death === undefined) {
-      whole();
+    const crash = runHooks(operation, file, extent);
+    if (crash === undefined) {
+      complete();
       return;
     }
     let torn: string | undefined;
     try {
-      if (death.moment === 'midway' && half !== undefined) torn = half();
-      else if (death.moment !== 'before') whole();
+      if (crash.moment === 'midway' && partial !== undefined) torn = partial();
+      else if (crash.moment !== 'before') complete();
     } finally {
-      trappedBy(death, torn);
+      die(crash, torn);
     }
   };
-  /** What takes its time: midway is as late as can be, when all who were told too early have been told. */
-  const wait = (operation: DiskOperation, file: string, done: Done, begin: (done: Done) => Nanos): void => {
-    const death = askWitnesses(operation, file);
-    if (death === undefined) begin(completion(done));
-    else if (death.moment === 'before') trappedBy(death);
-    else if (death.moment === 'after') begin(completion(() => trappedBy(death)));
-    else scheduler.at(begin(completion(done)) - 1, () => death.fire(), undefined);
+  /** Runs a sync. `midway` crashes just before it completes, after any premature acknowledgement was sent. */
+  const sync = (operation: DiskOperation, file: string, done: Done, begin: (done: Done) => Nanos): void => {
+    const crash = runHooks(operation, file);
+    if (crash === undefined) begin(completion(done));
+    else if (crash.moment === 'before') die(crash);
+    else if (crash.moment === 'after') begin(completion(() => die(crash)));
+    else scheduler.at(begin(completion(done)) - 1, () => crash.fire(), undefined);
   };
-  /** The part has reached the platter, and so has what was written to the file before: a disk may be that far. */
+  /** Makes a prefix of the write durable, along with all earlier writes to the file, as a real disk might. */
   const writePart = (file: string, offset: number, bytes: Uint8Array): string => {
     const part = tear(offset, bytes.length, random.split(`torn:${scheduler.now}`).int);
     disk.write(file, offset, bytes.subarray(0, part));
     if (part > 0) disk.settle(file);
-    return `of a write to ${file} ${part} of ${bytes.length} bytes are there`;
+    return `${part} of ${bytes.length} bytes written to ${file}`;
   };
 
   return {
     read: disk.read,
     list: disk.list,
     append(file, bytes) {
-      if (witnesses.length === 0) disk.append(file, bytes);
+      if (diskHooks.length === 0) disk.append(file, bytes);
       else {
         const offset = disk.lengthOf(file);
-        const half = () => writePart(file, offset, bytes);
-        change('append', file, () => disk.append(file, bytes), { half, offset, length: bytes.length });
+        const partial = () => writePart(file, offset, bytes);
+        change('append', file, () => disk.append(file, bytes), { partial, offset, length: bytes.length });
       }
     },
     write(file, offset, bytes) {
-      if (witnesses.length === 0) disk.write(file, offset, bytes);
+      if (diskHooks.length === 0) disk.write(file, offset, bytes);
       else {
-        const half = () => writePart(file, offset, bytes);
-        change('write', file, () => disk.write(file, offset, bytes), { half, offset, length: bytes.length });
+        const partial = () => writePart(file, offset, bytes);
+        change('write', file, () => disk.write(file, offset, bytes), { partial, offset, length: bytes.length });
       }
     },
     truncate(file, length) {
-      if (witnesses.length === 0) disk.truncate(file, length);
+      if (diskHooks.length === 0) disk.truncate(file, length);
       else change('truncate', file, () => disk.truncate(file, length));
     },
     rename(from, to) {
-      if (witnesses.length === 0) disk.rename(from, to);
+      if (diskHooks.length === 0) disk.rename(from, to);
       else change('rename', to, () => disk.rename(from, to), { from });
     },
     remove(file) {
-      if (witnesses.length === 0) disk.remove(file);
+      if (diskHooks.length === 0) disk.remove(file);
       else change('remove', file, () => disk.remove(file));
     },
     sync(file, done) {
-      if (witnesses.length === 0) disk.sync(file, completion(done));
-      else wait('sync', file, done, (told) => disk.sync(file, told));
+      if (diskHooks.length === 0) disk.sync(file, completion(done));
+      else sync('sync', file, done, (callback) => disk.sync(file, callback));
     },
     syncDirectory(done) {
-      if (witnesses.length === 0) disk.syncDirectory(completion(done));
-      else wait('sync-directory', '', done, (told) => disk.syncDirectory(told));
+      if (diskHooks.length === 0) disk.syncDirectory(completion(done));
+      else sync('sync-directory', '', done, (callback) => disk.syncDirectory(callback));
     },
   };
 }

@@ -1,58 +1,57 @@
-/**
- * What can stand between a process and its disk, kind by kind: the disk asks these what becomes of a change or a sync.
- */
+/** The effect of each kind of disk fault on writes and syncs. */
 import type { DiskFault, FaultTable } from '../../core/faults/faults.ts';
+import { formatDuration, percent } from '../../core/measure/format.ts';
 import type { Nanos } from '../../core/model/types.ts';
 import type { Random } from '../../core/util/random.ts';
-import { type Injector, ms } from '../injector.ts';
+import type { Injector } from '../injector.ts';
 
-/** How a sync ends that does not do what it should. */
-export interface BadSync {
-  /** What the process is told; without it, that all is well. */
+/** The outcome of a sync that does not make its data durable. */
+export interface SyncFailure {
+  /** The error that the process receives. Without one, the sync appears to succeed. */
   readonly error?: Error;
-  /** The operating system holds the data for written and will not try again (Rebello et al., USENIX ATC 2020). */
-  readonly forgotten: boolean;
+  /** The operating system marks the pages clean and never retries them (Rebello et al., USENIX ATC 2020). */
+  readonly discardsData: boolean;
 }
 
 interface DiskBehaviour<Fault extends DiskFault> {
-  /** For `doctor`. */
+  /** The description in `pitchpole doctor`. */
   readonly means: string;
-  /** The disk is …, for the evidence. */
-  inWords(fault: Fault): string;
-  /** Changes that fail, and with what: all of them, or those that need room. */
+  /** Completes the sentence "disk is …" in the evidence. */
+  describe(fault: Fault): string;
+  /** Which operations fail (all changes, or only those that need space), and the error message. */
   readonly refuses?: { readonly what: 'changes' | 'growth'; readonly error: string };
-  syncTakes?(fault: Fault): Nanos;
-  /** Undefined where the sync is done. */
-  syncEnds?(fault: Fault, random: Random): BadSync | undefined;
+  syncDelay?(fault: Fault): Nanos;
+  /** Returns `undefined` if the sync succeeds. */
+  syncFailure?(fault: Fault, random: Random): SyncFailure | undefined;
 }
 
 const kinds: { readonly [Kind in DiskFault['kind']]: DiskBehaviour<Extract<DiskFault, { readonly kind: Kind }>> } = {
   'disk-full': {
-    means: 'writes to the simulated disk throw ENOSPC',
-    inWords: () => 'full',
+    means: 'fails writes to the simulated disk with ENOSPC',
+    describe: () => 'full',
     refuses: { what: 'growth', error: 'ENOSPC: no space left on device' },
   },
   'disk-read-only': {
-    means: 'writes to the simulated disk throw EROFS',
-    inWords: () => 'read-only',
+    means: 'fails writes to the simulated disk with EROFS',
+    describe: () => 'read-only',
     refuses: { what: 'changes', error: 'EROFS: read-only file system' },
   },
   'disk-slow': {
-    means: 'syncs of the simulated disk take longer',
-    inWords: ({ by }) => `slower by ${ms(by)} a sync`,
-    syncTakes: ({ by }) => by,
+    means: 'delays syncs of the simulated disk',
+    describe: ({ by }) => `slower by ${formatDuration(by)} per sync`,
+    syncDelay: ({ by }) => by,
   },
   'disk-error': {
-    means: 'syncs of the simulated disk fail with EIO',
-    inWords: ({ share }) => `failing ${Math.round(share * 100)} % of syncs`,
-    syncEnds: ({ share }, random) =>
-      random.unit() < share ? { error: new Error('EIO: input/output error, fsync'), forgotten: true } : undefined,
+    means: 'fails syncs of the simulated disk with EIO',
+    describe: ({ share }) => `failing ${percent(share)} of syncs`,
+    syncFailure: ({ share }, random) =>
+      random.unit() < share ? { error: new Error('EIO: input/output error, fsync'), discardsData: true } : undefined,
   },
   'disk-ignores-sync': {
-    means: 'syncs of the simulated disk are acknowledged and not done',
-    inWords: ({ share }) => `ignoring ${Math.round(share * 100)} % of syncs`,
-    // The data is still on its way: a later sync that is done carries it over.
-    syncEnds: ({ share }, random) => (random.unit() < share ? { forgotten: false } : undefined),
+    means: 'acknowledges syncs of the simulated disk without performing them',
+    describe: ({ share }) => `ignoring ${percent(share)} of syncs`,
+    // The pages stay dirty, so a later successful sync makes them durable.
+    syncFailure: ({ share }, random) => (random.unit() < share ? { discardsData: false } : undefined),
   },
 };
 
@@ -60,13 +59,13 @@ export const diskFaultKinds = Object.keys(kinds) as readonly DiskFault['kind'][]
 
 export const diskMeans = diskFaultKinds.map((kind) => [kind, kinds[kind].means] as const);
 
-/** The union is looked up by its own kind, which the compiler does not see. */
-const kindOf = (fault: DiskFault): DiskBehaviour<DiskFault> => kinds[fault.kind] as DiskBehaviour<DiskFault>;
+/** The cast is safe, but TypeScript cannot correlate `fault.kind` with the table entry. */
+const behaviourOf = (fault: DiskFault): DiskBehaviour<DiskFault> => kinds[fault.kind] as DiskBehaviour<DiskFault>;
 
-export const refusalOf = (fault: DiskFault): DiskBehaviour<DiskFault>['refuses'] => kindOf(fault).refuses;
-export const delayBy = (fault: DiskFault): Nanos => kindOf(fault).syncTakes?.(fault) ?? 0;
-export const badSyncBy = (fault: DiskFault, random: Random): BadSync | undefined =>
-  kindOf(fault).syncEnds?.(fault, random);
+export const refusalOf = (fault: DiskFault): DiskBehaviour<DiskFault>['refuses'] => behaviourOf(fault).refuses;
+export const syncDelayOf = (fault: DiskFault): Nanos => behaviourOf(fault).syncDelay?.(fault) ?? 0;
+export const syncFailureOf = (fault: DiskFault, random: Random): SyncFailure | undefined =>
+  behaviourOf(fault).syncFailure?.(fault, random);
 
 export function diskFaults({ injureEach }: Injector): Pick<FaultTable, DiskFault['kind']> {
   const inject = ({ nodes, ...fault }: DiskFault & { readonly nodes: readonly string[] }) =>
@@ -75,12 +74,12 @@ export function diskFaults({ injureEach }: Injector): Pick<FaultTable, DiskFault
       nodes,
       ({ disk }) => {
         disk.inject(fault);
-        return { took: disk.faults().includes(fault), how: `its disk is ${kindOf(fault).inWords(fault)}` };
+        return { took: disk.faults().includes(fault), how: `disk is ${behaviourOf(fault).describe(fault)}` };
       },
       ({ disk }) => {
         disk.unspoil(fault);
-        const left = disk.faults().map((one) => kindOf(one).inWords(one));
-        const how = left.length === 0 ? 'its disk works again' : `its disk is still ${left.join(', ')}`;
+        const remaining = disk.faults().map((other) => behaviourOf(other).describe(other));
+        const how = remaining.length === 0 ? 'disk is healthy' : `disk is still ${remaining.join(', ')}`;
         return { took: true, how };
       },
     );

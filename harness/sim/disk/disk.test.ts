@@ -40,7 +40,7 @@ describe('the page cache', () => {
     fc.record({ kind: fc.constant('pass' as const) }),
   );
 
-  it('reads back what was written, as a plain array of bytes would, whatever is synced meanwhile', () => {
+  it('behaves like a plain byte array, regardless of syncs', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), fc.integer(), (steps, seed) => {
         const { disk, scheduler } = create(seed);
@@ -70,7 +70,7 @@ describe('the page cache', () => {
     );
   });
 
-  it('hands out copies and keeps copies', () => {
+  it('copies bytes on write and on read', () => {
     const { disk } = create(1);
     const written = bytes(4, 1);
     disk.append('f', written);
@@ -79,7 +79,7 @@ describe('the page cache', () => {
     expect(disk.read('f')).toEqual(bytes(4, 1));
   });
 
-  it('lists files by name, and renames over what is there', () => {
+  it('lists files in order, and a rename replaces the destination', () => {
     const { disk } = create(1);
     for (const name of ['b', 'a', 'c']) disk.append(name, bytes(1, name.charCodeAt(0)));
     disk.rename('c', 'a');
@@ -91,7 +91,7 @@ describe('the page cache', () => {
 });
 
 describe('a power cut', () => {
-  it('never takes a byte that was synced, nor one that was there before an unsynced append', () => {
+  it('never loses synced bytes, even with unsynced appends after them', () => {
     const appends = fc.array(fc.record({ length: fc.integer({ min: 1, max: 1300 }), sync: fc.boolean() }), {
       maxLength: 30,
     });
@@ -111,21 +111,21 @@ describe('a power cut', () => {
           }
         });
         disk.powerCut();
-        const left = [...(disk.read('log') ?? [])];
-        expect(left.length).toBeLessThanOrEqual(all.length);
-        expect(left.slice(0, synced)).toEqual(all.slice(0, synced));
-        // What was not synced is there or reads as zero, never as something else.
-        left.forEach((byte, i) => {
+        const remaining = [...(disk.read('log') ?? [])];
+        expect(remaining.length).toBeLessThanOrEqual(all.length);
+        expect(remaining.slice(0, synced)).toEqual(all.slice(0, synced));
+        // An unsynced byte either survives or reads as zero.
+        remaining.forEach((byte, i) => {
           if (i >= synced) expect([0, all[i]]).toContain(byte);
         });
-        // And a second one finds nothing more to take.
+        // A second power cut changes nothing.
         disk.powerCut();
-        expect([...(disk.read('log') ?? [])]).toEqual(left);
+        expect([...(disk.read('log') ?? [])]).toEqual(remaining);
       }),
     );
   });
 
-  it('leaves of an unsynced overwrite the old or the new bytes of each sector, or the one before the other', () => {
+  it('leaves each overwritten sector old, new, or new followed by old', () => {
     let torn = 0;
     for (let seed = 0; seed < 60; seed++) {
       const { disk, scheduler } = create(seed);
@@ -134,10 +134,10 @@ describe('a power cut', () => {
       syncDirectory(disk, scheduler);
       disk.write('f', 0, bytes(sectorSize * 4, 2));
       const loss = disk.powerCut();
-      const left = disk.read('f') as Uint8Array;
-      expect(left.length).toBe(sectorSize * 4);
+      const remaining = disk.read('f') as Uint8Array;
+      expect(remaining.length).toBe(sectorSize * 4);
       for (let sector = 0; sector < 4; sector++) {
-        const part = [...left.subarray(sector * sectorSize, (sector + 1) * sectorSize)];
+        const part = [...remaining.subarray(sector * sectorSize, (sector + 1) * sectorSize)];
         const fresh = part.filter((byte) => byte === 2).length;
         expect(part).toEqual([...bytes(fresh, 2), ...bytes(sectorSize - fresh, 1)]);
         if (fresh > 0 && fresh < sectorSize) torn++;
@@ -147,7 +147,7 @@ describe('a power cut', () => {
     expect(torn).toBeGreaterThan(20);
   });
 
-  it('takes the odds from the options: all survives, or all vanishes', () => {
+  it('uses the configured probabilities', () => {
     for (const [odds, expected] of [
       [{ survive: 1, tear: 0 }, 2],
       [{ survive: 0, tear: 0 }, 1],
@@ -162,7 +162,7 @@ describe('a power cut', () => {
     }
   });
 
-  it('interrupts a sync: its bytes are not safe and it never completes', () => {
+  it('cancels a pending sync, whose bytes are not durable', () => {
     const { disk, scheduler } = create(4, { survive: 0, tear: 0 });
     disk.append('f', bytes(10, 1));
     syncDirectory(disk, scheduler);
@@ -176,7 +176,7 @@ describe('a power cut', () => {
     expect(disk.read('f')).toEqual(new Uint8Array(0));
   });
 
-  it('keeps what was written after a sync was asked for out of that sync', () => {
+  it('loses bytes that were written after the last sync started', () => {
     const { disk, scheduler } = create(5, { survive: 0, tear: 0 });
     disk.append('f', bytes(10, 1));
     syncDirectory(disk, scheduler);
@@ -190,7 +190,7 @@ describe('a power cut', () => {
     expect(disk.read('f')).toEqual(bytes(10, 1));
   });
 
-  it('may undo a rename and lose a new file until the directory is synced, never after', () => {
+  it('can undo a rename or a creation only until the directory is synced', () => {
     const outcomes = new Set<string>();
     for (let seed = 0; seed < 40; seed++) {
       for (const synced of [false, true]) {
@@ -208,14 +208,14 @@ describe('a power cut', () => {
         else outcomes.add(found);
       }
     }
-    // The old state, the old state beside the new file, or the new one: never none, never a mixture.
+    // The old state, the old state plus the new file, or the new state. Never none, and never a mix.
     expect([...outcomes].sort()).toEqual(['state 1', 'state 2', 'state+state.new 1']);
   });
 });
 
 describe('a sync that fails', () => {
   const failing = { kind: 'disk-error', share: 1 } as const;
-  /** Writes three bytes to a file that holds three already, and syncs them in vain. */
+  /** Appends three bytes to a file with three durable bytes, and fails the sync. */
   const afterFailure = (seed: number): { disk: SimDisk; scheduler: Scheduler } => {
     const { disk, scheduler } = create(seed, { survive: 1, tear: 0 });
     disk.append('f', bytes(3, 1));
@@ -231,7 +231,7 @@ describe('a sync that fails', () => {
     return { disk, scheduler };
   };
 
-  it('has lost what it was to carry over, although that is still read and the next sync succeeds', () => {
+  it('loses its data, although the data stays readable and the next sync succeeds', () => {
     const { disk, scheduler } = afterFailure(1);
     const errors: unknown[] = [];
     disk.sync('f', (error) => errors.push(error));
@@ -242,7 +242,7 @@ describe('a sync that fails', () => {
     expect(disk.read('f')).toEqual(bytes(3, 1));
   });
 
-  it('spares what is written later, which leaves a hole where it was', () => {
+  it('leaves a hole before later writes, which are not affected', () => {
     const { disk, scheduler } = afterFailure(2);
     disk.append('f', bytes(2, 3));
     sync(disk, scheduler, 'f');
@@ -250,7 +250,7 @@ describe('a sync that fails', () => {
     expect(disk.read('f')).toEqual(new Uint8Array([1, 1, 1, 0, 0, 0, 3, 3]));
   });
 
-  it('is made good by writing the same again', () => {
+  it('is repaired by writing the data again', () => {
     const { disk, scheduler } = afterFailure(3);
     disk.write('f', 0, disk.read('f') as Uint8Array);
     sync(disk, scheduler, 'f');
@@ -258,7 +258,7 @@ describe('a sync that fails', () => {
     expect(disk.read('f')).toEqual(new Uint8Array([1, 1, 1, 2, 2, 2]));
   });
 
-  it('takes back neither a truncation nor a change of the directory', () => {
+  it('does not lose truncations or directory changes', () => {
     const { disk, scheduler } = afterFailure(4);
     disk.inject(failing);
     disk.truncate('f', 2);
@@ -273,8 +273,8 @@ describe('a sync that fails', () => {
   });
 });
 
-describe('a disk that is read-only', () => {
-  it('refuses every change, and none once it is writable again', () => {
+describe('a read-only disk', () => {
+  it('rejects every change until it is writable again', () => {
     const { disk } = create(1);
     for (const name of ['f', 'old']) disk.append(name, bytes(4, 1));
     const readOnly = { kind: 'disk-read-only' } as const;
@@ -294,20 +294,20 @@ describe('a disk that is read-only', () => {
   });
 });
 
-describe('a disk that is full', () => {
-  it('takes a first part of a write, or nothing of it, as the seed says', () => {
-    const left = Array.from({ length: 40 }, (_, seed) => {
+describe('a full disk', () => {
+  it('accepts a random prefix of a write, or none of it', () => {
+    const remaining = Array.from({ length: 40 }, (_, seed) => {
       const { disk } = create(seed);
       disk.append('f', bytes(2, 1));
       disk.inject({ kind: 'disk-full' });
       expect(() => disk.append('f', bytes(8, 2))).toThrow(/^ENOSPC: no space left on device/);
       return disk.read('f')?.length;
     });
-    expect(new Set(left)).toEqual(new Set([2, 3, 4, 5, 6, 7, 8, 9]));
-    expect(left.filter((length) => length === 2).length).toBeGreaterThan(10);
+    expect(new Set(remaining)).toEqual(new Set([2, 3, 4, 5, 6, 7, 8, 9]));
+    expect(remaining.filter((length) => length === 2).length).toBeGreaterThan(10);
   });
 
-  it('still lets files be overwritten, cut and removed, which makes room', () => {
+  it('still allows overwriting, truncating and removing files', () => {
     const { disk } = create(1);
     disk.append('f', bytes(4, 1));
     disk.inject({ kind: 'disk-full' });
@@ -322,7 +322,7 @@ describe('a disk that is full', () => {
 });
 
 describe('syncs', () => {
-  it('of one file complete in the order in which they were asked for', () => {
+  it('of one file complete in order', () => {
     const { disk, scheduler } = create(6, { sync: { ...diskDefaults.sync, tailChance: 0.3 } });
     const order: number[] = [];
     for (let i = 0; i < 50; i++) {
@@ -334,7 +334,7 @@ describe('syncs', () => {
     expect(order.length).toBe(50);
   });
 
-  it('of a file that is not there say so', () => {
+  it('of a missing file fail', () => {
     const { disk, scheduler } = create(7);
     let error: Error | undefined;
     disk.sync('none', (given) => {
@@ -344,7 +344,7 @@ describe('syncs', () => {
     expect(error?.message).toBe('there is no file none');
   });
 
-  it('cost what was written since the last one, not what the file holds', () => {
+  it('take time proportional to the new data, not to the file size', () => {
     const { disk, scheduler } = create(8);
     const before = process.cpuUsage();
     for (let i = 0; i < 40_000; i++) {
@@ -352,7 +352,7 @@ describe('syncs', () => {
       disk.sync('f', () => {});
       scheduler.step();
     }
-    // It takes 50 ms; copying the file each time would be 80 GB.
+    // This takes about 50 ms. Copying the file on each sync would move 80 GB.
     expect(process.cpuUsage(before).user).toBeLessThan(3_000_000);
   });
 });

@@ -1,9 +1,9 @@
 /**
- * The bytes of one file: as read, and as they are on the platter, with the journal of writes between the two.
+ * The contents of one file: the cached bytes, the durable bytes, and a journal of the writes in between.
  *
- * A file that is only appended to, as logs are, is kept once. Its platter is the beginning of what is
- * read, so a write costs its own bytes and a sync one number; the two part at the first overwrite, truncation or rotten
- * bit, and come together when all is synced.
+ * An append-only file, such as a log, is stored once. Its durable bytes are a prefix of the cache, so a write costs
+ * only its own bytes and a sync updates one number. A separate durable copy is made at the first overwrite, truncation
+ * or bit flip, and dropped when it equals the cache again.
  */
 
 import { sectorSize } from '../../core/faults/tear.ts';
@@ -11,25 +11,25 @@ import type { Random } from '../../core/util/random.ts';
 
 export interface FileContent {
   length(): number;
-  /** A copy. */
+  /** Returns a copy. */
   read(): Uint8Array;
   write(offset: number, bytes: Uint8Array): void;
   truncate(length: number): void;
-  /** The position in the journal of writes: `settle` makes all before it durable. */
+  /** The current position in the journal. `settle(mark)` makes all writes before that position durable. */
   mark(): number;
   settle(mark: number): void;
   /**
-   * What the writes before it brought is still read, and never becomes durable unless it is written again. Truncations change
-   * no data but the file system's own journal, and count.
+   * Handles a failed sync: the writes before `mark` stay readable but never become durable. Truncations do, because
+   * they only change file system metadata.
    */
   abandon(mark: number): void;
-  /** Flips one bit, of what is read and of what is durable: the byte has gone bad where it lies. */
+  /** Flips one bit in both the cached and the durable bytes. */
   flip(offset: number, bit: number): void;
-  /** Loses, keeps or tears each unsynced sector; afterwards what can be read is what is durable. */
+  /** Keeps, loses or tears each unsynced sector. Afterwards the cache equals the durable bytes. */
   powerCut(random: Random, odds: SectorOdds): SectorLoss;
 }
 
-/** Shares of one: the rest vanishes. */
+/** Probabilities per sector. The remaining sectors are lost. */
 interface SectorOdds {
   readonly survive: number;
   readonly tear: number;
@@ -42,167 +42,181 @@ interface SectorLoss {
   readonly vanished: number;
 }
 
-/** A write keeps its bytes from `start` on, in the cache or in the journal; a truncation has `start` -1 and sets the length. */
+/** `start` locates the bytes in the cache or journal. A truncation has `start` -1 and the new length in `offset`. */
 interface Write {
   readonly offset: number;
   readonly start: number;
   readonly length: number;
 }
 
-/** A buffer that grows by doubling, and reads as zeros where nothing was written. */
-interface Image {
+/** A buffer that grows by doubling. Unwritten bytes read as zeros. */
+interface ByteBuffer {
   bytes: Uint8Array;
   length: number;
 }
 
-/** The platter where it is more than the beginning of the cache, and what is on the way to it. */
-interface Apart {
-  readonly durable: Image;
-  readonly journal: Image;
+interface SeparateCopy {
+  readonly durable: ByteBuffer;
+  /** The bytes of the pending writes. */
+  readonly journal: ByteBuffer;
+}
+
+interface FileState {
+  readonly cache: ByteBuffer;
+  /** The length of the cache's durable prefix, while there is no separate copy. */
+  durableLength: number;
+  copy: SeparateCopy | undefined;
+  /** After a bit flip or a failed sync, the durable bytes may differ from the cache even if all is synced. */
+  diverged: boolean;
+  /** The fields of each `Write`, in parallel arrays that are reused to avoid allocation. */
+  offsets: number[];
+  lengths: number[];
+  starts: number[];
+  /** The number of entries in use. */
+  count: number;
+  /** The number of entries that are already durable. */
+  done: number;
+  /** The journal position of the first entry. */
+  origin: number;
 }
 
 export function createFileContent(): FileContent {
-  const cache: Image = { bytes: new Uint8Array(0), length: 0 };
-  /** While nothing but appends was written the platter is the beginning of the cache, so long: no byte is kept twice. */
-  let durableLength = 0;
-  let apart: Apart | undefined;
-  /** A bit has flipped or a sync has failed: the platter will not be as the cache, even when all is synced. */
-  let parted = false;
-  /** What is not durable: where each write begins, how long it is, and where its bytes are. The lists only ever grow. */
-  let offsets: number[] = [];
-  let lengths: number[] = [];
-  let starts: number[] = [];
-  /** How many of these there are. */
-  let count = 0;
-  /** And how many are durable already: they are dropped when they are the greater part. */
-  let done = 0;
-  /** Position of the first of them since the file was made. */
-  let origin = 0;
-
-  const part = (): Apart => {
-    if (apart !== undefined) return apart;
-    apart = {
-      durable: { bytes: cache.bytes.slice(0, durableLength), length: durableLength },
-      journal: { bytes: cache.bytes.slice(0, cache.length), length: cache.length },
-    };
-    return apart;
+  const cache: ByteBuffer = { bytes: new Uint8Array(0), length: 0 };
+  const file: FileState = {
+    cache,
+    durableLength: 0,
+    copy: undefined,
+    diverged: false,
+    offsets: [],
+    lengths: [],
+    starts: [],
+    count: 0,
+    done: 0,
+    origin: 0,
   };
-
-  const note = (offset: number, length: number, start: number): void => {
-    offsets[count] = offset;
-    lengths[count] = length;
-    starts[count] = start;
-    count++;
-  };
-
-  const forget = (): void => {
-    if (done === count) {
-      if (apart !== undefined && !parted) {
-        durableLength = cache.length;
-        apart = undefined;
-      }
-      if (apart !== undefined) apart.journal.length = 0;
-    } else if (done > 64 && done * 2 > count) {
-      offsets = offsets.slice(done, count);
-      lengths = lengths.slice(done, count);
-      starts = starts.slice(done, count);
-      if (apart !== undefined) shorten(apart.journal);
-    } else {
-      return;
-    }
-    origin += done;
-    count -= done;
-    done = 0;
-  };
-
-  /** The journal forgets what lies before the first write that is left. */
-  const shorten = (journal: Image): void => {
-    const first = starts.find((start) => start >= 0) ?? journal.length;
-    journal.bytes.copyWithin(0, first, journal.length);
-    journal.length -= first;
-    starts = starts.map((start) => (start < 0 ? start : start - first));
-  };
-
   return {
     length: () => cache.length,
     read: () => cache.bytes.slice(0, cache.length),
     write(offset, bytes) {
-      if (!Number.isSafeInteger(offset) || offset < 0) throw new RangeError(`no file has an offset ${offset}`);
+      if (!Number.isSafeInteger(offset) || offset < 0) throw new RangeError(`invalid file offset: ${offset}`);
       if (bytes.length === 0) return;
-      if (offset === cache.length && apart === undefined) {
-        note(offset, bytes.length, offset);
+      if (offset === cache.length && file.copy === undefined) {
+        addEntry(file, offset, bytes.length, offset);
       } else {
-        const { journal } = part();
-        note(offset, bytes.length, journal.length);
+        const { journal } = separateCopy(file);
+        addEntry(file, offset, bytes.length, journal.length);
         put(journal, journal.length, bytes);
       }
       put(cache, offset, bytes);
     },
     truncate(length) {
-      if (!Number.isSafeInteger(length) || length < 0) throw new RangeError(`no file has a length ${length}`);
-      part();
+      if (!Number.isSafeInteger(length) || length < 0) throw new RangeError(`invalid file length: ${length}`);
+      separateCopy(file);
       resize(cache, length);
-      note(length, 0, -1);
+      addEntry(file, length, 0, -1);
     },
-    mark: () => origin + count,
+    mark: () => file.origin + file.count,
     settle(mark) {
-      const until = Math.min(count, mark - origin);
+      const { offsets, lengths, starts, done, copy } = file;
+      const until = Math.min(file.count, mark - file.origin);
       if (until <= done) return;
-      if (apart === undefined) {
-        durableLength = (offsets[until - 1] as number) + (lengths[until - 1] as number);
+      if (copy === undefined) {
+        file.durableLength = (offsets[until - 1] as number) + (lengths[until - 1] as number);
       } else {
-        const { durable, journal } = apart;
+        const { durable, journal } = copy;
         for (let i = done; i < until; i++) {
           const start = starts[i] as number;
           if (start < 0) resize(durable, offsets[i] as number);
           else put(durable, offsets[i] as number, journal.bytes.subarray(start, start + (lengths[i] as number)));
         }
       }
-      done = until;
-      forget();
+      retireEntries(file, until);
     },
     abandon(mark) {
-      const until = Math.min(count, mark - origin);
+      const { offsets, starts, done } = file;
+      const until = Math.min(file.count, mark - file.origin);
       if (until <= done) return;
-      const { durable } = part();
-      parted = true;
+      const { durable } = separateCopy(file);
+      file.diverged = true;
       for (let i = done; i < until; i++) if ((starts[i] as number) < 0) resize(durable, offsets[i] as number);
-      done = until;
-      forget();
+      retireEntries(file, until);
     },
     flip(offset, bit) {
-      parted = true;
-      for (const { bytes, length } of [cache, part().durable]) {
+      file.diverged = true;
+      for (const { bytes, length } of [cache, separateCopy(file).durable]) {
         if (offset < length) bytes[offset] = (bytes[offset] as number) ^ (1 << bit);
       }
     },
     powerCut(random, odds) {
+      const { offsets, lengths, starts, done, count } = file;
       const pending: Write[] = [];
       for (let i = done; i < count; i++) {
         pending.push({ offset: offsets[i] as number, length: lengths[i] as number, start: starts[i] as number });
       }
-      const { durable, journal } = part();
+      const { durable, journal } = separateCopy(file);
       const fates = drawFates(pending, random, odds);
-      // Truncations change the file's length in the directory's journal: a prefix of them survives.
+      // Truncations are journaled metadata changes, so a prefix of them survives.
       let truncations = random.int(0, pending.filter((write) => write.start < 0).length);
       for (const { offset, start, length } of pending) {
-        if (start < 0) {
-          if (truncations-- > 0) resize(durable, offset);
-        } else {
-          putSectors(durable, offset, journal.bytes.subarray(start, start + length), fates);
-        }
+        if (start >= 0) putSectors(durable, offset, journal.bytes.subarray(start, start + length), fates);
+        else if (truncations-- > 0) resize(durable, offset);
       }
       cache.bytes = durable.bytes;
       cache.length = durable.length;
-      parted = false;
-      done = count;
-      forget();
+      file.diverged = false;
+      retireEntries(file, count);
       return countFates(fates);
     },
   };
 }
 
-/** What becomes of one sector: so many of the writes to it arrive whole, and of the next one so many bytes. */
+function separateCopy(file: FileState): SeparateCopy {
+  const { cache, durableLength } = file;
+  file.copy ??= {
+    durable: { bytes: cache.bytes.slice(0, durableLength), length: durableLength },
+    journal: { bytes: cache.bytes.slice(0, cache.length), length: cache.length },
+  };
+  return file.copy;
+}
+
+function addEntry(file: FileState, offset: number, length: number, start: number): void {
+  const index = file.count++;
+  file.offsets[index] = offset;
+  file.lengths[index] = length;
+  file.starts[index] = start;
+}
+
+/** Marks the first `done` entries as no longer pending, and drops them once they are the majority. */
+function retireEntries(file: FileState, done: number): void {
+  const { count, copy } = file;
+  if (done === count) {
+    if (copy !== undefined && !file.diverged) {
+      file.durableLength = file.cache.length;
+      file.copy = undefined;
+    } else if (copy !== undefined) copy.journal.length = 0;
+  } else if (done > 64 && done * 2 > count) {
+    file.offsets = file.offsets.slice(done, count);
+    file.lengths = file.lengths.slice(done, count);
+    file.starts = file.starts.slice(done, count);
+    if (copy !== undefined) trimJournal(file, copy.journal);
+  } else {
+    file.done = done;
+    return;
+  }
+  file.origin += done;
+  file.count -= done;
+  file.done = 0;
+}
+
+/** Drops the bytes before the first pending write. */
+function trimJournal(file: FileState, journal: ByteBuffer): void {
+  const first = file.starts.find((start) => start >= 0) ?? journal.length;
+  journal.bytes.copyWithin(0, first, journal.length);
+  journal.length -= first;
+  file.starts = file.starts.map((start) => (start < 0 ? start : start - first));
+}
+
+/** What survives in one sector: `whole` complete writes, followed by `part` bytes of the next write. */
 interface Fate {
   whole: number;
   part: number;
@@ -234,40 +248,40 @@ function countFates(fates: ReadonlyMap<number, Fate>): SectorLoss {
   return count;
 }
 
-/** Writes those sectors of `bytes` that survive, and the beginning of one that is torn. */
-function putSectors(image: Image, offset: number, bytes: Uint8Array, fates: ReadonlyMap<number, Fate>): void {
+/** Writes the surviving sectors of `bytes`, and the prefix of each torn sector. */
+function putSectors(buffer: ByteBuffer, offset: number, bytes: Uint8Array, fates: ReadonlyMap<number, Fate>): void {
   for (let from = 0; from < bytes.length; ) {
     const sector = Math.floor((offset + from) / sectorSize);
     const until = Math.min(bytes.length, (sector + 1) * sectorSize - offset);
     const fate = fates.get(sector) as Fate;
     if (fate.whole > 0) {
       fate.whole--;
-      put(image, offset + from, bytes.subarray(from, until));
+      put(buffer, offset + from, bytes.subarray(from, until));
     } else if (fate.part > 0) {
-      put(image, offset + from, bytes.subarray(from, Math.min(until, from + fate.part)));
+      put(buffer, offset + from, bytes.subarray(from, Math.min(until, from + fate.part)));
       fate.part = 0;
     }
     from = until;
   }
 }
 
-function put(image: Image, offset: number, bytes: Uint8Array): void {
+function put(buffer: ByteBuffer, offset: number, bytes: Uint8Array): void {
   const end = offset + bytes.length;
-  reserve(image, end);
-  image.bytes.set(bytes, offset);
-  if (end > image.length) image.length = end;
+  reserve(buffer, end);
+  buffer.bytes.set(bytes, offset);
+  if (end > buffer.length) buffer.length = end;
 }
 
-function resize(image: Image, length: number): void {
-  reserve(image, length);
-  // What lies beyond the end must read as zeros if the file grows again.
-  if (length < image.length) image.bytes.fill(0, length, image.length);
-  image.length = length;
+function resize(buffer: ByteBuffer, length: number): void {
+  reserve(buffer, length);
+  // Bytes past the end must read as zeros if the file grows again.
+  if (length < buffer.length) buffer.bytes.fill(0, length, buffer.length);
+  buffer.length = length;
 }
 
-function reserve(image: Image, length: number): void {
-  if (length <= image.bytes.length) return;
-  const wider = new Uint8Array(Math.max(length, image.bytes.length * 2, 1024));
-  wider.set(image.bytes.subarray(0, image.length));
-  image.bytes = wider;
+function reserve(buffer: ByteBuffer, length: number): void {
+  if (length <= buffer.bytes.length) return;
+  const grown = new Uint8Array(Math.max(length, buffer.bytes.length * 2, 1024));
+  grown.set(buffer.bytes.subarray(0, buffer.length));
+  buffer.bytes = grown;
 }

@@ -8,16 +8,16 @@ import type { Json } from '../../core/model/types.ts';
 import { createToyWorld } from '../toy.fixture.ts';
 import { loadLibrary } from './library.ts';
 
-/** Tries again after a while, as libraries do: with a promise, a timer, a date and chance. */
-const patience = `
+/** A typical retry library. It uses promises, timers, dates and randomness. */
+const retry = `
 const { setTimeout: sleep } = require('node:timers/promises');
 let calls = 0;
-exports.insist = async (attempt, waitMs) => {
+exports.retryUntilOk = async (attempt, waitMs) => {
   const began = Date.now();
   for (let tries = 1; ; tries++) {
     try {
       await attempt(tries);
-      return { tries, calls: ++calls, tookMs: Date.now() - began, year: new Date().getFullYear(), luck: Math.random(), id: crypto.randomUUID() };
+      return { tries, calls: ++calls, tookMs: Date.now() - began, year: new Date().getFullYear(), random: Math.random(), id: crypto.randomUUID() };
     } catch {
       await sleep(waitMs);
     }
@@ -37,18 +37,18 @@ let from = '';
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'library-'));
   from = pathToFileURL(join(folder, 'node.js')).href;
-  writeFileSync(join(folder, 'patience.js'), patience);
+  writeFileSync(join(folder, 'retry.js'), retry);
   writeFileSync(join(folder, 'dialler.js'), "require('node:net').connect(1);");
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-interface Patience {
-  insist(attempt: (tries: number) => Promise<void>, waitMs: number): Promise<Json>;
+interface RetryLibrary {
+  retryUntilOk(attempt: (tries: number) => Promise<void>, waitMs: number): Promise<Json>;
   clocks(): Promise<Json>;
 }
 
-const patient: NodeFactory = (environment) => {
-  const { insist, clocks } = loadLibrary<Patience>('./patience.js', environment, from);
+const retryingNode: NodeFactory = (environment) => {
+  const { retryUntilOk, clocks } = loadLibrary<RetryLibrary>('./retry.js', environment, from);
   const attempt = async (tries: number): Promise<void> => {
     if (tries < 4) throw new Error('not yet');
   };
@@ -56,48 +56,47 @@ const patient: NodeFactory = (environment) => {
     start() {},
     onMessage() {},
     onRequest(body, reply) {
-      void (body === 'clocks' ? clocks() : insist(attempt, 5000)).then(reply);
+      void (body === 'clocks' ? clocks() : retryUntilOk(attempt, 5000)).then(reply);
     },
     inspect: () => null,
   };
 };
 
-/** Of which the nodes have started. */
-async function patientWorld(seed = 1) {
-  const made = createToyWorld({ seed, node: patient });
-  await made.pass(10e6);
-  return made;
+async function startWorld(seed = 1) {
+  const toyWorld = createToyWorld({ seed, node: retryingNode });
+  await toyWorld.pass(10e6);
+  return toyWorld;
 }
 
-async function insistOnce(seed: number) {
-  const { world, ask } = await patientWorld(seed);
-  const reply = (await ask('n1', 'insist', 60e9)) as { readonly body: { readonly [name: string]: Json } };
-  const told = { body: reply.body, at: world.now(), hash: world.hash() };
+async function runRetry(seed: number) {
+  const { world, ask } = await startWorld(seed);
+  const reply = (await ask('n1', 'retry', 60e9)) as { readonly body: { readonly [name: string]: Json } };
+  const result = { body: reply.body, at: world.now(), hash: world.hash() };
   await world.close();
-  return told;
+  return result;
 }
 
-it('a library waits in simulated time, and one seed gives the same bytes', async () => {
-  const first = await insistOnce(1);
+it('a library waits in simulated time, and the same seed gives the same result', async () => {
+  const first = await runRetry(1);
   expect(first.body).toMatchObject({ tries: 4, calls: 1, year: 2025 });
   expect(Math.abs((first.body.tookMs as number) - 15_000)).toBeLessThanOrEqual(1);
-  // Two ways through the network, and nothing for the promises.
+  // The network round trip takes time, but the promises take none.
   expect(first.at).toBeLessThan(15.02e9);
-  expect(await insistOnce(1)).toEqual(first);
-  expect((await insistOnce(2)).body.luck).not.toBe(first.body.luck);
+  expect(await runRetry(1)).toEqual(first);
+  expect((await runRetry(2)).body.random).not.toBe(first.body.random);
 });
 
-it('intervals ring, and what is cleared does not', async () => {
-  const { world, ask } = await patientWorld();
+it('intervals repeat, and cleared timers do not fire', async () => {
+  const { world, ask } = await startWorld();
   expect(await ask('n1', 'clocks', 10e9)).toMatchObject({ body: [0, 250] });
   await world.close();
 });
 
-it('a process that starts again has a library that remembers nothing', async () => {
-  const { world, ask } = await patientWorld();
-  const calls = async () => ((await ask('n1', 'insist', 60e9)) as { body: { calls: number } }).body.calls;
+it("a restart resets the library's state", async () => {
+  const { world, ask } = await startWorld();
+  const calls = async () => ((await ask('n1', 'retry', 60e9)) as { body: { calls: number } }).body.calls;
   expect([await calls(), await calls()]).toEqual([1, 2]);
-  const killing = world.cluster.kill(['n1']);
+  const killing = world.cluster.inject({ kind: 'kill', nodes: ['n1'] });
   let killed = false;
   void killing
     .then(({ heal }) => heal())
@@ -109,12 +108,12 @@ it('a process that starts again has a library that remembers nothing', async () 
   await world.close();
 });
 
-it('a library that opens a socket is refused, by name', async () => {
+it('a library that requires node:net is rejected by name', async () => {
   const dialler: NodeFactory = (environment) => loadLibrary('./dialler.js', environment, from);
   const { world, pass } = createToyWorld({ count: 1, node: dialler });
   await pass(1e9);
   expect(world.crashes.map(({ error }) => String(error))).toEqual([
-    expect.stringContaining('`./dialler.js` asks for `node:net`, which no seed can reproduce'),
+    expect.stringContaining('`./dialler.js` uses `node:net`, which is not available in the simulator'),
   ]);
   await world.close();
 });

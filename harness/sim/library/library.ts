@@ -1,33 +1,33 @@
 /**
- * A library of npm as part of a node in the simulator: what it takes from its surroundings (clock, timers, randomness) are
- * parameters of its bundle, and the node's `Environment` stands behind them. So a circuit breaker that waits for ten seconds
- * waits for ten simulated ones, and one seed gives the same bytes.
+ * Runs an npm library inside a simulated node. The library is bundled into a function whose parameters shadow the
+ * clock, timers and randomness with those of the node's `Environment`. A circuit breaker that waits 10 s therefore
+ * waits 10 simulated seconds, and runs stay reproducible.
  *
- * It is evaluated anew for each process, since a crash has to throw its state away.
+ * The bundle is evaluated once per process, so that a crash discards the library's state.
  */
 import { createRequire } from 'node:module';
 import { compileFunction } from 'node:vm';
 import type { Environment } from '../../core/model/node.ts';
 import { HarnessError, messageOf } from '../../core/util/errors.ts';
 import { outside } from '../guard.ts';
-import { surroundingsOf } from './globals.ts';
+import { createLibraryScope } from './globals.ts';
 
-const own = createRequire(import.meta.url);
+const requireHere = createRequire(import.meta.url);
 
 type Bundle = (...parameters: unknown[]) => void;
 
-/** By folder and name. */
+/** Keyed by importing module and library name. */
 const bundles = new Map<string, Bundle>();
 
 /**
- * Gives what `require(name)` would give, for the process whose environment this is; call it in the node's factory.
+ * Like `require(name)`, but binds the library to a node's environment. Call it in the node's factory.
  *
- * @param name a package, or a file as `./breaker.js`
- * @param from the address of the module that asks (`import.meta.url`): packages are looked for from there
- * @throws HarnessError where it cannot be loaded, or reaches for something that no seed can reproduce, such as a socket
+ * @param name A package name, or a relative path such as `./breaker.js`.
+ * @param from The URL to resolve `name` from, usually `import.meta.url`.
+ * @throws HarnessError if the library cannot be bundled or uses something nondeterministic, such as a socket.
  */
 export function loadLibrary<T>(name: string, environment: Environment, from: string): T {
-  const { globals, require } = surroundingsOf(name, environment, createRequire(from));
+  const { globals, require } = createLibraryScope(name, environment, createRequire(from));
   const bundle = bundleOf(name, from, Object.keys(globals));
   const module = { exports: {} as T };
   bundle(module, module.exports, require, ...Object.values(globals));
@@ -36,10 +36,10 @@ export function loadLibrary<T>(name: string, environment: Environment, from: str
 
 function bundleOf(name: string, from: string, parameters: readonly string[]): Bundle {
   const key = `${from} ${name}`;
-  const known = bundles.get(key);
-  if (known !== undefined) return known;
-  // To read files and start a process is the harness's work, although a node has asked for it.
-  const code = outside(() => textOf(name, from));
+  const cached = bundles.get(key);
+  if (cached !== undefined) return cached;
+  // Bundling is harness code, although a node triggered it.
+  const code = outside(() => bundleSource(name, from));
   const bundle = compileFunction(code, ['module', 'exports', 'require', ...parameters], {
     filename: `${name} (bundled)`,
   });
@@ -47,23 +47,28 @@ function bundleOf(name: string, from: string, parameters: readonly string[]): Bu
   return bundle as Bundle;
 }
 
-function textOf(name: string, from: string): string {
-  const { buildSync } = own('esbuild') as typeof import('esbuild');
-  const { fileURLToPath } = own('node:url') as typeof import('node:url');
+function bundleSource(name: string, from: string): string {
+  const { buildSync } = requireHere('esbuild') as typeof import('esbuild');
+  const { fileURLToPath } = requireHere('node:url') as typeof import('node:url');
   try {
     const { outputFiles } = buildSync({
       stdin: {
         contents: `module.exports = require(${JSON.stringify(name)})`,
         resolveDir: fileURLToPath(new URL('.', from)),
       },
-      ...{ bundle: true, platform: 'node', target: 'node20', format: 'cjs', write: false, logLevel: 'silent' },
+      bundle: true,
+      platform: 'node',
+      target: 'node20',
+      format: 'cjs',
+      write: false,
+      logLevel: 'silent',
     });
     return outputFiles[0]?.text ?? '';
   } catch (error) {
     throw new HarnessError({
       code: 'bad-usage',
       message: `The library \`${name}\` cannot be bundled: ${messageOf(error).split('\n').slice(0, 2).join(' ')}`,
-      hint: 'Install it in the project whose node asks for it, and give `import.meta.url` as the third argument.',
+      hint: 'Install it in the project that defines the node, and pass `import.meta.url` as the third argument.',
     });
   }
 }

@@ -1,10 +1,10 @@
-/** Node's timers, in milliseconds and with handles, upon a node's own: what a library under test waits with. */
+/** The Node.js timer API, implemented on a simulated node's timers for libraries under test. */
 import type { Environment } from '../../core/model/node.ts';
 import { useMicrotask } from '../microtasks.ts';
 
-type Action = (...given: unknown[]) => void;
+type Action = (...args: unknown[]) => void;
 
-/** For each process, how many timers its libraries have set: no two may have one name. */
+/** The number of library timers that each process has created. Used to give them unique names. */
 const counts = new WeakMap<Environment, number>();
 
 /** `util.promisify(setTimeout)` looks for this. */
@@ -17,7 +17,7 @@ export function libraryTimers(environment: Environment) {
   const arm = (action: () => void, ms: number | undefined, repeats: boolean, immediate = false) => {
     const id = (counts.get(environment) ?? 0) + 1;
     counts.set(environment, id);
-    // As Node has it: what is shorter than a millisecond, longer than 24 days or no number takes one.
+    // As in Node.js, a delay below 1 ms, above about 24 days or not a number becomes 1 ms.
     const length = Number(ms);
     const after = immediate ? 0 : (length >= 1 && length < 2 ** 31 ? Math.trunc(length) : 1) * 1e6;
     const set = (): void =>
@@ -47,28 +47,32 @@ export function libraryTimers(environment: Environment) {
       arm(() => resolve(value), ms, false);
     });
 
-  const setTimeout = (action: Action, ms?: number, ...given: unknown[]) => arm(() => action(...given), ms, false);
-  const setInterval = (action: Action, ms?: number, ...given: unknown[]) => arm(() => action(...given), ms, true);
-  const setImmediate = (action: Action, ...given: unknown[]) => arm(() => action(...given), 0, false, true);
-  const soon = <T>(value?: T): Promise<T | undefined> =>
+  const setTimeout = (action: Action, ms?: number, ...args: unknown[]) => arm(() => action(...args), ms, false);
+  const setInterval = (action: Action, ms?: number, ...args: unknown[]) => arm(() => action(...args), ms, true);
+  const setImmediate = (action: Action, ...args: unknown[]) => arm(() => action(...args), 0, false, true);
+  const nextTurn = <T>(value?: T): Promise<T | undefined> =>
     new Promise((resolve) => {
       arm(() => resolve(value), 0, false, true);
     });
   Object.assign(setTimeout, { [promisified]: wait });
-  Object.assign(setImmediate, { [promisified]: soon });
+  Object.assign(setImmediate, { [promisified]: nextTurn });
   return {
     globals: {
-      ...{ setTimeout, setInterval, setImmediate },
-      ...{ clearTimeout: clear, clearInterval: clear, clearImmediate: clear },
+      setTimeout,
+      setInterval,
+      setImmediate,
+      clearTimeout: clear,
+      clearInterval: clear,
+      clearImmediate: clear,
     },
-    promises: { setTimeout: wait, setImmediate: soon, scheduler: { wait, yield: soon } },
+    promises: { setTimeout: wait, setImmediate: nextTurn, scheduler: { wait, yield: nextTurn } },
   };
 }
 
-// By way of globalThis, and before any world guards it.
+// Captured before any world guards it.
 const { queueMicrotask: enqueue } = globalThis;
 
-/** The world waits for it, although it is no promise. */
+/** Queues a microtask that the event loop drains before time advances. */
 export function microtask(action: () => void): void {
   useMicrotask();
   enqueue(action);

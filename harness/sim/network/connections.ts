@@ -1,16 +1,16 @@
 /**
- * Clients' connections to the nodes. They pass through the network's delays but not through its cuts: a nemesis
- * separates nodes, and clients must be able to find out what the separated ones say.
+ * Client connections. They have network delays but ignore partitions, so that clients can observe both sides.
  *
- * A dead node refuses, since nobody listens; a paused one keeps the client waiting, since the kernel has accepted; one
- * that dies with the request resets the connection, and nobody knows what became of it.
+ * A dead node refuses the connection. A paused node keeps the client waiting, because the kernel has accepted it. A
+ * node that dies during a request resets the connection, and the outcome is unknown.
  */
 import { mostConnections } from '../../core/model/node.ts';
 import type { Connection, Reply } from '../../core/model/target.ts';
 import type { Json, Nanos, NodeId } from '../../core/model/types.ts';
 import type { Random } from '../../core/util/random.ts';
 import { eventCode, type Fingerprint } from '../fingerprint.ts';
-import type { Host, Process } from '../host.ts';
+import type { Host } from '../host.ts';
+import type { Process } from '../process.ts';
 import { createAlarm, type Scheduler } from '../scheduler.ts';
 import { afterStall, isAhead } from '../stalls.ts';
 import type { IdleConnections } from './idle-connections.ts';
@@ -26,7 +26,7 @@ export interface ConnectionParts {
   readonly hosts: ReadonlyMap<NodeId, Host>;
   readonly idleCounts: IdleConnections;
   readonly random: Random;
-  /** Called whenever a client's code has run. */
+  /** Call this whenever client code has run. */
   acted(): void;
 }
 
@@ -36,11 +36,11 @@ interface Request extends OpenRequest {
   readonly body: Json;
   readonly deadline: Nanos;
   readonly done: (reply: Reply) => void;
-  /** All of this client that are not settled. */
+  /** All unsettled requests of this client. */
   readonly open: Request[];
-  /** The process that has accepted it. */
+  /** The process that accepted the request. */
   process: Process | undefined;
-  /** What is under way to the client. */
+  /** The reply in flight to the client. */
   reply: Reply | undefined;
   settled: boolean;
   answered: boolean;
@@ -53,17 +53,17 @@ const timedOut: Reply = { kind: 'lost', reason: 'timeout' };
 
 export function createConnections(parts: ConnectionParts): (process: number, node: NodeId) => Connection {
   const { scheduler, fingerprint, network, seal, nodes, hosts, idleCounts, random, acted } = parts;
-  /** Requests that each node has accepted and whose client still waits. */
-  const served = nodes.map(() => 0);
+  /** Per node, the number of accepted requests whose client is still waiting. */
+  const inProgress = nodes.map(() => 0);
   const isFull = ({ id, index }: Host): boolean => {
     const idle = idleCounts.get(id);
-    return idle !== undefined && idle + (served[index] as number) >= mostConnections;
+    return idle !== undefined && idle + (inProgress[index] as number) >= mostConnections;
   };
 
   const settle = (request: Request, reply: Reply): void => {
     if (request.settled) return;
     request.settled = true;
-    if (request.process !== undefined) (served[request.host.index] as number)--;
+    if (request.process !== undefined) (inProgress[request.host.index] as number)--;
     const { open } = request;
     if (open.length === 1) open.pop();
     else open.splice(open.indexOf(request), 1);
@@ -90,11 +90,11 @@ export function createConnections(parts: ConnectionParts): (process: number, nod
       return;
     }
     request.process = process;
-    if (!request.settled) (served[host.index] as number)++;
+    if (!request.settled) (inProgress[host.index] as number)++;
     process.requests.add(request);
-    host.take(handle, request);
+    host.dispatch(handle, request);
   };
-  function breakOff(this: Request): void {
+  function resetConnection(this: Request): void {
     sendBack(this, reset);
   }
   const handle = (request: Request): unknown =>
@@ -106,11 +106,11 @@ export function createConnections(parts: ConnectionParts): (process: number, nod
     request.answered = true;
     if (isAhead(process, scheduler)) {
       seal(body);
-      afterStall(process, scheduler, () => give(request, process, body));
-    } else give(request, process, body);
+      afterStall(process, scheduler, () => sendAnswer(request, process, body));
+    } else sendAnswer(request, process, body);
   };
-  const give = (request: Request, process: Process, body: Json): void => {
-    // Its connection was broken before it was answered.
+  const sendAnswer = (request: Request, process: Process, body: Json): void => {
+    // The connection was reset before the answer.
     if (!process.requests.delete(request)) return;
     const checksum = seal(body);
     fingerprint.fold(eventCode.reply, scheduler.now, request.client, request.host.index, checksum);
@@ -125,15 +125,15 @@ export function createConnections(parts: ConnectionParts): (process: number, nod
 
   return (process, node) => {
     const open: Request[] = [];
-    const clock = createAlarm(scheduler, () => {
+    const timeoutAlarm = createAlarm(scheduler, () => {
       for (const request of [...open]) if (request.deadline <= scheduler.now) settle(request, timedOut);
-      watch();
+      armTimeout();
     });
-    const watch = (): void => {
+    const armTimeout = (): void => {
       let next = Number.POSITIVE_INFINITY;
       for (const { deadline } of open) if (deadline < next) next = deadline;
-      if (next === Number.POSITIVE_INFINITY) clock.cancel();
-      else clock.set(next);
+      if (next === Number.POSITIVE_INFINITY) timeoutAlarm.cancel();
+      else timeoutAlarm.set(next);
     };
     return {
       process,
@@ -158,11 +158,11 @@ export function createConnections(parts: ConnectionParts): (process: number, nod
           reply: undefined,
           settled: false,
           answered: false,
-          place: -1,
-          reset: breakOff,
+          index: -1,
+          reset: resetConnection,
         };
         open.push(request);
-        watch();
+        armTimeout();
         scheduler.at(scheduler.now + network.clientDelay(host.index), arrive, request);
       },
       address: () => {

@@ -1,23 +1,23 @@
 /**
- * How long things take: log-normal around a median, as measured networks and disks are, and once in a while a long tail
- * (Pareto, cut off), because the interesting executions begin there.
+ * Random delays: log-normal around a median, like measured networks and disks, with an occasional truncated Pareto
+ * tail, because rare long delays expose bugs.
  */
 
 import type { Nanos } from '../../core/model/types.ts';
 import type { Random } from '../../core/util/random.ts';
 
 export interface DelayOptions {
-  /** Half of all delays are shorter. Drawn once per link or disk from this range. */
+  /** The range from which each link or disk draws its median, in nanoseconds. */
   readonly median: readonly [min: Nanos, max: Nanos];
-  /** Sigma of the log-normal: 0.25 puts 95 % within a factor of 1.6 either way. */
+  /** Sigma of the log-normal distribution. With 0.25, 95% of delays are within a factor of 1.6 of the median. */
   readonly spread: number;
   /** Probability that a delay falls into the tail. */
   readonly tailChance: number;
-  /** Pareto's exponent: the smaller, the heavier. */
+  /** The Pareto exponent. Smaller values give a heavier tail. */
   readonly tailShape: number;
-  /** No delay is longer. */
+  /** The maximum delay, in nanoseconds. */
   readonly max: Nanos;
-  /** In place of all this: the textbook distributions, with the median as their mean. */
+  /** Use this distribution instead, with `median` as its mean. The other fields are then ignored. */
   readonly shape?: 'constant' | 'uniform' | 'exponential';
 }
 
@@ -38,7 +38,7 @@ export function createDelay(options: DelayOptions, random: Random): DrawDelay {
   const factors = factorsOf(options.spread);
   const exponent = -1 / options.tailShape;
   return (median) => {
-    // One draw serves twice: its upper bits choose the quantile, the rest decides on the tail.
+    // One random number is enough: its upper bits pick the quantile and the rest decides on the tail.
     const drawn = random.unit() * steps;
     const step = drawn | 0;
     const rest = drawn - step;
@@ -48,15 +48,15 @@ export function createDelay(options: DelayOptions, random: Random): DrawDelay {
   };
 }
 
-const known = new Map<number, Float64Array>();
+const factorCache = new Map<number, Float64Array>();
 
-/** The log-normal's quantiles, as factors upon the median. A table: drawing is one multiplication. */
+/** The log-normal quantiles as multiples of the median, precomputed so that a draw is one multiplication. */
 function factorsOf(spread: number): Float64Array {
-  let factors = known.get(spread);
+  let factors = factorCache.get(spread);
   if (factors === undefined) {
     factors = new Float64Array(steps);
     for (let i = 0; i < steps; i++) factors[i] = Math.exp(spread * normalQuantile((i + 0.5) / steps));
-    known.set(spread, factors);
+    factorCache.set(spread, factors);
   }
   return factors;
 }

@@ -1,50 +1,54 @@
 /**
- * What befalls the packets that one node sends: delays, loss, duplicates, overtaking, a narrow pipe, altered contents.
- *
- * It counts what it did. A fault that stood for a second and touched no packet is told apart from one
- * that touched forty, in the evidence of its heal.
+ * Applies disturbances to the packets that a node sends: delay, loss, duplication, reordering, a bandwidth limit and
+ * corruption. Affected packets are counted, so that the evidence shows whether a fault did anything.
  */
 import type { Disturbance } from '../../core/faults/cluster.ts';
+import { formatCount, formatDuration, percent } from '../../core/measure/format.ts';
 import type { Json, Nanos } from '../../core/model/types.ts';
 import type { Random } from '../../core/util/random.ts';
 import { copyJson } from '../seal.ts';
 
-/** One fault on one sender. */
-export interface Standing {
+/** One disturbance on one sender. */
+export interface ActiveDisturbance {
   readonly disturbance: Disturbance;
-  /** Packets that passed while it stood, and how many of them it touched. */
+  /** The number of packets sent while it was active. */
   seen: number;
-  touched: number;
-  /** Of a narrow pipe: when it has carried all that was put into it. */
+  affected: number;
+  /** For a bandwidth limit: when all queued packets will have been transmitted. */
   freeAt: Nanos;
 }
 
-/** What becomes of one packet. */
+/** What happens to one packet. */
 export interface Fate {
-  /** Beyond the link's own delay; one for each copy that arrives, none where the packet is lost. */
+  /** The extra delay of each delivered copy. Empty if the packet is lost. */
   readonly delays: readonly Nanos[];
-  /** Where it was altered. */
+  /** Set if the packet was corrupted. */
   readonly body?: Json;
 }
 
-export const stand = (disturbance: Disturbance): Standing => ({ disturbance, seen: 0, touched: 0, freeAt: 0 });
+export const activateDisturbance = (disturbance: Disturbance): ActiveDisturbance => ({
+  disturbance,
+  seen: 0,
+  affected: 0,
+  freeAt: 0,
+});
 
-/** Draws the fate of a packet under all that stands, in the order in which it was put up. */
-export function fateOf(standing: readonly Standing[], body: Json, now: Nanos, random: Random): Fate {
+/** Applies all active disturbances to a packet, in the order in which they were injected. */
+export function fateOf(disturbances: readonly ActiveDisturbance[], body: Json, now: Nanos, random: Random): Fate {
   let delays: Nanos[] = [0];
   let altered: Json | undefined;
-  const later = (by: Nanos): void => {
+  const addDelay = (by: Nanos): void => {
     delays = delays.map((delay) => delay + by);
   };
-  for (const one of standing) {
-    const { disturbance } = one;
-    one.seen++;
-    const hit = 'share' in disturbance ? random.unit() < disturbance.share : true;
-    if (!hit) continue;
-    one.touched++;
+  for (const active of disturbances) {
+    const { disturbance } = active;
+    active.seen++;
+    const applies = 'share' in disturbance ? random.unit() < disturbance.share : true;
+    if (!applies) continue;
+    active.affected++;
     switch (disturbance.kind) {
       case 'slow':
-        later(Math.max(0, Math.round(disturbance.mean + disturbance.jitter * (random.unit() * 2 - 1))));
+        addDelay(Math.max(0, Math.round(disturbance.mean + disturbance.jitter * (random.unit() * 2 - 1))));
         break;
       case 'loss':
         delays = [];
@@ -53,12 +57,12 @@ export function fateOf(standing: readonly Standing[], body: Json, now: Nanos, ra
         delays = [...delays, ...delays.map((delay) => delay + Math.round(random.exponential(1_000_000)))];
         break;
       case 'reordering':
-        later(disturbance.by);
+        addDelay(disturbance.by);
         break;
       case 'bandwidth': {
-        const carried = (JSON.stringify(body).length * 1e9) / disturbance.bytesPerSecond;
-        one.freeAt = Math.max(one.freeAt, now) + Math.round(carried);
-        later(one.freeAt - now);
+        const transferTime = (JSON.stringify(body).length * 1e9) / disturbance.bytesPerSecond;
+        active.freeAt = Math.max(active.freeAt, now) + Math.round(transferTime);
+        addDelay(active.freeAt - now);
         break;
       }
       case 'corruption':
@@ -69,51 +73,48 @@ export function fateOf(standing: readonly Standing[], body: Json, now: Nanos, ra
   return altered === undefined ? { delays } : { delays, body: altered };
 }
 
-/** `loses 10 % of`, for `n1 … what it sends`. */
+/** Completes "the network … messages from n1", for example with `drops 10% of`. */
 export function describeDisturbance(disturbance: Disturbance): string {
   switch (disturbance.kind) {
     case 'slow':
-      return `delays by ${ms(disturbance.mean)} ± ${ms(disturbance.jitter)}`;
+      return `adds ${formatDuration(disturbance.mean)} ± ${formatDuration(disturbance.jitter)} to`;
     case 'loss':
-      return `loses ${percent(disturbance.share)} of`;
+      return `drops ${percent(disturbance.share)} of`;
     case 'duplication':
-      return `doubles ${percent(disturbance.share)} of`;
+      return `duplicates ${percent(disturbance.share)} of`;
     case 'reordering':
-      return `holds back ${percent(disturbance.share)} by ${ms(disturbance.by)} of`;
+      return `adds ${formatDuration(disturbance.by)} to ${percent(disturbance.share)} of`;
     case 'bandwidth':
-      return `carries ${disturbance.bytesPerSecond} bytes a second of`;
+      return `allows ${formatCount(disturbance.bytesPerSecond)} bytes per second for`;
     case 'corruption':
-      return `alters ${percent(disturbance.share)} of`;
+      return `corrupts ${percent(disturbance.share)} of`;
   }
 }
 
-/** A copy in which one number, string or truth value, deep inside or not, is another one. */
+/** Returns a copy with one primitive value changed, at any depth. */
 function corrupted(body: Json, random: Random): Json {
   const copy = copyJson(body);
-  const places: { readonly holder: { [key: string]: Json }; readonly key: string }[] = [];
+  const leaves: { readonly holder: { [key: string]: Json }; readonly key: string }[] = [];
   const visit = (value: Json): void => {
     if (typeof value !== 'object' || value === null) return;
     const holder = value as { [key: string]: Json };
     for (const key of Object.keys(holder)) {
       const part = holder[key] as Json;
       if (typeof part === 'object' && part !== null) visit(part);
-      else places.push({ holder, key });
+      else leaves.push({ holder, key });
     }
   };
   visit(copy);
-  if (places.length === 0) return copy;
-  const { holder, key } = random.pick(places);
-  holder[key] = otherThan(holder[key] as Json, random);
+  if (leaves.length === 0) return copy;
+  const { holder, key } = random.pick(leaves);
+  holder[key] = differentValue(holder[key] as Json, random);
   return copy;
 }
 
-function otherThan(value: Json, random: Random): Json {
+function differentValue(value: Json, random: Random): Json {
   if (typeof value === 'number') return Number.isInteger(value) ? value ^ (1 << random.int(0, 7)) : value + 1;
   if (typeof value === 'boolean') return !value;
   if (typeof value !== 'string' || value === '') return 1;
   const at = random.int(0, value.length - 1);
   return value.slice(0, at) + String.fromCharCode(value.charCodeAt(at) ^ 1) + value.slice(at + 1);
 }
-
-const ms = (time: Nanos): string => `${(time / 1e6).toFixed(2)} ms`;
-const percent = (share: number): string => `${Math.round(share * 1000) / 10} %`;

@@ -1,15 +1,15 @@
 /**
- * Connection exhaustion: idle connections take the places that clients would need. The connections look at how many are taken.
+ * Connection exhaustion: idle connections count against a node's connection limit.
  *
- * In the simulator each request is a connection of its own, so a node that is full serves nobody any
- * more, where a real client goes on with the connection that it has.
+ * In the simulator, each request uses a new connection, so a full node refuses every client. A real client could keep
+ * using its existing connection.
  */
 import type { FaultTable } from '../../core/faults/faults.ts';
 import { mostConnections } from '../../core/model/node.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import type { Injector } from '../injector.ts';
 
-/** How many idle connections each node holds; a node that holds none is not in it. */
+/** The number of idle connections per node. Nodes without any have no entry. */
 export type IdleConnections = Map<NodeId, number>;
 
 export const connectionFaults = (
@@ -21,7 +21,7 @@ export const connectionFaults = (
       const held = (idleCounts.get(id) ?? 0) + by;
       if (held > 0) idleCounts.set(id, held);
       else idleCounts.delete(id);
-      return `${Math.min(held, mostConnections)} of ${mostConnections} connections are taken by idle ones`;
+      return `${Math.min(held, mostConnections)} of ${mostConnections} connection slots held by idle connections`;
     };
     return injureEach(
       `occupy ${count}`,

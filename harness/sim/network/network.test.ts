@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { createRandom } from '../../core/util/random.ts';
 import { type NetworkOptions, networkDefaults } from '../options.ts';
 import { createScheduler, type Scheduler } from '../scheduler.ts';
-import { stand } from './disturbances.ts';
+import { activateDisturbance } from './disturbances.ts';
 import { createNetwork, type Packet, type SimNetwork } from './network.ts';
 
 interface Bench {
@@ -46,7 +46,7 @@ const ms = 1_000_000;
 const noTail = { ...networkDefaults.delay, tailChance: 0 };
 
 describe('delays', () => {
-  it('lie around the median, with a tail that stays below the maximum', () => {
+  it('center on the median, with a tail below the maximum', () => {
     const bench = create({ delay: { ...networkDefaults.delay, median: [500_000, 500_000], tailChance: 0.01 } });
     for (let i = 0; i < 20_000; i++) bench.send(0, 1);
     bench.settle();
@@ -74,7 +74,7 @@ describe('delays', () => {
     expect(new Set(bench.arrived.map(({ at }) => at)).size).toBe(4);
   });
 
-  it('let messages overtake each other, unless the link keeps its order', () => {
+  it('reorder messages, unless reordering is off', () => {
     for (const reordering of [true, false]) {
       const bench = create({ reordering });
       for (let i = 0; i < 200; i++) bench.send(0, 1);
@@ -86,8 +86,8 @@ describe('delays', () => {
   });
 });
 
-describe('the knobs', () => {
-  it('loss and duplication happen at about their rates, and not at all by default', () => {
+describe('network options', () => {
+  it('loss and duplication occur at about the configured rates, and never by default', () => {
     const bench = create({ loss: 0.2, duplication: 0.1 });
     for (let i = 0; i < 10_000; i++) bench.send(0, 1);
     bench.settle();
@@ -103,10 +103,10 @@ describe('the knobs', () => {
     expect([plain.arrived.length, plain.lost.length]).toEqual([10_000, 0]);
   });
 
-  it('slowdowns add up, hit only what the node sends to others, and are taken back one by one', () => {
+  it('slowdowns add up, only affect packets to other nodes, and are removed independently', () => {
     const bench = create({ delay: noTail });
-    const first = stand({ kind: 'slow', mean: 100 * ms, jitter: 0 });
-    const second = stand({ kind: 'slow', mean: 50 * ms, jitter: 10 * ms });
+    const first = activateDisturbance({ kind: 'slow', mean: 100 * ms, jitter: 0 });
+    const second = activateDisturbance({ kind: 'slow', mean: 50 * ms, jitter: 10 * ms });
     const delays = (): number[] => {
       const from = bench.scheduler.now;
       bench.arrived.length = 0;
@@ -144,7 +144,7 @@ describe('a cut', () => {
     expect(bench.lost.map(({ why }) => why)).toEqual(['cut']);
   });
 
-  it('takes what is under way when it begins, and not what arrives after it', () => {
+  it('drops packets that arrive during it, regardless of when they were sent', () => {
     const bench = create();
     bench.send(0, 1);
     bench.network.cut(0, 1);
@@ -155,7 +155,7 @@ describe('a cut', () => {
     expect([bench.lost.length, bench.arrived.length]).toEqual([1, 1]);
   });
 
-  it('stands until each of two overlapping ones was taken back', () => {
+  it('stays until both of two overlapping cuts are removed', () => {
     const bench = create();
     bench.network.cut(0, 1);
     bench.network.cut(0, 1);
@@ -168,7 +168,7 @@ describe('a cut', () => {
   });
 });
 
-it('a held link delivers nothing until it is released, and then everything in its order', () => {
+it('a held link delivers nothing until every hold is released, and then everything', () => {
   const bench = create();
   bench.network.hold(0, 1);
   bench.network.hold(0, 1);

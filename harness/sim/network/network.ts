@@ -1,8 +1,8 @@
 /**
- * The network between nodes: every directed link has a delay of its own, and may be cut, held, broken or disturbed.
+ * The network between nodes. Each directed link has its own delay and can be cut, held, reset or disturbed.
  *
- * A cut drops what arrives, as a firewall rule at the receiver does: a message that is under way when the cut begins is
- * lost, one that was sent during the cut and arrives after it is not.
+ * A cut drops packets on arrival, like a firewall rule at the receiver. A message in flight when the cut starts is
+ * lost, but one that is sent during the cut and arrives after it is delivered.
  */
 
 import type { Json, Nanos } from '../../core/model/types.ts';
@@ -11,41 +11,41 @@ import type { NetworkOptions } from '../options.ts';
 import type { Scheduler } from '../scheduler.ts';
 import { seal } from '../seal.ts';
 import { createDelay } from './delay.ts';
-import { fateOf, type Standing } from './disturbances.ts';
+import { type ActiveDisturbance, fateOf } from './disturbances.ts';
 
-/** A message on its way. Nodes are numbers here: positions in the cluster's list. */
+/** A message in flight. Nodes are identified by their position in the cluster's node list. */
 export interface Packet {
   readonly id: number;
   readonly from: number;
   readonly to: number;
   readonly body: Json;
-  /** Of the body, for the run's hash. */
+  /** The body's checksum, for the run's hash. */
   readonly checksum: number;
-  /** Of the receiver when it was sent: a process that has started since does not get it. */
+  /** The receiver's incarnation at send time. A process that started later does not receive the packet. */
   readonly incarnation: number;
   readonly sentAt: Nanos;
 }
 
 export interface SimNetwork {
   send(packet: Packet): void;
-  /** A delay between a client and a node, one way. */
+  /** Draws a one-way delay between a client and a node. */
   clientDelay(node: number): Nanos;
-  /** Cuts are counted: a link is open when every cut of it has been taken back. */
+  /** Cuts are reference-counted: a link reopens when all of its cuts are removed. */
   cut(from: number, to: number): void;
   uncut(from: number, to: number): void;
   isCut(from: number, to: number): boolean;
-  /** Holds back what the link carries until every hold of it was released; then all of it arrives, in its order. */
+  /** Queues the link's packets until all holds are released, then delivers them in order. */
   hold(from: number, to: number): void;
-  /** Says how many had waited, if none of its holds is left. */
+  /** Returns the number of packets released, which is 0 while other holds remain. */
   release(from: number, to: number): number;
   isHeld(from: number, to: number): boolean;
-  /** Loses what is under way on the links of a node, as when their connections break; says how much that is. */
+  /** Drops all packets in flight to or from a node, like a connection reset, and returns their number. */
   reset(node: number): number;
-  /** Disturbances of what the node sends add up, each until it is taken back. */
-  disturb(from: number, by: Standing): void;
-  undisturb(from: number, by: Standing): void;
-  /** All that stands. */
-  disturbances(from: number): readonly Standing[];
+  /** Disturbances on the same sender are cumulative. */
+  disturb(from: number, by: ActiveDisturbance): void;
+  undisturb(from: number, by: ActiveDisturbance): void;
+  /** The sender's active disturbances. */
+  disturbances(from: number): readonly ActiveDisturbance[];
 }
 
 export interface NetworkEvents {
@@ -63,22 +63,22 @@ export function createNetwork(
   const { loss, duplication, reordering, loopback } = options;
   const [shortest, longest] = options.delay.median;
   const draw = createDelay(options.delay, random);
-  // By link (from * count + to); the last row is the clients', in both directions.
+  // Indexed by link (from * count + to). The last row is for clients, in both directions.
   const medians = new Float64Array(count * (count + 1));
   for (let i = 0; i < medians.length; i++) medians[i] = shortest + random.unit() * (longest - shortest);
   const cuts = new Uint16Array(count * count);
   const holds = new Uint16Array(count * count);
   const held = new Map<number, Packet[]>();
-  const standing: Standing[][] = Array.from({ length: count }, () => []);
-  /** By link: how many packets are under way, and when its connection broke last. */
-  const underWay = new Uint32Array(count * count);
-  const brokenAt = new Float64Array(count * count).fill(-1);
+  const active: ActiveDisturbance[][] = Array.from({ length: count }, () => []);
+  /** Per link: the number of packets in flight, and the time of the last reset. */
+  const inFlight = new Uint32Array(count * count);
+  const resetAt = new Float64Array(count * count).fill(-1);
   const latest = reordering ? undefined : new Float64Array(count * count);
 
   const arrive = (packet: Packet): void => {
     const link = packet.from * count + packet.to;
-    if (packet.sentAt <= (brokenAt[link] as number)) {
-      underWay[link] = (underWay[link] as number) - 1;
+    if (packet.sentAt <= (resetAt[link] as number)) {
+      inFlight[link] = (inFlight[link] as number) - 1;
       events.lose(packet, 'reset');
       return;
     }
@@ -88,13 +88,13 @@ export function createNetwork(
       else waiting.push(packet);
       return;
     }
-    underWay[link] = (underWay[link] as number) - 1;
+    inFlight[link] = (inFlight[link] as number) - 1;
     if ((cuts[link] as number) > 0) events.lose(packet, 'cut');
     else events.arrive(packet);
   };
 
-  const launch = (packet: Packet, link: number, extra: Nanos, overtakes = false): void => {
-    underWay[link] = (underWay[link] as number) + 1;
+  const transmit = (packet: Packet, link: number, extra: Nanos, overtakes = false): void => {
+    inFlight[link] = (inFlight[link] as number) + 1;
     let at = scheduler.now + draw(medians[link] as number) + extra;
     if (latest !== undefined && !overtakes) {
       if (at < (latest[link] as number)) at = latest[link] as number;
@@ -106,7 +106,7 @@ export function createNetwork(
   return {
     send(packet) {
       if (packet.from === packet.to) {
-        underWay[packet.from * count + packet.to] = (underWay[packet.from * count + packet.to] as number) + 1;
+        inFlight[packet.from * count + packet.to] = (inFlight[packet.from * count + packet.to] as number) + 1;
         scheduler.at(scheduler.now + loopback, arrive, packet);
         return;
       }
@@ -115,18 +115,18 @@ export function createNetwork(
         events.lose(packet, 'loss');
         return;
       }
-      const disturbed = standing[packet.from] as Standing[];
+      const disturbed = active[packet.from] as ActiveDisturbance[];
       if (disturbed.length > 0) {
         const { delays, body } = fateOf(disturbed, packet.body, scheduler.now, random);
         if (delays.length === 0) events.lose(packet, 'loss');
         const sent = body === undefined ? packet : { ...packet, body, checksum: seal(body) };
-        // Where a fault reorders, a link that keeps its order otherwise does not.
+        // A reordering fault also applies to links that normally preserve order.
         const overtakes = disturbed.some(({ disturbance }) => disturbance.kind === 'reordering');
-        for (const extra of delays) launch(sent, link, extra, overtakes);
+        for (const extra of delays) transmit(sent, link, extra, overtakes);
         return;
       }
-      launch(packet, link, 0);
-      if (duplication > 0 && random.unit() < duplication) launch(packet, link, 0);
+      transmit(packet, link, 0);
+      if (duplication > 0 && random.unit() < duplication) transmit(packet, link, 0);
     },
     clientDelay: (node) => draw(medians[count * count + node] as number),
     cut(from, to) {
@@ -153,21 +153,21 @@ export function createNetwork(
       for (let other = 0; other < count; other++) {
         if (other === node) continue;
         for (const link of [node * count + other, other * count + node]) {
-          lost += underWay[link] as number;
-          brokenAt[link] = scheduler.now;
+          lost += inFlight[link] as number;
+          resetAt[link] = scheduler.now;
         }
       }
       return lost;
     },
     disturb(from, by) {
-      (standing[from] as Standing[]).push(by);
+      (active[from] as ActiveDisturbance[]).push(by);
     },
     undisturb(from, by) {
-      const all = standing[from] as Standing[];
+      const all = active[from] as ActiveDisturbance[];
       const index = all.indexOf(by);
       if (index >= 0) all.splice(index, 1);
     },
-    disturbances: (from) => standing[from] as Standing[],
+    disturbances: (from) => active[from] as ActiveDisturbance[],
   };
 }
 

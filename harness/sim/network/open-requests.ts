@@ -1,18 +1,17 @@
-/** The requests of clients that a process has taken: whoever dies with them resets their connections. */
+/** Tracks a process's unanswered client requests, so that their connections can be reset when it dies. */
 
-/** A client's request that this process has accepted and not answered. */
 export interface OpenRequest {
-  /** Where it stands among those of its process; below 0 where it is not open. */
-  place: number;
+  /** The position in the process's list, or -1 if the request is not open. */
+  index: number;
   reset(): void;
 }
 
-/** A set in which each member knows its place: a request enters and leaves it at every operation. */
+/** A set whose members store their own index. Faster than `Set`, which matters because every operation uses it. */
 export interface OpenRequests {
   add(request: OpenRequest): void;
-  /** False where it was not there. */
+  /** Returns false if the request was not open. */
   delete(request: OpenRequest): boolean;
-  /** Empties it; says how many there were. */
+  /** Resets and removes all requests, and returns their number. */
   resetAll(): number;
 }
 
@@ -20,24 +19,24 @@ export function createRequests(): OpenRequests {
   const open: OpenRequest[] = [];
   return {
     add(request) {
-      request.place = open.length;
+      request.index = open.length;
       open.push(request);
     },
     delete(request) {
-      const { place } = request;
-      if (place < 0) return false;
+      const { index } = request;
+      if (index < 0) return false;
       const last = open.pop() as OpenRequest;
       if (last !== request) {
-        open[place] = last;
-        last.place = place;
+        open[index] = last;
+        last.index = index;
       }
-      request.place = -1;
+      request.index = -1;
       return true;
     },
     resetAll() {
       const count = open.length;
       for (const request of open.splice(0)) {
-        request.place = -1;
+        request.index = -1;
         request.reset();
       }
       return count;
