@@ -18,7 +18,7 @@ const layers = [
   { files: ['harness/histories'], folders: ['core'], packages: ['node:*', 'zod'] },
   { files: ['harness/run'], folders: ['core', 'sim', 'docker'] },
   { files: ['harness/suite', 'harness/mutate'], folders: ['core', 'sim', 'run', 'suite', 'histories'] },
-  { files: ['checkers'], folders: ['core'], packages: ['pitchpole/*-ts', 'simple-statistics'], seeded: true },
+  { files: ['checkers'], folders: ['core'], packages: ['pitchpole/*-ts'], seeded: true },
   { files: ['checkers/{porcupine,elle}'], folders: [], packages: [], seeded: false },
   { files: ['nemeses'], folders: ['core'], packages: [], seeded: true },
   { files: ['workloads'], folders: ['core', 'checkers'], packages: [], seeded: true },

@@ -35,7 +35,7 @@ const forbidden: readonly (readonly [file: string, line: string, rule: string])[
   ['harness/histories/a.ts', "import '../run/run.ts';", imports],
   ['checkers/a.ts', "import '../harness/run/run.ts';", imports],
   ['checkers/b.ts', "import '../targets/index.ts';", imports],
-  ['checkers/porcupine/src/a.ts', "import 'simple-statistics';", imports],
+  ['checkers/porcupine/src/a.ts', "import 'zod';", imports],
   ['checkers/porcupine/src/b.ts', "import '../../../harness/core/types.ts';", imports],
   ['nemeses/a.ts', "import '../harness/docker/world.ts';", imports],
   ['nemeses/b.ts', "import '../targets/index.ts';", imports],

@@ -98,7 +98,7 @@ it('reports detected, timed-out, surviving and equivalent mutants', async () => 
   expect(changes('equal')).toEqual(['seen = false;']);
 });
 
-it('the tutorial in docs/mutants.md raises the score from 90% to 100%', async () => {
+it('the tutorial in docs/guides/mutants.md raises the score from 90% to 100%', async () => {
   const elsewhere = mkdtempSync(join(tmpdir(), 'pitchpole-store-'));
   const scores: number[] = [];
   for (const step of stepsOf('mutants.md')) {

@@ -22,7 +22,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const page = readFileSync(join(root, 'docs/continuous-integration.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/guides/continuous-integration.md'), 'utf8');
 const [github, gitlab, kubernetes] = [...page.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, text = '']) => ({
   text,
   parsed: parse(text) as unknown,

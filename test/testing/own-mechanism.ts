@@ -1,4 +1,4 @@
-/** Writes the mechanism from `docs/add-a-mechanism.md` and a config file, importing from the installed package as a user would. */
+/** Writes the mechanism from `docs/guides/add-a-mechanism.md` and a config file, importing from the installed package as a user would. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { stepsOf } from './page.ts';

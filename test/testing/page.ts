@@ -1,5 +1,5 @@
 /**
- * Extracts the steps of a tutorial in docs/: "Create `path`:" before a code block, "Change `path`:" before a diff,
+ * Extracts the steps of a tutorial in docs/guides: "Create `path`:" before a code block, "Change `path`:" before a diff,
  * "Add to `path`:" before an import and an index entry, and `sh` blocks with one command per line.
  */
 import { readFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ export type Step =
 const kinds = { Create: 'create', Change: 'change', 'Add to': 'add' } as const;
 
 export function stepsOf(page: string): Step[] {
-  const text = readFileSync(join(root, 'docs', page), 'utf8');
+  const text = readFileSync(join(root, 'docs/guides', page), 'utf8');
   const blocks = text.matchAll(/(?:(Create|Change|Add to) `([^`]+)`:\n\n)?^```(\w+)\n(.*?)^```$/gms);
   return [...blocks].flatMap(([, verb, path, language, body]): Step[] => {
     if (verb !== undefined && path !== undefined) {
