@@ -134,30 +134,27 @@ const keyPrefix = (key: string | undefined): string => (key === undefined ? '' :
 
 /** porcupine-ts knows only processes, so the node is added to its message. */
 const withNode = (message: string, operation: Operation | undefined): string =>
-  operation === undefined || operation.node === unknownNode
-    ? message
-    : message.replace(' cannot be explained', ` at ${operation.node} cannot be explained`);
+  operation === undefined || operation.node === unknownNode ? message : `${message} (sent to ${operation.node})`;
 
 /** Describes a wrong read in plain terms. Returns undefined for other operations. */
 function wrongRead(
   history: History,
-  { message, stale }: Pick<Refutation, 'message' | 'stale'>,
+  { possibleStates: states, stale }: Refutation,
   operation: Operation | undefined,
 ): string | undefined {
-  const current = / could be (.*)$/s.exec(message)?.[1];
-  if (operation?.action !== 'read' || operation.completion.type !== 'ok' || current === undefined) return undefined;
+  if (operation?.action !== 'read' || operation.completion.type !== 'ok') return undefined;
   const { key, node, process, completion } = operation;
   const isKnown = node !== unknownNode;
   if (!stale && !isKnown) return undefined;
   const reader = isKnown ? `${node} returned` : `client ${process} got`;
   const read = `${reader} ${key === undefined ? '' : `${key} = `}${JSON.stringify(completion.output)}`;
   // With many concurrent writes, the list of possible values is too long to print.
-  const isLong = current.endsWith('among others') || current.split(' or ').length > 2;
+  const current = states.length > 6 ? `${states.slice(0, 4).join(' or ')}, among others` : states.join(' or ');
   const context = faultAt(history, operation);
   if (!stale) {
-    return `Not linearizable: ${read}${context}, though it ${current.includes(' or ') ? 'could only be' : 'was'} ${current}.`;
+    return `Not linearizable: ${read}${context}, though it ${states.length > 1 ? 'could only be' : 'was'} ${current}.`;
   }
-  return `Stale read: ${read} after ${isLong ? 'later values' : current} had replaced it${context}.`;
+  return `Stale read: ${read} after ${states.length > 2 ? 'later values' : current} had replaced it${context}.`;
 }
 
 /** Mentions the latest fault on the operation's node. It is usually the cause, but that is not proven. */

@@ -32,6 +32,8 @@ export interface Refutation {
   readonly stuck: number;
   readonly stations: readonly { readonly operation: number; readonly state: string; readonly changed: boolean }[];
   readonly state: string;
+  /** The states that the object could be in before the blocked operation returned. */
+  readonly possibleStates: readonly string[];
   readonly blocked: readonly { readonly operation: number; readonly why: string }[];
   /** A minimal invalid subset (`Counterexample.core` of porcupine-ts) if one was requested, otherwise all operations. */
   readonly core: readonly number[];
@@ -182,6 +184,7 @@ function toResult<S, I, O>(
       stuck: indexOf(counterexample.stuck),
       stations: steps,
       state: describe(counterexample.state),
+      possibleStates: counterexample.states.map(describe),
       blocked: counterexample.blocked.map(({ operation, because }) => ({
         operation: indexOf(operation),
         why: because,
