@@ -52,7 +52,7 @@ async function inMidFault(out: string) {
 
 test('finds on containers what it finds in the simulator, and leaves nothing behind', async () => {
   const { code, out, err } = await run(['run', 'consensus/unsynced-log', '-w', 'docker', '--seed', '1'], folder);
-  expect(out + err).toMatch(/✓ consensus\/unsynced-log +reproduced/);
+  expect(out + err).toMatch(/✓ consensus\/unsynced-log +PASS \(reproduced\)/);
   expect(out.trimEnd().split('\n').at(-1)).toMatch(/^report {2}.+index\.html$/);
   expect(code).toBe(0);
 });
@@ -62,7 +62,7 @@ test("a user's mechanism runs in containers like a built-in one", async () => {
   mkdirSync(project);
   writeOwnMechanism(project);
   const { code, out, err } = await run(['run', 'cell', '-w', 'docker', '--seed', '1', '--variant', 'fixed'], project);
-  expect(out + err).toMatch(/cell\/unsynced-write +held/);
+  expect(out + err).toMatch(/cell\/unsynced-write +PASS \(no violation\)/);
   expect(code).toBe(0);
 });
 
