@@ -50,7 +50,8 @@ export interface FlawPage {
   readonly because: string;
   /** What happened, in one sentence, with the values. */
   readonly sentence: string;
-  readonly expect: readonly string[];
+  /** False for a control, a sabotage and a user's own program. */
+  readonly hasBuggyVariant: boolean;
   readonly switches: readonly { readonly name: string; readonly fixed: string; readonly flawed: string }[];
   readonly cells: readonly Cell[];
   readonly tried: string;
@@ -161,6 +162,7 @@ export function findingSentence(finding: Finding): string {
 /** `at least 43%`: the lowest share of successful operations in any passing run. */
 export function leastServedText(flaws: readonly FlawFinding[]): string | undefined {
   const least = leastServed(flaws.map((flaw) => flaw.leastServed));
+  if (least === 1) return '100%';
   return least === undefined ? undefined : `at least ${percent(Math.floor(100 * least) / 100)}`;
 }
 
@@ -251,7 +253,8 @@ function flawPage(flaw: FlawFinding, finding: Finding, suite: SuiteResult): Flaw
   const first = run(primary);
   const second = run(primary === 'fixed' ? 'flawed' : 'fixed', first?.summary);
   const [flawed, fixed] = primary === 'flawed' ? [first, second] : [second, first];
-  const divergence = divergenceOf(flaw.flawed?.history, flaw.fixed?.history);
+  const hasBuggyVariant = hasVariants(flaw.flaw, finding.world) && flaw.flaw.sabotage === undefined;
+  const divergence = hasBuggyVariant ? divergenceOf(flaw.flawed?.history, flaw.fixed?.history) : undefined;
   const { signal, documentation } = flaw.flaw;
   const least = leastServedText([flaw]);
   const succeeded = least === undefined ? '' : `; ${least} of the operations in each passing run succeeded`;
@@ -261,7 +264,7 @@ function flawPage(flaw: FlawFinding, finding: Finding, suite: SuiteResult): Flaw
     status: flawStatus(flaw, finding),
     because: sentence(flaw.because),
     sentence: flawSentence(flaw),
-    expect: flaw.flaw.expect,
+    hasBuggyVariant,
     switches:
       flaw.flawed !== undefined && flaw.fixed !== undefined
         ? variantDifferences(flaw.fixed.variant, flaw.flawed.variant)
@@ -271,10 +274,9 @@ function flawPage(flaw: FlawFinding, finding: Finding, suite: SuiteResult): Flaw
             flawed: JSON.stringify(value),
           })),
     cells: cellsOf(flaw, finding, suite),
-    tried:
-      !hasVariants(flaw.flaw, finding.world) || flaw.flaw.sabotage !== undefined
-        ? `${plural(flaw.flawedTried + flaw.fixedTried, 'run')}${succeeded}`
-        : `${plural(flaw.flawedTried, 'buggy run')}, ${plural(flaw.fixedTried, 'fixed run')}${succeeded}`,
+    tried: !hasBuggyVariant
+      ? `${plural(flaw.flawedTried + flaw.fixedTried, 'run')}${succeeded}`
+      : `${plural(flaw.flawedTried, 'buggy run')}, ${plural(flaw.fixedTried, 'fixed run')}${succeeded}`,
     ...(signal === undefined ? {} : { signal: { name: signal.name, quote: signal.quote } }),
     ...(documentation === undefined ? {} : { documentation: documentationText(documentation) }),
     ...defined({ resolution: resolutionOf(flaw, finding) }),

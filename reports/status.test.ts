@@ -100,6 +100,17 @@ describe("a user's own system", () => {
     }
   });
 
+  it('shows no variants under sabotage', () => {
+    const finding = changed('reproduced', { because: 'a reason' });
+    const flaws = finding.flaws.map((found) => ({
+      ...found,
+      flaw: { ...found.flaw, sabotage: 'stale-read' as const },
+    }));
+    const { page, index } = outputsOf({ ...finding, flaws });
+    expect(page).toContain('sabotaged run');
+    expect(page + index).not.toMatch(/buggy (run|variant)|fixed (run|variant)/);
+  });
+
   it('is replayed by pattern and seed', () => {
     const replay = findingReplay(ownFinding('regressed', 'docker'));
     expect(replay).toBe('npx pitchpole replay shop/kill --seed 0x5eed1a7e -w docker');

@@ -27,7 +27,7 @@ const statuses: Readonly<Record<DisplayStatus, readonly [outcome: Outcome, reaso
     'A system with this bug would pass the test. A checker is missing, or the workload never exercises this path.',
   ],
   unknown: ['INCONCLUSIVE', 'lacks evidence', 'There is not enough evidence to pass or fail.'],
-  reproduced: ['PASS', 'reproduced', 'The failure occurs without the safeguard and not with it.'],
+  reproduced: ['PASS', 'reproduced', 'The buggy variant failed as expected, so this test detects the flaw.'],
   noticed: ['PASS', 'sabotage caught', 'The checkers detected the wrong client results.'],
   held: ['PASS', 'no violation', 'No violation was found.'],
   skipped: ['SKIPPED', 'not run', 'The pattern was not run.'],

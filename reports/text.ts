@@ -17,7 +17,7 @@ export type VariantName = 'flawed' | 'fixed';
 export type Shown = VariantName | 'shrunk';
 
 /** The `flawed` variant is shown as "buggy". */
-export const variantLabel = (variant: Shown): string => (variant === 'flawed' ? 'buggy' : variant);
+export const variantLabel = (variant: VariantName): string => (variant === 'flawed' ? 'buggy' : variant);
 
 /** False for a control and for a user's own program, which have no buggy variant. */
 export const hasVariants = ({ expect, sabotage }: Flaw, world: WorldKind): boolean =>

@@ -132,7 +132,7 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
     expect(text).toMatch(/Inevitable from .* on/);
     await page.keyboard.press('f');
     expect(await page.evaluate('location.hash')).toContain('/flawed');
-    expect(await page.innerText('.what-happened')).toContain('The buggy run');
+    expect(await page.innerText('.what-happened')).toContain('Excerpt of the buggy run');
     expect(await page.innerText('.what-happened')).not.toContain('Inevitable');
     expect(complaints).toEqual([]);
     await page.context().close();

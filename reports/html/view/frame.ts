@@ -13,8 +13,8 @@ export function Head({ page }: { page: FindingPage }): VNode {
     <p class="crumb"><a href=${`./${page.index}`}>All patterns of this run</a></p>
     <h1><span class="word"><span aria-hidden="true">${statusGlyph(page.status)}</span> ${statusLabel(page.status)}</span>
       <span class="name">${page.title}</span> <span class="id">${page.id}</span></h1>
-    <p class="sentence">${page.sentence}</p>
-    <p class="meaning">${statusMeaning(page.status)}</p>
+    <p class="sentence">${page.status === 'reproduced' ? html`<span class="quiet">Expected failure · </span>` : null}${page.sentence}</p>
+    ${page.status === 'held' ? null : html`<p class="meaning">${statusMeaning(page.status)}</p>`}
     ${
       page.replay === undefined
         ? null
@@ -23,7 +23,7 @@ export function Head({ page }: { page: FindingPage }): VNode {
     }
     ${page.flaws.map((flaw) => html`<${Logs} flaw=${flaw} />`)}
     <div class="columns">
-      ${page.flaws.some(({ expect }) => expect.length > 0) && page.world !== 'process' ? html`<${Grid} page=${page} />` : null}
+      ${page.flaws.some(({ hasBuggyVariant }) => hasBuggyVariant) ? html`<${Grid} page=${page} />` : null}
       <dl class="facts">${page.facts.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
     </div>
   </header>` as VNode;

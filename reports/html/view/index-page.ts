@@ -167,6 +167,7 @@ function runsText(flaw: FlawFinding, { world }: Finding): string {
     flaw.fixedConvicted.length > 0
       ? `failed on ${plural(flaw.fixedConvicted.length, 'seed')}`
       : `passed ${formatCount(flaw.fixedTried - flaw.fixedUnknown)} of ${plural(flaw.fixedTried, 'run')}`;
+  if (flaw.flaw.sabotage !== undefined) return flawed;
   if (!hasVariants(flaw.flaw, world)) return fixed;
   return [
     ...(flaw.flawedTried > 0 ? [`buggy variant ${flawed}`] : []),

@@ -14,7 +14,7 @@ import { focusOf, occurrences } from '../../gist.ts';
 import type { FlawPage } from '../../model.ts';
 import { operationsByIndex, type RunPage } from '../../run-page.ts';
 import { isAcknowledgement, nodeLanes } from '../../summary.ts';
-import { answerText, jsonText, momentText, plural, requestText, variantLabel, visible } from '../../text.ts';
+import { answerText, jsonText, momentText, plural, requestText, visible } from '../../text.ts';
 import { Cycle } from './cycle.ts';
 import { Futures } from './futures.ts';
 import { Lanes, type Moment } from './lanes.ts';
@@ -79,7 +79,16 @@ export function SummarySection({
   return html`<section class="what-happened" aria-label="What happened">
     <h3>What happened</h3>
     <div class="controls needs-js">
-      ${choices.length > 1 && choice('Run', choices, variant, (which) => actions.set({ flaw: position, variant: which, selected: undefined }), variantLabel)}
+      ${
+        choices.length > 1 &&
+        choice(
+          'Run',
+          choices,
+          variant,
+          (which) => actions.set({ flaw: position, variant: which, selected: undefined }),
+          (which) => flaw[which]?.name ?? which,
+        )
+      }
       ${choice('View', ['excerpt', 'full history'], full ? 'full history' : 'excerpt', (which) => actions.set({ flaw: position, variant, full: which !== 'excerpt' }))}
       ${!full && choice('Axis', ['order', 'time'], state.axis, (axis) => actions.set({ axis }))}
     </div>
@@ -116,6 +125,13 @@ function SummaryPicture({
   const byIndex = operationsByIndex(history);
   const operations = summary.operations.flatMap((index) => byIndex.get(index) ?? []);
   const faults = history.faults.filter(({ id }) => summary.faults.includes(id));
+  if (
+    run.anomaly === undefined &&
+    operations.length + faults.length === 0 &&
+    nodeLanes(history).every(({ spans, marks }) => spans.length + marks.length === 0)
+  ) {
+    return html`<p>This run has no violation, fault or node event to show.</p>` as VNode;
+  }
   const wrong = wrongOperations(run);
   const small = run.variant === 'shrunk' ? flaw.shrinkage : undefined;
   const shown = `${formatCount(operations.length)} of ${plural(small?.of.operations ?? run.totals.operations, 'operation')}${faultsText(faults.length, small?.of.faults ?? summary.totals.faults)}${small === undefined ? '' : `, ${small.nodes} of ${plural(small.of.nodes, 'node')}`}`;
@@ -131,7 +147,7 @@ function SummaryPicture({
       : [summary.from, summary.to];
   const moments = momentsOf(run).filter(({ at, kind }) => kind === 'anomaly' || (at >= from && at <= to));
   return html`<div>
-    <p class="quiet">${small === undefined ? `The ${run.name}` : 'The smallest run that still fails'}: ${shown}.${left}
+    <p class="quiet">${small === undefined ? `Excerpt of the ${run.name}` : 'The smallest run that still fails'}: ${shown}.${left}
       ${state.axis === 'order' ? ' In order, not to scale.' : ' To scale.'}</p>
     <${Lanes} id=${`excerpt-${position}`} label=${`Timeline of the ${run.name}: ${shown}`} axis=${state.axis} width=${state.width}
       from=${from} to=${to} endedAt=${to} operations=${operations} wrong=${wrong} focus=${focusOf(run.anomaly, operations)} faults=${faults}
