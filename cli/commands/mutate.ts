@@ -5,7 +5,7 @@
 
 import { existsSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { type MutationResult, scoreOf } from '../../harness/core/model/mutants.ts';
+import { type MutantResult, type MutationResult, scoreOf } from '../../harness/core/model/mutants.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { mutantsFolder, saveMutation } from '../../harness/histories/mutations.ts';
@@ -15,6 +15,7 @@ import { defaultWorkers } from '../../harness/suite/workers/pool.ts';
 import { renderMutants } from '../../reports/html/render.ts';
 import { mutantsText } from '../../reports/mutants.ts';
 import { paceText } from '../../reports/terminal.ts';
+import { plural } from '../../reports/text.ts';
 import { compositions } from '../../targets/compositions/index.ts';
 import type { Context } from '../context.ts';
 import { openProject, type Project } from '../lookup.ts';
@@ -71,7 +72,18 @@ export async function mutate(context: Context, name: string, flags: Flags): Prom
   context.stdout.write(text);
   const { percent: score } = scoreOf(result.mutants);
   if (context.signal.aborted) return exitCodes.interrupted;
+  const errors = result.mutants.filter(({ status }) => status === 'error');
+  if (errors.length > 0) throw untestable(errors);
   return minScore !== undefined && score !== undefined && score < minScore ? 1 : 0;
+}
+
+function untestable(errors: readonly MutantResult[]): HarnessError {
+  const { file, place, because } = errors[0] as MutantResult;
+  return new HarnessError({
+    code: 'broken',
+    message: `${plural(errors.length, 'mutant')} could not be tested. At ${file}:${place.line}, ${because}.`,
+    hint: 'The score leaves them out. A checker must return a verdict for any history, and node code must not end its thread.',
+  });
 }
 
 /** Stores the result next to the runs, so that the next run's report includes it. */

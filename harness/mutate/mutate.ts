@@ -8,9 +8,15 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { inOrderOfInterest, isFound, type MutantResult, type MutationResult } from '../core/model/mutants.ts';
+import {
+  breakdownOf,
+  inOrderOfInterest,
+  isFound,
+  type MutantResult,
+  type MutationResult,
+} from '../core/model/mutants.ts';
 import type { Target } from '../core/model/target.ts';
-import { HarnessError } from '../core/util/errors.ts';
+import { HarnessError, messageOf } from '../core/util/errors.ts';
 import { seedText } from '../core/util/random.ts';
 import type { NamedFlaw } from '../run/registry.ts';
 import { flawsOf, seedOf } from '../run/run-config.ts';
@@ -64,7 +70,13 @@ export async function mutate(options: MutateOptions): Promise<MutationResult> {
   );
   const about = { pitchpole: version, target: target.name, baseSeed };
   if (!mutants.some(includesMutant))
-    return { ...about, files: [], mutants: [], milliseconds: performance.now() - startedAt };
+    return {
+      ...about,
+      files: [],
+      breakdown: breakdownOf([]),
+      mutants: [],
+      milliseconds: performance.now() - startedAt,
+    };
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-mutants-'));
   const urlOf = (build: BuildName): URL => pathToFileURL(join(folder, `${build}.mjs`));
   const store = async (build: BuildName, paths: readonly string[]): Promise<void> => {
@@ -81,16 +93,17 @@ export async function mutate(options: MutateOptions): Promise<MutationResult> {
   });
   try {
     await store('coverage', chosen);
-    const reached = await measureCoverage(options, pool, mutants);
-    const mutated = new Set(reached.map(({ mutant }) => mutant.file));
+    const baseline = await measureCoverage(options, pool, mutants);
+    const mutated = new Set(baseline.reached.map(({ mutant }) => mutant.file));
     await store(
       'mutants',
       chosen.filter((path) => mutated.has(displayName(path))),
     );
-    const results = await testMutants(options, pool, reached, startedAt);
+    const results = await testMutants(options, pool, baseline, startedAt);
     return {
       ...about,
       files: [...mutated].sort(),
+      breakdown: breakdownOf(results),
       mutants: inOrderOfInterest(results),
       milliseconds: performance.now() - startedAt,
       ...(results.some(({ status }) => status === 'untried') ? { unfinished: true } : {}),
@@ -115,11 +128,16 @@ function scenariosOf(target: Target): NamedFlaw[] {
     });
 }
 
+/** What the runs without any mutant show. */
+interface Baseline extends Pick<Attempted, 'artifacts'> {
+  readonly reached: readonly Reached<MarkedMutant>[];
+}
+
 async function measureCoverage(
   { target, baseSeed, seeds, progress, includesMutant = () => true }: MutateOptions,
   pool: MutantPool,
   mutants: readonly MarkedMutant[],
-): Promise<Reached<MarkedMutant>[]> {
+): Promise<Baseline> {
   const loaded = await pool.ask<'load'>({ kind: 'load' });
   const planned = scenariosOf(target).flatMap(({ pattern, flaw }) =>
     Array.from({ length: seeds }, (_, index) => ({
@@ -136,6 +154,8 @@ async function measureCoverage(
       return { run, coverage };
     }),
   );
+  const broken = all.find(({ coverage }) => coverage.error !== undefined);
+  if (broken !== undefined) throw baselineError(broken);
   const failed = all.find(({ coverage }) => coverage.valid === 'invalid');
   if (failed !== undefined) throw baselineFailed(failed);
   // A run that is inconclusive without a mutant cannot detect one.
@@ -143,7 +163,10 @@ async function measureCoverage(
   if (passed.length === 0) throw baselineInconclusive(target.name, all[0]);
   const reached = reachedBy(mutants, new Set(loaded), passed);
   if (reached.length === 0) throw noNodeCode(target.name);
-  return reached.filter(({ mutant }) => includesMutant(mutant));
+  return {
+    reached: reached.filter(({ mutant }) => includesMutant(mutant)),
+    artifacts: [...new Set(passed.flatMap(({ coverage }) => coverage.artifacts))],
+  };
 }
 
 const defaultTries = 30;
@@ -158,7 +181,7 @@ async function testMutants(
     progress,
   }: MutateOptions,
   pool: MutantPool,
-  reached: readonly Reached<MarkedMutant>[],
+  { reached, artifacts }: Baseline,
   startedAt: number,
 ): Promise<MutantResult[]> {
   const results: MutantResult[] = [];
@@ -179,7 +202,7 @@ async function testMutants(
   const next = queue[Symbol.iterator]();
   const work = async (): Promise<void> => {
     for (const { mutant, isLoaded, runs } of next) {
-      const outcome = isOver() ? undefined : await attempt(pool, { id: mutant.id, isLoaded }, runs, isOver);
+      const outcome = isOver() ? undefined : await attempt(pool, { id: mutant.id, isLoaded, artifacts }, runs);
       results.push({ ...mutant, ...(outcome ?? { status: 'untried', runs: 0, differed: 0 }) });
       if (outcome !== undefined && isFound(outcome)) found++;
       progress?.({ phase: 'mutants', done: ++done, planned: queue.length, found });
@@ -189,24 +212,26 @@ async function testMutants(
   return results;
 }
 
-async function attempt(
-  pool: MutantPool,
-  mutant: Attempted,
-  runs: Reached<MarkedMutant>['runs'],
-  isOver: () => boolean,
-): Promise<Outcome | undefined> {
+async function attempt(pool: MutantPool, mutant: Attempted, runs: Reached<MarkedMutant>['runs']): Promise<Outcome> {
   try {
     return await pool.ask<'attempt'>({ kind: 'attempt', mutant, runs });
   } catch (error) {
-    if (isOver()) return undefined;
-    const because = error instanceof Error ? error.message : String(error);
-    return { status: error instanceof StuckError ? 'timed-out' : 'convicted', because, runs: 1, differed: 1 };
+    if (error instanceof StuckError)
+      return { status: 'timed-out', detectedBy: 'hang', because: error.message, runs: 1, differed: 1 };
+    return { status: 'error', because: `the worker thread failed: ${messageOf(error)}`, runs: 0, differed: 0 };
   }
 }
 
 /** Reorders items deterministically with a stride of seven, which separates neighbours. */
 const spread = <T>(items: readonly T[]): T[] =>
   Array.from({ length: 7 }, (_, start) => items.filter((__, index) => index % 7 === start)).flat();
+
+const baselineError = ({ run, coverage }: CoveredRun): HarnessError =>
+  new HarnessError({
+    code: 'broken',
+    message: `${run.pattern} cannot be checked on seed ${seedText(run.seed)}, even without a mutant: ${coverage.error}.`,
+    hint: `Fix that first. To reproduce it, run \`pitchpole run ${run.pattern} --seed ${seedText(run.seed)}\`.`,
+  });
 
 const baselineFailed = ({ run, coverage }: CoveredRun): HarnessError =>
   new HarnessError({

@@ -52,7 +52,11 @@ export function createMutantPool(workers: number, data: MutantWorkerData): Mutan
       const isOutOfMemory = error.code === 'ERR_WORKER_OUT_OF_MEMORY';
       thread.settle?.(isOutOfMemory ? new StuckError('the run ran out of memory') : error);
     });
-    worker.on('exit', () => thread.settle?.(new Error('the worker thread exited')));
+    worker.on('exit', (code) => {
+      // A task that is sent to a dead thread would never be answered.
+      if (idle.includes(thread)) idle.splice(idle.indexOf(thread), 1);
+      thread.settle?.(new Error(`it exited with code ${code}`));
+    });
     return thread;
   };
   const assign = (): void => {

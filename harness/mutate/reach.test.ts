@@ -12,7 +12,17 @@ const mutant = (id: string, file: string, line: number, endLine = line): Mutant 
 });
 const run = (flaw: string, seed: number, events: number, inNodes: string[], elsewhere: string[] = []): CoveredRun => ({
   run: { pattern: 'p', flaw, seed },
-  coverage: { valid: 'valid', because: '', hash: '', events, milliseconds: 1, inNodes, elsewhere, inert: [] },
+  coverage: {
+    valid: 'valid',
+    because: '',
+    hash: '',
+    events,
+    milliseconds: 1,
+    inNodes,
+    elsewhere,
+    inert: [],
+    artifacts: [],
+  },
 });
 const reached = (mutants: Mutant[], loaded: string[], runs: CoveredRun[]) =>
   reachedBy(mutants, new Set(loaded), runs).map(({ mutant: { id }, runs }) => [id, runs.length]);

@@ -8,15 +8,17 @@ import type { Config } from '../config.ts';
 import type { MutantRun } from '../core/model/mutants.ts';
 import type { Node } from '../core/model/node.ts';
 import type { Target } from '../core/model/target.ts';
+import { defined } from '../core/util/defined.ts';
 import { messageOf } from '../core/util/errors.ts';
 import { findFlaw, type Registry } from '../run/registry.ts';
 import { type FullRunResult, runOnce } from '../run/run.ts';
 import { circumstancesOf } from '../run/run-config.ts';
 import { isInNode } from '../sim/guard.ts';
 import { createSimWorld, type SimWorld, TooManyEvents } from '../sim/world.ts';
+import { type Checks, observeChecks } from './checks.ts';
 import type { BuildName } from './instrument.ts';
 import { endless, idsAt, type MutantSwitch } from './switch.ts';
-import { createTally, type KnownRun, type Outcome, reasonOf } from './tally.ts';
+import { createTally, type KnownRun, type Outcome, type Trial } from './tally.ts';
 
 /** One run of the reference without any mutant. */
 export interface Coverage {
@@ -31,12 +33,18 @@ export interface Coverage {
   readonly elsewhere: readonly string[];
   /** The IDs of the mutants that would have changed no value in this run. */
   readonly inert: readonly string[];
+  /** See `Checks.artifacts`. */
+  readonly artifacts: readonly string[];
+  /** The exception of a checker, rule or invariant. */
+  readonly error?: string;
 }
 
 export interface Attempted {
   readonly id: string;
   /** The mutant is in code that executes at load time. */
   readonly isLoaded: boolean;
+  /** The artifacts of all coverage runs. */
+  readonly artifacts: readonly string[];
 }
 
 export interface Runner {
@@ -65,28 +73,36 @@ export function createRunner({ target, mutants, evaluate, registryOf }: RunnerOp
   /** The modules that the previous mutant used, if it left no state behind. */
   let reusable: Registry | undefined;
 
-  const run = async (registry: Registry, { pattern, flaw, seed }: MutantRun, mostEvents: number) => {
+  const prepare = (registry: Registry, { pattern, flaw, seed }: MutantRun): Checks => {
     const named = findFlaw(registry, { target, pattern, flaw });
     if (named === undefined) throw new Error(`there is no flaw ${flaw} of ${pattern}`);
-    let world: SimWorld | undefined;
-    const result = await runOnce({
-      ...circumstancesOf(named, 'fixed', 'sim'),
-      seed,
-      registries: registry,
-      stopEarly: false,
-      createWorld(options) {
-        world = createSimWorld({ ...options, mostEvents });
-        return world;
-      },
-    });
-    return { result, events: world?.events() ?? 0 };
+    // A signal has no effect on the verdict.
+    const { signal: _, ...withoutSignal } = named.flaw;
+    const config = circumstancesOf({ ...named, flaw: withoutSignal }, 'fixed', 'sim');
+    return observeChecks({ ...config, seed, registries: registry, stopEarly: false });
+  };
+
+  const runMutant = async (registry: Registry, known: KnownRun, artifacts: readonly string[]): Promise<Trial> => {
+    const checks = prepare(registry, known);
+    mutants.restart();
+    const trial = await run(checks, known.events * maxEventsFactor + 10_000).then(({ result }): Trial => {
+      const differs = result.hash !== known.hash;
+      if (result.valid === 'valid') return { result: 'passed', differs };
+      if (result.valid === 'unknown') return { result: 'inconclusive', because: reasonOf(result), differs };
+      const { detectedBy, because } = checks.failureOf(result, artifacts);
+      return { result: detectedBy, because, differs };
+    }, abortedTrial);
+    if (mutants.isEndless()) return { result: 'hang', because: endless, differs: true };
+    const error = checks.error();
+    return error === undefined ? trial : { result: 'error', because: error, differs: trial.differs };
   };
 
   /** Repeats a run without the mutant. The original hash shows that the mutant left no state behind. */
-  const isClean = async (registry: Registry, known: KnownRun): Promise<boolean> => {
-    const { result } = await run(registry, known, known.events + 1);
-    return result.hash === known.hash;
-  };
+  const isClean = (registry: Registry, known: KnownRun): Promise<boolean> =>
+    run(prepare(registry, known), known.events + 1).then(
+      ({ result }) => result.hash === known.hash,
+      () => false,
+    );
 
   const load = async (): Promise<Registry> => {
     const registry = registryOf(await evaluate('coverage'));
@@ -109,7 +125,8 @@ export function createRunner({ target, mutants, evaluate, registryOf }: RunnerOp
       const inNodes = new Set<string>();
       const elsewhere = new Set<string>();
       mutants.listen((site) => (isInNode() && !isInspecting ? inNodes : elsewhere).add(site));
-      const { result, events } = await run(unchanged, request, Number.POSITIVE_INFINITY);
+      const checks = prepare(unchanged, request);
+      const { result, events } = await run(checks, Number.POSITIVE_INFINITY);
       const inert = mutants.inert();
       mutants.listen(undefined);
       return {
@@ -121,36 +138,64 @@ export function createRunner({ target, mutants, evaluate, registryOf }: RunnerOp
         inNodes: [...inNodes].flatMap(idsAt),
         inert,
         elsewhere: [...elsewhere].filter((site) => !inNodes.has(site)).flatMap(idsAt),
+        artifacts: result.valid === 'valid' ? checks.artifacts(result.history) : [],
+        ...defined({ error: checks.error() }),
       };
     },
-    async attempt({ id, isLoaded }, runs, onRun) {
+    async attempt({ id, isLoaded, artifacts }, runs, onRun) {
       const tally = createTally();
       let last: KnownRun | undefined;
       let registry = isLoaded ? undefined : (reusable ?? registryOf(await evaluate('mutants')));
       if (!isLoaded) reusable = undefined;
       mutants.choose(id);
       try {
-        registry ??= registryOf(await evaluate('mutants'));
-        for (last of runs) {
-          mutants.restart();
-          const { result } = await run(registry, last, last.events * maxEventsFactor + 10_000);
-          onRun();
-          if (mutants.isEndless()) throw new Error(endless);
-          if (tally.add(last, result)) break;
+        try {
+          registry ??= registryOf(await evaluate('mutants'));
+        } catch (error) {
+          tally.add(undefined, { ...abortedTrial(error), result: mutants.isEndless() ? 'hang' : 'aborted' });
+          return tally.outcome();
         }
-      } catch (error) {
-        // An aborted run is visible to the user, so it counts as a detection.
-        const isEndless = mutants.isEndless() || error instanceof TooManyEvents;
-        tally.abort(last, isEndless ? 'timed-out' : 'convicted', `the run aborted: ${messageOf(error)}`);
-        registry = undefined;
+        for (const known of runs) {
+          const trial = await runMutant(registry, known, artifacts);
+          onRun();
+          // Modules are not reused after a run that was cut short.
+          last = trial.result === 'hang' || trial.result === 'aborted' ? undefined : known;
+          if (tally.add(known, trial)) break;
+        }
       } finally {
         mutants.choose(undefined);
       }
-      if (!isLoaded && registry !== undefined && last !== undefined && (await isClean(registry, last)))
-        reusable = registry;
+      if (!isLoaded && last !== undefined && (await isClean(registry, last))) reusable = registry;
       return tally.outcome();
     },
   };
+}
+
+async function run({ options }: Checks, mostEvents: number) {
+  let world: SimWorld | undefined;
+  const result = await runOnce({
+    ...options,
+    createWorld(worldOptions) {
+      world = createSimWorld({ ...worldOptions, mostEvents });
+      return world;
+    },
+  });
+  return { result, events: world?.events() ?? 0 };
+}
+
+/** `pitchpole run` would report the aborted run, so it counts as a detection. */
+const abortedTrial = (error: unknown): Trial => ({
+  result: error instanceof TooManyEvents ? 'hang' : 'aborted',
+  because: `the run aborted: ${messageOf(error)}`,
+  differs: true,
+});
+
+/** The checker and anomalies of a failed run, or the reason why a run is inconclusive. */
+function reasonOf({ valid, verdicts, doubts }: FullRunResult): string {
+  const worst = verdicts.find((verdict) => verdict.valid === valid);
+  if (valid !== 'invalid') return doubts[0] ?? worst?.summary ?? '';
+  const names = new Set(worst?.anomalies.map(({ name }) => name));
+  return `${worst?.checker}: ${[...names].join(', ')}`;
 }
 
 /** Wraps the target's nodes to report when `inspect` or `inspectChanged` is executing. */

@@ -1,6 +1,6 @@
 /** Combines the runs of one mutant into its outcome. */
-import type { MutantRun, MutantStatus } from '../core/model/mutants.ts';
-import type { FullRunResult } from '../run/run.ts';
+import type { Detection, MutantResult, MutantRun } from '../core/model/mutants.ts';
+import { defined } from '../core/util/defined.ts';
 
 /** A run, with its hash and number of events without any mutant. */
 export interface KnownRun extends MutantRun {
@@ -8,71 +8,78 @@ export interface KnownRun extends MutantRun {
   readonly events: number;
 }
 
-export interface Outcome {
-  readonly status: Extract<MutantStatus, 'convicted' | 'timed-out' | 'unjudged' | 'unknown' | 'survived'>;
-  /** The run that decided the outcome or, for a survivor, the first run that differed. */
-  readonly run?: MutantRun;
+export type Outcome = Pick<MutantResult, 'status' | 'detectedBy' | 'run' | 'because' | 'runs' | 'differed'>;
+
+/** The result of one run with a mutant. */
+export interface Trial {
+  readonly result: Exclude<Detection, 'unclassified'> | 'passed' | 'error';
   readonly because?: string;
-  readonly runs: number;
-  readonly differed: number;
+  /** The run differed from the same run without the mutant. */
+  readonly differs: boolean;
 }
 
 export interface Tally {
-  /** Returns true if no more runs are needed. */
-  add(known: KnownRun, result: Pick<FullRunResult, 'valid' | 'hash' | 'verdicts' | 'doubts'>): boolean;
-  /** Records a run that threw an error. */
-  abort(known: KnownRun | undefined, status: 'convicted' | 'timed-out', because: string): void;
+  /** Returns true if no more runs are needed. `known` is undefined if the mutant failed before its first run. */
+  add(known: MutantRun | undefined, trial: Trial): boolean;
   outcome(): Outcome;
 }
 
 /** Stop when a scenario has this many more inconclusive runs than passing ones. */
 const maxExcess = 3;
 
+/** The trial with the highest rank decides the outcome, and the earliest among equals. */
+const ranks: Readonly<Record<Trial['result'], number>> = {
+  passed: 0,
+  inconclusive: 1,
+  hang: 2,
+  aborted: 2,
+  crash: 2,
+  'white-box': 2,
+  'client-checker': 3,
+  error: 4,
+};
+
 export function createTally(): Tally {
-  let outcome: Outcome = { status: 'survived', runs: 0, differed: 0 };
+  let decisive: { readonly known: MutantRun | undefined; readonly trial: Trial } | undefined;
+  let runs = 0;
+  let differed = 0;
   /** Inconclusive runs minus passing runs, by scenario. */
   const excess = new Map<string, number>();
-  const settle = (known: KnownRun | undefined, differs: boolean, status: Outcome['status'], because?: string): void => {
-    const { runs, differed, ...before } = outcome;
-    const isNewEvidence = status !== 'survived' || (differs && differed === 0);
-    outcome = {
-      ...(isNewEvidence ? { status, ...(known === undefined ? {} : { run: namesOf(known) }) } : before),
-      ...(isNewEvidence && because !== undefined ? { because } : {}),
-      runs: runs + 1,
-      differed: differed + (differs ? 1 : 0),
-    };
-  };
   return {
-    add(known, result) {
-      const { valid, hash } = result;
-      const differs = hash !== known.hash;
-      if (valid === 'invalid') {
-        settle(known, differs, 'convicted', reasonOf(result));
-        return true;
-      }
-      const scenario = `${known.pattern} ${known.flaw}`;
-      const count = (excess.get(scenario) ?? 0) + (valid === 'unknown' ? 1 : -1);
+    add(known, trial) {
+      const { result, differs } = trial;
+      runs++;
+      if (differs) differed++;
+      const isEvidence = result !== 'passed' || differs;
+      if (isEvidence && (decisive === undefined || ranks[result] > ranks[decisive.trial.result]))
+        decisive = { known, trial };
+      // A white-box check fires before clients are affected, so a later run may still show the bug to a client.
+      if (result === 'white-box') return false;
+      if (result !== 'passed' && result !== 'inconclusive') return true;
+      const scenario = `${known?.pattern} ${known?.flaw}`;
+      const count = (excess.get(scenario) ?? 0) + (result === 'inconclusive' ? 1 : -1);
       excess.set(scenario, count);
-      const isFirstInconclusive = valid === 'unknown' && outcome.status === 'survived';
-      if (isFirstInconclusive) settle(known, differs, 'unknown', reasonOf(result));
-      else if (outcome.status === 'survived') settle(known, differs, 'survived');
-      else outcome = { ...outcome, runs: outcome.runs + 1, differed: outcome.differed + (differs ? 1 : 0) };
       return count >= maxExcess;
     },
-    abort: (known, status, because) => settle(known, true, status, because),
-    outcome: () =>
-      outcome.status === 'unknown' && [...excess.values()].some((count) => count > 0)
-        ? { ...outcome, status: 'unjudged' }
-        : outcome,
+    outcome() {
+      if (decisive === undefined) return { status: 'survived', runs, differed };
+      const { known, trial } = decisive;
+      const isMostlyInconclusive = [...excess.values()].some((count) => count > 0);
+      const run = known && { pattern: known.pattern, flaw: known.flaw, seed: known.seed };
+      return { ...statusOf(trial, isMostlyInconclusive), ...defined({ run, because: trial.because }), runs, differed };
+    },
   };
 }
 
-const namesOf = ({ pattern, flaw, seed }: MutantRun): MutantRun => ({ pattern, flaw, seed });
-
-/** The checker and anomalies of a failed run, or the reason why a run is inconclusive. */
-export function reasonOf({ valid, verdicts, doubts }: Pick<FullRunResult, 'valid' | 'verdicts' | 'doubts'>): string {
-  const worst = verdicts.find((verdict) => verdict.valid === valid);
-  if (valid !== 'invalid') return doubts[0] ?? worst?.summary ?? '';
-  const names = new Set(worst?.anomalies.map(({ name }) => name));
-  return `${worst?.checker}: ${[...names].join(', ')}`;
+function statusOf({ result }: Trial, isMostlyInconclusive: boolean): Pick<Outcome, 'status' | 'detectedBy'> {
+  switch (result) {
+    case 'passed':
+      return { status: 'survived' };
+    case 'error':
+      return { status: 'error' };
+    case 'inconclusive':
+      return isMostlyInconclusive ? { status: 'unjudged', detectedBy: result } : { status: 'unknown' };
+    default:
+      return { status: result === 'hang' ? 'timed-out' : 'convicted', detectedBy: result };
+  }
 }

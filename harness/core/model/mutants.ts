@@ -36,7 +36,31 @@ export type MutantStatus =
   /** A comment in the source marks it as an equivalent mutant. */
   | 'equal'
   /** Testing stopped before its turn. */
-  | 'untried';
+  | 'untried'
+  /** A checker, rule or invariant threw, or the worker thread died. This says nothing about the mutant. */
+  | 'error';
+
+/** How a mutant was detected. */
+export type Detection =
+  /** A checker found a violation in what clients observed. */
+  | 'client-checker'
+  /** Only a check of internal state failed: a rule, an invariant, a gauge, or a checker that needs the nodes' notes. */
+  | 'white-box'
+  /** A node crashed. */
+  | 'crash'
+  /** A run did not terminate or ran out of memory. */
+  | 'hang'
+  /** A run ended with an exception, such as a client's error on a malformed response. */
+  | 'aborted'
+  /** Most runs of a scenario became inconclusive. */
+  | 'inconclusive'
+  /** A run failed, and the result was stored by a version that did not record how. */
+  | 'unclassified';
+
+export type Category = Detection | 'survived' | 'unreached' | 'equivalent' | 'untried' | 'error';
+
+/** The number of mutants in each category. Every mutant is in exactly one. */
+export type Breakdown = Readonly<Record<Category, number>>;
 
 /** The run that detected a mutant or, for a survivor, the first run that it changed. */
 export interface MutantRun {
@@ -47,8 +71,10 @@ export interface MutantRun {
 
 export interface MutantResult extends Mutant {
   readonly status: MutantStatus;
+  /** Present if the mutant was detected. */
+  readonly detectedBy?: Detection;
   readonly run?: MutantRun;
-  /** The checker and anomalies that detected it, or the reason why it is inconclusive or equivalent. */
+  /** The checker and anomalies that detected it, or the reason why it is inconclusive, equivalent or an error. */
   readonly because?: string;
   /** The number of runs with this mutant. */
   readonly runs: number;
@@ -61,6 +87,8 @@ export interface MutationResult {
   readonly target: string;
   readonly baseSeed: number;
   readonly files: readonly string[];
+  /** Absent in older results. {@link breakdownOf} computes it. */
+  readonly breakdown?: Breakdown;
   /** Sorted with {@link inOrderOfInterest}. */
   readonly mutants: readonly MutantResult[];
   readonly milliseconds: number;
@@ -77,7 +105,7 @@ const isMissed = ({ status }: MutantResult): boolean => status === 'survived' ||
 export interface Score {
   readonly found: number;
   readonly missed: number;
-  /** The percentage detected, excluding uncovered, untried and equivalent mutants. Undefined if none remain. */
+  /** The percentage detected, excluding errors and unreached, untried and equivalent mutants. Undefined if none remain. */
   readonly percent: number | undefined;
 }
 
@@ -88,8 +116,41 @@ export function scoreOf(mutants: readonly MutantResult[]): Score {
   return { found, missed, percent: all === 0 ? undefined : (100 * found) / all };
 }
 
+const categories: Readonly<Record<MutantStatus, Category>> = {
+  convicted: 'unclassified',
+  'timed-out': 'hang',
+  unjudged: 'inconclusive',
+  unknown: 'survived',
+  survived: 'survived',
+  unreached: 'unreached',
+  equal: 'equivalent',
+  untried: 'untried',
+  error: 'error',
+};
+
+export const categoryOf = ({ status, detectedBy }: MutantResult): Category => detectedBy ?? categories[status];
+
+export function breakdownOf(mutants: readonly MutantResult[]): Breakdown {
+  const counts = {
+    'client-checker': 0,
+    'white-box': 0,
+    crash: 0,
+    hang: 0,
+    aborted: 0,
+    inconclusive: 0,
+    unclassified: 0,
+    survived: 0,
+    unreached: 0,
+    equivalent: 0,
+    untried: 0,
+    error: 0,
+  };
+  for (const mutant of mutants) counts[categoryOf(mutant)]++;
+  return counts;
+}
+
 /**
- * Sorts mutants for review. Survivors that change behaviour come first, because they point to a missing checker. They are
+ * Sorts mutants for review: errors, then survivors that change behaviour, which point to a missing checker. They are
  * followed by inconclusive mutants, uncovered ones, and survivors that changed no run, which are usually equivalent.
  */
 export function inOrderOfInterest(mutants: readonly MutantResult[]): MutantResult[] {
@@ -105,5 +166,7 @@ export function inOrderOfInterest(mutants: readonly MutantResult[]): MutantResul
 
 function rank({ status, differed }: MutantResult): number {
   if (status === 'survived') return differed > 0 ? 0 : 3;
-  return { unknown: 1, unreached: 2, untried: 4, equal: 5, unjudged: 6, 'timed-out': 7, convicted: 8 }[status];
+  return { error: -1, unknown: 1, unreached: 2, untried: 4, equal: 5, unjudged: 6, 'timed-out': 7, convicted: 8 }[
+    status
+  ];
 }
