@@ -45,6 +45,17 @@ runStages({
         .filter((entry) => entry.isDirectory() && !['parts', 'testing'].includes(entry.name))
         .map(({ name }) => pitchpole('mutate', name, '--min-score', '85')),
     ),
+  /** Each library finding, without pitchpole and with real timers. A script fails if the behaviour is gone. */
+  libraries() {
+    const folder = 'targets/libraries/reproductions';
+    const scripts = readdirSync(folder).map((file) => `${folder}/${file}`);
+    return first(
+      ...scripts.map((script) => {
+        console.log(script);
+        return node(script);
+      }),
+    );
+  },
   /** Differential tests of the checkers on random histories. */
   differential: () => tsx('bench/differential.ts'),
   /** Every mechanism on containers, three runs of each flaw. */

@@ -3,6 +3,7 @@ import { defineTarget } from '../../harness/core/model/define.ts';
 import { installOf, load, type Package } from './shared/load.ts';
 import { callers, guarded } from './shared/nodes.ts';
 import { reference, retryingGuard, retryPattern } from './shared/retries.ts';
+import { readmeOf } from './shared/sources.ts';
 
 type AsyncRetry = (
   attempt: (bail: (error: unknown) => void) => Promise<void>,
@@ -36,10 +37,11 @@ export const asyncRetry = defineTarget({
     );
   }),
   patterns: [
-    retryPattern('async-retry', version, 'Retrying made simple, easy, and async.', {
-      isBroken: true,
-      quote: '`maxRetryTime`: The maximum time (in milliseconds) that the retried operation is allowed to run.',
-      source: 'retry 0.13.1, README, to which async-retry refers for its options',
+    retryPattern('async-retry', version, {
+      isBroken: false,
+      quote:
+        'async-retry does not mention `maxRetryTime`. The `retry` package, which receives its options, loosely describes it as a time limit for the operation, with no promise to interrupt an attempt',
+      source: readmeOf('retry 0.13.1', 'retryoperationoptions'),
     }),
   ],
 });

@@ -8,6 +8,7 @@ import { sendWithin } from './shared/caller.ts';
 import { bulkheadControl, reference as common, hanging, perDependency } from './shared/limits.ts';
 import { installOf, load, type Package } from './shared/load.ts';
 import { callers, guarded } from './shared/nodes.ts';
+import { readmeOf } from './shared/sources.ts';
 
 type Bottleneck = new (options: {
   readonly [name: string]: number;
@@ -58,9 +59,15 @@ export const bottleneck = defineTarget({
       id: 'bottleneck/bulkhead',
       title: 'Bottleneck as a bulkhead',
       card: {
-        section: `${version}, README; the prevention is ours`,
-        symptoms: 'How many jobs can be executing at the same time.',
-        prevention: 'End the request itself when its time is over. Make a new limiter when the clock was set back.',
+        section: readmeOf(version),
+        symptoms:
+          'A slow dependency has more open requests than `maxConcurrent` allows. Or an idle limiter starts no jobs for a while, and drops them once `highWater` is reached.',
+        causes:
+          '`expiration` fails a job and frees its slot, but does not stop its work. Start times are computed from the wall clock, so setting the clock back delays the next job by the same amount.',
+        detection:
+          'Count the requests in flight at the HTTP client or at the dependency, and alert when they exceed `maxConcurrent`. If jobs stall, check the host’s logs for a clock step.',
+        prevention:
+          'Abort each request at its own timeout. Let NTP slew the clock instead of stepping it, or replace the limiter when the clock goes backwards.',
       },
       worlds: ['sim'],
       flaws: [
@@ -72,8 +79,9 @@ export const bottleneck = defineTarget({
           scenario: hanging,
           documentation: {
             isBroken: false,
-            quote: 'Jobs that execute for longer than `expiration` ms will be failed with a `BottleneckError`.',
-            source: `${version}, README, “Job Options”`,
+            quote:
+              'A job that exceeds `expiration` is documented to fail with an error; nothing says that its work stops',
+            source: readmeOf(version, 'job-options'),
           },
         }),
         defineFlaw({
@@ -95,9 +103,9 @@ export const bottleneck = defineTarget({
             checkers: [okShare({ least: 0.9 }), crashes()],
           },
           documentation: {
-            isBroken: true,
-            quote: 'How long to wait after launching a job before launching another one.',
-            source: `${version}, README, “minTime”`,
+            isBroken: false,
+            quote: 'The README makes no promise about changes of the system clock',
+            source: readmeOf(version, 'constructor'),
           },
         }),
       ],

@@ -12,6 +12,7 @@ import { breakerControl, circuitFacts, circuitReference, circuitsOf } from './sh
 import { installOf, load, type Package } from './shared/load.ts';
 import { callers, guarded } from './shared/nodes.ts';
 import { failingDependency, hangingDependency } from './shared/scenarios.ts';
+import { readmeOf } from './shared/sources.ts';
 
 type Work = (context: { readonly signal: AbortSignal }) => Promise<void>;
 interface Policy {
@@ -106,16 +107,22 @@ const breaking = definePattern({
   id: 'cockatiel/circuit-breaker',
   title: 'cockatiel as a circuit breaker',
   card: {
-    section: `${version}, README; the prevention is ours`,
-    symptoms: 'Circuit breakers stop execution for a period of time after a failure threshold has been reached.',
+    section: readmeOf(version),
+    symptoms:
+      'The circuit opens on a few failures after a quiet period. Or, just after the circuit has closed again, some calls run far beyond their timeout.',
+    causes:
+      'A `SamplingBreaker` drops old counts only as new calls arrive, so failures from before an idle period still count. In 3.2.1, a call that waits for a half-open circuit loses its abort signal, so a cooperative timeout cannot end it.',
+    detection:
+      'Whenever the circuit opens, compare the number of calls in the last window with `minimumRps`. Alert on calls that take longer than their timeout.',
     prevention:
-      'Begin with a new SamplingBreaker after a time without calls, and limit the time of calls with TimeoutStrategy.Aggressive.',
+      'Replace the `SamplingBreaker` after a window without calls. For the lost signal, upgrade to 4.0.0 or use `TimeoutStrategy.Aggressive`, which rejects the call on time but leaves its request running.',
   },
   worlds: ['sim'],
   flaws: [
     defineFlaw({
       name: 'sampling-window',
-      about: 'after an idle period, a SamplingBreaker still counts old calls, so the first failures open the circuit',
+      about:
+        'after an idle period, a SamplingBreaker still counts old failures, so one new failure can open the circuit',
       switches: { forgets: false },
       expect: ['false-positive'],
       scenario: {
@@ -139,8 +146,9 @@ const breaking = definePattern({
       },
       documentation: {
         isBroken: true,
-        quote: 'minimumRps: 10, // require 10 requests per second before we can break',
-        source: `${version}, README, “SamplingBreaker”`,
+        quote:
+          'The breaker should consider the calls of the last `duration`, and stay closed if their rate is below `minimumRps`',
+        source: `${readmeOf(version, 'samplingbreaker')}; also in 4.0.0`,
       },
     }),
     defineFlaw({
@@ -163,9 +171,8 @@ const breaking = definePattern({
       },
       documentation: {
         isBroken: true,
-        quote:
-          'Like all `Policy.execute` methods, any propagated `{ signal: AbortSignal }` will be given as the first argument to `fn`.',
-        source: `${version}, README, “breaker.execute(fn[, signal])”`,
+        quote: '`execute` should pass the caller’s abort signal on to the function that it runs',
+        source: `${readmeOf(version, 'breakerexecutefn-signal')}; fixed in 4.0.0`,
       },
     }),
   ],
@@ -178,8 +185,13 @@ const limiting = definePattern({
   id: 'cockatiel/bulkhead',
   title: 'cockatiel as a bulkhead',
   card: {
-    section: `${version}, README; the prevention is ours`,
-    symptoms: 'A Bulkhead is a simple structure that limits the number of concurrent calls.',
+    section: readmeOf(version),
+    symptoms:
+      'While one dependency hangs, calls to healthy dependencies become slow or fail too. This test checks that cockatiel’s bulkhead prevents it.',
+    causes: 'Without a limit per dependency, calls to the hanging one take up all of the caller’s capacity.',
+    detection: 'Track calls in flight, rejections and latency separately for each dependency.',
+    prevention:
+      'Use one bulkhead per dependency, with a short queue or none. Put the timeout inside the bulkhead, so that a request that times out frees its slot.',
   },
   worlds: ['sim'],
   flaws: [],

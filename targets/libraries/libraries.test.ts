@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Target } from '../../harness/core/model/target.ts';
 import { refuseUninstalled } from '../../harness/run/uninstalled.ts';
@@ -19,9 +20,21 @@ it('each library has a flaw or a control, and each flaw cites its documentation'
     const controls = patterns.flatMap((pattern) => pattern.controls ?? []);
     expect({ name, isTried: flaws.length + controls.length > 0 }).toEqual({ name, isTried: true });
     for (const { documentation } of flaws) {
-      expect(documentation?.source).toMatch(/\d+\.\d+\.\d+/);
+      expect(documentation?.source).toMatch(/^\S+ (\d+\.\d+\.\d+), https:\/\/\S+\1/);
       if (documentation?.isBroken) expect(documentation.quote).toBeDefined();
     }
+  }
+});
+
+it('each flaw has a reproduction that imports only its library and Node.js', () => {
+  const folder = new URL('reproductions/', import.meta.url);
+  const expected = all.flatMap(({ name, patterns }) =>
+    patterns.flatMap(({ flaws }) => flaws.map((flaw) => ({ library: name, file: `${name}.${flaw.name}.mjs` }))),
+  );
+  expect(readdirSync(folder).sort()).toEqual(expected.map(({ file }) => file).sort());
+  for (const { library, file } of expected) {
+    const imports = readFileSync(new URL(file, folder), 'utf8').match(/(?<=from ')(?!node:)[^']+/g);
+    expect({ file, imports }).toEqual({ file, imports: [library] });
   }
 });
 

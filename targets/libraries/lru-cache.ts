@@ -13,6 +13,7 @@ import { createCalls } from '../mechanisms/parts/calls.ts';
 import { field, numberField } from '../mechanisms/parts/fields.ts';
 import { installOf, load, type Package } from './shared/load.ts';
 import { popularKeys } from './shared/scenarios.ts';
+import { fileOf } from './shared/sources.ts';
 
 interface LruCache {
   readonly LRUCache: new (options: {
@@ -103,10 +104,15 @@ export const lruCache = defineTarget({
       id: 'lru-cache/stampede',
       title: 'lru-cache when popular keys expire',
       card: {
-        section: `${version}, options of LRUCache; the prevention is ours`,
+        section: fileOf(version, 'dist/esm/index.d.ts'),
         symptoms:
-          'If multiple fetches for the same key are issued, then they will all be coalesced into a single call to fetchMethod.',
-        prevention: 'Load what is missing with fetch() and fetchMethod.',
+          'When a popular key expires, the store receives a burst of identical queries and slows down, which makes the burst larger.',
+        causes:
+          'With `get` followed by `set`, the cache does not know that a key is being loaded, so every miss starts its own query.',
+        detection:
+          'Look for concurrent queries for one key, and for peaks in the store’s load that repeat with the TTL.',
+        prevention:
+          'Load missing values with `fetch()` and `fetchMethod`. Concurrent readers of a key then share one query.',
       },
       worlds: ['sim'],
       flaws: [
@@ -116,7 +122,11 @@ export const lruCache = defineTarget({
           switches: { fetches: false },
           expect: ['cache-stampede'],
           scenario,
-          documentation: { isBroken: false, source: version },
+          documentation: {
+            isBroken: false,
+            quote: 'Only `fetch()` is documented to share one load among concurrent readers of a key',
+            source: fileOf(version, 'dist/esm/index.d.ts'),
+          },
         }),
       ],
       controls: [

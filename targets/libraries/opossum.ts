@@ -12,6 +12,7 @@ import { breakerControl, circuitFacts, circuitReference, circuitsOf } from './sh
 import { installOf, load, type Package } from './shared/load.ts';
 import { callers, guarded } from './shared/nodes.ts';
 import { failingDependency, hangingDependency } from './shared/scenarios.ts';
+import { fileOf, readmeOf } from './shared/sources.ts';
 
 type Send = (signal?: AbortSignal) => Promise<void>;
 type Opossum = new (
@@ -78,15 +79,21 @@ const breaking = definePattern({
   id: 'opossum/circuit-breaker',
   title: 'opossum as a circuit breaker',
   card: {
-    section: `${version}, README; the prevention is ours`,
-    symptoms: 'When things start failing, `opossum` plays dead and fails fast.',
-    prevention: 'Give each request a signal of its own, such as AbortSignal.timeout(), in place of the breaker’s.',
+    section: readmeOf(version, 'auto-renew-abortcontroller'),
+    symptoms:
+      'After a single timeout, every call fails at once with an abort error although the dependency is healthy. Calls succeed again only after the circuit has opened and its reset timeout has passed.',
+    causes:
+      'All requests use the breaker’s abort signal. A timeout aborts it, and `autoRenewAbortController` replaces it only when the circuit becomes half-open or closes.',
+    detection:
+      'Look for abort errors that take almost no time while the circuit is closed, and for requests that never reach the dependency.',
+    prevention: 'Give each request its own signal, such as `AbortSignal.timeout()`, instead of the breaker’s.',
   },
   worlds: ['sim'],
   flaws: [
     defineFlaw({
       name: 'renewed-controller',
-      about: 'with `autoRenewAbortController`, one timeout aborts all later calls until the circuit has opened',
+      about:
+        'with `autoRenewAbortController`, one timeout aborts later calls until the circuit has opened and become half-open',
       switches: { renewsController: true },
       expect: ['metastable-failure'],
       scenario: {
@@ -99,10 +106,10 @@ const breaking = definePattern({
         checkers: [goodput({ afterMs: 500 }), crashes()],
       },
       documentation: {
-        isBroken: true,
+        isBroken: false,
         quote:
-          'This feature ensures that the `AbortController` can be reused properly for ongoing requests without manual intervention.',
-        source: `${version}, README, “Auto Renew AbortController”`,
+          'The controller is documented to be replaced when the circuit becomes half-open or closes, so it stays aborted until then',
+        source: readmeOf(version, 'auto-renew-abortcontroller'),
       },
     }),
   ],
@@ -113,9 +120,13 @@ const limiting = definePattern({
   id: 'opossum/bulkhead',
   title: 'opossum’s capacity as a bulkhead',
   card: {
-    section: `${version}, options of CircuitBreaker; the prevention is ours`,
-    symptoms: 'the number of concurrent requests allowed',
-    prevention: 'End the request itself when its time is over.',
+    section: fileOf(version, 'lib/circuit.js'),
+    symptoms:
+      'A slow dependency has many more open requests from one caller than `capacity` allows. The caller’s sockets and memory grow.',
+    causes: 'The breaker frees a slot when a call times out, but the request keeps running unless something aborts it.',
+    detection:
+      'Count the requests in flight at the HTTP client or at the dependency, and alert when they exceed `capacity`.',
+    prevention: 'Abort each request at its own timeout, so that the request and its slot end together.',
   },
   worlds: ['sim'],
   flaws: [
@@ -133,8 +144,8 @@ const limiting = definePattern({
       documentation: {
         isBroken: true,
         quote:
-          'If the number currently executing function calls is equal to options.capacity, further calls to `fire()` are rejected until at least one of the current requests completes.',
-        source: `${version}, lib/circuit.js, options.capacity`,
+          'Once `capacity` function calls are executing, further calls should be rejected until one of them has finished',
+        source: `${fileOf(version, 'lib/circuit.js')}, options.capacity; also in 10.0.0`,
       },
     }),
   ],

@@ -5,6 +5,7 @@ import { sendWithin } from './shared/caller.ts';
 import { bulkheadControl, reference as common, hanging, perDependency } from './shared/limits.ts';
 import { installOf, load, type Package } from './shared/load.ts';
 import { callers, guarded } from './shared/nodes.ts';
+import { readmeOf } from './shared/sources.ts';
 
 interface Limit {
   (work: () => Promise<void>): Promise<void>;
@@ -48,9 +49,14 @@ export const pLimit = defineTarget({
       id: 'p-limit/bulkhead',
       title: 'p-limit as a bulkhead',
       card: {
-        section: `${version}, README; the prevention is ours`,
-        symptoms: 'Run multiple promise-returning & async functions with limited concurrency',
-        prevention: 'Look at activeCount and pendingCount, and turn calls away where too many wait.',
+        section: readmeOf(version),
+        symptoms:
+          'While a dependency hangs, latency and memory grow steadily. After it recovers, the caller works through requests that clients have already given up on.',
+        causes:
+          'p-limit limits the number of running calls. All other calls wait in a queue that has no maximum length and no timeout.',
+        detection: 'Export `pendingCount` as a gauge, and alert when it keeps growing.',
+        prevention:
+          'Check `activeCount` and `pendingCount` before each call, and reject the call if too many are waiting.',
       },
       worlds: ['sim'],
       flaws: [
@@ -60,7 +66,11 @@ export const pLimit = defineTarget({
           switches: { isBounded: false },
           expect: ['late-answer'],
           scenario: { ...hanging, rate: 240 },
-          documentation: { isBroken: false, source: version },
+          documentation: {
+            isBroken: false,
+            quote: 'The limit is documented to apply to running calls; no limit on waiting calls is promised',
+            source: readmeOf(version),
+          },
         }),
       ],
       controls: [bulkheadControl],

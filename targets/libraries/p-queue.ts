@@ -5,6 +5,7 @@ import { sendWithin } from './shared/caller.ts';
 import { bulkheadControl, reference as common, hanging, perDependency } from './shared/limits.ts';
 import { installOf, load, type Package } from './shared/load.ts';
 import { callers, guarded } from './shared/nodes.ts';
+import { readmeOf } from './shared/sources.ts';
 
 interface Queue {
   readonly size: number;
@@ -50,9 +51,13 @@ export const pQueue = defineTarget({
       id: 'p-queue/bulkhead',
       title: 'p-queue as a bulkhead',
       card: {
-        section: `${version}, README; the prevention is ours`,
-        symptoms: 'Promise queue with concurrency control',
-        prevention: 'End the request itself when its time is over.',
+        section: readmeOf(version, 'timeout'),
+        symptoms:
+          'Tasks fail with `TimeoutError`, and a slow dependency has more open requests than `concurrency` allows.',
+        causes: 'A timeout rejects the task’s promise and frees its slot, but does not stop its work.',
+        detection:
+          'Count the requests in flight at the HTTP client or at the dependency, and alert when they exceed `concurrency`.',
+        prevention: 'Abort each request at its own timeout, so that the request and its slot end together.',
       },
       worlds: ['sim'],
       flaws: [
@@ -64,8 +69,9 @@ export const pQueue = defineTarget({
           scenario: hanging,
           documentation: {
             isBroken: false,
-            quote: "Operations will throw a `TimeoutError` if they don't complete within the specified time.",
-            source: `${version}, README, “timeout”`,
+            quote:
+              'A task that exceeds `timeout` is documented to fail with an error; nothing says that its work stops',
+            source: `${readmeOf(version, 'timeout')}; the README of 10.0.0 says that the task keeps running`,
           },
         }),
       ],

@@ -3,6 +3,7 @@ import { defineTarget } from '../../harness/core/model/define.ts';
 import { installOf, load, type Package } from './shared/load.ts';
 import { callers, guarded } from './shared/nodes.ts';
 import { reference, retryingGuard, retryPattern } from './shared/retries.ts';
+import { readmeOf } from './shared/sources.ts';
 
 interface PRetry {
   default(attempt: () => Promise<void>, options: { readonly [name: string]: unknown }): Promise<void>;
@@ -30,15 +31,11 @@ export const pRetry = defineTarget({
     );
   }),
   patterns: [
-    retryPattern(
-      'p-retry',
-      version,
-      'It does exponential backoff and supports custom retry strategies for failed operations.',
-      {
-        isBroken: true,
-        quote: 'The maximum time (in milliseconds) that the retried operation is allowed to run.',
-        source: `${version}, README, “maxRetryTime”`,
-      },
-    ),
+    retryPattern('p-retry', version, {
+      isBroken: false,
+      quote:
+        '`maxRetryTime` is loosely described as a time limit for the operation, with no promise to interrupt an attempt',
+      source: `${readmeOf(version, 'maxretrytime')}; the README of 9.0.0 says that attempts are not interrupted`,
+    }),
   ],
 });

@@ -11,6 +11,7 @@ import { field } from '../mechanisms/parts/fields.ts';
 import { staysBlocked } from './shared/blocked.ts';
 import { installOf, load, type Package } from './shared/load.ts';
 import { clocksSetBack, eagerUser } from './shared/scenarios.ts';
+import { fileOf } from './shared/sources.ts';
 
 type Limiter = new (options: {
   points: number;
@@ -31,7 +32,7 @@ const reference = {
   blockSeconds: 0,
   /** Block the user `eager` after its first request, as after a wrong password. */
   punishes: false,
-  /** Block with `block()` instead of a penalty that consumes all points. */
+  /** Block with `block()` instead of a penalty that exceeds the limit. */
   blocks: true,
 } as const;
 const library: Package = { name: 'rate-limiter-flexible', major: 11 };
@@ -86,16 +87,21 @@ export const rateLimiterFlexible = defineTarget({
       id: 'rate-limiter-flexible/rate-limit',
       title: 'rate-limiter-flexible in memory',
       card: {
-        section: `${version}, README; the prevention is ours`,
-        symptoms: 'counts and limits the number of events and protects from DoS and brute force attacks at any scale',
-        prevention: 'Block keys with block(), not by penalties. Keep durations below 24 days in memory.',
+        section: fileOf(version, 'CONTEXT.md'),
+        symptoms:
+          'A penalized key is admitted again when its window ends, long before `blockDuration` has passed. Or a monthly limit rejects no requests at all.',
+        causes:
+          '`consume()` starts a block only on the call that crosses the limit, so no block starts if a penalty has crossed it first. In memory, a window longer than about 24 days overflows its timer and ends at once.',
+        detection:
+          'After a penalty, compare `msBeforeNext` of the next rejection with `blockDuration`. For long windows, look for Node’s `TimeoutOverflowWarning` in the logs.',
+        prevention: 'Call `block()` to block a key. Keep windows longer than 24 days in a store such as Redis.',
       },
       worlds: ['sim'],
       flaws: [
         defineFlaw({
           name: 'penalty',
           about:
-            'a key whose points were consumed by a penalty is admitted in the next window instead of being blocked for `blockDuration`',
+            'a key that a penalty took beyond its limit is admitted in the next window instead of being blocked for `blockDuration`',
           switches: { blocks: false },
           expect: ['not-blocked'],
           scenario: {
@@ -104,8 +110,9 @@ export const rateLimiterFlexible = defineTarget({
           },
           documentation: {
             isBroken: true,
-            quote: 'If >0, block key for this many seconds once points exhausted.',
-            source: `${version}, CONTEXT.md, “blockDuration”`,
+            quote:
+              'A key that has used up its points should be blocked for `blockDuration`, and `penalty()` is described as equivalent to `consume()`',
+            source: `${fileOf(version, 'CONTEXT.md')}, blockDuration and penalty; also in 11.7.1`,
           },
         }),
         defineFlaw({
@@ -120,8 +127,8 @@ export const rateLimiterFlexible = defineTarget({
           },
           documentation: {
             isBroken: false,
-            quote: 'Max duration/blockDuration ~24 days (2147483 sec) due to `setTimeout` limitation.',
-            source: `${version}, CONTEXT.md`,
+            quote: 'The in-memory limiter is documented to support durations of at most about 24 days',
+            source: `${fileOf(version, 'CONTEXT.md')}, RateLimiterMemory`,
           },
         }),
       ],

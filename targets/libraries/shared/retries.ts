@@ -11,6 +11,7 @@ import type { Documentation, Scenario } from '../../../harness/core/model/target
 import type { VariantSettings } from '../../../harness/core/model/types.ts';
 import { type Guard, sendWithin } from './caller.ts';
 import { hangingDependency, slowDependency } from './scenarios.ts';
+import { readmeOf } from './sources.ts';
 
 export const reference = {
   retries: 5,
@@ -66,15 +67,21 @@ const storm: Scenario = {
   ],
 };
 
-/** @param about a description quoted from the library's README */
-export const retryPattern = (library: string, version: string, about: string, limit: Documentation) =>
+/** @param limit what the library's documentation says about `maxRetryTime` */
+export const retryPattern = (library: string, version: string, limit: Documentation) =>
   definePattern({
     id: `${library}/retry`,
     title: `${library} under overload`,
     card: {
-      section: `${version}, README; the prevention is ours`,
-      symptoms: about,
-      prevention: 'Let retries spend a budget that calls earn, and give each attempt a time limit of its own.',
+      section: readmeOf(version),
+      symptoms:
+        'A dependency stays overloaded after a brief slowdown has ended, and most of its requests are retries. Or calls take much longer than `maxRetryTime`.',
+      causes:
+        'Each call retries independently, so failures multiply the load. `maxRetryTime` only prevents further attempts and does not interrupt one that hangs.',
+      detection:
+        'Alert when the ratio of attempts to calls stays above 2, and when calls take longer than `maxRetryTime`.',
+      prevention:
+        'Share a retry budget among all calls, such as one retry per ten calls. Give each attempt its own timeout.',
     },
     worlds: ['sim'],
     flaws: [
@@ -84,7 +91,11 @@ export const retryPattern = (library: string, version: string, about: string, li
         switches: { hasBudget: false },
         expect: ['retry-storm', 'metastable-failure'],
         scenario: storm,
-        documentation: { isBroken: false, source: version },
+        documentation: {
+          isBroken: false,
+          quote: 'Retries are documented as a limit per call; no limit across calls is promised',
+          source: readmeOf(version),
+        },
       }),
       defineFlaw({
         name: 'max-retry-time',
