@@ -1,6 +1,6 @@
 /** Runs `pitchpole mutate` on a user's mechanism: the node is in one file, its client and pattern in the config file. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -96,6 +96,87 @@ it('reports detected, timed-out, surviving and equivalent mutants', async () => 
   // Requests never overlap, so the `busy` guard is never needed.
   expect(changes('survived', 'unknown').filter((change) => !change.includes('digits'))).toEqual(['if (false) return;']);
   expect(changes('equal')).toEqual(['seen = false;']);
+});
+
+/** Each `false` becomes a mutant with one known effect. */
+const switchedNode = `
+export const createNode = ({ note }) => {
+  const held = new Map();
+  const isStale = false;
+  const isLeaking = false;
+  const isSilent = false;
+  const isCrashing = false;
+  const isMalformed = false;
+  const breaksChecker = false;
+  const breaksRule = false;
+  const endsThread = false;
+  return {
+    start() {},
+    onMessage() {},
+    onRequest({ action, key, input }, reply) {
+      if (isCrashing) null.size;
+      if (endsThread) process.exit(7);
+      if (!isSilent) note('request');
+      if (action === 'write' && !isStale) held.set(key, input);
+      reply(isMalformed ? null : { value: held.get(key) ?? null });
+    },
+    inspect: () => ({ isLeaking, breaksChecker, breaksRule }),
+  };
+};
+`;
+
+/** `noted` also fails on any history whose notes were removed, which must not be mistaken for a client-visible violation. */
+const switchedChecks = `
+  rules: () => ({ state }) => { if (state.breaksRule) throw new Error('bad rule'); },
+  checkers: Object.entries({
+    crashes: ({ events }) => events.some(({ kind }) => kind === 'crashed'),
+    gauge: ({ observations }) => observations.some(({ state }) => state.isLeaking),
+    noted: ({ events }) => !events.some(({ name }) => name === 'request'),
+    fragile: ({ observations }) => observations.some(({ state }) => state.breaksChecker && null.size),
+  }).map(([name, fails]) => ({
+    name,
+    check: (history) => fails(history)
+      ? { checker: name, valid: 'invalid', summary: name, anomalies: [{ name, because: name, operations: [] }] }
+      : { checker: name, valid: 'valid', summary: name, anomalies: [] },
+  })),`;
+
+async function mutateSwitched(source: string) {
+  const project = mkdtempSync(join(folder, 'switched-'));
+  writeFileSync(join(project, 'node.ts'), source);
+  writeFileSync(join(project, 'pitchpole.config.ts'), config.replace('checkers: [],', switchedChecks));
+  const ended = await run(['mutate', 'mine', '--seeds', '1', '-j', '1', '--out', 'results'], project);
+  return { ...ended, read: (file: string) => readFileSync(join(project, 'results', 'mutants', file), 'utf8') };
+}
+
+it('classifies each detection, and reports a checker that throws or a worker that dies as an error', async () => {
+  const { code, out, err, read } = await mutateSwitched(switchedNode);
+  const { mutants, breakdown } = JSON.parse(read('mine.json')) as MutationResult;
+  const results = mutants.flatMap(({ after, status, detectedBy, because }) => {
+    const name = /^ +const (\w+) = true;$/.exec(after.join())?.[1];
+    return name === undefined ? [] : [[name, status === 'error' ? because : detectedBy]];
+  });
+  expect(Object.fromEntries(results)).toEqual({
+    isStale: 'client-checker',
+    isLeaking: 'white-box',
+    isSilent: 'white-box',
+    isCrashing: 'crash',
+    isMalformed: 'aborted',
+    breaksChecker: expect.stringContaining('the checker `fragile` threw'),
+    breaksRule: 'a rule threw: bad rule',
+    endsThread: 'the worker thread failed: it exited with code 7',
+  });
+  // The fourth error is the mutant `if (true) process.exit(7)`.
+  expect({ code, errors: breakdown?.error }).toEqual({ code: 70, errors: 4 });
+  expect(err).toContain('4 mutants could not be tested');
+  expect(out).toMatch(/^ +2 +\d+% +detected only by a white-box check$/m);
+  expect(out).toMatch(/^ +4 +could not be tested/m);
+  expect(read('mine.html')).toContain('detected only by a white-box check');
+  expect(read('mine.html')).toContain('bad rule');
+});
+
+it('stops if a checker throws without any mutant', async () => {
+  const source = switchedNode.replace('breaksChecker = false', 'breaksChecker = true');
+  expect(await mutateSwitched(source)).toMatchObject({ code: 70, err: expect.stringContaining('`fragile` threw') });
 });
 
 it('the tutorial in docs/guides/mutants.md raises the score from 90% to 100%', async () => {
