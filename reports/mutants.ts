@@ -1,7 +1,13 @@
 /** Terminal output of `pitchpole mutate`: the surviving mutants, most relevant first, and the score. */
 import { Chalk, type ChalkInstance } from 'chalk';
 import { formatCount } from '../harness/core/measure/format.ts';
-import { type MutantResult, type MutantStatus, type MutationResult, scoreOf } from '../harness/core/model/mutants.ts';
+import {
+  breakdownOf,
+  type Category,
+  type MutantResult,
+  type MutationResult,
+  scoreOf,
+} from '../harness/core/model/mutants.ts';
 import type { Screen } from './reporter.ts';
 import { durationText, plural, replayCommand } from './text.ts';
 
@@ -11,13 +17,14 @@ const maxListed = 20;
 /** @param report the path of the HTML report */
 export function mutantsText(result: MutationResult, { colors }: Pick<Screen, 'colors'>, report?: string): string {
   const chalk = new Chalk({ level: colors });
-  const open = result.mutants.filter(({ status }) => status === 'survived' || status === 'unknown');
+  const open = result.mutants.filter(({ status }) => ['error', 'survived', 'unknown'].includes(status));
   const rest = open.length - maxListed;
   return [
     ...open.slice(0, maxListed).flatMap((mutant) => [...linesOf(mutant, chalk), '']),
     ...(rest > 0 ? [chalk.dim(`… and ${plural(rest, 'more', 'more')}, in the report`), ''] : []),
     ...unreachedLines(result.mutants, chalk),
     scoreSentence(result, chalk),
+    ...breakdownRows(result).map(({ count, share, label }) => `${count.padStart(7)} ${share.padStart(4)}  ${label}`),
     ...(report === undefined ? [] : [report]),
     '',
   ].join('\n');
@@ -26,7 +33,7 @@ export function mutantsText(result: MutationResult, { colors }: Pick<Screen, 'co
 function linesOf(mutant: MutantResult, chalk: ChalkInstance): string[] {
   const { file, place, kind, before, after } = mutant;
   return [
-    `${chalk.yellow('?')} ${chalk.bold(`${file}:${place.line}:${place.column}`)}  ${kind}: ${meaningOf(mutant)}`,
+    `${mutant.status === 'error' ? chalk.red('ERROR') : chalk.yellow('?')} ${chalk.bold(`${file}:${place.line}:${place.column}`)}  ${kind}: ${meaningOf(mutant)}`,
     ...short(before).map((line) => chalk.red(`  - ${line}`)),
     ...short(after).map((line) => chalk.green(`  + ${line}`)),
   ];
@@ -68,26 +75,52 @@ function unreachedLines(mutants: readonly MutantResult[], chalk: ChalkInstance):
   return [`${chalk.bold('Never reached')}: ${all.slice(0, 8).join(', ')}${more}`, ''];
 }
 
-const countOf = (mutants: readonly MutantResult[], status: MutantStatus): number =>
-  mutants.filter((mutant) => mutant.status === status).length;
+export const categoryLabels: Readonly<Record<Category, string>> = {
+  'client-checker': 'detected by a checker of client-visible behaviour',
+  'white-box': 'detected only by a white-box check',
+  crash: 'crashed a node',
+  hang: 'made a run hang',
+  aborted: 'aborted a run',
+  inconclusive: 'made most runs inconclusive',
+  unclassified: 'failed a run (run `pitchpole mutate` again to see how)',
+  survived: 'survived',
+  unreached: 'never reached (not scored)',
+  equivalent: 'marked as equivalent (not scored)',
+  untried: 'not tried within the time limit (not scored)',
+  error: 'could not be tested because of an error (not scored)',
+};
 
-const unscored = [
-  ['unjudged', 'of them by making most runs inconclusive'],
-  ['timed-out', 'of them by a timeout'],
-  ['unreached', 'never reached'],
-  ['equal', 'marked as equivalent'],
-  ['untried', 'not tried in time'],
-] as const;
+const unscored: readonly Category[] = ['unreached', 'equivalent', 'untried', 'error'];
 
-/** The score, followed by the counts of special cases. */
+/** Rounded down, so that 100% means all. */
+const shareOf = (count: number, total: number): string => `${Math.floor((100 * count) / total)}%`;
+
+/** One row per category that has mutants, with its share of the scored mutants. */
+export function breakdownRows({ mutants }: Pick<MutationResult, 'mutants'>) {
+  const { found, missed } = scoreOf(mutants);
+  const counts = Object.entries(breakdownOf(mutants)) as [Category, number][];
+  return counts
+    .filter(([, count]) => count > 0)
+    .map(([category, count]) => ({
+      label: categoryLabels[category],
+      count: formatCount(count),
+      share: unscored.includes(category) ? '' : shareOf(count, found + missed),
+    }));
+}
+
+/** The score, the share of client-visible detections, and the mutants that the score leaves out. */
 export function scoreWords({ mutants }: Pick<MutationResult, 'mutants'>): string {
-  const { found, missed, percent } = scoreOf(mutants);
-  const others = unscored
-    .map(([status, words]) => ({ count: countOf(mutants, status), words }))
-    .filter(({ count }) => count > 0)
-    .map(({ count, words }) => `; ${formatCount(count)} ${words}`);
-  const score = percent === undefined ? '' : `${Math.floor(percent)}%: `;
-  return `${score}${formatCount(found)} of ${plural(found + missed, 'mutant')} detected${others.join('')}`;
+  const { found, missed } = scoreOf(mutants);
+  const total = found + missed;
+  const { 'client-checker': visible, unclassified, unreached, untried, error } = breakdownOf(mutants);
+  const score = `${shareOf(found, total)} detected (${formatCount(found)} of ${plural(total, 'mutant')})`;
+  return [
+    total === 0 ? 'no mutant was scored' : score,
+    ...(total === 0 || unclassified > 0 ? [] : [`${shareOf(visible, total)} by a checker of client-visible behaviour`]),
+    ...(unreached === 0 ? [] : [`${formatCount(unreached)} never reached`]),
+    ...(untried === 0 ? [] : [`${formatCount(untried)} not tried`]),
+    ...(error === 0 ? [] : [plural(error, 'error')]),
+  ].join(', ');
 }
 
 function scoreSentence({ target, mutants, milliseconds }: MutationResult, chalk: ChalkInstance): string {
