@@ -20,5 +20,5 @@ export const onlyAsPlanned = (checker: Checker): Checker => ({
   check: (history) =>
     isAsPlanned(history.header.changed)
       ? checker.check(history)
-      : abstained(checker.name, "not checked: its limit only applies to the pattern's own faults and load"),
+      : abstained(checker.name, "skipped: its limit only applies to the pattern's own faults and load"),
 });
