@@ -56,7 +56,7 @@ test('three shards merge into the whole suite, and a missing shard is reported',
   const lacking = await typeIn(folder, ['merge', 'left']);
   expect(lacking.out).toContain('shard 3/3 is missing');
   expect(lacking.code).not.toBe(0);
-  expect((await typeIn(folder, ['merge', 'whole'])).err).toContain('not made with --shard');
+  expect((await typeIn(folder, ['merge', 'whole'])).err).toContain('is not a shard');
 }, 120_000);
 
 test('--last-failed re-runs only the failures', async () => {
@@ -67,7 +67,7 @@ test('--last-failed re-runs only the failures', async () => {
   expect(again.findings.map(({ pattern }) => pattern.id)).toEqual(['mine/bad']);
   expect(again.baseSeed).toBe(1);
   await typeIn(folder, ['run', 'mine/good', '--results', 'fine']);
-  expect((await typeIn(folder, ['run', '--last-failed', '--results', 'fine'])).out).toContain('All was as expected');
+  expect((await typeIn(folder, ['run', '--last-failed', '--results', 'fine'])).out).toContain('Nothing to re-run');
 });
 
 describe('a known failure', () => {
@@ -82,10 +82,10 @@ describe('a known failure', () => {
   });
 
   test.each([
-    ['fails again after its date', '2020-01-31', 'mine/bad', 1, 'that day is over'],
-    ['causes a reminder once it is fixed', '2999-12-31', 'mine/good', 1, 'take it out of `knownFailures`'],
-    ['needs a valid date', 'soon', 'mine/bad', 64, 'Give a day'],
-    ['needs a pattern', '2999-12-31', 'mine/bda', 64, 'is no pattern'],
+    ['fails again after its date', '2020-01-31', 'mine/bad', 1, 'which has passed'],
+    ['causes a reminder once it is fixed', '2999-12-31', 'mine/good', 1, 'remove it from `knownFailures`'],
+    ['needs a valid date', 'soon', 'mine/bad', 64, 'Use a date'],
+    ['needs a pattern', '2999-12-31', 'mine/bda', 64, 'unknown pattern'],
   ])('%s', async (_, until, pattern, code, message) => {
     known(until, pattern);
     expect(await typeIn(folder, ['run'])).toMatchObject({ code, err: expect.stringContaining(message) });

@@ -241,7 +241,7 @@ describe('errors', () => {
     const environment = { DOCKER_HOST: 'unix:///nowhere/docker.sock' };
     const { code, out, err } = await run(['run', 'consensus', '-w', 'docker'], folder, environment);
     expect({ code, out }).toEqual({ code: 69, out: '' });
-    expect(err).toMatch(/^pitchpole: No Docker engine answers .*pitchpole doctor.*\n$/);
+    expect(err).toMatch(/^pitchpole: Cannot connect to the Docker engine .*pitchpole doctor.*\n$/);
     expect((await run(['doctor'], folder, environment)).code).toBe(69);
   });
 });

@@ -79,7 +79,7 @@ export const diskChecks: Readonly<Partial<Record<Capability, Check>>> = {
     const pending = testbed.cluster.tearWrite('n1');
     await testbed.pass(200);
     const active = await expectInjected(pending as Promise<ActiveFault>);
-    expect(active.evidence.how).toMatch(/of a write to \S*log \d+ of \d+ bytes are there/);
+    expect(active.evidence.how).toMatch(/[\d,]+ of [\d,]+ bytes/);
     expect(await testbed.cluster.inspect('n1')).toBeUndefined();
     await heal(active);
     const after = await inspect(testbed, 'n1');

@@ -40,7 +40,7 @@ export const networkChecks: Readonly<Partial<Record<Capability, Check>>> = {
     if (inContainers(testbed)) {
       // TCP has at most ten segments in flight, and a link drops its queue after a second of silence. Only those ten
       // segments arrive.
-      expect(healed.how).toMatch(/^[1-9]\d* packets that had waited went on/);
+      expect(healed.how).toMatch(/^[1-9]\d* held packets were released/);
       await expect.poll(() => testbed.ask('n2', waiting, 2000 * ms)).not.toEqual(received);
       await testbed.pass(500);
       await expectHealthyLink(testbed);
@@ -100,7 +100,7 @@ export const networkChecks: Readonly<Partial<Record<Capability, Check>>> = {
     const active = await expectInjected(testbed.cluster.inject({ kind: 'duplication', nodes: ['n1'], share: 0.5 }));
     const doubled = await measureLink(testbed, 'n1', 'n2');
     // In containers, TCP removes duplicates, so check the packet counts in the evidence.
-    if (inContainers(testbed)) expect(active.evidence.how).toMatch(/n1: [1-9]\d* of \d+ datagrams came twice/);
+    if (inContainers(testbed)) expect(active.evidence.how).toMatch(/n1: [1-9]\d* of \d+ datagrams were duplicated/);
     else expect(doubled.duplicates).toBeGreaterThan(doubled.count * 0.2);
     expect(doubled.count).toBeGreaterThan(20);
     await heal(active);
@@ -114,7 +114,7 @@ export const networkChecks: Readonly<Partial<Record<Capability, Check>>> = {
     );
     const shuffled = await measureLink(testbed, 'n1', 'n2');
     // In containers, TCP restores the order, so check the packet counts in the evidence.
-    if (inContainers(testbed)) expect(active.evidence.how).toMatch(/n1: [1-9]\d* of \d+ datagrams were overtaken/);
+    if (inContainers(testbed)) expect(active.evidence.how).toMatch(/n1: [1-9]\d* of \d+ datagrams were reordered/);
     else expect(shuffled.late).toBeGreaterThan(shuffled.count * 0.1);
     expect(shuffled.count).toBeGreaterThan(20);
     await heal(active);
