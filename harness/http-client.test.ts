@@ -71,6 +71,12 @@ describe('a single request', () => {
     }
   });
 
+  test('a write that is sent as a GET is not ok after a 404', async () => {
+    expect(await write(({ get }) => get('/status/404'))).toEqual({ type: 'info', error: 'HTTP 404' });
+    expect((await write(({ get }) => get('/status/200'))).type).toBe('ok');
+    expect((await write(({ get, post }) => post('/status/200').then(() => get('/status/404')))).type).toBe('ok');
+  });
+
   test('a write is info after a timeout or a broken connection, and fail after a refused connection', async () => {
     const timedOut = await write(({ put }) => put('/silent'), { timeoutMs: '20ms' });
     expect(timedOut).toEqual({ type: 'info', error: 'no answer within 20 ms' });

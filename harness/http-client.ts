@@ -19,7 +19,7 @@ export interface HttpRequests {
   post(path: string, body?: Json): Promise<Json>;
   /** Returns the response body, parsed if it is JSON. */
   delete(path: string): Promise<Json>;
-  /** Sends any other request. Takes the options of `fetch`. */
+  /** Sends any other request. Takes the options of `fetch`, except `signal`: use `timeoutMs`. */
   send(path: string, request: RequestInit): Promise<Response>;
 }
 
@@ -53,7 +53,7 @@ export type HttpClient = ClientFactory & { readonly actions: readonly string[] }
  *
  * A write is `fail` only if the connection was refused or the status was 4xx, and no other request of the action can
  * have changed anything. It is `info` after 202, 207, 3xx, 408, 460, 499, 5xx, a timeout or a broken connection.
- * A `read` that does not return a value is always `fail`.
+ * A `read` that does not return a value is always `fail`. GET, HEAD and OPTIONS are assumed to change nothing.
  *
  * @example
  * httpClient({
@@ -76,7 +76,10 @@ export function httpClient(actions: HttpActions, options: HttpOptions = {}): Htt
         const uncertainty = session.uncertainty();
         if (uncertainty !== undefined) return { type: isRead ? 'fail' : 'info', error: uncertainty };
         if (value === false && !isRead) return { type: 'fail', error: 'precondition' };
-        return { type: 'ok', output: actionsWithoutOutput.includes(action) ? null : (value ?? null) };
+        if (!actionsWithoutOutput.includes(action)) return { type: 'ok', output: value ?? null };
+        // `get` hides a 404, which is no confirmation if the service takes writes as GET requests.
+        if (session.endedNotFound() && !session.mayHaveWritten()) return { type: 'info', error: 'HTTP 404' };
+        return { type: 'ok', output: null };
       } catch (error) {
         const failure = classify(error, timeoutMs);
         if (failure === undefined) throw error;
@@ -125,6 +128,7 @@ function openSession(address: () => string, { timeoutMs, headers, trustAccepted,
   let pendingWrites = 0;
   let hasWritten = false;
   let uncertainty: string | undefined;
+  let endedNotFound = false;
   let isClosed = false;
 
   async function exchange(path: string, request: RequestInit, isSafe: boolean): Promise<Response> {
@@ -135,6 +139,7 @@ function openSession(address: () => string, { timeoutMs, headers, trustAccepted,
     const redirect = request.redirect ?? (isRead && isSafe ? 'follow' : 'manual');
     const signal = AbortSignal.timeout(timeoutMs);
     const response = await fetch(url, { ...request, headers: allHeaders, redirect, signal });
+    endedNotFound = isSafe && response.status === 404;
     // A follower may redirect a read to the leader. Another path, such as a login page, does not hold the value.
     if (response.redirected && request.redirect === undefined && resourceOf(response.url) !== resourceOf(url)) {
       await response.body?.cancel();
@@ -173,6 +178,7 @@ function openSession(address: () => string, { timeoutMs, headers, trustAccepted,
     send,
     /** The reason why the outcome is unknown even if the action returned normally, such as a timeout that it caught. */
     uncertainty: () => uncertainty ?? (pendingWrites > 0 ? 'a request was still in flight' : undefined),
+    endedNotFound: () => endedNotFound,
     mayHaveWritten: () => hasWritten || pendingWrites > 0 || uncertainty !== undefined,
     close() {
       isClosed = true;

@@ -149,10 +149,23 @@ configs: { motd: { content: hello } }
     [['./init:/docker-entrypoint-initdb.d', './pg:/pg'], '/pg'],
     [['v1:/var/log/app', './pg:/var/lib/app'], '/var/lib/app'],
     [['.:/app', 'v1:/state'], '/state'],
+    [['.:/app', '/app/node_modules'], undefined],
+    [['./pg:/usr/src/app', './not-yet-created:/uploads'], '/uploads'],
+    [['./pg:/usr/local/etc/redis'], undefined],
+    [['./pg:/conf'], undefined],
     [['./app.conf:/app.conf'], undefined],
     [['./init:/docker-entrypoint-initdb.d'], undefined],
   ])('the data folder of %j is %s', (volumes, expected) => {
     expect(storage(volumes)?.dataFolder).toBe(expected);
+  });
+
+  test('the build context and the working directory hold the program, not its data', () => {
+    const { a, b } = containers(`
+services:
+  a: { build: ./pg, volumes: ["./pg:/opt/data-api"] }
+  b: { image: b, working_dir: /srv, volumes: ["./b:/srv"] }
+`);
+    expect([a?.dataFolder, b?.dataFolder]).toEqual([undefined, undefined]);
   });
 
   test('among several likely data folders, only the user chooses', () => {

@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import type { Mount, SystemContainer } from '../core/model/container.ts';
 import { defined } from '../core/util/defined.ts';
+import { likelyData, looksLikeData } from '../docker/storage/data-folder.ts';
 import { kindOf, normalFolder } from '../docker/storage/mounts.ts';
 import type { FileUse, Project, Service } from './schema.ts';
 
@@ -30,7 +31,7 @@ export function storageOf(id: string, service: Service, chosen: string | undefin
     use.read_only !== true &&
     (use.source === undefined || usesOf(use).length === 1) &&
     (use.type === 'volume' || kindOf(use.source ?? '') !== 'file');
-  const candidates = chosen === undefined ? likelyData(volumes.filter(isPrivate)) : [normalFolder(chosen)];
+  const candidates = chosen === undefined ? guessData(volumes.filter(isPrivate), service) : [normalFolder(chosen)];
   const dataFolder = candidates.length === 1 ? candidates[0] : undefined;
 
   const mounts = volumes.flatMap((use, index): Mount[] => {
@@ -52,7 +53,10 @@ export function storageOf(id: string, service: Service, chosen: string | undefin
   );
   return {
     mounts: [...mounts, ...files],
-    ...defined({ dataFolder, dataFolderCandidates: candidates.length > 1 ? candidates : undefined }),
+    ...defined({
+      dataFolder,
+      dataFolderCandidates: candidates.length > 1 || chosen !== undefined ? candidates : undefined,
+    }),
   };
 }
 
@@ -64,23 +68,17 @@ function sourceOf({ type, source }: VolumeUse, { project }: MountContext): strin
   return name === undefined ? source : volumes.find(([, volume]) => volume?.name === name)?.[0];
 }
 
-const neverData = /^\/(etc|docker-entrypoint[^/]*|var\/log|run|tmp)(\/|$)|\/node_modules$/;
-const rarelyData = /\/(conf|config|conf\.d|certs|logs?)$/;
-const usuallyData = /^\/var\/lib\/|data/;
+const programFolder = /\/(app|src|code|project|workspace|www|html|conf|config|conf\.d|certs)$/;
 
-/** Narrows the folders step by step. A step that would leave none is skipped. */
-function likelyData(uses: readonly VolumeUse[]): string[] {
-  const preferences: readonly ((use: VolumeUse) => boolean)[] = [
-    ({ target }) => !rarelyData.test(normalFolder(target)),
-    ({ target }) => usuallyData.test(target),
-    ({ type }) => type === 'volume',
-  ];
-  return preferences
-    .reduce(
-      (left, isPreferred) => (left.some(isPreferred) ? left.filter(isPreferred) : left),
-      uses.filter(({ target }) => !neverData.test(normalFolder(target))),
-    )
-    .map(({ target }) => normalFolder(target));
+/** A bind mount of source code or settings is not data: after a wipe, no correct service could start again. */
+function guessData(uses: readonly VolumeUse[], { build, working_dir }: Service): string[] {
+  const holdsProgram = ({ type, source, target }: VolumeUse): boolean =>
+    type === 'bind' &&
+    (source === build?.context || (!looksLikeData(target) && (target === working_dir || programFolder.test(target))));
+  const folders = uses.map((use) => ({ ...use, target: normalFolder(use.target) })).filter((use) => !holdsProgram(use));
+  const likely = likelyData(folders.map(({ target }) => target));
+  const volumes = likely.filter((path) => folders.some(({ type, target }) => type === 'volume' && target === path));
+  return volumes.length > 0 ? volumes : likely;
 }
 
 /** As in Compose, `uid`, `gid` and `mode` apply only if the content does not come from a file. */

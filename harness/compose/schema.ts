@@ -113,17 +113,8 @@ const service = section({
   init: flag,
   tty: flag,
   stdin_open: flag,
-  ...noEffect(
-    'build',
-    'develop',
-    'profiles',
-    'labels',
-    'label_file',
-    'annotations',
-    'logging',
-    'attach',
-    'mem_reservation',
-  ),
+  build: z.object({ context: text }).nullish(),
+  ...noEffect('develop', 'profiles', 'labels', 'label_file', 'annotations', 'logging', 'attach', 'mem_reservation'),
 });
 
 const network = section({

@@ -101,7 +101,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
     const at = process.hrtime.bigint();
     await drained;
     const { ExitCode: code, OOMKilled } = await exitStateOf(container);
-    const delayMs = expected || parts.isOver() ? undefined : restartDelay(code, uptimeMs);
+    const delayMs = parts.isOver() ? undefined : restartDelay(code, uptimeMs);
     // A container that runs out of memory is killed without a chance to log.
     const lastOutput = OOMKilled ? 'killed by the kernel: out of memory' : output.summary();
     const report = (restarts: boolean, text: string): void => {
@@ -109,7 +109,8 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
       listener.exited(id, setting, { at, code, lastOutput: text, restarts });
     };
     report(delayMs !== undefined, lastOutput);
-    if (delayMs === undefined) return code;
+    // If a fault has taken the node down since the exit, its heal does the restart.
+    if (delayMs === undefined || expected) return code;
     restartTimer = setTimeout(() => {
       if (!parts.isOver()) restart().catch((error: unknown) => report(false, `restart failed: ${reasonOf(error)}`));
     }, delayMs);
@@ -136,9 +137,10 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
       state = 'down';
       throw error;
     });
-    if (state === 'starting') state = 'running';
+    // The restart policy may already have begun the next start.
+    if (attachment === current && state === 'starting') state = 'running';
     const published = await publishedPorts(container);
-    if (state === 'running') ports = published;
+    if (attachment === current && state === 'running') ports = published;
   }
 
   const expectEnd = (): void => {

@@ -1,10 +1,11 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { SystemContainer } from '../../core/model/container.ts';
+import { defined } from '../../core/util/defined.ts';
 import { completeMounts } from './mounts.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-mounts-'));
@@ -34,6 +35,31 @@ test("with Docker's defaults, the image's volumes decide", () => {
     dataFolder: '/a',
     mounts: [{ volume: 'n1.image-0', to: '/b' }],
   });
+});
+
+test.each([
+  [undefined, ['/data/configdb', '/data/db'], '/data/db'],
+  [undefined, ['/etc/secrets', '/var/log/app'], undefined],
+  ['/opt/app', ['/opt/app/logs'], '/opt/app'],
+  ['/data/postgres', ['/var/lib/postgresql/data'], '/data/postgres'],
+  ['/var/lib/queue/store', ['/var/lib/queue'], '/var/lib/queue/store'],
+])('with a mount at %s and the image volumes %j, the data is in %s', (dataFolder, volumes, expected) => {
+  expect(complete({ dockerDefaults: true, ...defined({ dataFolder }) }, volumes).dataFolder).toBe(expected);
+});
+
+test("a mount that may not hold the data does not replace the image's data volume, unless the user chose it", () => {
+  const setting = { dockerDefaults: true, dataFolder: '/backups' };
+  const guessed = complete(setting, ['/var/lib/db']);
+  expect(guessed.dataFolder).toBeUndefined();
+  expect(guessed.dataFolderCandidates).toEqual(['/backups', '/var/lib/db']);
+  expect(guessed.mounts?.map(({ to }) => to)).toEqual(['/var/lib/db', '/backups']);
+  expect(complete({ ...setting, dataFolderCandidates: ['/backups'] }, ['/backups/data']).dataFolder).toBe('/backups');
+});
+
+test('a path with a colon, or one that cannot be resolved, is refused', () => {
+  symlinkSync('loop', join(folder, 'loop'));
+  expect(() => complete({ mounts: [{ copy: join(folder, 'a:b'), to: '/x' }] })).toThrow('colon');
+  expect(() => complete({ mounts: [{ copy: join(folder, 'loop'), to: '/x' }] })).toThrow('cannot be mounted');
 });
 
 test('a missing path and a socket are refused', async () => {

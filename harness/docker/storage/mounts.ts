@@ -1,11 +1,12 @@
 /** Completes and validates the mounts of a container before anything is created. */
-import { statSync } from 'node:fs';
+import { type Stats, statSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Mount, SystemContainer } from '../../core/model/container.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
-import { HarnessError } from '../../core/util/errors.ts';
+import { HarnessError, wordsOf } from '../../core/util/errors.ts';
+import { dataCandidates } from './data-folder.ts';
 
 export const defaultDataFolder = '/data';
 
@@ -25,17 +26,16 @@ export function completeMounts(id: NodeId, setting: SystemContainer, imageVolume
     const dataFolder = setting.dataFolder ?? (isFree(defaultDataFolder) ? defaultDataFolder : undefined);
     return { ...setting, mounts, ...defined({ dataFolder }) };
   }
-  const given = setting.dataFolder;
+  const { dataFolder: given, ...rest } = setting;
   const unmounted = imageVolumes.map(normalFolder).filter((folder) => folder !== given && isFree(folder));
-  // An image volume inside the given folder hides it, so that is where the data goes: PostgreSQL's, if the parent is mounted.
-  const inner = unmounted.filter((folder) => given === undefined || folder.startsWith(`${given}/`));
-  const dataFolder = inner.length === 1 && setting.dataFolderCandidates === undefined ? inner[0] : given;
+  const candidates = setting.dataFolderCandidates ?? dataCandidates(given, unmounted);
+  const dataFolder = candidates.length === 1 ? candidates[0] : undefined;
   // Named, so that they keep their content when an upgrade replaces the container.
-  const others = unmounted
+  const others = [...unmounted, ...(given !== undefined && isFree(given) ? [given] : [])]
     .filter((folder) => folder !== dataFolder)
     .map((to, index) => ({ volume: `${id}.image-${index}`, to }));
-  const candidates = dataFolder === undefined && inner.length > 1 ? { dataFolderCandidates: inner } : {};
-  return { ...candidates, ...setting, mounts: [...mounts, ...others], ...defined({ dataFolder }) };
+  const dataFolderCandidates = candidates.length > 1 ? candidates : undefined;
+  return { ...rest, mounts: [...mounts, ...others], ...defined({ dataFolder, dataFolderCandidates }) };
 }
 
 /** Without `..` and a trailing slash, so that two spellings of one path in a container are equal. */
@@ -45,6 +45,10 @@ function checked(mount: Mount): Mount {
   const to = normalFolder(mount.to);
   if (!('from' in mount || 'copy' in mount)) return { ...mount, to };
   const path = hostPath('from' in mount ? mount.from : mount.copy);
+  if (`${path}${to}`.includes(':')) {
+    const message = `\`${path}\` cannot be mounted at \`${to}\`: Docker uses a colon to separate the two paths.`;
+    throw new HarnessError({ code: 'bad-usage', message, hint: 'Use paths without a colon.' });
+  }
   const kind = kindOf(path);
   if (kind === 'special') {
     throw new HarnessError({
@@ -66,7 +70,13 @@ function checked(mount: Mount): Mount {
 }
 
 export function kindOf(path: string): 'file' | 'folder' | 'special' | 'missing' {
-  const stats = statSync(path, { throwIfNoEntry: false });
+  let stats: Stats | undefined;
+  try {
+    stats = statSync(path, { throwIfNoEntry: false });
+  } catch (cause) {
+    const message = `\`${path}\` cannot be mounted (${wordsOf(cause)}).`;
+    throw new HarnessError({ code: 'bad-usage', message, hint: 'Check the path and its parent folders.', cause });
+  }
   if (stats === undefined) return 'missing';
   if (stats.isDirectory()) return 'folder';
   return stats.isFile() || path === '/dev/null' ? 'file' : 'special';
