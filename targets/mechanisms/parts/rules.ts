@@ -12,8 +12,6 @@ export interface Step<Message, State> extends Omit<NodeStep, 'sent' | 'state'> {
   readonly sent: readonly { readonly to: NodeId; readonly body: Message }[];
   /** The message that caused the step, if any. */
   readonly received: Message | undefined;
-  /** @deprecated Use `received`. */
-  readonly heard: Message | undefined;
   /** The sender of that message. For other causes, the node itself. */
   readonly peer: NodeId;
   /** The name of the timer that caused the step, if any. */
@@ -82,7 +80,6 @@ export function stepOf<Message, State>(
     before,
     sent: sent as Step<Message, State>['sent'],
     received: cause.kind === 'message' ? (cause.body as Message) : undefined,
-    heard: cause.kind === 'message' ? (cause.body as Message) : undefined,
     peer: cause.kind === 'message' ? cause.from : node,
     timer: cause.kind === 'timer' ? cause.name : undefined,
   };

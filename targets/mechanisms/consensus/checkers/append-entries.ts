@@ -8,9 +8,9 @@ export function appendEntriesRule({ demand }: RaftContext): Rule {
   /** The highest index known to match the current leader's log. */
   let shared = 0;
   return (step) => {
-    const { heard, before, state } = step;
+    const { received, before, state } = step;
     if (state.term !== before.term) shared = 0;
-    if (heard?.type === 'append') append(step, heard);
+    if (received?.type === 'append') append(step, received);
     for (const { body } of step.sent) {
       if (body.type === 'append-reply' && body.ok)
         demand(body.match <= shared, 'a follower acknowledges only entries that the current leader sent');

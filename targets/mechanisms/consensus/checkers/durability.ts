@@ -107,11 +107,12 @@ export function durabilityRule({ demand }: RaftContext): Durability {
     if (cause.kind !== 'sync') demand(appends.length <= records, 'only new records are written');
   }
 
-  function checkAcknowledgements({ heard, before, state, sent }: RaftStep): void {
+  function checkAcknowledgements({ received, before, state, sent }: RaftStep): void {
     if (state.term !== before.term) Object.assign(owed, { match: 0, vote: false });
     const isRefused = sent.some(({ body }) => ('ok' in body && !body.ok) || ('granted' in body && !body.granted));
-    if (heard?.type === 'append' && !isRefused) owed.match = Math.max(owed.match, heard.entries.at(-1)?.index ?? 0);
-    if (heard?.type === 'vote' && !isRefused) owed.vote = true;
+    if (received?.type === 'append' && !isRefused)
+      owed.match = Math.max(owed.match, received.entries.at(-1)?.index ?? 0);
+    if (received?.type === 'vote' && !isRefused) owed.vote = true;
     for (const { body } of sent) {
       if ('match' in body) {
         demand(body.match <= Math.max(state.durable, state.snapshot), 'only durable entries are acknowledged');

@@ -20,29 +20,29 @@ export function electionRule({ settings, nodes, demand }: RaftContext, ready: Mo
   let ballot: Ballot | undefined;
   let isTransfer = false;
   return (step) => {
-    const { heard, before, state } = step;
+    const { received, before, state } = step;
     const startsElection = state.elections > before.elections;
     const begins = step.timer === 'election' && (startsElection || findSent(step, 'pre-vote') !== undefined);
     if (step.timer === 'election') timeout(step, begins);
-    const isAsked = heard?.type === 'take-over' && heard.term === before.term && before.role === 'follower';
+    const isAsked = received?.type === 'take-over' && received.term === before.term && before.role === 'follower';
     if (begins) ballot = { answer: 'pre-vote-reply', term: before.term + 1, granted: new Set([step.node]) };
     if (
-      heard !== undefined &&
-      'granted' in heard &&
-      heard.granted &&
-      heard.type === ballot?.answer &&
-      heard.term === ballot.term
+      received !== undefined &&
+      'granted' in received &&
+      received.granted &&
+      received.type === ballot?.answer &&
+      received.term === ballot.term
     )
       ballot.granted.add(step.peer);
     if (ballot?.answer === 'vote-reply' && findSent(step, 'vote') !== undefined) ballot.granted.add(step.node);
     const won = isWon(before) ? ballot?.answer : undefined;
     const wins = state.role === 'leader' && before.role !== 'leader';
-    if (heard !== undefined || begins)
+    if (received !== undefined || begins)
       demand(
         startsElection === (isAsked || won === 'pre-vote-reply' || (begins && !settings.preVote)),
         'a node becomes a candidate if and only if a majority grants its pre-vote or its leader asks it to take over',
       );
-    if (before.members.length > 1 && (wins || heard !== undefined))
+    if (before.members.length > 1 && (wins || received !== undefined))
       demand(
         wins === (won === 'vote-reply'),
         'a candidate becomes leader if and only if a majority of the members voted for it',
@@ -52,7 +52,7 @@ export function electionRule({ settings, nodes, demand }: RaftContext, ready: Mo
       isTransfer = isAsked;
     } else if (wins || isFromLeader(step) || state.term > before.term) ballot = undefined;
     checkVoteRequests(step);
-    const votes = heard?.type === 'vote' && findSent(step, 'vote-reply')?.granted !== false;
+    const votes = received?.type === 'vote' && findSent(step, 'vote-reply')?.granted !== false;
     if (
       !(
         begins ||

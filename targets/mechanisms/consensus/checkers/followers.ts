@@ -54,7 +54,7 @@ export function createLeaderState(step: RaftStep): LeaderState {
 /** Updates the follower state. Runs before the rules check the step. */
 export function trackFollowers(leader: LeaderState, step: RaftStep): void {
   const { followers } = leader;
-  const { heard, before, cause } = step;
+  const { received, before, cause } = step;
   if (before.membersSettled)
     for (const peer of followers.keys())
       if (peer !== leader.learner && !before.members.includes(peer)) followers.delete(peer);
@@ -66,12 +66,12 @@ export function trackFollowers(leader: LeaderState, step: RaftStep): void {
     followers.set(request.node, followerAt(step, leader.round));
   }
   leader.answered = undefined;
-  if (heard?.type !== 'append-reply' && heard?.type !== 'install-reply') return;
+  if (received?.type !== 'append-reply' && received?.type !== 'install-reply') return;
   const follower = followers.get(step.peer);
-  if (follower === undefined || heard.term !== before.term || heard.round < follower.since) return;
+  if (follower === undefined || received.term !== before.term || received.round < follower.since) return;
   leader.answered = follower;
   follower.heard = step;
-  onReply(follower, heard, before);
+  onReply(follower, received, before);
 }
 
 function onReply(follower: Follower, reply: AppendReply | InstallReply, log: ReplicaState): void {

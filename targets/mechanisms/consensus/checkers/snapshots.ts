@@ -13,7 +13,7 @@ export function snapshotRule({ settings, demand }: RaftContext, isIdle: () => bo
   /** True once no segments from earlier processes remain. */
   let isKnown = false;
   return (step) => {
-    const { heard, before, state, disk } = step;
+    const { received, before, state, disk } = step;
     demand(
       state.snapshot >= before.snapshot && state.firstIndex <= state.snapshot + 1,
       'the latest snapshot covers all compacted entries',
@@ -21,7 +21,7 @@ export function snapshotRule({ settings, demand }: RaftContext, isIdle: () => bo
     if (state === before) isKnown = state.lastIndex === 0;
     if (state.snapshot > before.snapshot) done(step);
     const begins = disk.some(({ operation, file }) => operation === 'append' && !isSegment(file));
-    if (heard?.type === 'install') install(step, heard, begins);
+    if (received?.type === 'install') install(step, received, begins);
     else if (begins || state.applied > before.applied) {
       const isDue = settings.compaction && state.applied - state.snapshot >= settings.snapshotThreshold;
       demand(

@@ -27,5 +27,5 @@ export const majorityValue = ({ members }: ReplicaState, reached: (member: NodeI
 export const findSent = <T extends Message['type']>({ sent }: RaftStep, type: T) =>
   sent.find(({ body }) => body.type === type)?.body as (Message & { readonly type: T }) | undefined;
 
-export const isFromLeader = ({ heard, before }: RaftStep): boolean =>
-  (heard?.type === 'append' || heard?.type === 'install') && heard.term >= before.term;
+export const isFromLeader = ({ received, before }: RaftStep): boolean =>
+  (received?.type === 'append' || received?.type === 'install') && received.term >= before.term;

@@ -9,7 +9,7 @@ export function voteRule({ settings, demand }: RaftContext, started: Moment): Ru
   const { electionTimeout, leaseReads } = settings;
   let leaderHeard = leaseReads ? started : never;
   return (step) => {
-    const { heard, before, state, peer } = step;
+    const { received, before, state, peer } = step;
     if (isFromLeader(step)) {
       leaderHeard = step;
       demand(state.role === 'follower' && state.leader === peer, 'a node follows the leader that contacts it');
@@ -20,10 +20,11 @@ export function voteRule({ settings, demand }: RaftContext, started: Moment): Ru
       if (body.type !== 'vote-reply' || !body.granted) continue;
       demand(state.term === body.term && state.vote === to, 'a granted vote is the recorded vote of the current term');
     }
-    if (heard?.type === 'pre-vote') preVote(step, heard);
-    else if (heard?.type === 'vote') vote(step, heard);
-    else if (heard === undefined || heard.type === 'take-over' || ('granted' in heard && heard.granted)) term(step, 0);
-    else term(step, heard.term);
+    if (received?.type === 'pre-vote') preVote(step, received);
+    else if (received?.type === 'vote') vote(step, received);
+    else if (received === undefined || received.type === 'take-over' || ('granted' in received && received.granted))
+      term(step, 0);
+    else term(step, received.term);
   };
 
   function term(step: RaftStep, seen: number): void {
@@ -34,7 +35,7 @@ export function voteRule({ settings, demand }: RaftContext, started: Moment): Ru
     if (seen > before.term) demand(state.role === 'follower', 'a node that sees a higher term becomes a follower');
     else if (before.role === 'candidate' && !isFromLeader(step))
       demand(state.role !== 'follower', 'a candidate steps down only for a leader or a higher term');
-    else if (step.heard !== undefined && state.role === before.role && !isFromLeader(step))
+    else if (step.received !== undefined && state.role === before.role && !isFromLeader(step))
       demand(state.leader === before.leader, 'a stale message does not change the known leader');
   }
 
