@@ -56,7 +56,9 @@ function createProxy(environment: Environment, settings: Settings): Node {
     metrics.add('proxy_shed_total');
     reply({ outcome: 'rejected' });
   };
-  const forward = (backend: Backend, session: string, reply: (body: Json) => void, attempt: number): void => {
+  /** @param previous the outcome of the first attempt, if this is the retry */
+  const forward = (backend: Backend, session: string, reply: (body: Json) => void, previous?: Json): void => {
+    const attempt = previous === undefined ? 1 : 2;
     const since = clock.monotonic();
     backend.sent++;
     backend.requests++;
@@ -77,10 +79,16 @@ function createProxy(environment: Environment, settings: Settings): Node {
           retries--;
           metrics.add('proxy_retries_total');
           note('retry', { from: backend.id, to: other.id, outcome, attempt });
-          forward(other, session, reply, attempt + 1);
+          forward(other, session, reply, outcome);
           return;
         }
-        reply({ outcome, backend: backend.id, tookMs: (clock.monotonic() - since) / 1e6 });
+        // An attempt that timed out may still be executed, so a failed retry does not make the request a definite failure.
+        const isIndeterminate = previous === 'timeout' && outcome !== 'ok';
+        reply({
+          outcome: isIndeterminate ? 'timeout' : outcome,
+          backend: backend.id,
+          tookMs: (clock.monotonic() - since) / 1e6,
+        });
       },
     );
   };
@@ -99,7 +107,7 @@ function createProxy(environment: Environment, settings: Settings): Node {
       metrics.add('proxy_busy_milliseconds_total', costMs / settings.workers);
       const backend = backends.pick(session, undefined);
       if (backend === undefined) refuse(reply);
-      else forward(backend, session, reply, 1);
+      else forward(backend, session, reply);
     });
     metrics.set('proxy_queue_length', processor.waiting());
   };
