@@ -3,9 +3,9 @@
  * `import 'pitchpole'` can offer them without loading every target. `test/conformance.test.ts` checks that this list matches
  * what the targets declare.
  */
-import { cascade } from './compositions/cascade/patterns.ts';
-import { multiTenant } from './compositions/multi-tenant/patterns.ts';
-import { syncShards } from './compositions/sync-shards/patterns.ts';
+import { split } from './compositions/cascade/nemeses/split.ts';
+import { tenants } from './compositions/multi-tenant/workloads.ts';
+import { wideWrites } from './compositions/sync-shards/workloads.ts';
 import { outcomes } from './mechanisms/batch/checkers/outcomes.ts';
 import { items } from './mechanisms/batch/workloads/items.ts';
 import { poolSize } from './mechanisms/bulkhead/checkers/pool-size.ts';
@@ -40,8 +40,8 @@ import { measurements } from './mechanisms/stream/workloads/measurements.ts';
 import { deletions, pairs } from './systems/cassandra/workloads.ts';
 import { runningCounts } from './systems/flink/counts.ts';
 import { failover } from './systems/postgres/failover.ts';
-import { postgres } from './systems/postgres/patterns.ts';
-import { resilience4j } from './systems/resilience4j/patterns.ts';
+import { readsAtStandby } from './systems/postgres/workloads.ts';
+import { bursts } from './systems/resilience4j/workloads.ts';
 
 export const extensions = [
   { name: 'consensus', nemeses: [isolateAndRestart, figureEight, deposeAndRestart, expelMajority] },
@@ -57,11 +57,11 @@ export const extensions = [
   { name: 'stream', workloads: [measurements], checkers: { windows } },
   { name: 'fan-out', workloads: [queries], checkers: { aggregate } },
   { name: 'recoverable-stream', workloads: [measurements], checkers: { windows } },
-  { name: 'cascade', nemeses: cascade.nemeses },
-  { name: 'multi-tenant', workloads: multiTenant.workloads },
-  { name: 'sync-shards', workloads: syncShards.workloads },
-  { name: 'postgres', nemeses: [failover], workloads: postgres.workloads },
+  { name: 'cascade', nemeses: [split] },
+  { name: 'multi-tenant', workloads: [tenants] },
+  { name: 'sync-shards', workloads: [wideWrites] },
+  { name: 'postgres', nemeses: [failover], workloads: [readsAtStandby] },
   { name: 'cassandra', workloads: [pairs, deletions] },
   { name: 'flink', workloads: [runningCounts] },
-  { name: 'resilience4j', workloads: resilience4j.workloads },
+  { name: 'resilience4j', workloads: [bursts] },
 ] as const;

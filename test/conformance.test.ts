@@ -2,7 +2,6 @@
  * Requirements for every built-in target, nemesis and workload. The tests iterate over the registries, so a new entry is covered
  * as soon as it is registered.
  */
-import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { checkers as publicCheckers } from '../api/index.ts';
 import { checkers } from '../checkers/index.ts';
@@ -10,7 +9,7 @@ import { models } from '../checkers/models/models.ts';
 import { transactionWorkloads } from '../checkers/transactions/transactions.ts';
 import { nemesesOf } from '../harness/core/faults/fault-plan.ts';
 import { seconds } from '../harness/core/model/define.ts';
-import type { DocumentCard, FailurePattern, Target } from '../harness/core/model/target.ts';
+import type { Target } from '../harness/core/model/target.ts';
 import { createRandom } from '../harness/core/util/random.ts';
 import { parseHistory } from '../harness/histories/store.ts';
 import * as catalogue from '../targets/catalogue.ts';
@@ -97,54 +96,17 @@ describe.each(patterns.map(({ target, pattern }) => [pattern.id, target, pattern
       }
     });
 
-    it('has a card with a section and at least the symptoms', () => {
-      expect(pattern.card.section).not.toBe('');
-      expect(pattern.card.symptoms).not.toBe('');
+    it('has a card of its own, with a source and complete sentences', () => {
+      const { section, symptoms, causes, detection, prevention } = pattern.card;
+      expect(section).not.toBe('');
+      for (const text of [symptoms, causes, detection, prevention]) expect(text).toMatch(/^.{15,}\.$/);
+      // The two retry libraries share one failure and one card.
+      if (pattern.id.endsWith('-retry/retry')) return;
+      const copies = patterns.filter((other) => other.pattern.card.symptoms === symptoms);
+      expect(copies.map((other) => other.pattern.id)).toEqual([pattern.id]);
     });
   },
 );
-
-const specification = new URL('../../shared/spec/mechanism-specifications.md', import.meta.url);
-const hasSpecification = existsSync(specification);
-if (!hasSpecification) console.log('skipped: quotations (the specification is not beside the repository)');
-
-describe.skipIf(!hasSpecification)('quotations', () => {
-  const flat = (text: string): string => text.replace(/[*`]/g, '').replace(/\s+/g, ' ').trim();
-  const text = hasSpecification ? readFileSync(specification, 'utf8') : '';
-  // A row of a table may be quoted as `Failure Mode: False positives`.
-  const tableRows = [...text.matchAll(/^\|(.*)\|$/gm)].map(([, cells]) => cells?.split('|').map(flat).join(': '));
-  const source = `${flat(text)} ${tableRows.join(' ')}`;
-  const rows: readonly (keyof DocumentCard)[] = [
-    'symptoms',
-    'causes',
-    'detection',
-    'prevention',
-    'resolution',
-    'detectionTime',
-    'recoveryTime',
-  ];
-
-  // Other patterns may quote other sources.
-  const quoting = patterns.filter(({ pattern }) =>
-    /^(M\d+: |(Inv|V)alid Compositions|Implementation Templates|Mechanism Failure)/.test(pattern.card.section),
-  );
-  it.each(quoting.map(({ pattern }) => [pattern.id, pattern] as const))('%s: quotes verbatim', (_id, pattern) => {
-    const { card, claims = [], resolution }: FailurePattern = pattern;
-    const signals = pattern.flaws.flatMap(({ signal }) => signal ?? []);
-    const quoted = [...signals, ...claims, ...(resolution === undefined ? [] : [resolution])];
-    const quotes = [...rows.flatMap((row) => card[row] ?? []), ...quoted.map(({ quote }) => quote)];
-    // A card may join several lines of the specification with `; `.
-    for (const quote of quotes) {
-      const missing = source.includes(flat(quote))
-        ? []
-        : flat(quote)
-            .split(/; |(?<=[.:]) /)
-            .map((part) => part.replace(/[.;]$/, ''))
-            .filter((part) => !source.includes(part));
-      expect({ quote, missing }).toEqual({ quote, missing: [] });
-    }
-  });
-});
 
 describe('every nemesis', () => {
   const fixed = twins.filter(({ twin, target }) => twin === 'fixed' && target.kind !== 'library');

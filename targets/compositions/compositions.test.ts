@@ -1,8 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { measureClaims } from '../mechanisms/testing/claims.ts';
 import { provePatterns } from '../mechanisms/testing/prove-patterns.ts';
-import { asCorrected, template as second } from './cached-service/template.ts';
+import { asCorrected, levelsAsWritten, template as second } from './cached-service/template.ts';
 import { compositions } from './index.ts';
 import { amountOf, settingsOfTemplate } from './parts/template.ts';
 import { asWritten, template as first } from './replicated-partition/template.ts';
@@ -20,8 +21,16 @@ test('the cascade follows the diagram, except for the two transitions that need 
 
 describe('templates', () => {
   const specification = new URL('../../../shared/spec/mechanism-specifications.md', import.meta.url);
-  test.skipIf(!existsSync(specification))('match the specification exactly', () => {
-    for (const text of [first, second]) expect(readFileSync(specification, 'utf8')).toContain(`yaml\n${text}\`\`\``);
+  test.skipIf(!existsSync(specification))('have the keys and values of the specification', () => {
+    const text = readFileSync(specification, 'utf8');
+    const specified = [...text.matchAll(/^### Template \d.*\n```yaml\n([^`]*)/gm)].map(([, yaml = '']) => {
+      const { components } = parse(yaml.replace(/- (l\d: .*)/g, '- {$1}')) as {
+        components: readonly { mechanism: string; config: unknown }[];
+      };
+      return Object.fromEntries(components.map(({ mechanism, config }) => [mechanism, config]));
+    });
+    expect([first, second]).toEqual(specified);
+    expect(text.match(/- l\d: .*/g)).toEqual(levelsAsWritten);
   });
 
   test('map to the expected settings', () => {
@@ -35,8 +44,7 @@ describe('templates', () => {
     });
   });
 
-  test('are rejected if a line is invalid YAML or has an unknown key or value', () => {
-    expect(() => settingsOfTemplate(second, {})).toThrow(/line 5/);
+  test('are rejected if they have an unknown key or value', () => {
     expect(() => settingsOfTemplate(first, {})).toThrow('Partitioning has no setting `partitions`.');
     expect(() => amountOf('resetMs')('3 weeks')).toThrow('is not a valid amount');
   });

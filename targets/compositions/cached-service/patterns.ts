@@ -71,9 +71,14 @@ const storeOutage = definePattern({
   id: 'cached-service/store-outage',
   title: 'Template 2 during a store outage',
   card: {
-    section: 'Implementation Templates, Template 2: Cached Service',
-    symptoms: 'Backend latency spikes, cache miss rate increases',
-    prevention: 'threshold: 50% timeout: 30s half_open_requests: 3',
+    section: 'Mechanism Specifications, Implementation Templates, Template 2: Cached Service',
+    symptoms: 'Cache misses become slow or time out, and the store keeps receiving queries throughout its outage.',
+    causes:
+      'The service has no circuit breaker between the cache and the store, so every miss adds to the queue of a store that is already too slow.',
+    detection:
+      "Compare the store's query rate with its error rate. A few seconds into an outage, almost no queries should still reach it.",
+    prevention:
+      'Put a breaker in front of the store. Template 2 opens it at a 50% failure rate, waits 30 s and then allows three trial queries, so expect misses to fail for up to 30 s after the store is back.',
   },
   claims,
   worlds: ['sim', 'docker'],

@@ -1,35 +1,28 @@
-/** Template 2 of the specification, and the setting that each of its lines maps to. */
+/** Template 2 of the specification, and the setting that each of its keys maps to. */
 
 import type { Json } from '../../../harness/core/model/types.ts';
 import { field } from '../../mechanisms/parts/fields.ts';
 import { amountOf, oneOf, settingsOfTemplate } from '../parts/template.ts';
 
-export const template = `components:
-  - mechanism: Cache
-    config:
-      levels:
-        - l1: browser, ttl: 60s
-        - l2: cdn, ttl: 300s
-        - l3: redis, ttl: 3600s
-  - mechanism: Circuit Breaker
-    config:
-      threshold: 50%
-      timeout: 30s
-      half_open_requests: 3
-  - mechanism: Rate Limiting
-    config:
-      algorithm: token_bucket
-      rate: 1000/s
-      burst: 2000
-`;
+const tiers = [
+  ['browser', '60s'],
+  ['cdn', '300s'],
+  ['redis', '3600s'],
+] as const;
 
-/** The template is not valid YAML as written: two keys on one line need braces. */
-const corrected = template.replace(/- (l\d: .*)/g, '- {$1}');
+/** The cache levels in the template's own syntax, which is not valid YAML: two keys on one line need braces. */
+export const levelsAsWritten = tiers.map(([tier, ttl], index) => `- l${index + 1}: ${tier}, ttl: ${ttl}`);
+
+export const template = {
+  Cache: { levels: tiers.map(([tier, ttl], index) => ({ [`l${index + 1}`]: tier, ttl })) },
+  'Circuit Breaker': { threshold: '50%', timeout: '30s', half_open_requests: 3 },
+  'Rate Limiting': { algorithm: 'token_bucket', rate: '1000/s', burst: 2000 },
+};
 
 /** The TTL settings of the `cache` tiers, from the client inwards. */
 const lifetimes = ['browserMs', 'edgeMs', 'ttlMs'];
 
-export const asCorrected = settingsOfTemplate(corrected, {
+export const asCorrected = settingsOfTemplate(template, {
   Cache: {
     levels: (levels) =>
       Object.assign(

@@ -1,44 +1,19 @@
 /** The `cascade` target: one scenario, run with no safeguards, with each safeguard alone, and with all of them. */
 
 import { crashes } from '../../../checkers/availability/crashes.ts';
-import {
-  defineFlaw,
-  defineNemesis,
-  definePattern,
-  defineTarget,
-  milliseconds,
-  seconds,
-} from '../../../harness/core/model/define.ts';
+import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Control, FaultRule, Scenario } from '../../../harness/core/model/pattern.ts';
 import type { JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
-import { apart } from '../../../nemeses/network/grudge.ts';
 import { askOnce, callCompletion } from '../../mechanisms/parts/clients.ts';
 import { field } from '../../mechanisms/parts/fields.ts';
 import { freshWithoutFaults } from '../checkers/timing.ts';
-import { allAs, numbered, withRole } from '../parts/host.ts';
+import { allAs, numbered } from '../parts/host.ts';
 import { cascadeNode } from './cascade.ts';
 import { stopsAt } from './checkers/chain.ts';
 import type { FailureState } from './checkers/states.ts';
+import { split } from './nemeses/split.ts';
 import { claims } from './patterns/claims.ts';
 import { reference } from './settings.ts';
-
-const split = defineNemesis({
-  name: 'split',
-  about: 'isolates the first node from the other nodes of its role, giving the same split on every seed',
-  needs: ['cut'],
-  options: [],
-  async inject({ cluster, record, inflict, skip }) {
-    const [first = ''] = cluster.nodes;
-    const others = withRole(cluster, cluster.roles[first] ?? '').slice(1);
-    if (others.length === 0) {
-      skip(`no other node has the role of ${first}`);
-      return undefined;
-    }
-    record([first], `{${first}} | {${others.join(' ')}}`);
-    await inflict(cluster.inject({ kind: 'cut', grudge: apart([[first], others]) }));
-    return undefined;
-  },
-});
 
 const none = { voters: 2, lagsByPosition: false, keepsCache: false, spreadsHotKeys: false, sheds: false } as const;
 
@@ -97,13 +72,18 @@ const networkSplit = definePattern({
   id: 'cascade/network-split',
   title: 'Cascading Failure',
   card: {
-    section: 'Mechanism Failure Cascade Analysis',
-    symptoms: 'No Quorum; Writes Block; Stale Data; Hotspots; Service Degraded',
-    causes: 'Network Split',
+    section: 'Mechanism Specifications, Mechanism Failure Cascade Analysis',
+    symptoms:
+      'After a network partition, writes stop, the cache hit rate collapses, one replica is overloaded and finally reads are rejected too.',
+    causes:
+      'Each reaction triggers the next: two voters lose their majority, idle replicas look as if they lagged, the gateway drops its cache, a hot key overloads one replica, and its breaker opens.',
+    detection:
+      'Put leader presence, replica lag, hit rate, load per replica and breaker state on one timeline. The first of them to change is the cause.',
     prevention:
-      'Proper quorum sizing (2f+1 for f failures); Replicate hot keys across multiple nodes; Add request queuing and load shedding',
-    resolution: 'Traffic Shift; Rebuild Cache; Sync Data; New Leader; Network Restore',
-    recoveryTime: 'MTTR: 5-30 minutes',
+      'Break any link of the chain: use an odd number of voters, measure lag by log position, keep the cache while replicas lag, serve hot keys from every replica, or shed excess reads.',
+    resolution:
+      'Spread the hot keys and refill the cache to restore reads. Writes return only after the network has healed and a leader has been elected.',
+    recoveryTime: '5-30 min',
   },
   claims,
   worlds: ['sim', 'docker'],

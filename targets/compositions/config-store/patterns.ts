@@ -37,14 +37,19 @@ const missingContent = definePattern({
   id: 'config-store/missing-content',
   title: 'The content of the current version is missing',
   card: {
-    section: 'Valid Compositions, P5 + P2',
-    symptoms: 'Read replicas falling behind primary',
-    prevention: 'Consensus + Replication: P5 + P2: Consistent replicated state',
+    section: 'Mechanism Specifications, Valid Compositions, P5 + P2',
+    symptoms: 'A client is told that a configuration version is current, but gets the previous content or none.',
+    causes:
+      'Consensus decides the current version, while the content is replicated separately. The replica that serves the read has not received it yet.',
+    detection:
+      'Compare the version that consensus reports with the version that each replica can serve, especially after a failover.',
+    prevention:
+      "Store the content's replication position with the version, and read only from a replica that has reached that position.",
   },
   claims: [
     holdsUnderFaults(
       'compositions/valid-consensus-replication',
-      'Consistent replicated state',
+      'Consensus on top of replication keeps the state consistent',
       linearizable({ model: 'cas-register' }),
     ),
   ],

@@ -75,7 +75,7 @@ const scenario: Scenario = {
 
 const noOrder: Claim = {
   id: 'compositions/invalid-lock-events',
-  quote: "Can't guarantee order",
+  quote: 'A lock does not order asynchronous events',
   measure({ flawed, fixed }) {
     if (flawed === undefined || fixed === undefined) return undefined;
     const late = (run: History): number => handledOf(run).filter(({ breach }) => breach !== undefined).length;
@@ -92,9 +92,14 @@ const lostOrder = definePattern({
   id: 'locked-events/lost-order',
   title: 'Strong Lock + Event-driven',
   card: {
-    section: 'Invalid Compositions, P13 + P7',
-    symptoms: "Can't guarantee order",
-    causes: 'Consistency vs Async',
+    section: 'Mechanism Specifications, Invalid Compositions, P13 + P7',
+    symptoms: 'Consumers handle the events of one key in a different order than their producers held the lock.',
+    causes:
+      "A producer releases the lock as soon as its event is in its own outbox. The next holder's event can then reach the broker first, for example after a broker restart.",
+    detection:
+      "Put the lock's fencing token into each event, and alert when a consumer sees the token of a key decrease.",
+    prevention:
+      'Hold the lock until the broker has acknowledged the event. Publishing is then synchronous, which is the price of the ordering.',
   },
   claims: [noOrder],
   worlds: ['sim', 'docker'],

@@ -48,7 +48,7 @@ const speedUp = breaches({
 
 const defeatsPartitioning: Claim = {
   id: 'compositions/invalid-global-lock-partitioning',
-  quote: 'Defeats partitioning',
+  quote: 'A global lock cancels the speed-up from sharding',
   measure({ flawed, fixed }) {
     const [global, perKey] = [flawed && speedUpOf(flawed), fixed && speedUpOf(fixed)];
     if (global === undefined || perKey === undefined || perKey < minSpeedUp) return undefined;
@@ -62,7 +62,14 @@ const defeatsPartitioning: Claim = {
 const noSpeedUp = definePattern({
   id: 'locked-shards/no-speed-up',
   title: 'Global Lock + Partitioning',
-  card: { section: 'Invalid Compositions, P13 + P1', symptoms: 'Defeats partitioning', causes: 'Global vs Local' },
+  card: {
+    section: 'Mechanism Specifications, Invalid Compositions, P13 + P1',
+    symptoms: 'Adding shards does not increase throughput. Requests queue while most shards are idle.',
+    causes: 'Every request takes the same global lock, so only one shard works at a time.',
+    detection:
+      'Compare total throughput under load with the capacity of one shard, and check how much of the latency is spent waiting for the lock.',
+    prevention: 'Lock individual keys or shards instead of the whole data set.',
+  },
   claims: [defeatsPartitioning],
   worlds: ['sim', 'docker'],
   flaws: [

@@ -1,18 +1,10 @@
 /** The `multi-tenant` target. Its pattern: one tenant uses up a resource that all tenants share. */
 
 import { crashes } from '../../../checkers/availability/crashes.ts';
-import { openLoop, repeat } from '../../../harness/core/generators/generators.ts';
-import {
-  defineFlaw,
-  definePattern,
-  defineTarget,
-  defineWorkload,
-  seconds,
-} from '../../../harness/core/model/define.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { Claim, Scenario } from '../../../harness/core/model/pattern.ts';
 import type { History, Operation } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
-import { nodesOf } from '../../../workloads/calls.ts';
 import { callClient } from '../../mechanisms/parts/clients.ts';
 import { numberField } from '../../mechanisms/parts/fields.ts';
 import { usual, within } from '../../mechanisms/parts/scenario.ts';
@@ -20,22 +12,7 @@ import { callsBetween, medianMs } from '../checkers/figures.ts';
 import { latencyTarget } from '../checkers/timing.ts';
 import { allAs, numbered } from '../parts/host.ts';
 import { multiTenantNode, reference } from './multi-tenant.ts';
-
-const tenants = defineWorkload({
-  name: 'tenants',
-  about: 'calls from several tenants, of which the first makes six out of seven',
-  generator(plan) {
-    const services = nodesOf(plan, 'dependency');
-    return openLoop(
-      plan.rate,
-      repeat(({ random }) => {
-        const to = random.pick(random.chance(6 / 7) ? services.slice(0, 1) : services.slice(1));
-        return { action: 'call', key: to, input: { to } };
-      }),
-    );
-  },
-  checkers: () => [],
-});
+import { tenants } from './workloads.ts';
 
 const noisy = 'd1';
 const withinMs = 110;
@@ -64,7 +41,7 @@ const flood: Scenario = {
 
 const isolation: Claim = {
   id: 'compositions/valid-rate-limit-bulkhead',
-  quote: 'Complete isolation',
+  quote: 'Rate limits with bulkheads fully isolate tenants',
   measure({ fixed }) {
     const calls = fixed === undefined ? [] : callsOfOthers(fixed);
     // In containers, a busy host would slow all tenants down too.
@@ -84,9 +61,15 @@ const noisyNeighbour = definePattern({
   id: 'multi-tenant/noisy-neighbour',
   title: 'One tenant starves the others',
   card: {
-    section: 'Valid Compositions, P15 + P10',
-    symptoms: 'Failure Mode: Pool exhaustion',
-    prevention: 'Rate Limit + Bulkhead: P15 + P10: Complete isolation',
+    section: 'Mechanism Specifications, Valid Compositions, P15 + P10',
+    symptoms:
+      'Tenants that stay within their limits see high latency or rejections while one other tenant is busy or its service hangs.',
+    causes:
+      'Without rate limits, one tenant can saturate the shared database. Without separate pools, its hanging calls fill the shared pool even at a low rate.',
+    detection:
+      'Break down request rate, pool usage and latency by tenant, and look for one tenant whose usage rises as the others slow down.',
+    prevention:
+      'Give each tenant both a rate limit and its own pool. Neither limits the cost of a call, so expensive queries can still slow down a shared database.',
   },
   claims: [isolation],
   worlds: ['sim', 'docker'],

@@ -1,15 +1,16 @@
-/** Converts the YAML of the specification's "Implementation Templates" to mechanism settings. No line is ignored. */
+/** Converts the specification's implementation templates to mechanism settings. No key is ignored. */
 
-import { parse } from 'yaml';
 import type { Json, JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
 
 /** Converters from a value to settings, by mechanism and `config` key. */
 export type Converters = Readonly<Record<string, Readonly<Record<string, (value: Json) => VariantSettings>>>>;
 
-/** @throws Error if the text is not valid YAML, or if a key has no converter */
-export function settingsOfTemplate(text: string, converters: Converters): VariantSettings {
-  const { components } = parse(text) as { components: readonly { mechanism: string; config: JsonObject }[] };
-  const lines = components.flatMap(({ mechanism, config }) =>
+/** The configuration of each mechanism, by its name in the specification. */
+export type Template = Readonly<Record<string, JsonObject>>;
+
+/** @throws Error if a key has no converter */
+export function settingsOfTemplate(template: Template, converters: Converters): VariantSettings {
+  const lines = Object.entries(template).flatMap(([mechanism, config]) =>
     Object.entries(config).map(([key, value]) => {
       const convert = converters[mechanism]?.[key];
       if (convert === undefined) throw new Error(`${mechanism} has no setting \`${key}\`.`);

@@ -21,12 +21,24 @@ const damagedCheckpoint = definePattern({
   id: 'recoverable-stream/damaged-checkpoint',
   title: 'A corrupted checkpoint',
   card: {
-    section: 'Valid Compositions, P19 + P14',
-    symptoms: 'Failure Mode: State loss; Failure Mode: Corrupted snapshot',
-    prevention: 'Stream + Snapshot: P19 + P14: Recoverable stream processing',
-    resolution: 'Recovery: Previous snapshot',
+    section: 'Mechanism Specifications, Valid Compositions, P19 + P14',
+    symptoms:
+      'After a stream processor restarts, some window totals are too low, although it has consumed all of its input.',
+    causes:
+      "One incremental snapshot in the checkpoint chain is corrupt. Recovery skips it and resumes at the newest offset, so that snapshot's events are never processed again.",
+    detection:
+      'Alert on snapshot checksum errors during recovery, and reconcile window totals with the input after a restart.',
+    prevention:
+      'Apply each incremental snapshot only to the one that it was based on, and take the offset from the last snapshot that was applied.',
+    resolution: 'Restore the last intact checkpoint and replay the input from its offset.',
   },
-  claims: [holdsUnderFaults('compositions/valid-stream-snapshot', 'Recoverable stream processing', windows())],
+  claims: [
+    holdsUnderFaults(
+      'compositions/valid-stream-snapshot',
+      'Snapshots let a stream processor recover its state',
+      windows(),
+    ),
+  ],
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({

@@ -45,7 +45,7 @@ function longestLagMs({ observations }: History): number {
 const claims: readonly Claim[] = [
   {
     id: 'templates/partition-whole',
-    quote: 'Template 1: Replicated Partition',
+    quote: 'Template 1 works as written',
     measure(runs) {
       const run = runAsWritten(runs);
       if (run === undefined || run.faults.length > 0) return undefined;
@@ -59,7 +59,7 @@ const claims: readonly Claim[] = [
   },
   {
     id: 'templates/partition-lag-target',
-    quote: 'lag_target: 100ms',
+    quote: 'Replicas stay within the 100 ms lag target',
     measure(runs) {
       const run = runAsWritten(runs);
       if (run === undefined || run.faults.length === 0) return undefined;
@@ -72,7 +72,7 @@ const claims: readonly Claim[] = [
   },
   {
     id: 'templates/partition-rebalance',
-    quote: 'rebalance: automatic',
+    quote: 'Partitions move to a new shard without an operator',
     measure(runs) {
       const run = runAsWritten(runs);
       if (run === undefined || notesOf(run, 'resized').length === 0) return undefined;
@@ -89,10 +89,13 @@ const lostAtFailover = definePattern({
   id: 'replicated-partition/lost-at-failover',
   title: 'Template 1 loses acknowledged writes',
   card: {
-    section: 'Implementation Templates, Template 1: Replicated Partition',
-    symptoms: 'Data Loss Risk; Low (async)',
-    causes: 'consistency: async',
-    prevention: 'Consistency: Configurable (sync/async)',
+    section: 'Mechanism Specifications, Implementation Templates, Template 1: Replicated Partition',
+    symptoms: 'After a shard fails over, recently acknowledged writes are missing and clients read older values.',
+    causes:
+      'Template 1 uses Raft only to place partitions, and replicates the data asynchronously. Its 100 ms lag target is not enforced, so an isolated primary keeps acknowledging writes that no replica has.',
+    detection:
+      "Alert when a shard's replica lag exceeds the target. At failover, compare the log positions of the old and new primary.",
+    prevention: 'Acknowledge a write only after a replica has it (semi-synchronous replication).',
   },
   claims,
   worlds: ['sim', 'docker'],

@@ -1,24 +1,12 @@
-/** Template 1 of the specification, and the `sharded-store` setting that each of its lines maps to. */
+/** Template 1 of the specification, and the `sharded-store` setting that each of its keys maps to. */
 
 import { amountOf, oneOf, settingsOfTemplate } from '../parts/template.ts';
 
-export const template = `components:
-  - mechanism: Partitioning
-    config:
-      partitions: 16
-      hash_function: consistent_hash
-      rebalance: automatic
-  - mechanism: Replication
-    config:
-      replicas: 3
-      consistency: async
-      lag_target: 100ms
-  - mechanism: Consensus
-    config:
-      algorithm: raft
-      election_timeout: 150ms
-      heartbeat: 50ms
-`;
+export const template = {
+  Partitioning: { partitions: 16, hash_function: 'consistent_hash', rebalance: 'automatic' },
+  Replication: { replicas: 3, consistency: 'async', lag_target: '100ms' },
+  Consensus: { algorithm: 'raft', election_timeout: '150ms', heartbeat: '50ms' },
+};
 
 export const asWritten = settingsOfTemplate(template, {
   Partitioning: {

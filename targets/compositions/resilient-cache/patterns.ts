@@ -49,7 +49,7 @@ const scenario: Scenario = {
 
 const resilience: Claim = {
   id: 'compositions/valid-cache-breaker',
-  quote: 'Resilient caching',
+  quote: 'A breaker keeps a cache useful while its store fails',
   measure({ flawed, fixed }) {
     if (flawed === undefined || fixed === undefined || readsInOutage(fixed).length === 0) return undefined;
     const quick = (run: History): number => shareOf(readsInOutage(run), answeredWithin(withinMs));
@@ -65,9 +65,14 @@ const slowStore = definePattern({
   id: 'resilient-cache/slow-store',
   title: 'A slow store behind the cache',
   card: {
-    section: 'Valid Compositions, P11 + P9',
-    symptoms: 'Backend latency spikes, cache miss rate increases',
-    prevention: 'Cache + Circuit Breaker: P11 + P9: Resilient caching',
+    section: 'Mechanism Specifications, Valid Compositions, P11 + P9',
+    symptoms:
+      'While the store is slow, reads through the cache time out or fail, and they can stay slow after the store has recovered.',
+    causes:
+      'Without a breaker, every miss waits for the store and builds a queue. With a breaker but no fallback, rejected reads fail although an expired value is available.',
+    detection:
+      "Watch read latency and errors at the frontend together with the store's queue length and the breaker's state.",
+    prevention: 'Put a circuit breaker in front of the store, and serve expired values while it is open.',
   },
   claims: [resilience],
   worlds: ['sim', 'docker'],

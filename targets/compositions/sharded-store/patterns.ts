@@ -86,12 +86,21 @@ const shardFailover = definePattern({
   id: 'sharded-store/shard-failover',
   title: 'A shard loses its primary',
   card: {
-    section: 'Valid Compositions, P1 + P2',
-    symptoms: 'Failure Mode: Split-brain risk',
-    prevention: 'Partitioning + Replication: P1 + P2: Sharded replicated storage',
+    section: 'Mechanism Specifications, Valid Compositions, P1 + P2',
+    symptoms:
+      'After a network partition, the keys of one shard return old values or lose writes, while the other shards are fine.',
+    causes:
+      "The shard's primary was cut off from its replicas, which elected a new one. The router can still reach the old primary, and it keeps serving.",
+    detection:
+      'Alert when two nodes claim to be the primary of one shard, or when the router uses a primary with an outdated epoch.',
+    prevention: 'Fence the old primary: it must stop serving when its lease expires, before a replica can take over.',
   },
   claims: [
-    holdsUnderFaults('compositions/valid-partitioning-replication', 'Sharded replicated storage', linearizableKeys),
+    holdsUnderFaults(
+      'compositions/valid-partitioning-replication',
+      'Partitioning and replication combine into a correct store',
+      linearizableKeys,
+    ),
   ],
   worlds: ['sim', 'docker'],
   flaws: [

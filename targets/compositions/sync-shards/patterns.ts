@@ -4,49 +4,20 @@
  */
 
 import { crashes } from '../../../checkers/availability/crashes.ts';
-import { repeat, stagger } from '../../../harness/core/generators/generators.ts';
 import { percent } from '../../../harness/core/measure/format.ts';
-import {
-  defineFlaw,
-  definePattern,
-  defineTarget,
-  defineWorkload,
-  seconds,
-} from '../../../harness/core/model/define.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { Claim } from '../../../harness/core/model/pattern.ts';
 import type { ClientFactory } from '../../../harness/core/model/target.ts';
 import type { Completion, History, Operation } from '../../../harness/core/model/types.ts';
 import { registerClient } from '../../mechanisms/partitioning/client.ts';
-import { ownersOf, slotOf } from '../../mechanisms/partitioning/ring.ts';
 import { numberField } from '../../mechanisms/parts/fields.ts';
 import { usual } from '../../mechanisms/parts/scenario.ts';
 import { callsInFault, medianMs, shareOf, tookMs } from '../checkers/figures.ts';
 import { latencyTarget } from '../checkers/timing.ts';
-import { numbered } from '../parts/host.ts';
 import { shardedStore } from '../sharded-store/patterns.ts';
+import { layout, wideWrites } from './workloads.ts';
 
-const reference = { ...shardedStore.reference, shards: 7, slots: 64, heartbeatMs: 200, leaseMs: 600 } as const;
-
-const shards = numbered('s', reference.shards);
-const owners = ownersOf(shards, reference);
-const keyOfEachShard = shards.flatMap(
-  (shard) => numbered('k', 200).find((key) => owners[slotOf(key, reference.slots)] === shard) ?? [],
-);
-
-const wideWrites = defineWorkload({
-  name: 'wide-writes',
-  about: 'a mix of writes to one shard and writes to all shards',
-  generator: ({ rate }) =>
-    stagger(
-      rate,
-      repeat(({ random }) =>
-        random.chance(0.3)
-          ? { action: 'write-all', input: keyOfEachShard }
-          : { action: 'write-one', input: [random.pick(keyOfEachShard)] },
-      ),
-    ),
-  checkers: () => [],
-});
+const reference = { ...shardedStore.reference, ...layout, heartbeatMs: 200, leaseMs: 600 } as const;
 
 const wideClient: ClientFactory = (connection, variant) => ({
   invoke({ input }, done) {
@@ -85,14 +56,14 @@ const oneSlowDisk = (byMs: number, from: number, lasts: number) => ({
 
 const explosion: Claim = {
   id: 'compositions/invalid-sync-replication-scale',
-  quote: 'Latency explosion',
+  quote: 'Synchronous replication across many shards makes writes much slower',
   measure({ flawed, fixed }) {
     if (flawed === undefined || fixed === undefined || writesOf(flawed, 'write-all').length === 0) return undefined;
     const byMs = numberField(flawed.faults[0]?.options ?? null, 'byMs', 0);
     const slow = (kind: string): number => shareOf(writesOf(flawed, kind), (write) => tookMs(write) >= byMs);
     const [sync, majority] = [medianMs(writesOf(flawed, 'write-all')), medianMs(writesOf(fixed, 'write-all'))];
     return {
-      measured: `a disk slowed by ${byMs} ms delayed ${percent(slow('write-one'))} of single-shard writes and ${percent(slow('write-all'))} of writes to all ${shards.length} shards; the median latency of the latter was ${Math.round(sync)} ms, compared with ${Math.round(majority)} ms when a majority is enough`,
+      measured: `a disk slowed by ${byMs} ms delayed ${percent(slow('write-one'))} of single-shard writes and ${percent(slow('write-all'))} of writes to all ${layout.shards} shards; the median latency of the latter was ${Math.round(sync)} ms, compared with ${Math.round(majority)} ms when a majority is enough`,
       holds: sync > 3 * majority && slow('write-all') > slow('write-one'),
     };
   },
@@ -102,9 +73,14 @@ const latencyExplosion = definePattern({
   id: 'sync-shards/latency-explosion',
   title: 'Sync Replication + High Scale',
   card: {
-    section: 'Invalid Compositions, P2(sync) + P1(many)',
-    symptoms: 'Latency explosion',
-    causes: 'Coordination overhead',
+    section: 'Mechanism Specifications, Invalid Compositions, P2(sync) + P1(many)',
+    symptoms:
+      'One slow disk delays nearly every write that spans many shards, while most single-shard writes stay fast.',
+    causes:
+      'A write waits for every replica of every shard that it touches. The more shards it spans, the more likely it includes the slowest node.',
+    detection:
+      'Plot write latency by the number of shards touched, and look for one replica with a high disk sync time.',
+    prevention: 'Acknowledge writes after a majority of replicas instead of all, and keep each write to few shards.',
   },
   claims: [explosion],
   worlds: ['sim', 'docker'],

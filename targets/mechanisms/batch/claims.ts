@@ -5,9 +5,10 @@ import type { Claim } from '../../../harness/core/model/target.ts';
 /** A batch costs the store as much as a single item, so the mean batch size is the throughput gain. */
 export const improvement: Claim = {
   id: 'batch/improvement',
-  quote: 'Improvement: 10-100x throughput',
+  quote: 'Batching raises throughput by a factor of 10 to 100',
   measure({ fixed }) {
-    if (fixed === undefined) return undefined;
+    // In the simulator, the gain follows from the configured cost of a write.
+    if (fixed === undefined || fixed.header.world === 'sim') return undefined;
     const sum = (metric: string): number => increasesOf(fixed, metric).reduce((all, { by }) => all + by, 0);
     const [items, flushes] = [sum('batch_items_total'), sum('batch_flushes_total')];
     if (flushes === 0) return undefined;

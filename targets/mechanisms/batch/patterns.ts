@@ -22,12 +22,18 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
 
 const affectsAll = definePattern({
   id: 'batch/batch-failure-affects-all',
-  title: 'Batch failure affects all',
+  title: 'One failure affects the whole batch',
   card: {
-    section: 'M16: Batch (P16), Specification',
-    symptoms: 'Failure Mode: Batch failure affects all',
-    prevention: 'Requires: BufferManagement, FlushPolicy',
-    resolution: 'Recovery: Individual retry',
+    section: 'Mechanism Specifications, M16: Batch (P16)',
+    symptoms:
+      'Valid items are rejected together with one bad item, or acknowledged items are missing or stored twice after a crash or timeout.',
+    causes:
+      'A batch succeeds or fails as a unit. Items are lost if they are acknowledged while still buffered, and duplicated if a retried batch gets a new ID.',
+    detection:
+      'Look for failures that arrive in groups of the batch size, and reconcile acknowledged items with stored ones.',
+    prevention:
+      'Acknowledge items only after their batch is stored, keep the batch ID across retries, and split a rejected batch until the bad item is isolated.',
+    resolution: 'Resubmit the items of a rejected batch one at a time.',
   },
   claims: [improvement],
   worlds: ['sim', 'docker'],

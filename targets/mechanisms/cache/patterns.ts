@@ -44,7 +44,7 @@ import { pages } from './workloads/pages.ts';
 const recovery = { detectionTime: '1-5s', recoveryTime: '1-10s' };
 
 const storeBacklog = (fromMs: number, limit = 9) =>
-  above('store-load', 'Backend latency spikes, cache miss rate increases', {
+  above('store-load', 'Queries pile up at the store as misses rise', {
     metric: 'cache_store_queue_length',
     limit,
     fromMs,
@@ -61,12 +61,16 @@ const stampedes = definePattern({
   id: 'cache/stampede',
   title: 'Cache Stampedes',
   card: {
-    section: 'M11: Cache (P11), Common Failure Patterns, 1',
-    symptoms: 'Sudden load spikes on backend when cache expires',
-    causes: 'Popular keys expiring simultaneously, thundering herd',
-    detection: 'Backend latency spikes, cache miss rate increases',
-    prevention: 'Staggered TTLs with jitter; Lock-based cache refresh; Background refresh processes',
-    resolution: 'Lock-based cache refresh',
+    section: 'Mechanism Specifications, M11: Cache (P11), Common Failure Patterns, 1',
+    symptoms:
+      'Database load spikes when popular cache entries expire, and the database runs many identical queries at once.',
+    causes:
+      'Every client that misses loads the value itself, or many entries expire together because they have the same TTL. A refresh lock does not help if waiting clients give up before the query finishes.',
+    detection: "Watch the store's queue length together with the miss rate, and count concurrent queries per key.",
+    prevention:
+      'Let one client load each key under a lease while the others wait or use the expired value, and add jitter to TTLs.',
+    resolution:
+      "The specification's refresh lock does not end the stampede in these runs. Its waiters query the store after 0.1 s, and it does nothing for different keys that expire together.",
     ...recovery,
   },
   resolution: lockBasedRefresh,
@@ -125,10 +129,15 @@ const staleData = definePattern({
   id: 'cache/stale-data',
   title: 'Stale data',
   card: {
-    section: 'M11: Cache (P11), Core Specification',
-    symptoms: 'Failure Mode: Stale data, Cache stampede',
-    prevention: 'Requires: InvalidationStrategy, TTLConfig',
-    resolution: 'Recovery: Cache warming, Jittered expiry',
+    section: 'Mechanism Specifications, M11: Cache (P11), Core Specification',
+    symptoms: 'Reads keep returning a value that was overwritten in the store seconds ago or longer.',
+    causes:
+      'A slow cache fill stores an old value after the write has invalidated the key, or the invalidation is lost and the entry has no TTL.',
+    detection: 'Track the age of served entries, and compare a sample of cached values with the store.',
+    prevention:
+      'Reject a fill if the key was written since the miss (leases), and give every entry a TTL so that a lost invalidation expires.',
+    resolution:
+      'Warming the cache does not reliably help. It replaces the current entries once, but the next late fill or lost invalidation makes them stale again, so remove the cause first.',
     ...recovery,
   },
   resolution: warming,
@@ -149,7 +158,7 @@ const staleData = definePattern({
         checkers: [...reads.checkers, onlyAsPlanned(staleness({ withinMs: 800 }))],
       },
       inDocker: overtakenInDocker,
-      signal: above('late-fills', 'Stale data', {
+      signal: above('late-fills', 'The cache holds values that have been overwritten', {
         metric: 'cache_late_fills_total',
         limit: 0,
         what: 'values were cached after a write had replaced them',
@@ -167,7 +176,7 @@ const staleData = definePattern({
         faults: [{ ...often('loss', { target: 'all', share: 0.5 }), lasts: within(2000, 3000) }],
       },
       inDocker: cutOffInDocker,
-      signal: above('old-values', 'Stale data', {
+      signal: above('old-values', 'The cache holds values that have been overwritten', {
         metric: 'cache_served_age_milliseconds',
         limit: staleWithinMs,
         what: 'ms was the age of a served value',
@@ -194,7 +203,7 @@ const staleData = definePattern({
   ],
 });
 
-const evictions = portion('eviction-rate', 'Monitor eviction rates, memory usage', {
+const evictions = portion('eviction-rate', 'Most misses evict another entry', {
   metric: 'cache_evictions_total',
   of: 'cache_misses_total',
   limit: 0.8,
@@ -205,11 +214,13 @@ const eviction = definePattern({
   id: 'cache/eviction',
   title: 'Memory Pressure and Evictions',
   card: {
-    section: 'M11: Cache (P11), Common Failure Patterns, 2',
-    symptoms: 'Unexpected cache misses, performance degradation',
-    causes: 'Memory limits reached, poor eviction policy',
-    detection: 'Monitor eviction rates, memory usage',
-    resolution: 'Increase memory allocation; Optimize data structures; Tune eviction policies; Implement cache warming',
+    section: 'Mechanism Specifications, M11: Cache (P11), Common Failure Patterns, 2',
+    symptoms: 'The hit rate drops and database load rises while a crawler or batch job is running.',
+    causes: 'The cache is full, and plain LRU admits every value. Keys that are read only once evict the popular ones.',
+    detection: 'Compare evictions with misses. If nearly every miss evicts an entry, the cache is thrashing.',
+    prevention:
+      'Admit a new value only if it is requested more often than the entry that it would evict, or let scans bypass the cache.',
+    resolution: 'Add capacity until the working set fits.',
     ...recovery,
   },
   resolution: moreMemory,
@@ -247,12 +258,15 @@ const hotKeys = definePattern({
   id: 'cache/hot-key',
   title: 'Hot Key Problems',
   card: {
-    section: 'M11: Cache (P11), Common Failure Patterns, 3',
-    symptoms: 'Uneven load across cache nodes, some nodes overloaded',
-    causes: 'Popular keys concentrated on few nodes',
-    detection: 'Per-node metrics showing imbalance',
-    resolution:
-      'Replicate hot keys across multiple nodes; Use consistent hashing with more virtual nodes; Implement client-side caching for hot data',
+    section: 'Mechanism Specifications, M11: Cache (P11), Common Failure Patterns, 3',
+    symptoms: 'One cache node is saturated and its lookups are slow, while the other nodes are nearly idle.',
+    causes:
+      'Each key lives on one node, and frontends send every read of a popular key there, even when an identical lookup is in flight.',
+    detection:
+      'Compare queue length and request rate across cache nodes, then list the most requested keys of the busiest one.',
+    prevention:
+      'Coalesce concurrent lookups of a key in each frontend. Virtual nodes do not help, because they cannot split a single key.',
+    resolution: 'Cache the hot values in the frontends for a short time, such as one second.',
     ...recovery,
   },
   resolution: nearCache,
@@ -276,7 +290,7 @@ const hotKeys = definePattern({
         settings: { lookupMs: 22, timeoutMs: 1500, leaseMs: 1500 },
         checkers: [unlessTooBusy(deadline({ withinMs: 200, slackMs: 1100 }), 300), crashes()],
       },
-      signal: above('busy-node', 'Per-node metrics showing imbalance', {
+      signal: above('busy-node', 'One cache node is far busier than the rest', {
         metric: 'cache_queue_length',
         limit: 20,
         what: 'lookups waited',

@@ -60,7 +60,7 @@ export function createServer(environment: Environment, settings: Settings): Node
       leases.delete(key);
       return {};
     },
-    /** The specification's `cache.set(lock_key, "locked", nx=True, ex=30)`. */
+    /** The lock of `get_with_lock`: granted only if it is free, and held for at most 30 s. */
     lock(key, _body, now) {
       const isFree = (locks.get(key) ?? 0) <= now;
       if (isFree) locks.set(key, now + 30_000);

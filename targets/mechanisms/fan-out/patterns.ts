@@ -82,10 +82,16 @@ const partialResults = definePattern({
   id: 'fan-out/partial-results',
   title: 'Partial results',
   card: {
-    section: 'M4: Fan-out/Fan-in (P4), Specification',
-    symptoms: 'Failure Mode: Partial results',
-    prevention: 'Requires: TaskPartitioning, ResultAggregation',
-    resolution: 'Recovery: Retry failed workers',
+    section: 'Mechanism Specifications, M4: Fan-out/Fan-in (P4)',
+    symptoms:
+      'Aggregates are too low or too high although they are reported as complete, or every query is as slow as the slowest worker.',
+    causes:
+      'The coordinator returns what it has at the deadline without saying so, counts a retried task twice, or waits for all workers without a deadline.',
+    detection:
+      'For each query, compare the tasks sent with the distinct tasks in the result, and track latency per worker.',
+    prevention:
+      'Set a deadline, retry slow tasks on another worker, count each task once, and list missing tasks in the response.',
+    resolution: 'Run the missing tasks again on healthy workers.',
   },
   worlds: ['sim', 'docker'],
   controls,

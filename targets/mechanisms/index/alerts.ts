@@ -12,7 +12,7 @@ function strayEntries(history: History): readonly (readonly [at: Nanos, count: n
 
 export const strayEntriesAlert = defineSignal({
   name: 'stray-entries',
-  quote: 'Index corruption',
+  quote: 'The index and the table have different numbers of entries',
   fires(history) {
     const point = strayEntries(history).find(([, count]) => count > 0);
     return (
@@ -22,7 +22,7 @@ export const strayEntriesAlert = defineSignal({
 });
 
 export const rebuildIndex: Resolution = {
-  quote: 'Rebuild index',
+  quote: 'Build the index again from the table',
   about: 'rebuild the index from the table',
   act: { nemesis: 'operator', options: { command: { rebuild: true }, undo: {} } },
   recoveredAt: (history, since) => strayEntries(history).find(([at, count]) => at > since && count === 0)?.[0],

@@ -12,7 +12,7 @@ const lastOf = (history: History | undefined, name: string): number | undefined 
 
 export const queryTime: Claim = {
   id: 'index/query-time',
-  quote: 'Query Time: O(log n)',
+  quote: 'A lookup takes logarithmic time',
   measure({ fixed }) {
     const fanout = numberField(fixed?.header.variant ?? null, 'fanout', reference.fanout);
     const [height, rows] = [lastOf(fixed, 'index_height'), lastOf(fixed, 'table_rows')];
@@ -28,8 +28,10 @@ export const queryTime: Claim = {
 
 export const updateCost: Claim = {
   id: 'index/update-cost',
-  quote: 'Update Cost: +20-50% write time',
+  quote: 'An index makes writes 20% to 50% slower',
   measure({ fixed }) {
+    // The simulator's page counts say nothing about the time that a real write takes.
+    if (fixed?.header.world === 'sim') return undefined;
     const [index, table] = [lastOf(fixed, 'index_pages_written_total'), lastOf(fixed, 'table_pages_written_total')];
     if (index === undefined || !table) return undefined;
     const overhead = index / table;

@@ -5,7 +5,7 @@ import { answeredWithin, changeSettings, wellAgain } from '../parts/recovery.ts'
 import { above } from '../parts/signals.ts';
 import { hottestOf } from './checkers/bystanders.ts';
 
-const hotDetection = 'Shard CPU >80%, memory >90%, QPS >10x average';
+const hotDetection = 'A shard that holds several slots is more than 80% busy';
 /** Time by which the fixed variant has isolated a hot slot. */
 const splitByMs = 6500;
 
@@ -29,28 +29,26 @@ export const overloadedShard: Signal = defineSignal({
 });
 
 export const isolateHotSlot: Resolution = {
-  quote: 'Separate "Big User" infrastructure',
-  about: 'move the hot slot to a dedicated shard',
-  act: changeSettings({ isolatesHotSlots: true }),
+  quote: 'Serve the busiest key from dedicated capacity',
+  about: 'move all other slots off the hot shard at once',
+  // Each move waits in the hot shard's queue, so moving one slot at a time would take several seconds.
+  act: changeSettings({ isolatesHotSlots: true, concurrentMoves: 32 }),
   recoveredAt(history, since) {
     const hot = hottestOf(history);
     const isFast = answeredWithin(150);
-    return wellAgain((operation) => (operation.key === hot ? undefined : isFast(operation)))(history, since);
+    // Few keys share the hot shard, so the default share of 90% can be reached while they are all still slow.
+    return wellAgain((operation) => (operation.key === hot ? undefined : isFast(operation)), 0.98)(history, since);
   },
 };
 
-export const concurrentMovesAlert = above(
-  'concurrent slot moves',
-  'Partition reassignment >1000/min, network saturated',
-  {
-    metric: 'rebalancing_operations_in_progress',
-    limit: 4,
-    what: 'slot moves in progress',
-  },
-);
+export const concurrentMovesAlert = above('concurrent slot moves', 'Many slots are moving at the same time', {
+  metric: 'rebalancing_operations_in_progress',
+  limit: 4,
+  what: 'slot moves in progress',
+});
 
 export const throttle: Resolution = {
-  quote: 'Emergency throttle to 10MB/s per broker',
+  quote: 'Slow down the rebalancing',
   about: 'move one slot at a time',
   act: changeSettings({ concurrentMoves: 1 }),
   recoveredAt: wellAgain(answeredWithin(200)),
@@ -63,7 +61,7 @@ export const queryLimitMs = 100;
 
 export const scatterGather: Signal = defineSignal({
   name: 'slow cross-shard queries',
-  quote: 'Query analysis showing scatter-gather patterns',
+  quote: 'Slow queries touch several shards',
   fires({ observations }) {
     for (const { at, node, metrics } of observations) {
       const { partition_shards_per_query: shards = 0, cross_shard_query_latency_seconds: took = 0 } = metrics;
@@ -75,7 +73,7 @@ export const scatterGather: Signal = defineSignal({
 });
 
 export const colocateKeys: Resolution = {
-  quote: 'Denormalize data for common access patterns',
+  quote: 'Store data that is read together in one place',
   about: 'move keys that are queried together to one shard',
   act: changeSettings({ gathersKeys: true }),
   recoveredAt: wellAgain((operation) =>

@@ -29,11 +29,11 @@ const ringClaim = (id: string, quote: string, points: number): Claim => ({
 });
 
 export const mappings: readonly Claim[] = [
-  ringClaim('partitioning/ringpop-replica-points', 'replica_points: 100', 100),
-  ringClaim('partitioning/pinterest-virtual-nodes', 'Consistent hashing with 512 virtual nodes per physical node', 512),
+  ringClaim('partitioning/ringpop-replica-points', '100 ring points per node spread keys evenly', 100),
+  ringClaim('partitioning/pinterest-virtual-nodes', '512 ring points per node spread keys evenly', 512),
   {
     id: 'partitioning/pinterest-mapper-code',
-    quote: 'class ShardMapper',
+    quote: 'The `ShardMapper` example implements consistent hashing',
     measure() {
       const options = { slots: 4096, virtualNodes: 512, mapping: 'modulo' } as const;
       const moved = movedShare(ownersOf(nodes(10), options), ownersOf(nodes(11), options));

@@ -1,4 +1,8 @@
 import { expect, test } from 'vitest';
+import { runOnce } from '../../../harness/run/run.ts';
+import { circumstancesOf } from '../../../harness/run/run-config.ts';
+import { appliedAt, documented } from '../../../harness/suite/results/resolutions.ts';
+import { nemeses, workloads } from '../../catalogue.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
 import { mappings } from './claims.ts';
 import { partitioning } from './patterns.ts';
@@ -32,4 +36,15 @@ test('the ring claims of the specification hold, and its ShardMapper claim does 
     ['partitioning/pinterest-virtual-nodes', true],
     ['partitioning/pinterest-mapper-code', false],
   ]);
+});
+
+test('isolating the hot slot speeds up the other keys, which stay slow without it', async () => {
+  const pattern = partitioning.patterns[1];
+  const found = { target: partitioning, pattern, flaw: pattern.flaws[0] };
+  const config = { ...circumstancesOf(found, 'flawed', 'sim'), seed: 1, registries: { workloads, nemeses } };
+  const flawed = await runOnce(config);
+  const resolved = await runOnce({ ...config, schedule: appliedAt(pattern, flawed)?.bred ?? [] });
+  const { took, without } = documented(pattern, { flawed, fixed: undefined, resolved }).resolved ?? {};
+  expect(took).toBeLessThan(1.5e9);
+  expect(without).toBeUndefined();
 });

@@ -39,10 +39,14 @@ const lostOwnership = definePattern({
   id: 'partitioning/lost-ownership',
   title: 'Two owners for one key',
   card: {
-    section: 'M1: Partitioning (P1), Core Specification',
-    symptoms: 'Consistency: Per-partition strong',
-    prevention: 'Requires: PartitionFunction, RouteTable',
-    resolution: 'Recovery: Rebalance partitions, Split hot shards',
+    section: 'Mechanism Specifications, M1: Partitioning (P1), Core Specification',
+    symptoms: 'During rebalancing, acknowledged writes disappear and the affected keys return older values.',
+    causes:
+      'The old shard keeps accepting writes to a slot after it has copied the slot, so the new shard never receives them.',
+    detection:
+      "Alert if a shard accepts a write for a slot that it is handing over, and compare the slot's contents on both shards before deleting the old copy.",
+    prevention:
+      'Stop serving a slot before copying it, and number its owners with epochs so that outdated routes are rejected.',
     ...recovery,
   },
   worlds: ['sim', 'docker'],
@@ -77,12 +81,13 @@ const storm = definePattern({
   id: 'partitioning/rebalancing-storm',
   title: 'Rebalancing Storms',
   card: {
-    section: 'M1: Partitioning (P1), Common Failure Patterns, 2',
-    symptoms: 'p99 latency 10s→500s, 30% message drops',
-    causes: 'Aggressive rebalancing settings, no rate limiting',
-    detection: 'Partition reassignment >1000/min, network saturated',
-    prevention: "LinkedIn's fix: Max 100GB/hour rebalancing rate",
-    resolution: 'Emergency throttle to 10MB/s per broker',
+    section: 'Mechanism Specifications, M1: Partitioning (P1), Common Failure Patterns, 2',
+    symptoms: 'Latency rises across the cluster and requests time out right after a shard is added or removed.',
+    causes:
+      'All affected slots move at once and compete with client requests. With modulo placement, almost every slot is affected.',
+    detection: 'Watch the number of slot moves in progress, and the share of all slots that a resize moves.',
+    prevention: 'Use consistent hashing so that few slots move, and limit the number or bandwidth of concurrent moves.',
+    resolution: 'Throttle the rebalancing to one slot at a time.',
     ...recovery,
   },
   resolution: throttle,
@@ -114,13 +119,18 @@ const storm = definePattern({
 
 const hotPartition = definePattern({
   id: 'partitioning/hot-partition',
-  title: 'Hot Partitions (Twitter Celebrity Problem)',
+  title: 'Hot partition',
   card: {
-    section: 'M1: Partitioning (P1), Common Failure Patterns, 1',
-    symptoms: 'Taylor Swift (94M followers) creates 94M writes to one shard',
-    causes: 'Power law distribution (1% users = 50% traffic)',
-    detection: 'Shard CPU >80%, memory >90%, QPS >10x average',
-    resolution: 'Twitter\'s solution: Separate "Big User" infrastructure',
+    section: 'Mechanism Specifications, M1: Partitioning (P1), Common Failure Patterns, 1',
+    symptoms:
+      'One shard is saturated while the others have spare capacity, and unrelated keys on that shard are slow too.',
+    causes:
+      'One very popular key shares its shard with other keys, or a hash ring without virtual nodes gives one shard most of the keys.',
+    detection:
+      'Compare utilisation across shards and alert above 80%. Then check whether one key or many account for the load.',
+    prevention: 'Use virtual nodes for an even spread, and give a persistently hot key a dedicated shard.',
+    resolution:
+      "Move the other keys off the hot shard in parallel, because each move waits in its queue. They recover, but the hot key itself is still limited to one shard's capacity.",
     ...recovery,
   },
   resolution: isolateHotSlot,
@@ -170,10 +180,12 @@ const unavailable = definePattern({
   id: 'partitioning/partition-unavailable',
   title: 'Partition unavailable',
   card: {
-    section: 'M1: Partitioning (P1), Core Specification',
-    symptoms: 'Failure Mode: Partition unavailable, Hot partition (celebrity problem)',
-    prevention: 'Provides: HorizontalScaling, IsolatedFailure',
-    resolution: 'Recovery: Rebalance partitions, Split hot shards',
+    section: 'Mechanism Specifications, M1: Partitioning (P1), Core Specification',
+    symptoms: 'One shard is down, but requests for keys on healthy shards fail too.',
+    causes: 'The router uses one request pool for all shards, and requests that wait for the dead shard fill it.',
+    detection:
+      "Break down the router's errors and pool usage by shard. Only the failed shard's keys should be affected.",
+    prevention: 'Give each shard its own pool and timeout in the router.',
     ...recovery,
   },
   worlds: ['sim', 'docker'],

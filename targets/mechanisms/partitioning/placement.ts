@@ -25,7 +25,7 @@ type Entry =
   /** Reserves timestamps up to `until`. Any of them may have been issued. */
   | { readonly do: 'reserve'; readonly until: number };
 
-/** Utilisation at which a shard is hot. The specification says "Shard CPU >80%". */
+/** Utilisation at which a shard is hot. The specification uses the same threshold. */
 const hotUtilisation = 0.8;
 /** Number of consecutive hot reports before a slot is isolated, so that a brief spike is ignored. */
 const hotReports = 3;

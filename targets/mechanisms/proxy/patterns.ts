@@ -53,7 +53,7 @@ const busyProxy = (quote: string) =>
   faster('proxy-cpu', quote, { metric: 'proxy_busy_milliseconds_total', limit: 900, what: 'ms of work' });
 
 const waitingAt = (metric: string, limit: number) =>
-  above('waiting-requests', 'Monitor proxy resource utilization and response times', {
+  above('waiting-requests', 'The proxy queues or rejects many requests', {
     metric,
     limit,
     what: 'requests waited',
@@ -69,11 +69,17 @@ const healthFlapping = definePattern({
   id: 'proxy/health-flapping',
   title: 'Backend Health Check Flapping',
   card: {
-    section: 'M12: Proxy/Load Balancer (P12), Common Failure Patterns, 1',
-    symptoms: 'Backends frequently marked as up/down, unstable routing',
-    causes: 'Aggressive health check timing, resource contention',
-    detection: 'Health check logs showing frequent state changes',
-    resolution: 'Increase health check intervals; Add health check grace periods',
+    section: 'Mechanism Specifications, M12: Proxy/Load Balancer (P12), Common Failure Patterns, 1',
+    symptoms:
+      'Backends keep entering and leaving the pool, or the proxy rejects requests long after a brief error burst. Without checks, a dead backend keeps getting traffic.',
+    causes:
+      "A single check result changes a backend's state, or a few failed requests eject it for 30 s until no backend is left.",
+    detection:
+      "Count state changes per backend, and compare the proxy's rejections with the backends' own error rates.",
+    prevention:
+      'Run active health checks, require several consecutive results before changing state, and never eject the whole pool.',
+    resolution:
+      'Checking less often slows the flapping. It does not bring back backends that were ejected for failed requests.',
     ...recovery,
   },
   resolution: longerIntervals,
@@ -99,7 +105,7 @@ const healthFlapping = definePattern({
       inDocker: relaxed(),
       signal: defineSignal({
         name: 'state-changes',
-        quote: 'Health check logs showing frequent state changes',
+        quote: 'A backend alternates between up and down',
         fires(history) {
           const found = flappingOf(history);
           return found && { at: found.at, because: `${found.backend} changed its state ${found.changes} times` };
@@ -117,7 +123,7 @@ const healthFlapping = definePattern({
         faults: [failingBackends],
       },
       inDocker: { ...relaxed(), faults: [{ ...failingBackends, lasts: seconds(4) }], duration: seconds(9) },
-      signal: portion('refused-requests', 'Review error rates and failed health checks', {
+      signal: portion('refused-requests', 'The proxy rejects most requests', {
         metric: 'proxy_shed_total',
         of: 'proxy_requests_total',
         limit: 0.5,
@@ -221,11 +227,16 @@ const overloadCascade = definePattern({
   id: 'proxy/overload-cascade',
   title: 'Proxy Overload and Cascading Failures',
   card: {
-    section: 'M12: Proxy/Load Balancer (P12), Common Failure Patterns, 2',
-    symptoms: 'High latency, connection timeouts, proxy CPU saturation',
-    causes: 'Insufficient proxy capacity, backend slowdowns',
-    detection: 'Monitor proxy resource utilization and response times',
-    resolution: 'Scale proxy instances horizontally; Implement circuit breakers; Add request queuing and load shedding',
+    section: 'Mechanism Specifications, M12: Proxy/Load Balancer (P12), Common Failure Patterns, 2',
+    symptoms:
+      'Under overload, backends are fully busy but almost no request succeeds in time, and this can continue after the surge.',
+    causes:
+      'The proxy forwards more than the backends can handle, so they work on requests that have already timed out. Busy backends also fail health checks, which moves their load to the rest.',
+    detection:
+      'Watch goodput rather than throughput, together with requests in flight per backend and the number of healthy backends.',
+    prevention:
+      'Limit concurrent requests per backend and reject the excess early. If most backends appear down, keep using all of them.',
+    resolution: 'Turn on load shedding and return the ejected backends to the pool.',
     ...recovery,
   },
   resolution: queuesAndSheds,
@@ -247,7 +258,7 @@ const overloadCascade = definePattern({
       expect: ['goodput-collapse', 'health-flapping'],
       scenario: overload,
       inDocker: overloadInDocker,
-      signal: portion('all-refused', 'Monitor proxy resource utilization and response times', {
+      signal: portion('all-refused', 'The proxy queues or rejects many requests', {
         metric: 'proxy_shed_total',
         of: 'proxy_requests_total',
         limit: 0.7,
@@ -261,11 +272,13 @@ const handshakes = definePattern({
   id: 'proxy/tls-handshake',
   title: 'SSL/TLS Performance Issues',
   card: {
-    section: 'M12: Proxy/Load Balancer (P12), Common Failure Patterns, 3',
-    symptoms: 'High latency for HTTPS requests, CPU spikes',
-    causes: 'Inefficient SSL configuration, lack of session reuse',
-    detection: 'Monitor TLS handshake times and CPU usage',
-    resolution: 'Enable SSL session caching; Use hardware acceleration; Optimize cipher suites',
+    section: 'Mechanism Specifications, M12: Proxy/Load Balancer (P12), Common Failure Patterns, 3',
+    symptoms: "The proxy's CPU is saturated and requests are slow or rejected, while the backends are nearly idle.",
+    causes:
+      'Clients do not resume TLS sessions, so each request pays for a full handshake. The test models a handshake as a fixed CPU cost.',
+    detection: "Track the proxy's CPU usage and the ratio of full handshakes to requests.",
+    prevention: 'Keep connections alive and support session resumption.',
+    resolution: 'Turn on session resumption at the proxy.',
     ...recovery,
   },
   resolution: sessionCaching,
@@ -278,7 +291,7 @@ const handshakes = definePattern({
       expect: ['unavailable'],
       scenario: { ...scenario, checkers: [mostSucceed, crashes()] },
       inDocker: { ...relaxed({ handshakeMs: 170 }), concurrency: 10 },
-      signal: busyProxy('Monitor TLS handshake times and CPU usage'),
+      signal: busyProxy("Handshakes use up the proxy's CPU"),
     }),
   ],
 });
@@ -287,10 +300,12 @@ const bottleneck = definePattern({
   id: 'proxy/bottleneck',
   title: 'Proxy bottleneck',
   card: {
-    section: 'M12: Proxy/Load Balancer (P12), Core Specification',
-    symptoms: 'Failure Mode: Proxy bottleneck',
-    prevention: 'Requires: ProxyConfig, HealthChecks',
-    resolution: 'Recovery: Proxy scaling',
+    section: 'Mechanism Specifications, M12: Proxy/Load Balancer (P12), Core Specification',
+    symptoms: 'Throughput stops growing when backends are added, and requests queue or are rejected at the proxy.',
+    causes: 'All traffic passes through one proxy, which has less capacity than the backends behind it.',
+    detection: "Compare the proxy's CPU usage and queue length with those of the backends.",
+    prevention: 'Run enough proxies for the peak load, and spread client sessions over them.',
+    resolution: 'Add proxies and move a share of the sessions to them.',
     ...recovery,
   },
   resolution: scaling,
@@ -310,7 +325,7 @@ const bottleneck = definePattern({
         checkers: [mostSucceed, steady, crashes()],
       },
       inDocker: relaxed({ requestMs: 160 }),
-      signal: busyProxy('Proxy bottleneck'),
+      signal: busyProxy("The proxy's CPU is saturated"),
     }),
   ],
 });

@@ -5,7 +5,7 @@ import { crashes } from '../../../checkers/availability/crashes.ts';
 import { admission } from '../../../checkers/traffic/admission.ts';
 import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { DocumentCard, Scenario } from '../../../harness/core/model/target.ts';
+import type { Scenario } from '../../../harness/core/model/target.ts';
 import { callClient } from '../parts/clients.ts';
 import { within } from '../parts/scenario.ts';
 import { books } from './checkers/books.ts';
@@ -59,17 +59,19 @@ const slowdown = 4;
 const slowed = scenariosAt(slowdown);
 const settings = { rate: rate / slowdown, shareMs: shareMs * slowdown, timeoutMs: timeoutMs * slowdown };
 
-const card = (symptoms: string): DocumentCard => ({
-  section: 'M15: Rate Limiting (P15), Specification',
-  symptoms,
-  prevention: 'Requires: QuotaConfig, WindowTracking',
-  resolution: 'Recovery: Quota refresh',
-});
-
 const falseLimiting = definePattern({
   id: 'rate-limit/false-limiting',
   title: 'False limiting',
-  card: card('Failure Mode: False limiting'),
+  card: {
+    section: 'Mechanism Specifications, M15: Rate Limiting (P15)',
+    symptoms: 'Users who are below their limit get rejected.',
+    causes:
+      'The limiter stops refilling after the wall clock is set back, all users share one limit, each limiter has a fixed share of it, or a sliding counter overestimates recent usage.',
+    detection: 'For rejected users, compare the request count across all limiters with their limit.',
+    prevention: 'Keep one token bucket per user on a monotonic clock, and let the limiters draw from it as needed.',
+    resolution:
+      'Resetting the quotas helps after a clock change. It does not help if users share a limit, because the heavy user exhausts it again.',
+  },
   resolution: quotaRefresh,
   claims: [fairSharing],
   worlds: ['sim', 'docker'],
@@ -124,7 +126,16 @@ const falseLimiting = definePattern({
 const overAdmission = definePattern({
   id: 'rate-limit/over-admission',
   title: 'Over-admission',
-  card: card('Provides: FlowControl, FairSharing'),
+  card: {
+    section: 'Mechanism Specifications, M15: Rate Limiting (P15)',
+    symptoms: 'A user gets more requests through than the limit allows, up to twice as many in a short burst.',
+    causes:
+      "A fixed window resets its counter at each boundary, or limiters overwrite each other's updates to a shared counter.",
+    detection:
+      "Sum each user's admitted requests over all limiters in a sliding window, and compare that with the rate plus the burst.",
+    prevention: 'Use a token bucket or a sliding log, and update shared counters atomically.',
+    resolution: 'Resetting the quotas does not help, because it only hands out more tokens.',
+  },
   resolution: quotaRefresh,
   claims: [fairSharing],
   worlds: ['sim', 'docker'],

@@ -36,9 +36,12 @@ const serverLoss = definePattern({
   id: 'replicated-lock/server-loss',
   title: 'Loss of a lock server',
   card: {
-    section: 'M13: Lock (P13), Specification, on M5: Consensus (P5)',
-    symptoms: 'Failure Mode: Deadlock, starvation',
-    prevention: 'Provides: MutualExclusion, Ordering',
+    section: 'Mechanism Specifications, M13: Lock (P13), on M5: Consensus (P5)',
+    symptoms: 'After a lock server fails over, two clients hold the same lock, or fencing tokens go backwards.',
+    causes:
+      'The replaced server does not know that it was replaced, and keeps granting leases from tokens that it reserved in advance.',
+    detection: 'Alert when two servers grant leases at the same time, or when the resource sees a token decrease.',
+    prevention: 'Commit every grant through consensus, so that a server without a majority cannot issue a token.',
   },
   worlds: ['sim', 'docker'],
   flaws: [

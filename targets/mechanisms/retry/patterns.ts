@@ -103,7 +103,7 @@ const layeredInDocker: Partial<Scenario> = {
 
 const amplified = (atMost: number): Signal => ({
   name: 'request-amplification',
-  quote: 'Retry storm',
+  quote: 'The dependency receives the same call repeatedly',
   fires(history) {
     const found = amplificationOf(history, retries).find(({ factor }) => factor > atMost);
     return found && { at: found.at, because: `${found.factor.toFixed(1)} attempts were made for each call` };
@@ -114,10 +114,16 @@ const retryStorm = definePattern({
   id: 'retry/retry-storm',
   title: 'Retry storm',
   card: {
-    section: 'M8: Timeout/Retry (P8), Specification',
-    symptoms: 'Failure Mode: Retry storm',
-    prevention: 'Requires: TimeoutConfig, BackoffStrategy',
-    resolution: 'Recovery: Circuit breaker',
+    section: 'Mechanism Specifications, M8: Timeout/Retry (P8)',
+    symptoms:
+      'A dependency stays overloaded after a brief slowdown has ended, and receives several attempts per call. Some calls may take effect twice.',
+    causes:
+      'Retries without backoff or a budget, or at several layers, multiply the load. Without idempotency keys, a retry repeats work that had succeeded.',
+    detection: 'Track attempts per call, and alert when the ratio stays above two.',
+    prevention:
+      'Retry at one layer only, with jittered backoff and a retry budget. Send a deadline and an idempotency key with each attempt.',
+    resolution:
+      'A circuit breaker ends the storm if retries back off. It does not after immediate retries without deadlines, because the dependency still has to work through its queue of abandoned attempts.',
   },
   resolution: breaker,
   claims: [successFormula, addedLatency],
@@ -166,7 +172,7 @@ const retryStorm = definePattern({
       expect: ['double-effect'],
       scenario: lossy,
       inDocker: { rate: 32 },
-      signal: above('repeated-effects', 'Retry storm', {
+      signal: above('repeated-effects', 'The dependency receives the same call repeatedly', {
         metric: 'retry_dependency_repeated_total',
         limit: 0,
         what: 'calls were performed again',

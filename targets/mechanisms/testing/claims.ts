@@ -1,12 +1,19 @@
 /** Measures a pattern's claims in one run of a flaw or control. */
 import type { Flaw, Target } from '../../../harness/core/model/target.ts';
+import type { WorldKind } from '../../../harness/core/model/types.ts';
 import { runOnce } from '../../../harness/run/run.ts';
 import { circumstancesOf, flawsOf, type VariantName } from '../../../harness/run/run-config.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 
 type Measured = Readonly<Record<string, { readonly measured: string; readonly holds: boolean } | undefined>>;
 
-export async function measureClaims(target: Target, name: string, variant: VariantName = 'fixed'): Promise<Measured> {
+/** @param world the world that the simulated run is labelled with, to test a claim that declines simulated runs */
+export async function measureClaims(
+  target: Target,
+  name: string,
+  variant: VariantName = 'fixed',
+  world: WorldKind = 'sim',
+): Promise<Measured> {
   const [found] = target.patterns.flatMap((pattern) =>
     flawsOf(pattern).flatMap((flaw: Flaw) => (flaw.name === name ? [{ target, pattern, flaw }] : [])),
   );
@@ -14,6 +21,9 @@ export async function measureClaims(target: Target, name: string, variant: Varia
   const registries = { workloads, nemeses };
   const { history } = await runOnce({ ...circumstancesOf(found, variant, 'sim'), seed: 1, registries });
   return Object.fromEntries(
-    (found.pattern.claims ?? []).map(({ id, measure }) => [id, measure({ [variant]: history })]),
+    (found.pattern.claims ?? []).map(({ id, measure }) => [
+      id,
+      measure({ [variant]: { ...history, header: { ...history.header, world } } }),
+    ]),
   );
 }

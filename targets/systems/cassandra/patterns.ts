@@ -17,9 +17,12 @@ const registers = {
 const clockSkew = weakness('cassandra/clock-skew', {
   title: 'An update with an older timestamp is discarded',
   section: 'Cassandra: Dynamo, Data Versioning',
-  symptoms: 'Acknowledged updates are never read',
-  causes: 'The highest timestamp wins, and the clock of the coordinator is behind',
-  prevention: 'Lightweight transactions, or clocks that agree',
+  symptoms: 'Cassandra acknowledges an update, but reads keep returning the previous value, even at QUORUM.',
+  causes:
+    'The write with the highest timestamp wins. An update that is stamped by a slow clock loses to an earlier one.',
+  detection: "Monitor clock offsets, and compare the cell's `WRITETIME` with the time of the missing update.",
+  prevention:
+    'Use lightweight transactions if the order of updates matters. Synchronized clocks narrow the window for plain writes.',
   scenario: { ...registers, faults: [between(0.5, 6, 'clock', { offsetMs: 5000, direction: 'backwards' })] },
   expect: staleValue,
   flaws: {
@@ -33,9 +36,12 @@ const clockSkew = weakness('cassandra/clock-skew', {
 const staleRead = weakness('cassandra/stale-read', {
   title: 'A read at ONE misses a write at ONE',
   section: 'Cassandra: Dynamo, Tunable Consistency',
-  symptoms: 'A node that is cut off returns old values',
-  causes: 'The replicas that are read need not include one that was written',
-  prevention: 'QUORUM for both',
+  symptoms: 'One Cassandra node returns old values while it is cut off from the others.',
+  causes:
+    'With reads and writes at consistency level ONE, the replica that is read need not be one that has the write.',
+  detection:
+    'Read the same key at ONE and at QUORUM and compare the results. Accumulating hints show that a replica is missing writes.',
+  prevention: 'Use QUORUM for both reads and writes.',
   scenario: {
     ...registers,
     faults: [between(1.5, 5, 'partition', isolating('random'))],
@@ -48,9 +54,12 @@ const staleRead = weakness('cassandra/stale-read', {
 const halfBatch = weakness('cassandra/half-batch', {
   title: 'A read sees half of a logged batch',
   section: 'Cassandra: Data Manipulation, BATCH',
-  symptoms: 'Of two rows that were written together one is new and one is old',
-  causes: 'A batch is isolated only within a partition',
-  prevention: 'What belongs together is in one partition',
+  symptoms: 'Of two rows that were written in one logged batch, a read finds one updated and the other not.',
+  causes:
+    'A logged batch guarantees that all its writes are eventually applied, but it is isolated only within one partition.',
+  detection:
+    'Find batches that span partitions, and store a shared version in their rows so that readers can notice a mismatch.',
+  prevention: 'Keep rows that must change together in one partition.',
   scenario: { ...lightLoad, workload: pairs.name, rate: 200 },
   expect: ['fractured-read'],
   flaws: { 'two-partitions': { about: 'the rows are in different partitions', switches: { onePartition: false } } },
@@ -59,9 +68,11 @@ const halfBatch = weakness('cassandra/half-batch', {
 const countedTwice = weakness('cassandra/counted-twice', {
   title: 'A retried increment is counted twice',
   section: 'Cassandra: Data Types, Counters',
-  symptoms: 'A counter is higher than all that was added',
-  causes: 'An increment is not idempotent, and one without an answer may have been applied',
-  prevention: 'A row for each increment',
+  symptoms: 'A Cassandra counter is higher than the sum of the intended increments.',
+  causes:
+    "An increment that timed out may have been applied, and counter updates are not idempotent, so the client's retry counts again.",
+  detection: 'Correlate counter write timeouts with client retries, and reconcile the counter with its source events.',
+  prevention: 'Store each increment as a row with a unique ID and sum the rows, or do not retry counter updates.',
   scenario: {
     ...lightLoad,
     workload: 'g-counter',
@@ -78,9 +89,10 @@ const countedTwice = weakness('cassandra/counted-twice', {
 const resurrection = weakness('cassandra/resurrection', {
   title: 'Deleted rows reappear',
   section: 'Cassandra: Compaction, Tombstones',
-  symptoms: 'Rows that were deleted while a node was down are read again',
-  causes: 'The tombstones expired before that node heard of them',
-  prevention: '`gc_grace_seconds` longer than any outage',
+  symptoms: 'Rows that were deleted while a Cassandra node was down can be read again after it returns.',
+  causes: 'The tombstones expired before that node received them, so its old copy of the rows looks like live data.',
+  detection: "Compare each node's downtime, and the time since its last repair, with `gc_grace_seconds`.",
+  prevention: 'Keep `gc_grace_seconds` longer than any outage plus a repair. Rebuild a node that was down for longer.',
   scenario: {
     ...lightLoad,
     workload: deletions.name,
@@ -97,9 +109,11 @@ const periodic = { commitlogSync: 'periodic' };
 const powerFailure = weakness('cassandra/power-failure', {
   title: 'Writes are acknowledged before the commit log is synced',
   section: 'Cassandra: Storage Engine, Commit Log',
-  symptoms: 'Writes are gone after a power failure of all their replicas',
-  causes: 'By default the commit log is synced periodically',
-  prevention: '`commitlog_sync: batch` or `group`',
+  symptoms: 'Acknowledged Cassandra writes are missing after all their replicas lose power.',
+  causes: 'In the default `periodic` mode, a write is acknowledged before the commit log is synced.',
+  detection:
+    'Check `commitlog_sync` and its period on each node. Writes from the last period before the outage are at risk.',
+  prevention: 'Set `commitlog_sync` to `batch` or `group`, or place replicas where they do not lose power together.',
   scenario: {
     ...lightLoad,
     // One node is enough: replication does not help if all replicas lose power, and restarting three JVMs is slow.
@@ -125,6 +139,9 @@ const powerFailure = weakness('cassandra/power-failure', {
 
 const consistency = underMixedFaults('cassandra', {
   invariant: 'lightweight transactions are linearizable',
+  detection:
+    'Read registers back at SERIAL consistency after each fault, and compare them with the acknowledged updates.',
+  prevention: 'Use lightweight transactions for every write to such a row, and treat a timeout as possibly applied.',
   workload: 'register',
   rate: 20,
   target: 'random',

@@ -76,7 +76,8 @@ export const consul = defineTarget({
   leads: reportedLeader,
   patterns: raftPatterns('consul', {
     section: 'Consul: HTTP API, Consistency Modes',
-    prevention: '`?consistent`',
+    prevention:
+      'Read with `?consistent` if a result must be current, and use `?stale` only if old values are acceptable.',
     flaws: { stale: { about: 'reads with `?stale`', switches: { reads: 'stale' } } },
   }),
 });

@@ -21,9 +21,11 @@ const requests = { ...lightLoad, workload: 'deliveries' };
 const panic = weakness('envoy/panic', {
   title: 'Requests are routed to backends that are known to be unhealthy',
   section: 'Envoy: Load Balancing, Panic threshold',
-  symptoms: 'Two of three requests fail although a healthy back-end is there',
-  causes: 'Where fewer than half of the hosts are healthy, health is disregarded',
-  prevention: '`healthy_panic_threshold: 0`, where the rest can carry the load',
+  symptoms: 'Envoy sends most requests to backends that it has marked unhealthy, although a healthy one is available.',
+  causes:
+    'When fewer than 50% of the hosts are healthy, Envoy by default ignores health status, so that the remaining hosts are not overloaded.',
+  detection: "Watch the cluster's `lb_healthy_panic` counter and its share of healthy hosts.",
+  prevention: 'Set `healthy_panic_threshold` to 0 if the remaining hosts can carry the whole load.',
   scenario: {
     ...requests,
     faults: [degrade(0.5, 5, 'majority', { failureRate: 1, probeFailureRate: 1 })],
@@ -44,9 +46,11 @@ const panic = weakness('envoy/panic', {
 const retryStorm = weakness('envoy/retry-storm', {
   title: 'Retries multiply across two tiers',
   section: 'Envoy: Circuit breaking, Cluster maximum active retries',
-  symptoms: 'Back-ends that fail get up to sixteen requests for one',
-  causes: 'Each tier retries three times, and nothing limits how many retries are under way',
-  prevention: 'The default `max_retries` of 3, or a retry budget',
+  symptoms: 'Failing backends behind two Envoy tiers receive up to 16 attempts per client request.',
+  causes:
+    'Each tier retries three times, and `max_retries` was raised so far that it no longer limits concurrent retries.',
+  detection: 'Compare `upstream_rq_retry` with `upstream_rq_total` at each tier.',
+  prevention: 'Keep the default `max_retries` of 3 or configure a retry budget, and retry at one tier only.',
   scenario: {
     ...requests,
     workloadOptions: { atLeastOnce: true },
@@ -64,9 +68,12 @@ const retryStorm = weakness('envoy/retry-storm', {
 const flapping = weakness('envoy/flapping-health', {
   title: 'One failed health check marks a backend as unhealthy',
   section: 'Envoy: Health check, `unhealthy_threshold`',
-  symptoms: 'No healthy upstream, although all back-ends serve',
-  causes: 'An unexpected status takes a host out at once, whatever the threshold',
-  prevention: '`retriable_statuses`',
+  symptoms: 'Envoy answers "no healthy upstream", although all backends can serve requests.',
+  causes:
+    'A health check response with an unexpected status marks the host unhealthy at once. `unhealthy_threshold` applies only if the status is listed as retriable.',
+  detection:
+    'Look for hosts that are ejected after a single failed check, and for a fluctuating number of healthy hosts.',
+  prevention: 'List transient statuses such as 503 in `retriable_statuses`.',
   scenario: {
     ...requests,
     duration: seconds(8),

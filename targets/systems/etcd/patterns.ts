@@ -12,8 +12,6 @@ import { registerClient, setClient, transactionClient } from './client.ts';
 import { leads, system, timing } from './cluster.ts';
 import { lockClient } from './lock.ts';
 
-const section = 'M5: Consensus (P5), Common Failure Patterns';
-
 /**
  * Additional checkers for the runs below. An isolated leader checks its quorum once per election timeout and may have
  * heard from it just before, so it can take two timeouts to step down.
@@ -50,12 +48,14 @@ const staleRead = definePattern({
   id: 'etcd/stale-read',
   title: 'Stale reads from an isolated member',
   card: {
-    section: `${section}, 1`,
-    symptoms: 'Multiple leaders, inconsistent state',
-    causes: 'Network partitions, asymmetric failures',
-    detection: 'Monitor term numbers, track multiple leaders',
-    prevention: 'Proper quorum sizing (2f+1 for f failures)',
-    resolution: 'Network healing restores single leader',
+    section: 'etcd: API guarantees',
+    symptoms:
+      'Reads from one etcd member return old values during a partition, while the rest of the cluster keeps accepting writes.',
+    causes:
+      'The client requests `serializable` reads, which a member answers from its own state without a quorum. This is a documented trade-off for lower latency.',
+    detection:
+      "Compare the revision in each member's response headers. An isolated member's revision stops advancing, and it reports no leader.",
+    prevention: 'Use the default linearizable reads if a result must be current. They fail on an isolated member.',
   },
   worlds: ['docker'],
   flaws: [serializableReads],
@@ -117,8 +117,18 @@ const transactionRun: Control = {
 
 const splitBrainPattern = definePattern({
   id: 'etcd/split-brain',
-  title: 'Split-Brain During Network Partitions',
-  card: staleRead.card,
+  title: 'Three members under partitions, leader kills and pauses',
+  card: {
+    section: 'etcd: API guarantees',
+    symptoms:
+      'A failure would show as two etcd leaders that persist, a lost write, or a transaction history that is not strict serializable.',
+    causes:
+      'No cause is known: etcd is expected to pass under partitions, leader kills and pauses. An isolated leader may report itself as leader for about two election timeouts, but cannot commit.',
+    detection:
+      'Compare the leader and Raft term that each member reports, and verify acknowledged writes with linearizable reads.',
+    prevention:
+      'Run an odd number of members, keep the default linearizable reads, and treat a timed-out write as possibly applied.',
+  },
   worlds: ['docker'],
   flaws: [],
   controls: [registerRun, setRun, transactionRun],

@@ -33,9 +33,12 @@ const registers = { workload: 'register', workloadOptions: { consistency: 'regul
 const staleZone = weakness('evcache/stale-zone', {
   title: 'A zone that missed writes serves stale values',
   section: 'EVCache: `EVCacheLatch`',
-  symptoms: 'Old values are read after a partition has healed',
-  causes: 'Nothing repairs a zone that a write did not reach',
-  prevention: 'A write counts only where its latch says that every zone has it',
+  symptoms: 'After a partition heals, EVCache reads from one zone return values that were overwritten.',
+  causes:
+    'The application accepted a write that only one zone had confirmed. In this setup, nothing repairs the zone that missed it.',
+  detection: 'Count writes whose latch reports a failed zone, and compare a sample of keys across zones.',
+  prevention:
+    'Count a write as successful only if its `EVCacheLatch` confirms every zone, and use TTLs to limit staleness.',
   scenario: {
     ...lightLoad,
     ...registers,
@@ -62,6 +65,8 @@ export const evcache = defineTarget({
     underMixedFaults('evcache', {
       ...registers,
       invariant: 'no cache hit is older than a write that all zones accepted',
+      detection: 'After a zone returns, compare its values with the writes that every zone confirmed.',
+      prevention: 'Wait for the latch of each write, and treat a write that any zone missed as indeterminate.',
       target: 'n3',
       faultSeconds: 2,
     }),

@@ -92,9 +92,11 @@ const section = 'Flink: Fault Tolerance via State Snapshots';
 const lostState = weakness('flink/lost-state', {
   title: 'A restarted job loses its counts',
   section,
-  symptoms: 'Counts are too low after a TaskManager was killed',
-  causes: 'Its offsets are committed, and its state is kept nowhere',
-  prevention: 'Checkpoints',
+  symptoms: 'After a TaskManager fails, a Flink job keeps running but its counts are too low.',
+  causes:
+    'Checkpointing is off, which is the default. The job resumes at the offsets committed to Kafka, with empty state.',
+  detection: 'Alert if a stateful job has no recent completed checkpoint, and reconcile its counts after each restart.',
+  prevention: 'Enable checkpointing, so that state and offsets are restored together.',
   scenario: killed,
   expect: ['wrong-count'],
   flaws: {
@@ -105,9 +107,11 @@ const lostState = weakness('flink/lost-state', {
 const repeatedOutput = weakness('flink/repeated-output', {
   title: 'Output after the last checkpoint is written twice',
   section,
-  symptoms: 'Counts are right, and some are in the output twice',
-  causes: 'The job goes back to its checkpoint, and its output does not',
-  prevention: 'An exactly-once sink, read with `read_committed`',
+  symptoms: 'After a Flink job restarts, its counts are correct but some output records appear twice.',
+  causes:
+    'The job returns to its last checkpoint and emits the later results again. An at-least-once sink has already published them.',
+  detection: 'Look for repeated records in the output topic between the last checkpoint and the restart.',
+  prevention: 'Use an exactly-once sink and consume its topic with `read_committed`, or deduplicate downstream.',
   scenario: killed,
   expect: ['duplicated-write'],
   flaws: { 'at-least-once': { about: 'the sink writes without transactions', switches: { sink: 'AT_LEAST_ONCE' } } },
@@ -134,6 +138,8 @@ export const flink = defineTarget({
     underMixedFaults('flink', {
       ...counting,
       invariant: 'each number is counted and written exactly once',
+      detection: 'Reconcile the committed output with the input topic after each restart of the job.',
+      prevention: 'Enable checkpoints, use an exactly-once sink, and consume its output with `read_committed`.',
       target: 'n3',
       faultSeconds: 2.5,
     }),

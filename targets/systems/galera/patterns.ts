@@ -37,9 +37,10 @@ const system: System = {
 const staleRead = weakness('galera/stale-read', {
   title: 'A read at one node misses a commit at another',
   section: 'Galera: System Variables, `wsrep_sync_wait`',
-  symptoms: 'A read misses an acknowledged write, without any fault',
-  causes: 'Other nodes have a transaction when it is acknowledged, and apply it later',
-  prevention: '`wsrep_sync_wait = 1`',
+  symptoms: 'A read on one Galera node misses a commit that another node has just acknowledged, without any fault.',
+  causes: 'A commit is replicated to the other nodes before it is acknowledged, but they apply it slightly later.',
+  detection: 'Watch `wsrep_local_recv_queue`, or write on one node and read on another at once.',
+  prevention: 'Set `wsrep_sync_wait = 1` for sessions that need current data.',
   scenario: {
     ...lightLoad,
     workload: 'register',

@@ -11,9 +11,11 @@ const byServer = { timestamps: 'server' };
 const clockSkew = weakness('hbase/clock-skew', {
   title: 'A put with a future timestamp hides later puts',
   section: 'HBase: Reference Guide, Versions',
-  symptoms: 'Acknowledged puts are not read after a clock was set right',
-  causes: 'The highest timestamp wins, and it is taken from the clock of the region server',
-  prevention: 'Timestamps of the writer that only grow, or clocks that never go back',
+  symptoms: "After a region server's clock is corrected, HBase acknowledges puts but reads return an earlier value.",
+  causes:
+    'Reads return the version with the highest timestamp. Puts that were stamped while the clock was ahead hide later ones.',
+  detection: "Monitor the region servers' clock offsets, and look for cells with timestamps in the future.",
+  prevention: 'Keep clocks from jumping, or have the writer supply timestamps that only increase.',
   scenario: {
     ...lightLoad,
     ...registers,
@@ -44,6 +46,9 @@ export const hbase = defineTarget({
     underMixedFaults('hbase', {
       ...registers,
       invariant: 'registers are linearizable if clocks agree',
+      detection:
+        'Read recently written rows after each region reassignment, and compare them with the acknowledged puts.',
+      prevention: "Keep the region servers' clocks synchronized, and treat a put that times out as possibly applied.",
       rate: 10,
       target: 'n2',
       faultSeconds: 3,

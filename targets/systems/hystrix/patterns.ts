@@ -8,9 +8,11 @@ import { guard, guardedCalls, guardPatterns, guardSystem, otherBackendAvailable 
 const sharedPool = weakness('hystrix/shared-pool', {
   title: 'A hanging dependency exhausts a shared thread pool',
   section: 'Hystrix: How it Works, Isolation',
-  symptoms: 'Calls to a healthy service are rejected',
-  causes: 'Commands of one group share one pool',
-  prevention: 'A pool for each dependency',
+  symptoms: 'While one dependency hangs, Hystrix also rejects calls to a healthy one.',
+  causes:
+    'Both commands use one thread pool, which is the default within a command group, and the hanging calls occupy all its threads.',
+  detection: 'Look for thread pool rejections on commands whose own latency and error rate are normal.',
+  prevention: 'Give each dependency its own thread pool key.',
   scenario: {
     ...guardedCalls,
     rate: 20,
@@ -33,7 +35,7 @@ export const hystrix = defineTarget({
     sharedPool,
     ...guardPatterns('hystrix', {
       section: 'Hystrix: How To Use, Error Propagation',
-      prevention: '`HystrixBadRequestException`',
+      prevention: 'Wrap client errors in `HystrixBadRequestException`, which does not count as a failure.',
     }),
   ],
 });

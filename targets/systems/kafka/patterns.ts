@@ -42,9 +42,12 @@ const lostAtFailover = definePattern({
   title: 'Records acknowledged by the leader alone are lost at failover',
   card: {
     section: 'Kafka: Producer Configs, `acks`',
-    symptoms: 'Acknowledged records are gone after a change of leader',
-    causes: 'The leader acknowledges what no follower has yet, and cuts it from its log when it follows another',
-    prevention: '`acks=all` with `min.insync.replicas=2`',
+    symptoms: "Records that the producer considered sent are missing after a partition's leader changes.",
+    causes:
+      'With `acks=1` or `acks=0`, the producer does not wait for followers. The old leader truncates the unreplicated records when it rejoins as a follower.',
+    detection:
+      "Audit the producers' `acks` setting, and look for log truncation on the old leader after a leader change.",
+    prevention: 'Use `acks=all` with three replicas and `min.insync.replicas=2`.',
   },
   worlds: ['docker'],
   flaws: [
@@ -84,10 +87,12 @@ const uncleanElection = definePattern({
   title: 'An out-of-sync replica becomes the leader',
   card: {
     section: 'Kafka: Topic Configs, `unclean.leader.election.enable`',
-    symptoms: 'Records are gone that were acknowledged with `acks=all`',
+    symptoms: 'Records that were acknowledged with `acks=all` are missing after a broker fails.',
     causes:
-      '“All” are the replicas in sync, which may be the leader alone; when it dies, one that is not in sync is elected',
-    prevention: '`unclean.leader.election.enable=false`, or `min.insync.replicas=2`',
+      '`acks=all` waits only for the in-sync replicas, which can shrink to the leader alone. If it then dies, an unclean election promotes a replica that lacks the records.',
+    detection: 'Alert when a partition has only one in-sync replica, and on any unclean leader election.',
+    prevention:
+      'Keep `unclean.leader.election.enable=false`, and set `min.insync.replicas=2` so that a lone leader rejects writes.',
   },
   worlds: ['docker'],
   flaws: [
@@ -116,9 +121,11 @@ const duplicates = definePattern({
   title: 'A retried record is appended twice',
   card: {
     section: 'Kafka: Producer Configs, `enable.idempotence`',
-    symptoms: 'Consumers get a record several times, at different offsets',
-    causes: 'The acknowledgement does not come in time, and the producer sends again what the leader has appended',
-    prevention: '`enable.idempotence=true`',
+    symptoms: 'Consumers receive the same record several times, at different offsets.',
+    causes:
+      'An acknowledgement is late, so the producer retries a record that the leader has already appended. Without idempotence, the broker cannot recognize the retry.',
+    detection: 'Look for repeated record IDs, and correlate them with producer retries and request timeouts.',
+    prevention: 'Set `enable.idempotence=true` on the producer.',
   },
   worlds: ['docker'],
   flaws: [
@@ -144,9 +151,13 @@ const powerFailure = definePattern({
   title: 'Records acknowledged by all replicas are lost in a power failure',
   card: {
     section: 'Kafka: Topic Configs, `flush.messages`',
-    symptoms: 'Acknowledged records are gone after all brokers have lost their power at once',
-    causes: 'By default the operating system decides when a log is synced',
-    prevention: '`flush.messages=1`, or replicas that do not lose their power together',
+    symptoms: 'Records that were acknowledged with `acks=all` are missing after all brokers lose power at once.',
+    causes:
+      'By default, Kafka relies on replication and leaves syncing to the operating system. The newest records can be in the page cache of every replica.',
+    detection:
+      "After the outage, compare each partition's end offset with the highest offset that producers saw acknowledged.",
+    prevention:
+      'Place replicas where they do not lose power together, or set `flush.messages=1` and accept slower writes.',
   },
   worlds: ['docker'],
   flaws: [
@@ -186,9 +197,12 @@ const consumerCrash = definePattern({
   title: 'A consumer crashes between processing a record and committing its offset',
   card: {
     section: 'Kafka: Design, Message Delivery Semantics',
-    symptoms: 'Records that are in the log are never worked on, or twice',
-    causes: 'The next member of the group goes on at the committed offset, however far the work had come',
-    prevention: 'Committing after the work, and work that does no harm when it is repeated',
+    symptoms: 'After a consumer crashes, some records in the topic are never processed, or are processed twice.',
+    causes:
+      'The consumer resumes at the committed offset. Committing before processing skips records, and committing afterwards repeats them.',
+    detection: "Reconcile the consumer's effects with the topic's records around each restart or rebalance.",
+    prevention:
+      "Commit offsets after processing, and make processing idempotent, for example by recording each record's ID with its effect.",
   },
   worlds: ['docker'],
   flaws: [
@@ -214,9 +228,11 @@ const abortedRead = definePattern({
   title: 'Consumers read records from aborted transactions',
   card: {
     section: 'Kafka: Consumer Configs, `isolation.level`',
-    symptoms: 'A record is consumed whose transaction was aborted',
-    causes: 'Aborted records stay in the log, and by default a consumer gets all of it',
-    prevention: '`isolation.level=read_committed`',
+    symptoms: 'Consumers act on records from transactions that the producer aborted.',
+    causes:
+      "Aborted records stay in the log, and a consumer with `read_uncommitted` (the Java client's default) receives them.",
+    detection: 'Check `isolation.level` on every consumer of a topic that has transactional producers.',
+    prevention: 'Set `isolation.level=read_committed`.',
   },
   worlds: ['docker'],
   flaws: [
@@ -237,7 +253,17 @@ const mixedFaults = faultsInTurn(seconds(7));
 const consistency = definePattern({
   id: 'kafka/consistency',
   title: 'Three brokers under partitions, kills, pauses and clock jumps',
-  card: { ...lostAtFailover.card, symptoms: 'Records are lost, moved, doubled or skipped' },
+  card: {
+    section: 'Kafka: Producer Configs, `acks`',
+    symptoms:
+      'A failure would show as Kafka records that are lost, duplicated, skipped or found at a different offset.',
+    causes:
+      'No cause is known: with its safe settings, Kafka is expected to pass under partitions, kills, pauses and clock jumps. Check first that these settings are in effect.',
+    detection:
+      'Compare the offsets that producers saw acknowledged with the records that consumers read at those offsets.',
+    prevention:
+      'Use three replicas, `acks=all`, `min.insync.replicas=2`, idempotent producers and `read_committed`, and disable unclean elections.',
+  },
   worlds: ['docker'],
   flaws: [],
   controls: [

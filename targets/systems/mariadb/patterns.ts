@@ -51,7 +51,7 @@ start slave;`,
 
 export const withoutSnapshotIsolation = {
   section: 'MariaDB: InnoDB System Variables, `innodb_snapshot_isolation`',
-  prevention: '`innodb_snapshot_isolation = ON`',
+  prevention: 'Set `innodb_snapshot_isolation = ON`, and retry transactions that fail with a conflict.',
   flaws: {
     'repeatable-read': {
       about: 'snapshot isolation is off (the default in MariaDB 10.11)',

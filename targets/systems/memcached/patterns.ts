@@ -47,9 +47,12 @@ const registers = { workload: 'register', workloadOptions: { staleWithinMs: 1000
 const staleFill = weakness('memcached/stale-fill', {
   title: 'A slow cache fill restores a value that a write has invalidated',
   section: 'Scaling Memcache at Facebook, Leases',
-  symptoms: 'A key has an old value until it is written again',
-  causes: 'A write and its delete come between a read of the database and the fill',
-  prevention: 'Leases: a placeholder by `add`, and the fill by `cas`',
+  symptoms: 'One memcached key keeps an old value until it is written again, although the database has the new one.',
+  causes:
+    "A reader loads the old value, a writer updates the database and deletes the key, and then the reader's `set` stores the old value.",
+  detection:
+    'Compare a sample of cached values with the database, especially for keys that are read and written concurrently.',
+  prevention: 'On a miss, `add` a placeholder and fill it with `cas`, so that a delete in between makes the fill fail.',
   // Each key gets few operations, so that a stale entry is not overwritten.
   scenario: {
     ...lightLoad,
@@ -69,9 +72,12 @@ const staleFill = weakness('memcached/stale-fill', {
 const rehashing = weakness('memcached/rehashing', {
   title: 'A server rejoins the ring with stale values',
   section: 'twemproxy: Configuration, `auto_eject_hosts`',
-  symptoms: 'Old values are read after a partition has healed',
-  causes: 'While it was ejected, the deletes of its keys went to another server',
-  prevention: 'A fixed ring: a write fails where its delete does',
+  symptoms: 'Old values reappear when a memcached server rejoins the pool after a partition.',
+  causes:
+    'While twemproxy had ejected the server, the deletes for its keys went to another server. It returns with its old entries.',
+  detection: "Correlate stale reads with server ejections in twemproxy's statistics.",
+  prevention:
+    'For data that must be fresh, disable `auto_eject_hosts` and fail a write if its delete fails, or flush a server before it rejoins.',
   scenario: { ...lightLoad, ...registers, rate: 80, faults: [between(2, 5, 'partition', isolating('n3'))] },
   expect: ['too-stale'],
   flaws: {
@@ -94,6 +100,9 @@ export const memcached = defineTarget({
     underMixedFaults('memcached', {
       ...registers,
       invariant: 'no read is more than 1 s stale',
+      detection: 'Compare cached values with the database after a cache server returns.',
+      prevention:
+        'Fill the cache with `add` and `cas`, keep the hash ring fixed, and fail a write if its delete fails.',
       target: 'n3',
       faultSeconds: 2,
     }),

@@ -86,9 +86,12 @@ const messages = { workload: 'deliveries', workloadOptions: { atLeastOnce: true 
 const cleanSession = weakness('mosquitto/clean-session', {
   title: 'Messages are dropped while a subscriber is disconnected',
   section: 'MQTT 3.1.1: Clean Session',
-  symptoms: 'Messages that were acknowledged with QoS 1 never arrive',
-  causes: 'A clean session ends with its connection, and its subscriptions with it',
-  prevention: 'A persistent session',
+  symptoms: 'Messages that the broker acknowledged with QoS 1 never reach a subscriber that was briefly offline.',
+  causes:
+    'The subscriber uses a clean session, so its subscriptions end with the connection and the broker queues nothing for it.',
+  detection:
+    'Check the session-present flag when the subscriber reconnects, and look for gaps in message sequence numbers.',
+  prevention: 'Connect with a fixed client ID and a persistent session, and subscribe with QoS 1 or higher.',
   scenario: { ...lightLoad, ...messages, faults: [between(1, 3, 'kill', { target: subscriber })] },
   expect: ['lost-write'],
   flaws: {
@@ -119,6 +122,9 @@ export const mosquitto = defineTarget({
     underMixedFaults('mosquitto', {
       ...messages,
       invariant: 'a persistent session receives every message',
+      detection: 'Number the messages, and look for gaps at the subscriber after it reconnects.',
+      prevention:
+        'Use QoS 1 and a persistent session, acknowledge after handling, and let the broker queue enough messages for an outage.',
       target: subscriber,
       faultSeconds: 2,
     }),

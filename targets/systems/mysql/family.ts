@@ -56,8 +56,11 @@ type PatternDetails = Pick<Parameters<typeof weakness>[1], 'section' | 'preventi
 export const lostUpdate = (name: string, nodes: number, details: PatternDetails): FailurePattern =>
   weakness(`${name}/lost-update`, {
     title: 'Repeatable read loses updates',
-    symptoms: 'A counter is lower than all that was added',
-    causes: 'A transaction reads its snapshot, and overwrites what was committed since',
+    symptoms: `A counter in ${name} is lower than the sum of its committed increments, and no transaction reported an error.`,
+    causes:
+      "At repeatable read, a plain `SELECT` reads from the transaction's snapshot. Writing back a value computed from it overwrites updates that were committed since.",
+    detection:
+      'Reconcile totals with their source events, and review transactions that read a row without a lock and then update it.',
     scenario: {
       ...lightLoad,
       nodes,
@@ -75,6 +78,9 @@ export const lostUpdate = (name: string, nodes: number, details: PatternDetails)
 export const replicasConverge = (name: string, target = 'n1', faultSeconds = 2.5): FailurePattern =>
   underMixedFaults(name, {
     invariant: 'every server eventually has every acknowledged row',
+    detection: 'Once replication has caught up, compare the rows on every server with the acknowledged inserts.',
+    prevention:
+      'Sync the logs at commit, let a restarted server resume from its recorded position, and alert if replication stops.',
     workload: 'g-set',
     workloadOptions: { convergeWithinMs: 40_000 },
     target,

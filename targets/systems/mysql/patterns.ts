@@ -51,7 +51,8 @@ export const mysql = defineTarget({
   patterns: [
     lostUpdate('mysql', 1, {
       section: 'MySQL: InnoDB, Consistent Nonlocking Reads',
-      prevention: '`SERIALIZABLE`, or a locking read',
+      prevention:
+        'Read with `SELECT ... FOR UPDATE`, compute the new value inside the `UPDATE`, or use `SERIALIZABLE`.',
       flaws: {
         'repeatable-read': { about: '`REPEATABLE READ` (the default)', switches: { isolation: 'REPEATABLE-READ' } },
       },

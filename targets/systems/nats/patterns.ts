@@ -50,9 +50,13 @@ const defaultSync = { syncInterval: '2m' };
 const powerFailure = weakness('nats/power-failure', {
   title: 'Messages acknowledged by a quorum are lost in a power failure',
   section: 'NATS: Configuration, JetStream, `sync_interval`',
-  symptoms: 'Acknowledged messages are gone after a power failure',
-  causes: 'By default files are synced every two minutes',
-  prevention: '`sync_interval: always`',
+  symptoms: 'Acknowledged JetStream messages are missing after all servers lose power at once.',
+  causes:
+    'By default, JetStream relies on replication and syncs its files every two minutes, so recent messages may be on no disk.',
+  detection:
+    "After the outage, compare the stream's last sequence number with the highest one that publishers saw acknowledged.",
+  prevention:
+    'Set `sync_interval: always` and accept slower writes, or place replicas where they do not lose power together.',
   scenario: {
     ...lightLoad,
     workload: 'deliveries',
@@ -89,6 +93,8 @@ export const nats = defineTarget({
     powerFailure,
     underMixedFaults('nats', {
       invariant: 'the stream has every acknowledged message exactly once',
+      detection: 'Read the stream after each leader change, and compare it with the acknowledged publishes.',
+      prevention: 'Use three replicas, wait for each publish acknowledgement, and treat a timeout as possibly stored.',
       workload: 'deliveries',
       rate: 20,
       target: 'primary',

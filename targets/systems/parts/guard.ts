@@ -75,8 +75,11 @@ export const guardPatterns = (
   weakness(`${name}/false-trip`, {
     ...card,
     title: 'Client errors open the breaker',
-    symptoms: 'Good calls to a healthy service are rejected',
-    causes: 'Every exception counts as a failure, also that of a 400',
+    symptoms: `The ${name} breaker opens and rejects valid calls, although the dependency is healthy.`,
+    causes:
+      "The application reports 400 responses as ordinary exceptions, so one caller's bad requests count as failures of the dependency.",
+    detection:
+      "Break down the breaker's recorded failures by status code, and compare them with the dependency's 5xx rate.",
     scenario: {
       ...guardedCalls,
       nodes: 2,
@@ -102,6 +105,9 @@ export const guardPatterns = (
   }),
   underMixedFaults(name, {
     invariant: 'one backend stays available while the other fails, and both are available afterwards',
+    detection:
+      "Track rejections per backend. The healthy backend should see almost none, and the other one's breaker should close after the fault.",
+    prevention: 'Give each backend its own breaker, and set a timeout on every call.',
     workload: 'calls',
     target: 'n2',
     faultSeconds: 2,

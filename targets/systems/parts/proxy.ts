@@ -33,15 +33,20 @@ type PatternDetails = Pick<Parameters<typeof weakness>[1], 'section' | 'flaws'>;
 export const proxyPatterns = (name: string, retries: PatternDetails): readonly FailurePattern[] => [
   weakness(`${name}/repeated-request`, {
     title: 'A request that was already executed is retried on another backend',
-    symptoms: 'One request has its effect twice',
-    causes: 'The proxy cannot tell whether a back-end that dropped the connection did the work before',
-    prevention: 'A request with an effect is retried only where it was never sent',
+    symptoms: `A request that the client sent once through ${name} takes effect on two backends.`,
+    causes:
+      'A backend executes the request and drops the connection before it responds. The proxy cannot know that, and its retry policy allows another attempt.',
+    detection: 'Log a request ID at the backends, and look for IDs that were executed twice around connection errors.',
+    prevention:
+      'Retry requests with side effects only if they were never sent, or deduplicate them with idempotency keys.',
     scenario: { ...lightLoad, workload: 'deliveries', faults: [degrade(0.5, 4.5, 'random', { dropRate: 0.7 })] },
     expect: ['duplicated-write'],
     ...retries,
   }),
   underMixedFaults(name, {
     invariant: 'every acknowledged request is executed, and no request is executed twice',
+    detection: 'Compare the request IDs that the backends executed with the responses that clients received.',
+    prevention: 'Do not retry a request with side effects once it may have reached a backend.',
     workload: 'deliveries',
     target: 'n2',
     faultSeconds: 2,

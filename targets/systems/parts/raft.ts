@@ -10,8 +10,11 @@ export const raftPatterns = (
 ): readonly FailurePattern[] => [
   weakness(`${name}/stale-read`, {
     title: 'Stale reads from an isolated member',
-    symptoms: 'A member that is cut off returns old values',
-    causes: 'It answers from its own state, without asking a quorum',
+    symptoms: `One ${name} member returns old values during a partition, while the others keep accepting writes.`,
+    causes:
+      'The client chose a read mode in which a member answers from its own state, without contacting the leader or a quorum.',
+    detection:
+      'Compare the applied Raft index across members, and alert on a member that has lost contact with the leader.',
     scenario: {
       ...lightLoad,
       workload: 'register',
@@ -25,6 +28,9 @@ export const raftPatterns = (
   }),
   underMixedFaults(name, {
     invariant: 'registers are linearizable',
+    detection:
+      'After each leader change, read the keys through every member and compare them with the acknowledged writes.',
+    prevention: 'Use the strongest read mode, and treat a write that times out as possibly applied.',
     workload: 'register',
     target: 'primary',
     faultSeconds: 4,

@@ -1,7 +1,7 @@
 /** Roles, loads and faults shared by the patterns of several systems. */
 import { availability } from '../../../checkers/availability/availability.ts';
 import { seconds } from '../../../harness/core/model/define.ts';
-import type { FailurePattern, FaultRule, Scenario, Target } from '../../../harness/core/model/target.ts';
+import type { DocumentCard, FailurePattern, FaultRule, Scenario, Target } from '../../../harness/core/model/target.ts';
 import type { JsonObject, Nanos } from '../../../harness/core/model/types.ts';
 
 /** Implements `Target.roles` for a cluster in which all nodes have the same role. */
@@ -46,7 +46,7 @@ export const isolating = (target: string): JsonObject =>
     ? { shape: `isolate-${target}` }
     : { shape: 'isolate-random', node: target };
 
-interface MixedFaults extends Partial<Scenario> {
+interface MixedFaults extends Partial<Scenario>, Required<Pick<DocumentCard, 'detection' | 'prevention'>> {
   readonly workload: string;
   /** The property that must hold, as a clause. */
   readonly invariant: string;
@@ -59,7 +59,7 @@ interface MixedFaults extends Partial<Scenario> {
 /** The pattern `<system>/consistency`: the safe settings under a partition, a pause and a kill. */
 export function underMixedFaults(
   system: string,
-  { invariant, target, faultSeconds, ...rest }: MixedFaults,
+  { invariant, detection, prevention, target, faultSeconds, ...rest }: MixedFaults,
 ): FailurePattern {
   const faults = ['partition', 'pause', 'kill'].map((nemesis, turn) =>
     between(2 + 2 * turn * faultSeconds, 2 + (2 * turn + 1) * faultSeconds, nemesis, {
@@ -73,7 +73,11 @@ export function underMixedFaults(
     title: 'Safe settings under a partition, a pause and a kill',
     card: {
       section: 'pitchpole: Real systems, Safe settings under mixed faults',
-      symptoms: `It no longer holds that ${invariant}`,
+      symptoms: `A failure would show as a violation of this property of ${system}: ${invariant}.`,
+      causes:
+        'No cause is known: these settings are expected to pass. A failure can come from the system, its client or the test setup, so start with the fault that preceded it.',
+      detection,
+      prevention,
     },
     worlds: ['docker'],
     flaws: [],

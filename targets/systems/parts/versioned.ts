@@ -73,9 +73,11 @@ export const expiredLock = (name: string, section: string, token: string): Failu
   weakness(`${name}/expired-lock`, {
     title: 'A paused lock holder writes after its lease has expired',
     section,
-    symptoms: 'What a lock guards takes writes of two holders in turn',
-    causes: 'A holder stands still for 3.5 s, and its lease ends after 2 s',
-    prevention: `Fencing by ${token}`,
+    symptoms: `Writes from two holders of one ${name} lock interleave at the protected resource.`,
+    causes:
+      'The holder pauses for 3.5 s, but its lease ends after 2 s. Another client acquires the lock, and the first one resumes without knowing.',
+    detection: "Record the holder's fencing token with each write, and alert when it is lower than an earlier one.",
+    prevention: `Use ${token} as a fencing token, and make the resource reject tokens below the highest that it has seen.`,
     scenario: {
       ...lightLoad,
       workload: 'lock',

@@ -29,9 +29,13 @@ const lostAtFailover = definePattern({
   title: 'Commits acknowledged by an isolated primary are lost at failover',
   card: {
     section: 'Patroni: Replication modes',
-    symptoms: 'Committed transactions are missing after an automatic failover',
-    causes: 'Asynchronous replication: a primary that is cut off takes writes until it fails to renew its lease',
-    prevention: '`synchronous_mode` and `synchronous_mode_strict`',
+    symptoms: 'Committed transactions are missing after Patroni promotes a standby.',
+    causes:
+      'Replication is asynchronous by default. An isolated primary keeps committing until it fails to renew its leader lock and is demoted.',
+    detection:
+      "Monitor replication lag, and compare the old primary's last WAL position with the point where the new timeline starts.",
+    prevention:
+      'Enable `synchronous_mode` and `synchronous_mode_strict`. Commits then block while no synchronous standby is available.',
   },
   worlds: ['docker'],
   flaws: [
@@ -50,7 +54,16 @@ const lostAtFailover = definePattern({
 const consistency = definePattern({
   id: 'patroni/consistency',
   title: 'Automatic failovers under partitions, kills and pauses',
-  card: lostAtFailover.card,
+  card: {
+    section: 'Patroni: Replication modes',
+    symptoms: 'A failure would show as a committed row that is missing after one of several automatic failovers.',
+    causes:
+      'No cause is known: in synchronous mode, Patroni is expected to promote only a standby that has every acknowledged commit.',
+    detection:
+      'After each failover, check that the promoted node was the synchronous standby, and read back the acknowledged rows.',
+    prevention:
+      'Keep `synchronous_mode` and `synchronous_mode_strict` on, and treat a commit that times out as possibly applied.',
+  },
   worlds: ['docker'],
   flaws: [],
   controls: [

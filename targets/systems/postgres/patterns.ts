@@ -2,24 +2,17 @@
  * The `postgres` target: servers from Debian's package, with streaming replication if there are several. Its flaws are
  * the options that weaken durability, standby freshness and isolation.
  */
+
 import { availability } from '../../../checkers/availability/availability.ts';
-import { transform } from '../../../harness/core/generators/generators.ts';
-import {
-  defineFlaw,
-  definePattern,
-  defineTarget,
-  defineWorkload,
-  milliseconds,
-  seconds,
-} from '../../../harness/core/model/define.ts';
+import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Scenario } from '../../../harness/core/model/target.ts';
-import { register } from '../../../workloads/register.ts';
 import { installOf } from '../parts/library.ts';
 import { allOfRole, clockJumps, faultsInTurn } from '../parts/scenarios.ts';
 import { registerClient, setClient, transactionClient } from './client.ts';
 import { leads, system } from './cluster.ts';
 import { library } from './connection.ts';
 import { failover } from './failover.ts';
+import { readsAtStandby } from './workloads.ts';
 
 const common = {
   concurrency: 6,
@@ -34,9 +27,13 @@ const powerFailure = definePattern({
   title: 'Commits are acknowledged before they are on disk',
   card: {
     section: 'PostgreSQL: Server Configuration, Write Ahead Log, `fsync`',
-    symptoms: 'Committed transactions are gone after a power failure, or the database no longer starts',
-    causes: 'The server does not wait until its log is on the disk',
-    prevention: '`fsync = on`',
+    symptoms: 'After a power failure, committed transactions are missing or PostgreSQL does not start.',
+    causes:
+      'With `fsync = off`, the server acknowledges commits that are only in the page cache, and data files can reach the disk before their WAL.',
+    detection:
+      'Run `SHOW fsync` on every server. Killing the process does not reveal the problem, because the page cache survives.',
+    prevention: 'Keep `fsync = on` for any data that cannot be recreated.',
+    resolution: 'Restore from a backup or promote a standby, because the data files may be corrupt.',
   },
   worlds: ['docker'],
   flaws: [
@@ -78,9 +75,11 @@ const lostAtFailover = definePattern({
   title: 'Commits acknowledged by the primary alone are lost at failover',
   card: {
     section: 'PostgreSQL: High Availability, Log-Shipping Standby Servers, Synchronous Replication',
-    symptoms: 'Committed transactions are missing after a failover',
-    causes: 'Asynchronous replication: the primary acknowledges what no standby has yet',
-    prevention: '`synchronous_standby_names`, and promoting the standby that has received most',
+    symptoms: 'Committed transactions are missing after a PostgreSQL standby is promoted.',
+    causes: 'With asynchronous replication, the primary acknowledges a commit before any standby has received it.',
+    detection:
+      "Compare the primary's WAL position with each standby's `flush_lsn` in `pg_stat_replication`. The difference is what a failover would lose.",
+    prevention: 'Set `synchronous_standby_names`, and promote the standby that has received the most WAL.',
   },
   worlds: ['docker'],
   flaws: [
@@ -108,26 +107,17 @@ const lostAtFailover = definePattern({
   ],
 });
 
-/** Sends writes to the primary and reads to a standby, like an application that uses read replicas. */
-const readsAtStandby = defineWorkload({
-  ...register,
-  name: 'reads-at-standby',
-  about: 'registers that are written at the first node and read at the second',
-  generator: (plan) =>
-    transform(
-      (invocation) => ({ ...invocation, node: plan.nodes[invocation.action === 'read' ? 1 : 0] as string }),
-      register.generator(plan),
-    ),
-});
-
 const staleStandby = definePattern({
   id: 'postgres/stale-standby',
   title: 'A read at a standby misses a recent write',
   card: {
     section: 'PostgreSQL: Server Configuration, Write Ahead Log, `synchronous_commit`',
-    symptoms: 'A client does not read at a standby what it has just written',
-    causes: 'A synchronous standby has the transaction on its disk when it is acknowledged, and applies it later',
-    prevention: '`synchronous_commit = remote_apply`',
+    symptoms: 'A client commits on the primary and then does not see its change on a synchronous standby.',
+    causes:
+      'With `synchronous_commit = on`, a commit waits until the standby has flushed the WAL, but not until it has replayed it.',
+    detection:
+      'Compare `flush_lsn` with `replay_lsn` in `pg_stat_replication`, or write a row and read it from the standby at once.',
+    prevention: 'Set `synchronous_commit = remote_apply`, or read from the primary after a write.',
   },
   worlds: ['docker'],
   flaws: [
@@ -155,9 +145,13 @@ const isolation = definePattern({
   title: 'Isolation anomalies below serializable',
   card: {
     section: 'PostgreSQL: Concurrency Control, Transaction Isolation',
-    symptoms: 'Updates are lost, or two transactions each decide by what the other one changes',
-    causes: 'An isolation level below serializable; the default is read committed',
-    prevention: '`serializable`, and trying again what could not be serialized',
+    symptoms:
+      "Concurrent transactions overwrite each other's updates, or together violate a rule that each of them checked.",
+    causes:
+      'Read committed, the default, allows lost updates in read-then-write transactions. Repeatable read prevents those but allows write skew.',
+    detection:
+      'These anomalies raise no error. Check application invariants, and review transactions that write based on an earlier read.',
+    prevention: 'Use the `serializable` isolation level, and retry transactions that fail with a serialization error.',
   },
   worlds: ['docker'],
   flaws: [
@@ -189,7 +183,15 @@ const atPrimary: Scenario = {
 const consistency = definePattern({
   id: 'postgres/consistency',
   title: 'A primary with its standbys under partitions, kills and pauses',
-  card: { ...lostAtFailover.card, symptoms: 'Old values are read, or committed ones are lost, without any failover' },
+  card: {
+    section: 'PostgreSQL: High Availability, Log-Shipping Standby Servers, Synchronous Replication',
+    symptoms: 'A failure would show as a stale read or a lost commit on a PostgreSQL primary, without any failover.',
+    causes:
+      'No cause is known: the primary is expected to stay linearizable under partitions, kills, pauses and clock jumps. Commits block while too few standbys respond.',
+    detection:
+      'Read acknowledged values back from the primary after each fault, and watch for sessions that wait for synchronous replication.',
+    prevention: 'Keep `fsync = on`, read from the primary, and treat a commit that times out as possibly applied.',
+  },
   worlds: ['docker'],
   flaws: [],
   controls: [

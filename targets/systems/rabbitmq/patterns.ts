@@ -73,9 +73,12 @@ const messages = { workload: 'deliveries', workloadOptions: { atLeastOnce: true 
 const splitBrain = weakness('rabbitmq/split-brain', {
   title: 'Both sides of a partition confirm messages',
   section: 'RabbitMQ: Clustering and Network Partitions',
-  symptoms: 'Confirmed messages are gone after a partition',
-  causes: 'A mirrored queue has a leader on each side, and what one side took is thrown away',
-  prevention: 'Quorum queues. With `pause_minority` less is lost, and not nothing',
+  symptoms: 'Messages that RabbitMQ confirmed during a network partition are missing after it heals.',
+  causes:
+    'A classic mirrored queue gets a leader on each side. `autoheal` then restarts the losing side and discards its messages.',
+  detection: 'Check `rabbitmqctl cluster_status` for partitions, and reconcile confirmed messages with consumed ones.',
+  prevention:
+    'Use quorum queues, which confirm a message only after a majority has it. `pause_minority` shortens the window for mirrored queues but does not close it.',
   scenario: {
     ...lightLoad,
     ...messages,
@@ -101,6 +104,8 @@ export const rabbitmq = defineTarget({
     underMixedFaults('rabbitmq', {
       ...messages,
       invariant: 'a quorum queue keeps every confirmed message',
+      detection: 'Drain the queue after the faults, and compare its messages with the publisher confirms.',
+      prevention: 'Use quorum queues with publisher confirms, and make consumers tolerate redelivery.',
       target: 'n1',
       faultSeconds: 6,
     }),

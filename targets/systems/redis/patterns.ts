@@ -17,10 +17,12 @@ const unsyncedWrites = definePattern({
   id: 'redis/unsynced-writes',
   title: 'Writes are acknowledged before they are on disk',
   card: {
-    section: 'M3: Durable Log (P3), Specification; the document has no failure pattern of this name',
-    symptoms: 'Failure Mode: Log corruption',
-    prevention: 'Provides: Durability, OrderingGuarantee, Replayability; Requires: SequentialWrite, OffsetManagement',
-    resolution: 'Recovery: Replay from checkpoint',
+    section: 'Redis: Append Only File HOWTO, How durable is the append only file?',
+    symptoms: 'After a power failure, Redis starts normally but many acknowledged writes are missing.',
+    causes: 'With `appendfsync no`, the operating system decides when the append-only file reaches the disk.',
+    detection:
+      'Run `CONFIG GET appendfsync`, and compare the latest acknowledged writes with the data after a restart.',
+    prevention: 'Use `appendfsync always` if no acknowledged write may be lost. It makes writes slower.',
   },
   worlds: ['docker'],
   flaws: [
@@ -85,10 +87,12 @@ const lostAtFailover = definePattern({
   title: 'Writes acknowledged by the primary alone are lost at failover',
   card: {
     section: 'Redis: High availability with Redis Sentinel, Example 2',
-    symptoms: 'Acknowledged writes are gone after a failover',
+    symptoms: 'Acknowledged writes are missing after Sentinel promotes a replica.',
     causes:
-      'Asynchronous replication; a primary that is cut off or comes back serves its clients until it is told to follow',
-    prevention: '`WAIT` until the replicas have a write, before it is taken for done',
+      'Replication is asynchronous. A primary that was isolated, paused or restarted accepts writes until Sentinel makes it a replica, and then discards them.',
+    detection: 'Alert when two servers report `role:master`, and compare replication offsets in `INFO replication`.',
+    prevention:
+      'Count a write as successful only after `WAIT` confirms it on all replicas. This narrows the risk but does not make Redis strongly consistent.',
   },
   worlds: ['docker'],
   flaws: [
@@ -146,9 +150,12 @@ const lostInCluster = definePattern({
   title: 'An isolated cluster primary acknowledges writes that are later discarded',
   card: {
     section: 'Redis: Redis cluster specification, Write safety',
-    symptoms: 'Acknowledged writes are gone after a partition',
-    causes: 'A primary that is cut off takes writes until it notices, and its replica is elected without them',
-    prevention: '`WAIT` until the replica has a write, before it is taken for done',
+    symptoms: "After a partition in a Redis Cluster, acknowledged writes to one primary's slots are missing.",
+    causes:
+      'The isolated primary accepts writes until the node timeout expires, while the majority promotes its replica without them.',
+    detection: 'Watch for primaries without a connected replica, and for failovers in `CLUSTER NODES`.',
+    prevention:
+      'Count a write as successful only after `WAIT` confirms it on the replica. A shorter `cluster-node-timeout` narrows the window.',
   },
   worlds: ['docker'],
   flaws: [
@@ -176,9 +183,13 @@ const expiredLock = definePattern({
   title: 'A former lock holder writes to the protected resource',
   card: {
     section: 'Redis: Distributed Locks with Redis',
-    symptoms: 'Two clients write at once to what a lock is to guard',
-    causes: 'A client stands still for longer than its lease, and does not know it',
-    prevention: 'Fencing: what is guarded refuses a holder whose number is below the last one',
+    symptoms: 'Two clients write to a resource that a Redis lock should protect.',
+    causes:
+      "The holder pauses for longer than the lock's TTL. Another client acquires the lock, and the first one resumes without knowing.",
+    detection:
+      'Alert when a critical section outlasts the TTL, or when a client finds on release that it no longer owns the lock.',
+    prevention:
+      'Issue an increasing fencing token with each grant, and make the resource reject tokens below the highest that it has seen.',
   },
   worlds: ['docker'],
   flaws: [
@@ -207,7 +218,16 @@ const withSentinels = { ...common, nodes: 3, settings: {} };
 const consistency = definePattern({
   id: 'redis/consistency',
   title: 'A primary with replicas and Sentinels under partitions, kills, pauses and clock jumps',
-  card: { ...lostAtFailover.card, symptoms: 'Writes are gone although all replicas had them' },
+  card: {
+    section: 'Redis: High availability with Redis Sentinel, Example 2',
+    symptoms: 'A failure would show as a missing write that `WAIT` had confirmed on all Redis replicas.',
+    causes:
+      'No cause is known for these faults, because any replica that Sentinel can promote has the write. Redis does not promise this for every combination of failures.',
+    detection:
+      'Read back the confirmed writes after each failover, and check that clients compare the result of `WAIT` with the number of replicas.',
+    prevention:
+      'Enable the append-only file on all servers, and treat a write that too few replicas confirmed as indeterminate.',
+  },
   worlds: ['docker'],
   flaws: [],
   controls: [

@@ -16,9 +16,10 @@ export const streamClient = clientsOf(connect)({
 export const lostEntries = weakness('redis/lost-stream-entries', {
   title: 'A stream loses its last second of entries',
   section: 'Redis: Streams, Persistence, replication and message safety',
-  symptoms: 'Entries that were given an id are gone after a power failure',
-  causes: 'By default the append-only file is synced once a second',
-  prevention: '`appendfsync always`',
+  symptoms: 'After a power failure, a Redis stream lacks its newest entries, although `XADD` had returned their IDs.',
+  causes: 'With `appendfsync everysec`, the default policy, the append-only file is synced about once a second.',
+  detection: "After a restart, compare the stream's last ID with the last ID that producers received.",
+  prevention: 'Use `appendfsync always`, or have producers keep recent entries so that they can add them again.',
   scenario: {
     ...lightLoad,
     workload: 'deliveries',

@@ -1,12 +1,13 @@
 /** The `resilience4j` target: one circuit breaker per backend, or a rate limiter. */
+
 import { admission, limitedError } from '../../../checkers/traffic/admission.ts';
-import { concat, repeat, sleep, stagger, timeLimit } from '../../../harness/core/generators/generators.ts';
-import { defineTarget, defineWorkload, milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import { defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import { javaSource } from '../java-source.ts';
 import { degrade } from '../parts/backend.ts';
 import { weakness } from '../parts/define.ts';
 import { callClient, guard, guardedCalls, guardPatterns, guardSystem } from '../parts/guard.ts';
 import { leavesOpen, openMs, singleProbes } from './checkers.ts';
+import { burstEvery, bursts } from './workloads.ts';
 
 const limit = 50;
 
@@ -16,9 +17,12 @@ const opening = { ...guardedCalls, nodes: 2, leastSuccess: 0, settings: { window
 const probeHerd = weakness('resilience4j/probe-herd', {
   title: 'A half-open breaker lets ten calls through at once',
   section,
-  symptoms: 'A service that is still ill gets a burst of probes',
-  causes: '`permittedNumberOfCallsInHalfOpenState` is 10 by default',
-  prevention: 'One permitted call',
+  symptoms:
+    'A dependency that is still failing receives a burst of calls each time the Resilience4j breaker half-opens.',
+  causes: '`permittedNumberOfCallsInHalfOpenState` is 10 by default, and these calls can run concurrently.',
+  detection: "Correlate bursts at the dependency with the breaker's transitions to the half-open state.",
+  prevention:
+    'Lower the number of permitted calls if the dependency cannot take such a burst. Fewer trials make the decision to close less reliable.',
   scenario: {
     ...opening,
     duration: seconds(6),
@@ -32,9 +36,11 @@ const probeHerd = weakness('resilience4j/probe-herd', {
 const stuckOpen = weakness('resilience4j/stuck-open', {
   title: 'An idle breaker stays open',
   section,
-  symptoms: 'A health check that reads the state keeps traffic away for ever',
-  causes: 'By default only a call ends the open state',
-  prevention: '`automaticTransitionFromOpenToHalfOpenEnabled`',
+  symptoms:
+    'A Resilience4j breaker still reports the open state long after its wait duration, so a health check based on it keeps traffic away.',
+  causes: 'By default, the next call triggers the transition to half-open. Without traffic, there is no such call.',
+  detection: 'Alert on a breaker that is open for longer than its wait duration and receives no calls.',
+  prevention: "Enable `automaticTransitionFromOpenToHalfOpenEnabled`, or do not route traffic by the breaker's state.",
   scenario: {
     ...opening,
     duration: seconds(4),
@@ -51,37 +57,14 @@ const stuckOpen = weakness('resilience4j/stuck-open', {
   },
 });
 
-/** Each burst starts 200 ms earlier within its second than the last, so one in five crosses any period boundary. */
-const burstEvery = milliseconds(1800);
-const burstLasts = milliseconds(500);
-
-const bursts = defineWorkload({
-  checkers: () => [],
-  name: 'call-bursts',
-  about: 'sends 500 ms bursts of calls, with pauses of more than 1 s between them',
-  generator: (plan) =>
-    concat(
-      ...Array.from({ length: Math.ceil(plan.duration / burstEvery) }, () =>
-        concat(
-          timeLimit(
-            burstLasts,
-            stagger(
-              plan.rate,
-              repeat(() => ({ action: 'call', input: { to: 'n2', kind: 'good' } })),
-            ),
-          ),
-          sleep(burstEvery - burstLasts),
-        ),
-      ),
-    ),
-});
-
 const boundaryBurst = weakness('resilience4j/boundary-burst', {
   title: 'Twice the limit passes at the boundary of a period',
   section: 'Resilience4j: RateLimiter',
-  symptoms: 'A hundred calls pass in half a second at a limit of fifty a second',
-  causes: 'All permits of a period are there at its beginning, whenever the last were taken',
-  prevention: 'Short periods: 10 in 200 ms',
+  symptoms: 'With a limit of 50 calls per second, up to 100 calls pass within half a second.',
+  causes:
+    'The rate limiter renews all permits at the start of each period, so a burst across a boundary uses the permits of two periods.',
+  detection: 'Measure admitted calls in a sliding window instead of per period.',
+  prevention: 'Use a shorter period with proportionally fewer permits, such as 10 per 200 ms.',
   scenario: {
     ...guardedCalls,
     nodes: 2,
@@ -121,6 +104,9 @@ export const resilience4j = defineTarget({
     probeHerd,
     stuckOpen,
     boundaryBurst,
-    ...guardPatterns('resilience4j', { section, prevention: '`ignoreExceptions`' }),
+    ...guardPatterns('resilience4j', {
+      section,
+      prevention: 'List the exceptions for client errors in `ignoreExceptions`.',
+    }),
   ],
 });

@@ -84,7 +84,8 @@ export const rqlite = defineTarget({
   leads: reportedLeader,
   patterns: raftPatterns('rqlite', {
     section: 'rqlite: Read Consistency',
-    prevention: '`level=strong`',
+    prevention:
+      'Read with `level=strong` if a result must be current, and use `level=none` only if old values are acceptable.',
     flaws: { none: { about: 'reads with `level=none`', switches: { level: 'none' } } },
   }),
 });

@@ -67,9 +67,12 @@ const tags = {
 const forgotten = weakness('serf/forgotten-member', {
   title: 'The cluster stays split after a partition heals',
   section: 'Serf: Agent Configuration, `reconnect_timeout`',
-  symptoms: 'There are two clusters after the network has healed',
-  causes: 'Each side has forgotten the other, and no longer tries to reach it',
-  prevention: '`reconnect_timeout` longer than any partition',
+  symptoms: 'After a long partition heals, the Serf cluster remains split into two groups.',
+  causes:
+    "The partition outlasted `reconnect_timeout`, so each side removed the other's members and stopped trying to reach them.",
+  detection: 'Compare the output of `serf members` on several nodes with the expected member list.',
+  prevention: 'Keep `reconnect_timeout` longer than any expected partition.',
+  resolution: 'Run `serf join` on one side with the address of a member of the other.',
   // Serf reaps failed members every 15 s.
   scenario: {
     ...lightLoad,
@@ -99,6 +102,9 @@ export const serf = defineTarget({
     underMixedFaults('serf', {
       ...tags,
       invariant: 'every node eventually knows every member and its tags',
+      detection: 'Compare the live members and their tags on every node once gossip has had time to spread.',
+      prevention:
+        'Keep `reconnect_timeout` longer than any partition, persist tags, and let a restarted agent retry joining.',
       target: 'random',
       faultSeconds: 5,
     }),

@@ -29,9 +29,11 @@ const system: System = {
 const crossShardRead = weakness('sharded-mysql/cross-shard-read', {
   title: 'A cross-shard read sees half of a transfer',
   section: 'Vitess: Shard Isolation and Atomicity Model',
-  symptoms: 'The balances of all accounts do not add up',
-  causes: 'Each shard is read at a snapshot of its own',
-  prevention: 'Locking reads',
+  symptoms: 'A query across MySQL shards returns account balances that do not add up to the known total.',
+  causes: 'Each shard is read at its own snapshot, so a transfer can be visible on one shard and not yet on the other.',
+  detection:
+    'Check a cross-shard invariant repeatedly under load. An error that disappears on the next read points to this anomaly.',
+  prevention: 'Use locking reads across the shards, or keep rows that must be read together on one shard.',
   scenario: {
     ...lightLoad,
     workload: 'bank',
@@ -63,6 +65,9 @@ export const shardedMysql = defineTarget({
     crossShardRead,
     underMixedFaults('sharded-mysql', {
       invariant: 'registers are linearizable',
+      detection:
+        'Read keys back through the router after a shard returns, and compare them with the acknowledged writes.',
+      prevention: 'Keep each key on exactly one shard, and do not retry a write whose outcome is unknown.',
       workload: 'register',
       workloadOptions: { casShare: 0 },
       rate: 20,

@@ -18,7 +18,14 @@ const untested = (image: string, standIn: string) => ({
   untested: `defined on the image ${image} but never run; the closest tested target is \`${standIn}\``,
 });
 
-const registers = { invariant: 'registers are linearizable', workload: 'register', target: 'random', faultSeconds: 5 };
+const registers = {
+  invariant: 'registers are linearizable',
+  detection: 'Read each key back after a fault, and compare it with the acknowledged writes.',
+  prevention: 'Use strongly consistent reads, and treat a write that times out as possibly applied.',
+  workload: 'register',
+  target: 'random',
+  faultSeconds: 5,
+};
 /** A single container cannot be partitioned. */
 const singleServerPattern = (name: string) => ({
   ...underMixedFaults(name, { ...registers, faults: [between(5, 10, 'pause'), between(15, 17, 'kill')] }),

@@ -24,9 +24,10 @@ const registers = {
 const grace = weakness('varnish/grace', {
   title: 'An object is served long after its TTL has expired',
   section: 'Varnish: Grace mode and keep',
-  symptoms: 'Values are seconds old at a time to live of 0.2 s',
-  causes: 'While it fetches anew, Varnish serves the expired object: by default for 10 s',
-  prevention: '`default_grace = 0`, where an error is better than an old value',
+  symptoms: 'While the origin is unreachable, Varnish serves objects that are seconds older than their TTL allows.',
+  causes: 'Grace mode serves an expired object while a new one is being fetched. The default grace period is 10 s.',
+  detection: 'Compare the `Age` response header with the TTL, and watch the `cache_hit_grace` counter.',
+  prevention: 'Set the grace period to 0 for content for which an error is better than an old value.',
   scenario: {
     ...lightLoad,
     ...registers,
@@ -55,6 +56,8 @@ export const varnish = defineTarget({
     underMixedFaults('varnish', {
       ...registers,
       invariant: 'no read is more than 1.5 s stale',
+      detection: 'Compare the `Age` header of responses with the TTL while the origin is unavailable.',
+      prevention: 'Use a short TTL and no grace period, so that clients get an error instead of an old value.',
       target: origin,
       faultSeconds: 2.5,
     }),

@@ -68,9 +68,12 @@ const system: System = {
 const staleRead = weakness('zookeeper/stale-read', {
   title: 'A follower serves stale reads',
   section: 'ZooKeeper: Programmer’s Guide, Consistency Guarantees',
-  symptoms: 'A read misses what another client has written',
-  causes: 'Reads ask no quorum, and a follower that is cut off serves until it notices',
-  prevention: '`sync` before a read',
+  symptoms: "A ZooKeeper client reads an old value after another client's write has completed.",
+  causes:
+    'Servers answer reads locally, as documented. An isolated follower keeps doing so until it notices that it has lost the leader.',
+  detection: "Compare the last zxid of each server with the leader's, for example with the `srvr` command.",
+  prevention:
+    'Call `sync` before a read that must be recent. This covers a lagging follower, but is not a full guarantee of linearizability.',
   scenario: {
     ...lightLoad,
     workload: 'register',
@@ -100,6 +103,10 @@ export const zookeeper = defineTarget({
     // Linearizability is not expected: `sync` is not a quorum operation, so a leader that was paused can answer it.
     underMixedFaults('zookeeper', {
       invariant: 'registers are sequentially consistent',
+      detection:
+        "Check that no client sees a znode's version decrease, and that all clients see updates in the same order.",
+      prevention:
+        'Keep each client on one session, and treat a write that ends in a connection loss as possibly applied.',
       workload: 'register',
       workloadOptions: { consistency: 'sequential', operationsPerKey: 30 },
       target: 'primary',

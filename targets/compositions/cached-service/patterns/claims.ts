@@ -5,7 +5,7 @@ import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import type { Claim } from '../../../../harness/core/model/pattern.ts';
 import type { History } from '../../../../harness/core/model/types.ts';
 import { notesOf } from '../../../mechanisms/parts/notes.ts';
-import { template } from '../template.ts';
+import { levelsAsWritten } from '../template.ts';
 
 /**
  * Returns, for each time a circuit opened: the failure counts, how long it stayed open, and the trial calls before it
@@ -41,25 +41,29 @@ const ofOpening = (
 export const claims: readonly Claim[] = [
   {
     id: 'templates/service-whole',
-    quote: 'l1: browser, ttl: 60s',
+    quote: 'Template 2 can be deployed as written',
     measure() {
-      const [error] = parseDocument(template).errors;
+      const [error] = parseDocument(levelsAsWritten.join('\n')).errors;
       if (error === undefined) return { measured: 'the template parses as written', holds: true };
       return {
-        measured: `the template is not valid YAML as written (${error.message.split(':\n')[0]}); it is deployed with braces around each level`,
+        measured: `the template's list of cache levels is not valid YAML (${error.message.split(':\n')[0]}); it is deployed with braces around each level`,
         holds: false,
       };
     },
   },
-  ofOpening('templates/service-breaker-threshold', 'threshold: 50%', ({ calls, failed }) => ({
-    measured: `the circuit opened after ${failed} of ${calls} queries had failed`,
-    holds: failed > calls / 2,
-  })),
-  ofOpening('templates/service-breaker-timeout', 'timeout: 30s', ({ openMs }) => ({
+  ofOpening(
+    'templates/service-breaker-threshold',
+    'The circuit opens once more than half of the queries fail',
+    ({ calls, failed }) => ({
+      measured: `the circuit opened after ${failed} of ${calls} queries had failed`,
+      holds: failed > calls / 2,
+    }),
+  ),
+  ofOpening('templates/service-breaker-timeout', 'An open circuit allows a trial after 30 s', ({ openMs }) => ({
     measured: `the first query passed ${formatDuration(openMs * 1e6)} after the circuit opened, although the store had recovered earlier`,
     holds: Math.abs(openMs - 30_000) < 2000,
   })),
-  ofOpening('templates/service-half-open', 'half_open_requests: 3', ({ trials }) => ({
+  ofOpening('templates/service-half-open', 'Three trial queries close the circuit', ({ trials }) => ({
     measured: `${trials} queries passed before the circuit closed`,
     holds: trials === 3,
   })),

@@ -23,7 +23,7 @@ const transition = (
   to: StateName,
   remark: (times: Times) => string | undefined = () => undefined,
 ): Claim =>
-  claim(slug, `${from} --> ${to}`, (times) => {
+  claim(slug, `${to} comes after ${from}`, (times) => {
     const [before, after] = [times[from], times[to]];
     if (before === undefined || after === undefined) return undefined;
     return {
@@ -54,20 +54,28 @@ export const claims: readonly Claim[] = [
   transition('recovery-new-leader', 'ReplicationCatchup', 'ConsensusReform'),
   transition('recovery-network-last', 'ConsensusReform', 'PartitionHeal', orderOfRecovery),
   transition('recovery-full', 'PartitionHeal', 'HealthySystem'),
-  claim('consensus-loss-no-writes', 'Impact: No writes', ({ ConsensusLoss: lost, PartitionHeal: healed }, run) => {
-    if (lost === undefined || healed === undefined) return undefined;
-    const writes = callsBetween(run, lost, healed).filter(({ action }) => action === 'write');
-    const done = writes.filter((write) => isOk(write) && Number(write.returnedAt) < healed).length;
-    return writes.length === 0
-      ? undefined
-      : { measured: `${done} of ${writes.length} writes succeeded before the heal`, holds: done === 0 };
-  }),
-  claim('open-circuit-degraded', 'Service Degraded', ({ CircuitOpen: opened, LoadRebalance: shifted }, run) => {
-    if (opened === undefined || shifted === undefined) return undefined;
-    const reads = callsBetween(run, opened, shifted).filter(({ action }) => action === 'read');
-    return {
-      measured: `between the first circuit opening and the rebalance, ${percent(shareOf(reads, isOk))} of ${reads.length} reads succeeded and the breaker rejected ${percent(shareOf(reads, isRejectedByBreaker))}`,
-      holds: reads.some(isOk) && reads.some(isRejectedByBreaker),
-    };
-  }),
+  claim(
+    'consensus-loss-no-writes',
+    'Nothing can be written without a quorum',
+    ({ ConsensusLoss: lost, PartitionHeal: healed }, run) => {
+      if (lost === undefined || healed === undefined) return undefined;
+      const writes = callsBetween(run, lost, healed).filter(({ action }) => action === 'write');
+      const done = writes.filter((write) => isOk(write) && Number(write.returnedAt) < healed).length;
+      return writes.length === 0
+        ? undefined
+        : { measured: `${done} of ${writes.length} writes succeeded before the heal`, holds: done === 0 };
+    },
+  ),
+  claim(
+    'open-circuit-degraded',
+    'With an open circuit, only some requests are served',
+    ({ CircuitOpen: opened, LoadRebalance: shifted }, run) => {
+      if (opened === undefined || shifted === undefined) return undefined;
+      const reads = callsBetween(run, opened, shifted).filter(({ action }) => action === 'read');
+      return {
+        measured: `between the first circuit opening and the rebalance, ${percent(shareOf(reads, isOk))} of ${reads.length} reads succeeded and the breaker rejected ${percent(shareOf(reads, isRejectedByBreaker))}`,
+        holds: reads.some(isOk) && reads.some(isRejectedByBreaker),
+      };
+    },
+  ),
 ];

@@ -13,7 +13,7 @@ const isForHealthy = ({ faults }: History, { input }: Operation): boolean =>
   !faults.some(({ nemesis, nodes }) => nemesis === 'dependency' && nodes.includes(String(field(input, 'to'))));
 
 export const queueOrReject: Resolution = {
-  quote: 'Recovery: Queue or reject',
+  quote: 'Let calls wait briefly for a full pool, then refuse them',
   about: 'each service gets its own pool with a short queue, and calls are rejected when it is full',
   act: changeSettings({ isPartitioned: true, isBounded: true, returnsPermits: true }, 'caller'),
   recoveredAt: (history, since) =>
@@ -23,7 +23,7 @@ export const queueOrReject: Resolution = {
 /** Fires on the symptoms of pool exhaustion that an operator can see, whatever the cause. */
 export const exhausted: Signal = {
   name: 'exhausted-pools',
-  quote: 'Pool exhaustion',
+  quote: 'Permits run out, or calls pile up waiting for one',
   fires({ header, observations }) {
     const { poolSize, queueLength } = readSettings(reference, header.variant);
     const services = header.nodes.length - 1;
@@ -41,7 +41,7 @@ export const exhausted: Signal = {
 
 export const completeIsolation: Claim = {
   id: 'bulkhead/isolation-complete',
-  quote: 'Isolation: Complete between pools',
+  quote: 'A full pool has no effect on the other pools',
   measure({ fixed }) {
     const fault = fixed?.faults.find(({ nemesis, skipped }) => nemesis === 'dependency' && skipped === undefined);
     if (fixed === undefined || fault === undefined) return undefined;

@@ -14,21 +14,21 @@ const command = (role: string, body: JsonObject): Resolution['act'] => ({
 });
 
 export const lockBasedRefresh: Resolution = {
-  quote: 'Lock-based cache refresh',
+  quote: 'Let only the holder of a lock reload a key',
   about: "frontends and caches switch to the specification's `get_with_lock`",
   act: changeSettings({ refresh: 'document' }),
   recoveredAt: wellAgain(answeredWithin(reference.timeoutMs)),
 };
 
 export const warming: Resolution = {
-  quote: 'Recovery: Cache warming, Jittered expiry',
-  about: 'frontends reload every key that they have served',
+  quote: 'Reload the cached keys from the store',
+  about: 'frontends reload every key once (no lasting help, because the bug makes values stale again)',
   act: command('front', { warm: true }),
   recoveredAt: freshAgain,
 };
 
 export const moreMemory: Resolution = {
-  quote: 'Increase memory allocation',
+  quote: 'Give the cache more memory',
   about: 'each cache node gets ten times the capacity',
   act: command('cache', { change: { capacity: 300 } }),
   recoveredAt: wellAgain((operation) => {
@@ -38,7 +38,7 @@ export const moreMemory: Resolution = {
 };
 
 export const nearCache: Resolution = {
-  quote: 'Implement client-side caching for hot data',
+  quote: 'Keep copies of hot values close to the readers',
   about: 'frontends cache responses for one second',
   act: command('front', { change: { edgeMs: 1000 } }),
   recoveredAt: wellAgain(answeredWithin(100)),
@@ -65,7 +65,7 @@ const tiers = [
 
 export const typicalHitRate: Claim = {
   id: 'cache/hit-rate-typical',
-  quote: 'Hit Rate: 80-95% typical',
+  quote: 'A cache usually serves 80% to 95% of reads',
   measure({ fixed }) {
     const all = fixed === undefined ? [] : readersOf(fixed, 2e9);
     if (all.length === 0) return undefined;
@@ -79,7 +79,7 @@ export const typicalHitRate: Claim = {
 
 export const tierLatency: Claim = {
   id: 'cache/latency-by-tier',
-  quote: 'Latency: <1ms L1, <10ms L2, <50ms L3',
+  quote: 'The three cache tiers answer within 1 ms, 10 ms and 50 ms',
   measure({ fixed }) {
     // Simulated delays are random draws, so they cannot confirm a latency claim.
     if (fixed === undefined || fixed.header.world === 'sim') return undefined;
@@ -100,7 +100,7 @@ export const tierLatency: Claim = {
 /** Measured in any run that uses the specification's code, whether as a flaw or as a control. */
 export const getWithLock: Claim = {
   id: 'cache/stampede-lock-code',
-  quote: 'Another process is refreshing, wait briefly',
+  quote: 'The `get_with_lock` example prevents a stampede',
   measure({ flawed, fixed }) {
     const run = [flawed, fixed].find((history) => field(history?.header.variant ?? null, 'refresh') === 'document');
     if (run === undefined) return undefined;

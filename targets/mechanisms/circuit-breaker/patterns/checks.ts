@@ -140,7 +140,7 @@ export const protection: Checker = rates({
 });
 
 /**
- * "Response Time: Immediate when open". A rejection must be faster than a successful call. Each rejection is compared
+ * An open circuit rejects without delay. A rejection must be faster than a successful call. Each rejection is compared
  * with the same caller's nearest successful call rather than with a fixed limit, because a busy host delays both.
  */
 export const fastFail: Checker = rates({

@@ -5,7 +5,7 @@ import { numberField } from '../../parts/fields.ts';
 
 export const answersAtOnce: Claim = {
   id: 'circuit-breaker/response-immediate',
-  quote: 'Response Time: Immediate when open',
+  quote: 'An open circuit rejects calls without delay',
   measure({ fixed }) {
     const operations = fixed?.operations ?? [];
     const took = (outcome: string): readonly number[] =>
@@ -22,7 +22,7 @@ export const answersAtOnce: Claim = {
 
 export const overhead: Claim = {
   id: 'circuit-breaker/added-latency',
-  quote: 'Circuit Breaker: +0-1ms',
+  quote: 'A breaker adds at most 1 ms to a call',
   measure({ fixed }) {
     // In the simulator handlers take no time.
     if (fixed === undefined || fixed.header.world === 'sim') return undefined;

@@ -1,6 +1,5 @@
 /**
- * Alerts based on the nodes' metrics and inspections, as an operator would see them, never on client outcomes. Section
- * M9 of the specification has no detection line, so each signal quotes the table line that it watches.
+ * Alerts based on the nodes' metrics and inspections, as an operator would see them, never on client outcomes.
  *
  * `open-on-healthy` uses the dependencies' metrics rather than the breakers', because a breaker that counts 4xx
  * responses as failures reports a high failure rate itself.
@@ -43,7 +42,7 @@ function circuitsOf(history: History): readonly (readonly Circuit[])[] {
 
 export const openOnHealthy = defineSignal({
   name: 'open-on-healthy',
-  quote: 'Failure Mode: False positives',
+  quote: 'A circuit opens although its dependency is healthy',
   fires(history) {
     const settings = expectedSettings(history);
     let first: { readonly at: Nanos; readonly because: string } | undefined;
@@ -113,7 +112,7 @@ const metric = (observation: Observation | undefined, name: string): number => o
 
 export const neverTried = defineSignal({
   name: 'never-tried',
-  quote: 'Requires: FailureThreshold, ResetTimeout',
+  quote: 'A circuit stays open well past its reset timeout',
   fires(history) {
     const { resetMs }: Settings = expectedSettings(history);
     let first: { readonly at: Nanos; readonly because: string } | undefined;
@@ -133,7 +132,7 @@ export const neverTried = defineSignal({
 
 export const crowdedTrial = defineSignal({
   name: 'crowded-trial',
-  quote: 'Recovery: Gradual re-enable',
+  quote: 'A half-open circuit admits too many trial calls',
   fires(history) {
     const { trialCalls } = expectedSettings(history);
     const sample = history.observations.find(

@@ -16,21 +16,21 @@ const oneLeader: NonNullable<Resolution['recoveredAt']> = ({ observations }, sin
 };
 
 export const healing: Resolution = {
-  quote: 'Network healing restores single leader',
+  quote: 'End the partition so that only one leader remains',
   about: 'all faults are healed',
   act: 'heal',
   recoveredAt: oneLeader,
 };
 
 export const longerTimeouts: Resolution = {
-  quote: 'Tune election timeouts (increase for stability)',
+  quote: 'Make followers wait longer before they start an election',
   about: 'election timeouts are drawn from 900 to 1800 ms',
   act: changeSettings({ electionTimeoutMs: 900, randomizedTimeouts: true }),
   recoveredAt: oneLeader,
 };
 
 export const moreSnapshots: Resolution = {
-  quote: 'Increase snapshot frequency',
+  quote: 'Take snapshots more often',
   about: 'snapshots are enabled',
   flaws: ['never-compacts'],
   act: changeSettings({ compaction: true }),
@@ -47,7 +47,7 @@ export const moreSnapshots: Resolution = {
 
 export const decisionLatency: Claim = {
   id: 'consensus/decision-latency',
-  quote: 'Latency: 5-50ms per decision',
+  quote: 'A commit takes 5 to 50 ms',
   measure({ fixed }) {
     // Simulated delays are random draws, so they cannot confirm a latency claim.
     if (fixed?.header.world === 'sim') return undefined;
@@ -64,7 +64,7 @@ export const decisionLatency: Claim = {
 /** The only fault in this scenario is network jitter, so every election after the first is unnecessary. */
 export const templateTimeouts: Claim = {
   id: 'templates/partition-election-timeout',
-  quote: 'election_timeout: 150ms',
+  quote: 'An election timeout of 150 ms keeps the leader stable',
   measure({ flawed, fixed }) {
     if (flawed?.header.variant.electionTimeoutMs !== 150 || fixed === undefined) return undefined;
     const [short, long] = [flawed, fixed].map((history) => electionTimes(history).length) as [number, number];

@@ -24,12 +24,15 @@ export const electionStormPattern = definePattern({
   id: 'consensus/election-storm',
   title: 'Leader Election Storms',
   card: {
-    section: 'M5: Consensus (P5), Common Failure Patterns, 2',
-    symptoms: 'Frequent leader changes, high latency',
-    causes: 'Network instability, resource contention, clock skew',
-    detection: 'High election frequency, latency spikes',
-    resolution:
-      'Tune election timeouts (increase for stability); Fix network issues; Add randomization to election timeouts',
+    section: 'Mechanism Specifications, M5: Consensus (P5), Common Failure Patterns, 2',
+    symptoms:
+      'The term number climbs quickly, leadership keeps changing or no node wins, and requests stall during each election.',
+    causes:
+      "Identical election timeouts split the vote, a rejoining node deposes the leader with a higher term, or the timeout is shorter than the network's jitter.",
+    detection: 'Alert on the number of elections within a few seconds. A single failover needs only one or two.',
+    prevention:
+      'Randomize election timeouts, enable pre-vote, and set the timeout well above the slowest heartbeat round trip.',
+    resolution: 'Raise and randomize the election timeout on all nodes.',
     ...recoveryTimes,
   },
   resolution: longerTimeouts,

@@ -55,11 +55,17 @@ export const logCompactionPattern = definePattern({
   id: 'consensus/log-compaction',
   title: 'Log Compaction Issues',
   card: {
-    section: 'M5: Consensus (P5), Common Failure Patterns, 3',
-    symptoms: 'Disk space growth, memory pressure',
-    causes: 'Failed snapshots, high write rate',
-    detection: 'Monitor disk usage, snapshot frequency',
-    resolution: 'Reduce snapshot threshold; Increase snapshot frequency; Monitor and alert on disk usage',
+    section: 'Mechanism Specifications, M5: Consensus (P5), Common Failure Patterns, 3',
+    symptoms:
+      'The Raft log grows until the disk fills, or after a restart nodes crash, apply a write twice or revert to an old membership.',
+    causes:
+      'Snapshots are never taken, the log is truncated before the snapshot is durable, or the snapshot omits client sessions or the membership.',
+    detection:
+      'Track log size and the index of the last snapshot. After a restart, check that the log starts right after the snapshot and that sessions and members are unchanged.',
+    prevention:
+      'Take snapshots at a log size threshold, include sessions and membership in them, and sync the snapshot before truncating the log.',
+    resolution:
+      'If the log is merely too large, enable snapshots or take them more often. That does not repair an incomplete snapshot.',
     ...recoveryTimes,
   },
   resolution: moreSnapshots,

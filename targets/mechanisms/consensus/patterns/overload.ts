@@ -12,10 +12,14 @@ export const overloadPattern = definePattern({
   id: 'consensus/overload',
   title: 'Overload',
   card: {
-    section: 'M5: Consensus (P5), Common Failure Patterns, 2',
-    symptoms: 'Frequent leader changes, high latency',
-    causes: 'Network instability, resource contention, clock skew',
-    detection: 'High election frequency, latency spikes',
+    section: 'Mechanism Specifications, M5: Consensus (P5), Common Failure Patterns, 2',
+    symptoms:
+      'During a traffic surge the cluster holds repeated elections, although no node has failed and the network is healthy.',
+    causes:
+      "The leader's request queue is unbounded and heartbeats wait behind it, so followers time out and start elections.",
+    detection: "Watch the leader's queue length. It rises before the elections begin.",
+    prevention:
+      'Limit the request queue and reject the excess, so that the queueing delay stays far below the election timeout.',
     ...recoveryTimes,
   },
   worlds: ['sim', 'docker'],
@@ -42,7 +46,7 @@ export const overloadPattern = definePattern({
         settings: { requestMs: 30, mostWaiting: 4, ...dockerTimeouts },
         faults: [{ nemesis: 'overload', options: { factor: 10 }, first: seconds(2), lasts: seconds(7) }],
       },
-      signal: above('requests wait', 'High election frequency, latency spikes', {
+      signal: above('requests wait', 'Requests queue up at the leader', {
         metric: 'consensus_waiting',
         limit: 50,
         what: 'requests and messages waited',

@@ -7,12 +7,15 @@ export const quorumLossPattern = definePattern({
   id: 'consensus/quorum-loss',
   title: 'Loss of quorum',
   card: {
-    section:
-      'M5: Consensus (P5), Core Specification and Daily Operations; the document has no failure pattern of this name',
-    symptoms: 'Failure Mode: Loss of quorum, Split brain, Leader flapping',
-    detection: 'Validate quorum health across all nodes',
-    prevention: 'Requires: MajorityQuorum, StableStorage. Availability: N/2+1 nodes required',
-    resolution: 'Recovery: Wait for quorum, Force reconfigure',
+    section: 'Mechanism Specifications, M5: Consensus (P5), Core Specification and Daily Operations',
+    symptoms:
+      'The cluster keeps accepting writes while most nodes are down, and those writes are gone once the other nodes return.',
+    causes:
+      'The leader counts a majority of the nodes that it can reach instead of all members, so it commits entries that only it has.',
+    detection: 'Alert if the commit index advances while fewer than a majority of members respond.',
+    prevention: 'Always compute the quorum from the configured membership. Without a majority, writes must fail.',
+    resolution:
+      'Bring a majority of the members back. Forcing a smaller membership restores service but can discard committed writes.',
     ...recoveryTimes,
   },
   worlds: ['sim', 'docker'],

@@ -9,9 +9,9 @@ import type { History, Json, Nanos, NodeId, Observation } from '../../../../harn
 import { roundsOf, leadersAtOnce as twoLeaders } from '../../parts/leaders.ts';
 import { logLimit } from './log-growth.ts';
 
-const splitBrainDetection = 'Monitor term numbers, track multiple leaders';
-const stormDetection = 'High election frequency, latency spikes';
-const compactionDetection = 'Monitor disk usage, snapshot frequency';
+const splitBrainDetection = "The nodes' terms and roles show conflicting leaders";
+const stormDetection = 'Elections follow each other in quick succession';
+const compactionDetection = 'A log or its snapshot is not as expected after compaction';
 
 /** Fires if two nodes were leader in the same term. */
 export const leadersOfOneTerm = defineSignal({
@@ -184,7 +184,7 @@ export const diskUsage = defineSignal({
 /** Fires if the commit index advances after a majority has been unreachable for long enough to notice. */
 export const commitsWithoutQuorum = defineSignal({
   name: 'commits without a quorum',
-  quote: 'Validate quorum health across all nodes',
+  quote: 'Commits continue although a majority is unreachable',
   fires(history) {
     const { nodes } = history.header;
     const majority = Math.floor(nodes.length / 2) + 1;
@@ -213,7 +213,7 @@ export const commitsWithoutQuorum = defineSignal({
 /** Fires if a leader's log ends before an index that was already committed. */
 export const leaderLacksCommitted = defineSignal({
   name: 'leader lacks committed entries',
-  quote: 'consensus_applied_index',
+  quote: "A leader's log ends before the committed index",
   fires(history) {
     let highest = 0;
     let committedBy = '';

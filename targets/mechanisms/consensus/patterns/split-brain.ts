@@ -14,12 +14,17 @@ export const splitBrainPattern = definePattern({
   id: 'consensus/split-brain',
   title: 'Split-Brain During Network Partitions',
   card: {
-    section: 'M5: Consensus (P5), Common Failure Patterns, 1',
-    symptoms: 'Multiple leaders, inconsistent state',
-    causes: 'Network partitions, asymmetric failures',
-    detection: 'Monitor term numbers, track multiple leaders',
-    prevention: 'Proper quorum sizing (2f+1 for f failures)',
-    resolution: 'Network healing restores single leader',
+    section: 'Mechanism Specifications, M5: Consensus (P5), Common Failure Patterns, 1',
+    symptoms:
+      'Two nodes act as leader during a partition. Clients on one side read old values or see acknowledged writes disappear.',
+    causes:
+      'A Raft safety rule is missing: votes are not persisted, quorums do not overlap, old-term entries are committed by counting replicas, or a deposed leader still serves reads.',
+    detection:
+      "Collect each node's role and term. Alert on two leaders in one term, or on a former leader that does not step down within about an election timeout.",
+    prevention:
+      'Require a strict majority, persist the term and vote before replying, change one member at a time, and confirm leadership before each read.',
+    resolution:
+      'Heal the partition so that the older leader steps down. Writes that only it acknowledged are not recovered.',
     ...recoveryTimes,
   },
   resolution: healing,

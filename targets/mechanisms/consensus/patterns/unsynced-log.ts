@@ -24,11 +24,15 @@ export const unsyncedLogPattern = definePattern({
   title: 'Acknowledgement before sync',
   card: {
     section:
-      'M5: Consensus (P5), Core Specification, Monitoring Metrics, Disaster Recovery 2; the document has no failure pattern of this name',
-    symptoms: 'Failure Mode: Loss of quorum, Split brain, Leader flapping',
-    detection: 'Monitoring Metrics: consensus_applied_index',
-    prevention: 'Requires: MajorityQuorum, StableStorage',
-    resolution: 'Majority Failure: Restore from snapshot + WAL replay',
+      'Mechanism Specifications, M5: Consensus (P5), Core Specification, Monitoring Metrics, Disaster Recovery 2',
+    symptoms:
+      'After a power failure of the whole cluster, it elects a leader and looks healthy, but the latest committed writes are missing.',
+    causes:
+      'Replicas acknowledge log entries that are still in the page cache, so a majority can lose the same entries at once.',
+    detection: "Compare the new leader's last log index with the highest commit index recorded before the outage.",
+    prevention:
+      'Sync each entry to disk before acknowledging it. Test with power failures, because killing a process leaves the page cache intact.',
+    resolution: "The lost entries are on no replica's disk, so they must be written again from their source.",
     ...recoveryTimes,
   },
   worlds: ['sim', 'docker'],

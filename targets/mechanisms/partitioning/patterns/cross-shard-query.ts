@@ -27,12 +27,15 @@ export const crossShard = definePattern({
   id: 'partitioning/cross-shard-query',
   title: 'Cross-Shard Queries',
   card: {
-    section: 'M1: Partitioning (P1), Common Failure Patterns, 3',
-    symptoms: 'High latency for queries spanning multiple partitions',
-    causes: 'Poor data modeling, lack of denormalization',
-    detection: 'Query analysis showing scatter-gather patterns',
+    section: 'Mechanism Specifications, M1: Partitioning (P1), Common Failure Patterns, 3',
+    symptoms: 'Queries that span shards are as slow as the slowest shard, or return totals that never existed.',
+    causes:
+      'Related keys are scattered by their hashes, and each shard is read at a different moment, so a query can see half of a transfer.',
+    detection:
+      'Track the number of shards per query together with its latency, and check invariants such as a constant total.',
+    prevention: 'Place keys that are queried together on one shard, and read all shards at one snapshot timestamp.',
     resolution:
-      'Denormalize data for common access patterns; Implement read replicas with different partitioning; Use materialized views',
+      'Move the keys of the frequent queries to one shard. This fixes their latency, but other cross-shard queries still need a snapshot.',
     ...recovery,
   },
   resolution: colocateKeys,

@@ -78,9 +78,13 @@ export const gossipStorm = definePattern({
   id: 'partitioning/gossip-storm',
   title: 'Gossip storm',
   card: {
-    section: "M1: Partitioning (P1), Uber's Ringpop; the document has no failure pattern of this name",
-    symptoms: 'gossip storm caused 15min degradation at 10M req/s',
-    prevention: 'Added gossip rate limiting, batching updates',
+    section: "Mechanism Specifications, M1: Partitioning (P1), Uber's Ringpop",
+    symptoms: 'When several nodes fail, membership traffic surges among all remaining nodes.',
+    causes:
+      'Each node broadcasts its whole member list whenever it learns of a change, so traffic grows with the square of the cluster size.',
+    detection: 'Track membership messages per node per second. The rate should stay nearly constant when nodes fail.',
+    prevention:
+      'Attach batches of updates to the periodic probes, so that each node sends a bounded number of messages per period.',
   },
   worlds: ['sim', 'docker'],
   flaws: [

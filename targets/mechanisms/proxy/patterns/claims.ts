@@ -15,7 +15,7 @@ const change = (quote: string, about: string, settings: JsonObject): Resolution 
 });
 
 export const longerIntervals: Resolution = {
-  ...change('Increase health check intervals', 'backends are checked once a second', { checkEveryMs: 1000 }),
+  ...change('Check backends less often', 'backends are checked once a second', { checkEveryMs: 1000 }),
   /** The time from which requests succeed and no backend changes state twice within a second. */
   recoveredAt(history, since) {
     const served = servedAgain(history, since);
@@ -26,14 +26,14 @@ export const longerIntervals: Resolution = {
   },
 };
 export const queuesAndSheds = change(
-  'Add request queuing and load shedding',
+  'Bound the queue and reject excess requests',
   'the proxy sheds requests that no backend has room for, and uses all backends if most appear down',
   { sheds: true, hasFloor: true },
 );
-export const sessionCaching = change('Enable SSL session caching', 'clients resume their sessions', {
+export const sessionCaching = change('Let clients resume TLS sessions', 'clients resume their sessions', {
   resumesSessions: true,
 });
-export const scaling = change('Recovery: Proxy scaling', 'sessions are spread over two more proxies', {
+export const scaling = change('Run more proxies', 'sessions are spread over two more proxies', {
   scalesOut: true,
 });
 
@@ -55,8 +55,10 @@ const changesOf = ({ events }: History): readonly Change[] =>
 /** The time for the proxy to mark a killed backend down, and to mark it up after its restart. */
 export const detectionTime: Claim = {
   id: 'proxy/haproxy-check-fall',
-  quote: 'server api1 10.0.1.10:8080 check inter 2000 fall 3 rise 2',
+  quote: 'With a check every 2 s and three failures required, a dead backend is detected within 10 s',
   measure({ fixed }) {
+    // A simulated time cannot confirm a figure for a real system.
+    if (fixed?.header.world === 'sim') return undefined;
     if (fixed === undefined || numberField(fixed.header.variant, 'checkEveryMs', 0) !== 2000) return undefined;
     const kill = fixed.faults.find(({ nemesis, skipped }) => nemesis === 'kill' && skipped === undefined);
     if (kill === undefined) return undefined;
@@ -67,7 +69,7 @@ export const detectionTime: Claim = {
     if (down === undefined || up === undefined) return undefined;
     const calls = fixed.operations.filter(({ calledAt }) => calledAt >= from && calledAt < down.at);
     const failed = calls.filter(({ completion }) => completion.type !== 'ok').length;
-    const measured = `a dead backend was marked down after ${formatDuration(down.at - from)}, and up ${formatDuration(up.at - until)} after its restart; ${failed} of ${calls.length} requests failed before it was marked down (specified detection time: 1-10s)`;
+    const measured = `a dead backend was marked down after ${formatDuration(down.at - from)}, and up ${formatDuration(up.at - until)} after its restart; ${failed} of ${calls.length} requests failed before it was marked down`;
     return { measured, holds: down.at - from <= 10e9 };
   },
 };
@@ -75,7 +77,7 @@ export const detectionTime: Claim = {
 /** Three failures among many requests eject a backend for longer than the fault lasted. */
 export const maxFails: Claim = {
   id: 'proxy/nginx-max-fails',
-  quote: 'server 10.0.1.10:8080 max_fails=3 fail_timeout=30s',
+  quote: 'Ejecting a backend for 30 s after three failures keeps the service available',
   measure({ flawed }) {
     if (flawed === undefined || numberField(flawed.header.variant, 'maxFails', 0) === 0) return undefined;
     const [fault] = flawed.faults;
@@ -92,7 +94,7 @@ export const maxFails: Claim = {
 
 export const addedLatency: Claim = {
   id: 'proxy/added-latency',
-  quote: 'Added Latency: +1-5ms',
+  quote: 'A proxy adds 1 to 5 ms to a request',
   measure({ fixed }) {
     // Simulated delays are random draws, so they cannot confirm a latency claim.
     if (fixed === undefined || fixed.header.world === 'sim') return undefined;

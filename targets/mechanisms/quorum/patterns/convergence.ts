@@ -13,17 +13,18 @@ import { often, within } from '../../parts/scenario.ts';
 import { protocolControl } from './protocol-controls.ts';
 import { dockerTimeouts, mixedFaults, sets } from './scenario.ts';
 
-const card = {
-  section: 'M6: Quorum (P6), Specification; the document has no failure pattern of this name',
-  symptoms: 'Failure Mode: Insufficient replicas',
-  prevention: 'Requires: VectorClocks, ReadRepair',
-  resolution: 'Recovery: Hinted handoff',
-};
-
 export const lostUpdate = definePattern({
   id: 'quorum/lost-update',
   title: 'Lost concurrent writes',
-  card,
+  card: {
+    section: 'Mechanism Specifications, M6: Quorum (P6)',
+    symptoms: 'Two clients update the same key concurrently and both succeed, but only one of the updates survives.',
+    causes:
+      'Replicas resolve conflicts by keeping the latest write, so they discard concurrent writes, such as those from the other side of a partition.',
+    detection:
+      'Count the conflicts that replicas resolve, and check after a partition that every acknowledged update is still present.',
+    prevention: 'Track causality with version vectors, keep concurrent versions, and merge them on read.',
+  },
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({
@@ -76,7 +77,7 @@ function* divergences(
 
 const treeMismatch = defineSignal({
   name: 'Merkle tree mismatch',
-  quote: 'Insufficient replicas',
+  quote: 'Replicas hold different data for longer than any outage',
   fires(history) {
     for (const { at, since = at, nodeNames } of divergences(history))
       if (at - since > tolerated)
@@ -86,7 +87,7 @@ const treeMismatch = defineSignal({
 });
 
 const enableAntiEntropy: Resolution = {
-  quote: 'Hinted handoff',
+  quote: 'Deliver the missed writes to the lagging replicas',
   about: 'enable anti-entropy, because lost hints cannot be handed off',
   act: changeSettings({ compares: true }),
   recoveredAt: (history, from) =>
@@ -128,7 +129,16 @@ const converged = inCalm(
 export const divergence = definePattern({
   id: 'quorum/divergence',
   title: 'Replicas that never catch up',
-  card,
+  card: {
+    section: 'Mechanism Specifications, M6: Quorum (P6)',
+    symptoms: 'Long after an outage has ended, the value of a key depends on which replica answers.',
+    causes:
+      'The hints for an unreachable replica were lost in a restart, and no background process repairs keys that are never written again.',
+    detection:
+      'Compare Merkle tree roots or checksums between replicas, and alert on a difference that outlasts the outage.',
+    prevention: 'Store hints on disk, and run anti-entropy repair regularly.',
+    resolution: 'Run anti-entropy repair. Hinted handoff cannot help, because the hints are gone.',
+  },
   resolution: enableAntiEntropy,
   worlds: ['sim', 'docker'],
   flaws: [

@@ -10,10 +10,14 @@ export const insufficientReplicas = definePattern({
   id: 'quorum/insufficient-replicas',
   title: 'Insufficient replicas',
   card: {
-    section: 'M6: Quorum (P6), Specification',
-    symptoms: 'Failure Mode: Insufficient replicas',
-    prevention: 'Formula: W + R > N ensures overlap; Requires: VectorClocks, ReadRepair',
-    resolution: 'Recovery: Hinted handoff',
+    section: 'Mechanism Specifications, M6: Quorum (P6)',
+    symptoms: 'A read misses an acknowledged write, or returns an older value than the previous read.',
+    causes:
+      'Read and write quorums do not overlap (R + W <= N), a read returns a partial write without completing it, or skewed clocks order the versions.',
+    detection:
+      'Check the configured N, R and W, monitor clock offsets, and run a probe that writes a key and reads it through another node.',
+    prevention:
+      'Choose R + W > N, write a value back to W replicas before returning it, and order versions by counters instead of wall clocks.',
   },
   worlds: ['sim', 'docker'],
   flaws: [

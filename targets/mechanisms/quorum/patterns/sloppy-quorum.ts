@@ -19,7 +19,7 @@ function missedWrites({ operations }: History): number {
 
 const overlap: Claim = {
   id: 'quorum/overlap-formula',
-  quote: 'W + R > N ensures overlap',
+  quote: 'If R + W > N, every read reaches a replica with the latest write',
   measure({ flawed, fixed }) {
     if (flawed === undefined || fixed === undefined) return undefined;
     const [sloppy, strict] = [missedWrites(flawed), missedWrites(fixed)];
@@ -32,10 +32,14 @@ export const sloppyQuorum = definePattern({
   id: 'quorum/sloppy-quorum',
   title: 'Sloppy quorum mistaken for a strict one',
   card: {
-    section: 'M6: Quorum (P6), Specification; the document has no failure pattern of this name',
-    symptoms: 'Failure Mode: Insufficient replicas',
-    prevention: 'Formula: W + R > N ensures overlap',
-    resolution: 'Recovery: Hinted handoff',
+    section: 'Mechanism Specifications, M6: Quorum (P6)',
+    symptoms: 'During a partition, reads miss acknowledged writes although R + W > N.',
+    causes:
+      'Stand-in nodes that only hold a hint count towards the write quorum, so it need not overlap with the replicas that a read asks.',
+    detection:
+      'Count writes that were acknowledged with the help of hints. Reads of those keys can be stale until the hints are delivered.',
+    prevention:
+      "If reads must see the latest write, count only the key's own replicas, and accept that writes fail when too few are reachable.",
   },
   claims: [overlap],
   worlds: ['sim', 'docker'],

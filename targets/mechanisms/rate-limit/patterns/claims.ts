@@ -6,7 +6,7 @@ import { wellAgain } from '../../parts/recovery.ts';
 const isBursty = (user: string | undefined): boolean => user === 'eager';
 
 export const quotaRefresh: Resolution = {
-  quote: 'Recovery: Quota refresh',
+  quote: "Reset every user's quota",
   about: 'all limits are reset',
   act: { nemesis: 'operator', options: { command: { refresh: true } } },
   recoveredAt: wellAgain(({ key, completion }) => (isBursty(key) ? undefined : completion.type === 'ok')),
@@ -14,7 +14,7 @@ export const quotaRefresh: Resolution = {
 
 export const fairSharing: Claim = {
   id: 'rate-limit/provides-fair-sharing',
-  quote: 'Provides: FlowControl, FairSharing',
+  quote: 'A heavy user is limited without affecting the others',
   measure({ fixed }) {
     if (fixed === undefined) return undefined;
     const shareOf = (eager: boolean): number => {

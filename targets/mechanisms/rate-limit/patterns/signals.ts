@@ -1,7 +1,4 @@
-/**
- * Alerts based on the limiters' per-user counters. Section M15 of the specification has no detection line, so each
- * signal quotes the table line that it watches.
- */
+/** Alerts based on the limiters' per-user counters. */
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import type { Signal } from '../../../../harness/core/model/target.ts';
 import type { History, Json, Nanos, NodeId } from '../../../../harness/core/model/types.ts';
@@ -59,7 +56,7 @@ function increase(before: Round, now: Round, user: string): Counts {
 /** Fires if a user is rejected after making fewer requests than the burst size in a full refill period. */
 export const refusedModestUsers: Signal = {
   name: 'refused-modest-users',
-  quote: 'False limiting',
+  quote: 'A user below the limit is rejected',
   fires(history) {
     const rate = numberField(history.header.variant, 'rate', reference.rate);
     const rounds = roundsOf(history);
@@ -84,7 +81,7 @@ export const refusedModestUsers: Signal = {
 
 export const admittedTooMany: Signal = {
   name: 'admitted-too-many',
-  quote: 'FlowControl',
+  quote: 'A user is admitted more often than the limit allows',
   fires(history) {
     const rate = numberField(history.header.variant, 'rate', reference.rate);
     const rounds = roundsOf(history);

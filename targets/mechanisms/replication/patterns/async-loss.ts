@@ -31,8 +31,10 @@ const medianWriteMs = (history: History | undefined): number | undefined =>
 
 const addedLatency: Claim = {
   id: 'replication/latency-same-dc',
-  quote: 'Same-DC: +2ms',
+  quote: 'Replication within a data centre adds 2 ms to a write',
   measure({ flawed, fixed }) {
+    // Simulated delays are random draws, so they cannot confirm a latency claim.
+    if (fixed?.header.world === 'sim') return undefined;
     const [asynchronous, semi] = [medianWriteMs(flawed), medianWriteMs(fixed)];
     if (asynchronous === undefined || semi === undefined) return undefined;
     const measured = `median write latency is ${semi.toFixed(1)} ms with semi-synchronous replication and ${asynchronous.toFixed(1)} ms with asynchronous replication`;
@@ -44,11 +46,14 @@ export const asyncLoss = definePattern({
   id: 'replication/async-loss',
   title: 'Writes lost with the primary',
   card: {
-    section:
-      'M2: Replication (P2), Core Specification, and Failure Recovery Times; the document has no failure pattern of this name',
-    symptoms: 'Low (async)',
-    prevention: 'Configurable (sync/async)',
-    resolution: 'Recovery: Leader election',
+    section: 'Mechanism Specifications, M2: Replication (P2), Core Specification and Failure Recovery Times',
+    symptoms: 'After a failover, the last writes that the old primary acknowledged are missing.',
+    causes:
+      'The primary acknowledges a write before any replica has it. If it is isolated, it keeps doing so until its lease expires.',
+    detection:
+      'Track how many acknowledged entries no replica has yet. That is what a failover would lose at this moment.',
+    prevention: 'Wait for at least one replica before acknowledging, and promote the replica with the most recent log.',
+    resolution: "Save the old primary's log before it rejoins, because it holds the only copy of the missing writes.",
     ...recoveryTimes,
   },
   claims: [addedLatency],

@@ -4,7 +4,7 @@ import type { Resolution } from '../../../../harness/core/model/target.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { nearReads, nearReadsInDocker, recoveryTimes } from './scenario.ts';
 
-const detection = 'Monitor `seconds_behind_master` (MySQL) or `pg_stat_replication.replay_lag` (PostgreSQL)';
+const detection = 'A replica serves reads while it is far behind the primary';
 
 const lagOf = (metrics: Readonly<Record<string, number>>): number => metrics.replication_lag_seconds ?? 0;
 
@@ -23,7 +23,7 @@ const replicationLag = defineSignal({
 });
 
 const rotation: Resolution = {
-  quote: 'Implement read replica rotation',
+  quote: 'Stop reading from replicas that lag',
   about: 'take lagging replicas out of rotation and redirect their clients to the primary',
   act: { nemesis: 'operator', options: { command: { lagAware: true } } },
   recoveredAt: ({ observations }, since) => {
@@ -36,11 +36,14 @@ export const lagSpike = definePattern({
   id: 'replication/lag-spike',
   title: 'Replication Lag Spikes',
   card: {
-    section: 'M2: Replication (P2), Common Failure Patterns, 1',
-    symptoms: 'Read replicas falling behind primary',
-    causes: 'Large transactions, network issues, resource contention',
-    detection,
-    resolution: 'Scale replica resources; Optimize slow queries; Implement read replica rotation',
+    section: 'Mechanism Specifications, M2: Replication (P2), Common Failure Patterns, 1',
+    symptoms: 'Reads from a replica return data that is seconds old, and users do not see their own writes.',
+    causes: 'The replica has fallen behind, here because it is cut off from the primary, but it keeps serving reads.',
+    detection:
+      'Alert on replica lag. Measure it with a heartbeat from the primary, because a disconnected replica does not know what it is missing.',
+    prevention:
+      'Let a replica refuse reads when it lags too far, or has not reached the position that the client has already seen.',
+    resolution: 'Take the lagging replica out of rotation and send its reads to the primary.',
     ...recoveryTimes,
   },
   resolution: rotation,

@@ -32,12 +32,12 @@ function* mismatches(history: History): Iterable<{ readonly at: Nanos; readonly 
 
 const checksumMismatch = defineSignal({
   name: 'checksum mismatch',
-  quote: 'Checksum mismatches, query result differences',
+  quote: 'Two nodes have different tables at the same log position',
   fires: (history) => [...mismatches(history)][0],
 });
 
 const rebuildReplicas: Resolution = {
-  quote: '`pg_rewind` or rebuild replica',
+  quote: "Recreate the replica's data",
   about: "rebuild each replica's table from the log",
   act: { nemesis: 'operator', options: { command: { rebuild: true } } },
   recoveredAt(history, since) {
@@ -50,11 +50,13 @@ export const replicaDrift = definePattern({
   id: 'replication/replica-drift',
   title: 'Replica Drift',
   card: {
-    section: 'M2: Replication (P2), Common Failure Patterns, 3',
-    symptoms: 'Data inconsistency between primary and replicas',
-    causes: 'Replication errors, network corruption, storage issues',
-    detection: 'Checksum mismatches, query result differences',
-    resolution: 'MySQL: `RESET SLAVE; START SLAVE;`; PostgreSQL: `pg_rewind` or rebuild replica',
+    section: 'Mechanism Specifications, M2: Replication (P2), Common Failure Patterns, 3',
+    symptoms: "A replica reports no lag, but some of its rows differ from the primary's.",
+    causes: 'The replica skipped entries after a restart, or parallel workers applied dependent entries out of order.',
+    detection: 'Compare table checksums between nodes at the same log position.',
+    prevention:
+      "Store the applied position atomically with the data, apply each key's entries in order, and compare checksums regularly.",
+    resolution: "Rebuild the replica's data from the log or from a fresh copy of the primary.",
     ...recoveryTimes,
   },
   resolution: rebuildReplicas,

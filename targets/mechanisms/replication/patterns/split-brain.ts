@@ -19,7 +19,7 @@ const inDocker: Partial<Scenario> = {
 };
 
 const demoteOldPrimaries: Resolution = {
-  quote: 'Manual intervention to designate single primary',
+  quote: 'Have an operator choose one primary',
   about: 'demote all primaries except the newest',
   act: { nemesis: 'operator', options: { target: 'others', command: { follow: true } } },
   /** Recovery is the time from which only one node claims to be primary. */
@@ -35,8 +35,10 @@ const patroniLease = 30;
 
 const failoverTime: Claim = {
   id: 'replication/failover-time',
-  quote: 'Automated with Patroni in 30-60 seconds',
+  quote: 'Patroni fails over within 30 to 60 s',
   measure({ fixed }) {
+    // A simulated time cannot confirm a figure for a real system.
+    if (fixed?.header.world === 'sim') return undefined;
     const partition = fixed?.faults.find(({ skipped }) => skipped === undefined);
     const leader = fixed?.events.find(
       ({ name, at }) => name === 'leader' && partition !== undefined && at > partition.from,
@@ -54,12 +56,13 @@ export const splitBrain = definePattern({
   id: 'replication/split-brain',
   title: 'Split-Brain Scenarios',
   card: {
-    section: 'M2: Replication (P2), Common Failure Patterns, 2',
-    symptoms: "Multiple nodes thinking they're primary",
-    causes: 'Network partitions, failed failover logic',
-    detection: 'Multiple writable instances, conflicting data',
-    prevention: 'Proper consensus for leader election, network monitoring',
-    resolution: 'Manual intervention to designate single primary',
+    section: 'Mechanism Specifications, M2: Replication (P2), Common Failure Patterns, 2',
+    symptoms: "Two nodes accept writes as primary, and one node's writes vanish when the partition heals.",
+    causes: 'The isolated primary is not fenced, or a replica promotes itself after a timeout without a majority vote.',
+    detection: 'Ask every node for its role, and alert if more than one is writable.',
+    prevention:
+      'Promote a replica only by majority vote, and make a primary stop accepting writes when its lease expires.',
+    resolution: 'Demote all primaries except the newest, and reconcile the writes that only they accepted.',
     ...recoveryTimes,
   },
   resolution: demoteOldPrimaries,
@@ -74,7 +77,7 @@ export const splitBrain = definePattern({
       expect: ['two-primaries', 'lost-write'],
       scenario,
       inDocker,
-      signal: leadersAtOnce('Multiple writable instances, conflicting data'),
+      signal: leadersAtOnce('More than one node accepts writes'),
     }),
     defineFlaw({
       name: 'failover-by-timeout',
@@ -83,7 +86,7 @@ export const splitBrain = definePattern({
       expect: ['split-brain', 'two-primaries', 'lost-write'],
       scenario,
       inDocker,
-      signal: leadersAtOnce('Multiple writable instances, conflicting data'),
+      signal: leadersAtOnce('More than one node accepts writes'),
     }),
   ],
   controls: [3, 5].map(protocolControl),

@@ -9,8 +9,8 @@ import { changeSettings } from '../../parts/recovery.ts';
 import { reference } from '../retry.ts';
 
 export const breaker: Resolution = {
-  quote: 'Recovery: Circuit breaker',
-  about: 'attempts go through a circuit breaker',
+  quote: 'Stop the retries with a circuit breaker',
+  about: 'attempts go through a circuit breaker (no help against abandoned attempts that are already queued)',
   act: changeSettings({ hasBreaker: true }, 'caller'),
 };
 
@@ -24,7 +24,7 @@ const setting = ({ header }: History, name: 'maxAttempts' | 'attemptTimeoutMs'):
  */
 export const successFormula: Claim = {
   id: 'retry/success-formula',
-  quote: 'Success Rate: 1-(1-p)^retries',
+  quote: 'A call succeeds with probability 1 − (1 − p)^n, where n counts its retries',
   measure({ fixed }) {
     const [fault] = fixed?.faults ?? [];
     const failing = numberField(fault?.options ?? null, 'failureRate', 0);
@@ -52,7 +52,7 @@ export const successFormula: Claim = {
 
 export const addedLatency: Claim = {
   id: 'retry/added-latency',
-  quote: 'Added Latency: +0-3x timeout',
+  quote: 'Retries delay a call by at most three timeouts',
   measure({ fixed }) {
     if (fixed === undefined) return undefined;
     const timeout = setting(fixed, 'attemptTimeoutMs') * 1e6;

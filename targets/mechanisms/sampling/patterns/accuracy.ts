@@ -1,5 +1,5 @@
 /**
- * Finds the stream size needed for "±1% at 1% sampling". Half of the events are errors, which is the hardest rate to
+ * Finds the stream size needed for a 1% sample to be accurate to 1%. Half of the events are errors, which is the hardest rate to
  * estimate. Sampling is independent of the outcome, so only the sampled events are generated, as 32 random bits at a
  * time.
  */
@@ -57,7 +57,7 @@ function measure(): ReturnType<Claim['measure']> {
 /** Computed once from generated data, independently of any run. */
 export const accuracy: Claim = {
   id: 'sampling/accuracy',
-  quote: 'Accuracy: ±1% at 1% sampling',
+  quote: 'A sample of one event in 100 is accurate to within 1%',
   measure: () => (cached ??= measure()),
 };
 

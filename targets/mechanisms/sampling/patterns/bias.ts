@@ -13,7 +13,7 @@ const tolerated = 0.12;
 /** Compares each estimate with exact counters. */
 export const wrongEstimate: Signal = {
   name: 'wrong-estimate',
-  quote: 'Biased samples',
+  quote: 'An estimate disagrees with the exact counters',
   fires({ observations }) {
     const last = new Map<string, Readonly<Record<string, number>>>();
     for (const { at, node, metrics } of observations) {
@@ -35,7 +35,7 @@ export const wrongEstimate: Signal = {
 };
 
 export const otherRate: Resolution = {
-  quote: 'Recovery: Adjust rate',
+  quote: 'Sample a different share of the events',
   about: 'samples are reset and keep one event in two',
   act: changeSettings({ oneOf: 2, size: 1000 }),
   recoveredAt(history, since) {

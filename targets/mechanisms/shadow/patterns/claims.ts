@@ -6,8 +6,10 @@ import type { History } from '../../../../harness/core/model/types.ts';
 import { answeredWithin, changeSettings, wellAgain } from '../../parts/recovery.ts';
 import { above, portion } from '../../parts/signals.ts';
 
-/** Section M20 of the specification has no detection line, so each signal quotes the table line that it watches. */
-const quotes = { risk: 'Zero to production', divergence: 'Shadow divergence' } as const;
+const quotes = {
+  risk: 'Mirroring affects production',
+  divergence: "The comparison misreports the shadow's responses",
+} as const;
 
 /** The limit tolerates brief stalls, each of which delays all five clients once. */
 export const slowProduction = above('slow-production', quotes.risk, {
@@ -36,7 +38,7 @@ export const unreportedErrors = above('untold-errors', quotes.divergence, {
 });
 
 export const switchedOff: Resolution = {
-  quote: 'Recovery: Disable shadow',
+  quote: 'Stop mirroring traffic',
   about: 'mirroring is disabled',
   act: changeSettings({ copiedShare: 0 }, 'mirror'),
   recoveredAt: wellAgain(answeredWithin(200)),
@@ -47,7 +49,7 @@ const faultIntervals = ({ faults, endedAt }: History): readonly Stretch[] =>
 
 export const noRisk: Claim = {
   id: 'shadow/risk-zero',
-  quote: 'Risk: Zero to production',
+  quote: 'Mirroring cannot harm production',
   measure({ fixed }) {
     if (fixed === undefined) return undefined;
     const intervals = faultIntervals(fixed);
@@ -71,7 +73,7 @@ export const noRisk: Claim = {
 
 export const twofold: Claim = {
   id: 'shadow/overhead-double',
-  quote: 'Overhead: 2x compute for shadow',
+  quote: 'Mirroring doubles the work',
   measure({ fixed }) {
     // If production is under a fault or requests are duplicated, the two do not get the same work.
     if (fixed === undefined || fixed.faults.some(({ nodes }) => nodes.includes('v1'))) return undefined;
