@@ -1,76 +1,171 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import type { ClaimVerdict, JudgedClaim } from '../harness/core/model/claims.ts';
 import type { Finding } from '../harness/core/model/finding.ts';
+import { errorsOf, tallyText } from '../reports/claims.ts';
 import { renderClaims } from '../reports/html/render.ts';
-import { atMost, compared, grows, shrinks } from './comparisons.ts';
-import { counterexample, type Evidence } from './evidence.ts';
+import { atMost, compared, grows, shrinks, swept } from './comparisons.ts';
+import { chapterRows, evaluate, evidenceOf, limitToBasis } from './evaluate.ts';
+import { both, counterexample, type Evidence, illustrated, inconclusive, type Session } from './evidence.ts';
 import type { Gauge } from './gauges.ts';
-import { evidenceOf, mapped } from './judge.ts';
-import { cures, judgedAs, keeps, onContainers, shows } from './patterns.ts';
+import { checked, cures, keeps, onContainers, shows } from './patterns.ts';
 import { type Row, readRows } from './rows.ts';
-import { flawed, loaded } from './setups.ts';
+import { changed, flawed, loaded } from './setups.ts';
 
 const rows = readRows();
-const statusOf = async (evidence: Evidence, stored: readonly Finding[] = []) => (await evidence(stored)).status;
+const rowOf = (id: string) => rows.find((row) => row.id === id) as Row;
+const newSession = (containerRuns: readonly Finding[] = []): Session => ({ containerRuns, results: new Map() });
+const statusOf = async (evidence: Evidence, containerRuns?: readonly Finding[]) =>
+  (await evidence(newSession(containerRuns))).status;
 
-describe('the rows', () => {
-  test('each has a measurement or a reason', () => {
+const setup = loaded('log', { workload: 'kafka', duration: 100_000_000 });
+const seed: Gauge = { what: 'seed', of: ({ header }) => header.seed };
+
+describe('claims.tsv', () => {
+  test('every claim has an experiment or a reason', () => {
     expect(rows).toHaveLength(1340);
     expect(rows.filter(({ isRequired }) => isRequired)).toHaveLength(527);
     expect(rows.filter((row) => evidenceOf(row) === undefined).map(({ id }) => id)).toEqual([]);
   });
 
-  test('a required one gets none by default', () => {
+  test('a required claim gets no default reason', () => {
     expect(evidenceOf({ ...(rows[0] as Row), id: 'log/new', reach: 'yes', isRequired: true })).toBeUndefined();
   });
 
-  test('all evidence is for a row that exists, and no row has two', () => {
-    const open = new Set(rows.map(({ id }) => id));
-    expect(mapped.map(([id]) => id).filter((id) => !open.delete(id))).toEqual([]);
+  test('chapters name only existing claims, each once', () => {
+    const unused = new Set(rows.map(({ id }) => id));
+    expect(chapterRows.map(([id]) => id).filter((id) => !unused.delete(id))).toEqual([]);
+  });
+
+  test.each([
+    'selection/matrix-reads-first',
+    'selection/usecase-writes-avoid',
+    'selection/tree-monitor-hit-rate',
+    'proxy/metric-cpu',
+    'tables/recovery-consensus-automation',
+    'tables/recovery-replication-data-loss',
+  ])('the ranking, advice or rating %s is out of reach', async (id) => {
+    expect(await statusOf(evidenceOf(rowOf(id)) as Evidence)).toBe('out-of-reach');
   });
 });
 
 describe('a verdict', () => {
-  const setup = loaded('log', { workload: 'kafka', duration: 100_000_000 });
-  const seed: Gauge = { what: 'the seed', of: ({ header }) => header.seed };
+  const holds = compared(seed, { setup }, atMost(3));
+  const fails = compared(seed, { setup }, atMost(0));
 
   test.each([
-    ['confirmed', 'all seeds keep a limit', compared(seed, { setup }, atMost(3))],
-    ['refuted', 'none does', compared(seed, { setup }, atMost(0))],
-    ['undecided', 'some do', compared(seed, { setup }, atMost(2))],
-    [
-      'undecided',
-      'the run does not show the number',
-      compared({ ...seed, of: () => Number.NaN }, { setup }, atMost(3)),
-    ],
-    ['undecided', 'a symptom stays away', compared(seed, { setup, same: setup }, grows())],
-    ['refuted', 'a remedy changes no number', compared(seed, { setup, same: setup }, shrinks())],
-    ['confirmed', 'a failure comes and goes with its flaw', shows('lock latest-first')],
-    ['refuted', 'a failure survives its remedy', cures('lock latest-first', 'with nothing changed', {})],
-    ['undecided', 'the checker is not in the run', keeps('lock latest-first', 'linearizable')],
-    [
-      'undecided',
-      'our own implementation breaks a promise',
-      judgedAs('valid', 'overtaking', '', flawed('lock latest-first')),
-    ],
-    ['undecided', 'a counterexample does not show', counterexample(compared(seed, { setup }, atMost(0)))],
-  ])('is %s where %s', async (status, _, evidence) => {
+    ['confirmed', 'all seeds are within the limit', holds],
+    ['refuted', 'no seed is within the limit', fails],
+    ['undecided', 'the seeds disagree', compared(seed, { setup }, atMost(2))],
+    ['undecided', 'the value is missing', compared({ ...seed, of: () => Number.NaN }, { setup }, atMost(3))],
+    ['undecided', 'a symptom does not occur', compared(seed, { setup, same: setup }, grows())],
+    ['refuted', 'a remedy has no effect', compared(seed, { setup, same: setup }, shrinks())],
+    ['confirmed', 'a failure occurs only with its flaw', shows('lock latest-first')],
+    ['refuted', 'a failure survives its remedy', cures('lock latest-first', 'with no change', {})],
+    ['undecided', 'the run does not use the checker', keeps('lock latest-first', 'linearizable')],
+    ['undecided', 'our implementation fails', checked('valid', 'overtaking', '', flawed('lock latest-first'))],
+    ['undecided', 'a counterexample does not occur', counterexample(fails)],
+    ['illustrated', 'the result holds by construction', illustrated(holds, 'We built it so.')],
+    ['undecided', 'an illustration does not hold', illustrated(fails, 'We built it so.')],
+    ['confirmed', 'two cases both hold', both(holds, holds)],
+    ['undecided', 'two cases disagree', both(fails, holds)],
+    ['undecided', 'a refutation would be unfair', inconclusive(fails, 'It cannot pass.')],
+  ])('is %s if %s', async (status, _, evidence) => {
     expect(await statusOf(evidence)).toBe(status);
   });
 
   test('about real time needs containers, and a slow machine refutes nothing', async () => {
-    const { pattern, flaw } = flawed('proxy one-proxy');
-    const id = 'proxy/added-latency';
-    const stored = (status: string) =>
-      [{ pattern, flaws: [{ flaw, claims: [{ id, status }] }] }] as unknown as Finding[];
-    const statuses = [[], stored('confirmed'), stored('refuted')].map((findings) =>
-      statusOf(onContainers('proxy one-proxy', id), findings),
-    );
-    expect(await Promise.all(statuses)).toEqual(['not-tried', 'confirmed', 'undecided']);
+    const { pattern, flaw } = flawed('consensus stale-read');
+    const id = 'consensus/decision-latency';
+    const verdictWith = async (...statuses: readonly string[]) => {
+      const claims = statuses.map((status) => ({ id, status }));
+      const findings = [{ pattern, flaws: [{ flaw, claims }] }] as unknown as Finding[];
+      return (await evaluate([rowOf(id)], findings).next()).value as JudgedClaim;
+    };
+    expect(await statusOf(onContainers('consensus stale-read', id))).toBe('not-tried');
+    expect(await verdictWith('confirmed')).toMatchObject({ status: 'confirmed', basis: 'containers' });
+    expect(await verdictWith('refuted')).toMatchObject({ status: 'undecided' });
+  });
+
+  test('of a shared experiment is measured once per session', async () => {
+    const of = vi.fn(() => 1);
+    const evidence = compared({ what: 'one', of }, { setup }, atMost(1));
+    const session = newSession();
+    const [plain, wrapped] = [await evidence(session), await illustrated(evidence, '')(session)];
+    expect(of).toHaveBeenCalledTimes(3);
+    expect(wrapped.experiment).toBe(plain.experiment);
   });
 });
 
-test('the page keeps text as text, and says who labelled the rows', () => {
-  const page = renderClaims([{ ...(rows[0] as Row), status: 'refuted', because: '<img src=x>' }], '1');
-  expect(page).toContain('&lt;img src=x>');
-  expect(page).toContain('model-labelled');
+describe('a sweep', () => {
+  const product: Gauge = { what: 'a × b', of: ({ header }) => Number(header.load?.duration) / 1e7 };
+  const sweep = (limit: number) =>
+    swept(
+      product,
+      'alone',
+      { a: [1, 2], b: [3, 5] },
+      ({ a, b }) => [changed(setup, { duration: a * b * 1e7 })],
+      atMost(limit),
+    )(newSession());
+
+  test('confirms a figure that holds at every combination of settings', async () => {
+    expect(await sweep(10)).toMatchObject({ status: 'confirmed', basis: 'sweep' });
+  });
+
+  test('otherwise leaves it undecided and shows every value', async () => {
+    const { status, because } = await sweep(9);
+    expect(status).toBe('undecided');
+    expect(because).toContain('3 at a=1, b=3; 5 at a=1, b=5; 6 at a=2, b=3; 10 at a=2, b=5');
+    expect((await sweep(0)).status).toBe('undecided');
+  });
+});
+
+describe.each(['confirmed', 'refuted'] as const)('a %s result', (status) => {
+  const limited = (id: string) =>
+    (['simulation', 'sweep', 'containers'] as const).map(
+      (basis) => limitToBasis(rowOf(id), { status, because: '', basis }).status,
+    );
+
+  test.each([
+    'tables/recovery-consensus-time',
+    'tables/recovery-partitioning-time',
+    'tables/impact-stream-latency',
+    'tables/impact-partitioning-latency',
+    'tables/performance-cache-throughput',
+  ])('stands for the real duration or rate %s only on containers', (id) => {
+    expect(limited(id)).toEqual(['undecided', 'undecided', status]);
+  });
+
+  test.each(['partitioning/throughput-linear', 'tables/impact-cache-throughput', 'tables/impact-cache-latency'])(
+    'stands for the figure %s only after a sweep or on containers',
+    (id) => expect(limited(id)).toEqual(['undecided', status, status]),
+  );
+
+  test('stands for a qualitative claim on any basis', () => {
+    expect(limited('lock/failure-deadlock')).toEqual([status, status, status]);
+  });
+});
+
+describe('the report', () => {
+  const result = (index: number, verdict: ClaimVerdict): JudgedClaim => ({ ...(rows[index] as Row), ...verdict });
+  const claims = [
+    result(0, { status: 'confirmed', because: '<img src=x>', experiment: 'a' }),
+    result(1, { status: 'refuted', because: '', experiment: 'b', finding: 'Off by one.' }),
+    result(2, { status: 'refuted', because: '', experiment: 'b', finding: 'Off by one.' }),
+    result(3, { status: 'not-tried', because: '' }),
+  ];
+
+  test('counts experiments beside claims', () => {
+    expect(tallyText(claims)).toBe('4 claims: 1 confirmed (1 experiment), 2 refuted (1 experiment), 1 not tried');
+  });
+
+  test('lists each error once, before the verdict table', () => {
+    expect(errorsOf(claims)).toEqual([['Off by one.', claims.slice(1, 3)]]);
+    expect(renderClaims(claims, '1')).toMatch(/Off by one\..*<table/s);
+  });
+
+  test('escapes text and says that the claims are model-labelled', () => {
+    const page = renderClaims(claims, '1');
+    expect(page).toContain('&lt;img src=x>');
+    expect(page).toContain('model-labelled');
+  });
 });

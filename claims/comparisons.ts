@@ -1,27 +1,27 @@
-/** Experiments that read one number off runs which differ in one thing. */
+/** Experiments that compare one measurement between runs that differ in one respect. */
 
+import { formatCount, percent } from '../harness/core/measure/format.ts';
 import type { Scenario } from '../harness/core/model/pattern.ts';
-import { percent } from '../targets/compositions/checkers/figures.ts';
-import { type Evidence, inTurn, seeds, verdictOf } from './evidence.ts';
+import { type Evidence, mapSeries, seeds, shared, verdictOf } from './evidence.ts';
 import type { Gauge } from './gauges.ts';
 import { changed, type FlawName, fixed, flawed, run, type Setup } from './setups.ts';
 
 export interface Rule {
-  /** What the row needs, for the page. */
-  readonly text: string;
-  /** Undefined where these values neither confirm nor refute. */
+  /** What the claim predicts, as shown to the reader. */
+  readonly expected: string;
+  /** Returns undefined if these values neither confirm nor refute the claim. */
   holds(first: number, second: number): boolean | undefined;
 }
 
-/** For what the document says can happen: that it did not happen here refutes nothing. */
+/** For something that can happen. If it does not happen in these runs, that refutes nothing. */
 export const grows = (factor = 2): Rule => ({
-  text: `Asked for: at least ${factor} times as much.`,
+  expected: `a ratio of at least ${factor}`,
   holds: (first, second) => (second > 0 && second >= factor * first) || undefined,
 });
 
-/** For a remedy: it is refuted where it takes away less than a tenth. */
+/** For a remedy. It is refuted if it lowers the value by less than 10%. */
 export const shrinks = (factor = 2): Rule => ({
-  text: `Asked for: at most ${percent(1 / factor)} of it.`,
+  expected: `a drop of at least ${percent(1 - 1 / factor)}`,
   holds(first, second) {
     if (first === 0) return undefined;
     if (second * factor <= first) return true;
@@ -29,48 +29,57 @@ export const shrinks = (factor = 2): Rule => ({
   },
 });
 
-export const ratio = (least: number, most: number): Rule => ({
-  text: `Asked for: ${least} to ${most} times as much.`,
-  holds: (first, second) => (first === 0 ? undefined : second >= least * first && second <= most * first),
+export const ratio = (min: number, max: number): Rule => ({
+  expected: `a ratio of ${min} to ${max}`,
+  holds: (first, second) => (first === 0 ? undefined : second >= min * first && second <= max * first),
 });
 
 export const stops: Rule = {
-  text: 'Asked for: some, and then none.',
+  expected: 'some in the first case and none in the second',
   holds: (first, second) => first > 0 && second === 0,
 };
 
-export const atMost = (most: number): Rule => ({
-  text: `Asked for: at most ${most}.`,
-  holds: (first) => first <= most,
+export const atMost = (max: number): Rule => ({
+  expected: `at most ${formatCount(max)}`,
+  holds: (value) => value <= max,
 });
 
-/** The figure is told, and decides nothing, for this reason. */
-export const onlyTold = (text: string): Rule => ({ text, holds: () => undefined });
+export const between = (min: number, max: number): Rule => ({
+  expected: `${formatCount(min)} to ${formatCount(max)}`,
+  holds: (value) => value >= min && value <= max,
+});
 
-/** @param setups one or two, by what the page calls them: `with 8 shards` */
-export const compared =
-  (gauge: Gauge, setups: Readonly<Record<string, Setup>>, rule: Rule): Evidence =>
-  async () => {
-    const values = await inTurn(Object.values(setups), (setup) =>
-      inTurn(seeds, async (seed) => gauge.of((await run(setup, seed)).history)),
+const measure = async (gauge: Gauge, setup: Setup, seed: number): Promise<number> =>
+  gauge.of((await run(setup, seed)).history);
+
+const apply = (rule: Rule, [first = Number.NaN, second = first]: readonly (number | undefined)[]) =>
+  Number.isFinite(first + second) ? rule.holds(first, second) : undefined;
+
+/** @param setups one or two, by the label that the reader sees: `with 8 shards` */
+export const compared = (gauge: Gauge, setups: Readonly<Record<string, Setup>>, rule: Rule): Evidence =>
+  shared(async () => {
+    const labels = Object.keys(setups);
+    const values = await mapSeries(Object.values(setups), (setup) =>
+      mapSeries(seeds, (seed) => measure(gauge, setup, seed)),
     );
-    const outcomes = seeds.map((_, place) => {
-      const [first = Number.NaN, second = first] = values.map((ofSetup) => ofSetup[place]);
-      return Number.isFinite(first + second) ? rule.holds(first, second) : undefined;
-    });
-    const figures = Object.keys(setups).map((label, place) => `${rangeText(values[place] ?? [])} ${label}`);
-    return verdictOf(outcomes, `Measured, ${gauge.what}: ${figures.join('; ')}. ${rule.text}`);
-  };
+    const valuesBySeed = seeds.map((_, index) => values.map((ofSetup) => ofSetup[index]));
+    const results = labels.map((label, index) => `${formatRange(values[index] ?? [])} ${label}`);
+    return verdictOf(
+      `${gauge.what} ${labels.join(' / ')}`,
+      valuesBySeed.map((ofSeed) => apply(rule, ofSeed)),
+      `Measured ${gauge.what}: ${results.join('; ')}. Expected: ${rule.expected}.`,
+    );
+  });
 
-/** The number tells a run with this flaw from a sound one under the same faults. */
+/** The measurement is higher with this flaw than without it, under the same faults. */
 export const rises = (name: FlawName, gauge: Gauge, factor = 2): Evidence =>
   compared(
     gauge,
-    { 'with the reference': fixed(name), [`with the flaw “${flawed(name).flaw.about}”`]: flawed(name) },
+    { 'without the flaw': fixed(name), [`with it (${flawed(name).flaw.about})`]: flawed(name) },
     grows(factor),
   );
 
-/** The number before and after one change. */
+/** Compares the measurement before and after one change. */
 export const varying = (
   gauge: Gauge,
   [before, setup]: readonly [string, Setup],
@@ -78,10 +87,52 @@ export const varying = (
   rule: Rule,
 ): Evidence => compared(gauge, { [before]: setup, [after]: changed(setup, changes) }, rule);
 
-function rangeText(values: readonly number[]): string {
-  if (!values.every(Number.isFinite)) return 'not seen in every run';
+/**
+ * Tests a figure at every combination of the settings that it depends on, each with a different seed. The figure is
+ * confirmed if it holds at all of them. Otherwise it is undecided, because we chose the settings.
+ *
+ * @param comparison what the one or two setups are: `without → with a cache`
+ */
+export const swept = <Setting extends string>(
+  gauge: Gauge,
+  comparison: string,
+  grid: Readonly<Record<Setting, readonly number[]>>,
+  setupsAt: (point: Readonly<Record<Setting, number>>) => readonly [Setup] | readonly [Setup, Setup],
+  rule: Rule,
+): Evidence =>
+  shared(async () => {
+    const points = Object.entries<readonly number[]>(grid).reduce<(readonly [string, number])[][]>(
+      (partial, [name, values]) =>
+        partial.flatMap((point) => values.map((value) => [...point, [name, value] as const])),
+      [[]],
+    );
+    const values = await mapSeries(points, (point, index) =>
+      mapSeries(setupsAt(Object.fromEntries(point) as Record<Setting, number>), (setup) =>
+        measure(gauge, setup, index + 1),
+      ),
+    );
+    const passed = values.filter((atPoint) => apply(rule, atPoint) === true).length;
+    const ratios = values.flatMap(([first = 0, second = 0]) => (first > 0 && second > 0 ? [second / first] : []));
+    const results = points.map(
+      (point, index) =>
+        `${values[index]?.map((value) => formatRange([value])).join(' → ')} at ${point.map((entry) => entry.join('=')).join(', ')}`,
+    );
+    return {
+      status: passed === points.length ? 'confirmed' : 'undecided',
+      because: [
+        `Holds at ${passed} of ${points.length} settings. Expected: ${rule.expected}.`,
+        ...(ratios.length === points.length ? [`Observed ratios: ${formatRange(ratios)}.`] : []),
+        `Measured ${gauge.what}, ${comparison}: ${results.join('; ')}.`,
+      ].join(' '),
+      experiment: `${gauge.what}, ${comparison}`,
+      basis: 'sweep',
+    };
+  });
+
+function formatRange(values: readonly number[]): string {
+  if (!values.every(Number.isFinite)) return 'not observed in every run';
   const ends = [Math.min(...values), Math.max(...values)].map((value) =>
-    value >= 100 ? Math.round(value) : Number(value.toPrecision(2)),
+    formatCount(value >= 100 ? Math.round(value) : Number(value.toPrecision(2))),
   );
   return [...new Set(ends)].join('–');
 }

@@ -1,67 +1,118 @@
-/** What speaks to a row: a measurement, or the reason why there is none. */
+/** The evidence for a claim: an experiment, or the reason why there is none. */
 
 import type { ClaimVerdict } from '../harness/core/model/claims.ts';
 import type { Finding } from '../harness/core/model/finding.ts';
 
-/** @param stored findings of runs on containers */
-export type Evidence = (stored: readonly Finding[]) => Promise<ClaimVerdict>;
+/** State shared by all claims of one evaluation. */
+export interface Session {
+  /** Findings of stored runs on containers. */
+  readonly containerRuns: readonly Finding[];
+  readonly results: Map<unknown, Promise<unknown>>;
+}
 
-/** A verdict needs all of them to agree. */
+export type Evidence = (session: Session) => Promise<ClaimVerdict>;
+
+/** Runs `work` once per session and key, because several claims often share an experiment. */
+export const shared =
+  <Result>(work: () => Promise<Result>, key: unknown = work) =>
+  ({ results }: Session): Promise<Result> => {
+    if (!results.has(key)) results.set(key, work());
+    return results.get(key) as Promise<Result>;
+  };
+
+/** A verdict requires the same outcome on all of these seeds. */
 export const seeds = [1, 2, 3] as const;
 
-/** @param table by the ends of ids, with spaces between those that one experiment speaks to */
+/** @param table evidence by claim ID without the prefix. A key may hold several IDs, separated by spaces. */
 export const rowsOf = (
   prefix: string,
   table: Readonly<Record<string, Evidence>>,
 ): readonly (readonly [id: string, Evidence])[] =>
-  Object.entries(table).flatMap(([ends, evidence]) => ends.split(' ').map((end) => [prefix + end, evidence] as const));
+  Object.entries(table).flatMap(([ids, evidence]) => ids.split(' ').map((id) => [prefix + id, evidence] as const));
 
-export function verdictOf(outcomes: readonly (boolean | undefined)[], because: string): ClaimVerdict {
+/** @param outcomes for each seed, whether the claim held; undefined if the run does not decide it */
+export function verdictOf(
+  experiment: string,
+  outcomes: readonly (boolean | undefined)[],
+  because: string,
+): ClaimVerdict {
   const [first] = outcomes;
-  if (outcomes.some((outcome) => outcome !== first))
-    return { status: 'undecided', because: `${because} The seeds disagree.` };
-  return { status: first === undefined ? 'undecided' : first ? 'confirmed' : 'refuted', because };
+  const agree = outcomes.every((outcome) => outcome === first);
+  return {
+    status: !agree || first === undefined ? 'undecided' : first ? 'confirmed' : 'refuted',
+    because: agree ? because : `${because} The seeds disagree.`,
+    experiment,
+    basis: 'simulation',
+  };
 }
 
-/** An experiment could decide it. The reason says what it would take. */
-export const untried =
+/** An experiment could decide the claim. The reason says what it would require. */
+export const notTried =
   (because: string): Evidence =>
   async () => ({ status: 'not-tried', because });
 
-/** No experiment on one machine could. */
-export const beyond =
+/** No experiment on one machine could decide the claim. */
+export const outOfReach =
   (because: string): Evidence =>
   async () => ({ status: 'out-of-reach', because });
 
-export const advice = beyond(
-  'It is advice on how a team should work, and names no outcome that a run could contradict.',
+export const advice = outOfReach('This is advice. It names no outcome that a run could contradict.');
+export const rating = outOfReach('This is a rating on a scale that the specification does not define.');
+export const ranking = outOfReach(
+  'This ranks design choices. A run can show that a mechanism works, but not that it is the one to choose or avoid.',
 );
-export const rating = beyond('It is a rating on a scale that the document does not define.');
-export const needs = (system: string): Evidence =>
-  untried(`It is about ${system}, and no experiment of this page runs that.`);
+export const needs = (system: string): Evidence => notTried(`This requires ${system}, which no experiment here runs.`);
 
-/** With a sentence on how far the measurement goes. */
-export const remarked =
-  (evidence: Evidence, remark: string): Evidence =>
-  async (stored) => {
-    const verdict = await evidence(stored);
-    return { ...verdict, because: `${verdict.because} ${remark}` };
+const amended =
+  (evidence: Evidence, amend: (verdict: ClaimVerdict) => Partial<ClaimVerdict>): Evidence =>
+  async (session) => {
+    const verdict = await evidence(session);
+    return { ...verdict, ...amend(verdict) };
   };
 
-/** What confirms the opposite of a row refutes it. */
-export const counterexample =
-  (evidence: Evidence): Evidence =>
-  async (stored) => {
-    const verdict = await evidence(stored);
-    return { ...verdict, status: verdict.status === 'confirmed' ? 'refuted' : 'undecided' };
+/** Adds a sentence about the limits of the experiment. */
+export const withNote = (evidence: Evidence, note: string): Evidence =>
+  amended(evidence, ({ because }) => ({ because: `${because} ${note}` }));
+
+/** The experiment shows the claim, but could not have contradicted it. The reason says why. */
+export const illustrated = (evidence: Evidence, reason: string): Evidence =>
+  amended(withNote(evidence, reason), ({ status }) => ({
+    status: status === 'confirmed' ? 'illustrated' : 'undecided',
+  }));
+
+export const byDefinition = (evidence: Evidence): Evidence =>
+  illustrated(evidence, 'This is how the failure is defined, so no run could contradict it.');
+export const byConfiguration = (evidence: Evidence): Evidence =>
+  illustrated(evidence, 'This only shows that our implementation does what it is configured to do.');
+
+/** The result is reported, but it would be unfair to base a verdict on it. The reason says why. */
+export const inconclusive = (evidence: Evidence, reason: string): Evidence =>
+  amended(withNote(evidence, reason), () => ({ status: 'undecided' }));
+
+/** The experiment tests the opposite of the claim, so a confirmation refutes the claim. */
+export const counterexample = (evidence: Evidence): Evidence =>
+  amended(evidence, ({ status }) => ({ status: status === 'confirmed' ? 'refuted' : 'undecided' }));
+
+/** Tests two cases of one claim. If they disagree, the claim is undecided. */
+export const both =
+  (first: Evidence, second: Evidence): Evidence =>
+  async (session) => {
+    const [a, b] = [await first(session), await second(session)];
+    const because = `${a.because} ${b.because}`;
+    if (a.status === b.status) return { ...a, because };
+    return { ...a, status: 'undecided', because: `${because} The claim holds in some cases only.` };
   };
 
-/** One run at a time: the simulator guards the clocks of the whole process. */
-export async function inTurn<Item, Result>(
+/** If the claim is refuted, explains what is wrong and why. Claims with the same explanation are one finding. */
+export const withFinding = (evidence: Evidence, finding: string): Evidence =>
+  amended(evidence, ({ status }) => (status === 'refuted' ? { finding } : {}));
+
+/** Runs must not overlap, because the simulator takes over the clocks of the whole process. */
+export async function mapSeries<Item, Result>(
   items: readonly Item[],
-  work: (item: Item) => Promise<Result>,
+  work: (item: Item, index: number) => Promise<Result>,
 ): Promise<Result[]> {
   const results: Result[] = [];
-  for (const item of items) results.push(await work(item));
+  for (const [index, item] of items.entries()) results.push(await work(item, index));
   return results;
 }

@@ -1,12 +1,12 @@
-/** The rows of `claims.tsv`: the statements of the document in its order, model-labelled. */
+/** Reads `claims.tsv`: the statements of the specification in their original order, paraphrased and model-labelled. */
 
 import { readFileSync } from 'node:fs';
 import type { ClaimVerdict, JudgedClaim } from '../harness/core/model/claims.ts';
 
 export interface Row extends Omit<JudgedClaim, keyof ClaimVerdict> {
-  /** How it could be tried. */
-  readonly experiment: string;
-  /** `yes`, `partly`, or `no: ` and why no experiment can speak to it. */
+  /** An experiment that could test the claim. */
+  readonly proposal: string;
+  /** Whether an experiment can decide the claim: `yes`, `partly`, or `no: ` and the reason. */
   readonly reach: string;
 }
 
@@ -14,7 +14,7 @@ const requiredKinds = ['failure-pattern', 'detection', 'prevention', 'resolution
 const requiredTables =
   /^(Failure Recovery Times|Scaling Limits|Performance Characteristics|Mechanism Selection (Matrix|by))/;
 
-/** These stand under the heading of their mechanism. */
+/** These belong to the chapter of the preceding mechanism. */
 const subsections = ['Production Implementations', 'Common Failure Patterns', 'Operations Playbook'];
 
 export function readRows(): readonly Row[] {
@@ -23,9 +23,9 @@ export function readRows(): readonly Row[] {
     .split(/\r?\n/);
   let chapter = '';
   return lines.map((text) => {
-    const [id = '', line, section = '', kind = '', claim = '', experiment = '', reach = ''] = text.split('\t');
+    const [id = '', line, section = '', kind = '', claim = '', proposal = '', reach = ''] = text.split('\t');
     if (!subsections.includes(section)) chapter = section;
     const isRequired = requiredKinds.includes(kind) || requiredTables.test(section);
-    return { id, line: Number(line), chapter, kind, claim, experiment, reach, isRequired };
+    return { id, line: Number(line), chapter, kind, claim, proposal, reach, isRequired };
   });
 }

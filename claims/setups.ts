@@ -1,4 +1,4 @@
-/** What an experiment runs in the simulator: a variant of a pattern, or a target under a load of its own. */
+/** Simulator configurations for experiments: a variant of a pattern, or a target under a custom load. */
 
 import { milliseconds, seconds } from '../harness/core/model/define.ts';
 import type { NodeFactory } from '../harness/core/model/node.ts';
@@ -21,27 +21,27 @@ export const run = (setup: Setup, seed: number): Promise<Run> => runOnce({ ...se
 /** A target and one of its flaws or controls: `lock no-fencing`. */
 export type FlawName = `${keyof typeof targets} ${string}`;
 
-function variantNamed(name: FlawName, twin: VariantName): PatternSetup {
-  const [found, ...more] = Object.values<Target>(targets).flatMap((target) =>
+function variantNamed(name: FlawName, variant: VariantName): PatternSetup {
+  const [found, ...others] = Object.values<Target>(targets).flatMap((target) =>
     target.patterns.flatMap((pattern) =>
       flawsOf(pattern).flatMap((flaw) => (`${target.name} ${flaw.name}` === name ? [{ target, pattern, flaw }] : [])),
     ),
   );
-  assert(found !== undefined && more.length === 0, `the claims name \`${name}\`, which has to be one flaw or control`);
-  return { ...circumstancesOf(found, twin, 'sim'), registries: { workloads, nemeses } };
+  assert(found !== undefined && others.length === 0, `\`${name}\` must name exactly one flaw or control`);
+  return { ...circumstancesOf(found, variant, 'sim'), registries: { workloads, nemeses } };
 }
 
 export const flawed = (name: FlawName): PatternSetup => variantNamed(name, 'flawed');
 export const fixed = (name: FlawName): PatternSetup => variantNamed(name, 'fixed');
 
-/** @param changes their `settings` come on top of the variant */
+/** @param changes scenario overrides. Their `settings` override those of the variant. */
 export const changed = (setup: Setup, changes: Partial<Scenario>): Setup => ({
   ...setup,
   scenario: { ...setup.scenario, ...changes },
   variant: { ...setup.variant, ...changes.settings },
 });
 
-/** The reference without faults, to be measured and not judged: so there are no last reads, and no node stands still by chance. */
+/** The reference implementation, set up for measuring: no checkers, final reads or random stalls. Default: no faults. */
 export function loaded(name: keyof typeof targets, changes: Partial<Scenario> = {}): Setup {
   const target: Target = targets[name];
   const scenario = { ...usual, workload: 'register', duration: seconds(3), faults: [], checkers: [], ...changes };
@@ -58,8 +58,8 @@ export function loaded(name: keyof typeof targets, changes: Partial<Scenario> = 
   };
 }
 
-/** Each node serves one client at a time, for so long: for targets that have no capacity of their own. */
-export function costing(requestMs: number, setup: Setup): Setup {
+/** Makes each node handle one request at a time, in `requestMs`. For targets that do not model capacity. */
+export function withRequestCost(requestMs: number, setup: Setup): Setup {
   const node: NodeFactory = (environment, variant) => {
     const inner = (setup.target.node as NodeFactory)(environment, variant);
     const service = createService(environment, { workers: 1 });
@@ -71,33 +71,33 @@ export function costing(requestMs: number, setup: Setup): Setup {
   return { ...setup, target: { ...setup.target, node } };
 }
 
-/** So many clients, each of which asks again as soon as it is answered. */
-export const flatOut = (concurrency: number) => ({ concurrency, rate: 20_000 });
+/** Each client sends its next request as soon as it gets a response. */
+export const closedLoop = (concurrency: number) => ({ concurrency, rate: 20_000 });
 
-/** From that second on, to the end of the load where nothing else is said. */
-export const fault = (nemesis: string, options: JsonObject, from = 1, lasts = 3600): FaultRule => ({
+/** Times are in seconds. Default: from 1 s to the end of the load. */
+export const fault = (nemesis: string, options: JsonObject, from = 1, duration = 3600): FaultRule => ({
   nemesis,
   options,
   first: seconds(from),
-  lasts: seconds(lasts),
+  lasts: seconds(duration),
 });
 
 export const onlyWrites = { readShare: 0, casShare: 0 };
 export const onlyReads = { readShare: 1, operationsPerKey: 1_000_000 };
 
-/** Each node exports as `disk_bytes` how large its files are whose names begin so. */
-export function weighed(prefix: string, setup: Setup): Setup {
+/** Makes each node export `disk_bytes`: the total size of its files whose names start with `prefix`. */
+export function withDiskMetric(prefix: string, setup: Setup): Setup {
   const node: NodeFactory = (environment, variant) => {
     const { disk, metrics, timers } = environment;
-    const weigh = (): void => {
+    const update = (): void => {
       const files = disk.list().filter((file) => file.startsWith(prefix));
       metrics.set(
         'disk_bytes',
         files.reduce((sum, file) => sum + (disk.read(file)?.length ?? 0), 0),
       );
-      timers.set('weigh', usual.observeEvery, weigh);
+      timers.set('disk-metric', usual.observeEvery, update);
     };
-    weigh();
+    update();
     return (setup.target.node as NodeFactory)(environment, variant);
   };
   return { ...setup, target: { ...setup.target, node } };

@@ -10,38 +10,63 @@ export const claimWords: Readonly<
   confirmed: {
     glyph: '✓',
     word: 'confirmed',
-    meaning: 'An experiment supports the claim, under the conditions given in its row.',
+    meaning: 'It held in an experiment that could have come out the other way.',
   },
-  refuted: {
-    glyph: '✕',
-    word: 'refuted',
-    meaning: 'An experiment found a counterexample to the claim as written.',
+  refuted: { glyph: '✕', word: 'refuted', meaning: 'An experiment showed a case in which it is wrong as written.' },
+  illustrated: {
+    glyph: '◇',
+    word: 'illustrated',
+    meaning: 'A run shows it, but the result follows from a definition, our implementation or a setting.',
   },
   undecided: {
     glyph: '?',
     word: 'undecided',
-    meaning: 'The measurements neither confirm nor refute the claim.',
+    meaning: 'It was measured, but the result depends on the seed, the settings or how the claim is read.',
   },
   'out-of-reach': {
     glyph: '–',
     word: 'out of reach',
-    meaning: 'No experiment can test the claim, such as a price, a past event or advice.',
+    meaning: 'No experiment here could decide it: a price, a past event, a rating, a ranking or advice.',
   },
-  'not-tried': { glyph: '○', word: 'not tried', meaning: 'The claim is testable, but has no experiment yet.' },
+  'not-tried': { glyph: '○', word: 'not tried', meaning: 'An experiment could decide it, but none was run.' },
 };
 
-export const countOf = (claims: readonly JudgedClaim[], wanted: ClaimStatus): number =>
-  claims.filter(({ status }) => status === wanted).length;
+export const withStatus = (claims: readonly JudgedClaim[], wanted: ClaimStatus): readonly JudgedClaim[] =>
+  claims.filter(({ status }) => status === wanted);
 
+export const countExperiments = (claims: readonly JudgedClaim[]): number =>
+  new Set(claims.flatMap(({ experiment }) => experiment ?? [])).size;
+
+/** Example: `12 claims: 5 confirmed (3 experiments), 7 not tried`. */
 export function tallyText(claims: readonly JudgedClaim[]): string {
-  const counts = claimStatuses
-    .filter((status) => countOf(claims, status) > 0)
-    .map((status) => `${formatCount(countOf(claims, status))} ${claimWords[status].word}`);
+  const counts = claimStatuses.flatMap((status) => {
+    const group = withStatus(claims, status);
+    const experiments = countExperiments(group);
+    const suffix = experiments === 0 ? '' : ` (${plural(experiments, 'experiment')})`;
+    return group.length === 0 ? [] : [`${formatCount(group.length)} ${claimWords[status].word}${suffix}`];
+  });
   return `${plural(claims.length, 'claim')}: ${counts.join(', ')}`;
 }
 
-export const claimLines = ({ status, id, line, claim, because }: JudgedClaim): readonly string[] => [
+/** Groups the refuted claims by what is wrong, so that each error is reported once. */
+export function errorsOf(claims: readonly JudgedClaim[]): readonly (readonly [string, readonly JudgedClaim[]])[] {
+  const errors = new Map<string, readonly JudgedClaim[]>();
+  for (const claim of withStatus(claims, 'refuted')) {
+    const text = claim.finding ?? `Refuted: ${claim.claim}.`;
+    errors.set(text, [...(errors.get(text) ?? []), claim]);
+  }
+  return [...errors];
+}
+
+export const errorLines = (claims: readonly JudgedClaim[]): readonly string[] =>
+  errorsOf(claims).flatMap(([text, refuted]) => [
+    ` ${claimWords.refuted.glyph} ${text}`,
+    ...refuted.map(({ id, line }) => `     line ${line}: ${id}`),
+  ]);
+
+export const claimLines = ({ status, id, line, claim, because, finding }: JudgedClaim): readonly string[] => [
   ` ${claimWords[status].glyph} ${id}  ${claimWords[status].word}`,
   `     line ${line}: ${claim}`,
+  ...(finding === undefined ? [] : [`     ${finding}`]),
   `     ${visible(because)}`,
 ];

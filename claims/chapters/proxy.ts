@@ -1,131 +1,99 @@
 /** M12: Proxy and load balancer. */
 
-import { quantile } from '../../harness/core/measure/series.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import type { Scenario } from '../../harness/core/model/pattern.ts';
-import { callsBetween, shareOf } from '../../targets/compositions/checkers/figures.ts';
-import { field, numberField } from '../../targets/mechanisms/parts/fields.ts';
+import { shareOf } from '../../targets/compositions/checkers/figures.ts';
+import { field } from '../../targets/mechanisms/parts/fields.ts';
 import { atMost, compared, grows, rises, shrinks, varying } from '../comparisons.ts';
-import { advice, beyond, type Evidence, remarked, rowsOf, untried } from '../evidence.ts';
-import { failures, greatest, latency, noted, peak, total } from '../gauges.ts';
+import { byDefinition, type Evidence, illustrated, notTried, outOfReach, rowsOf, withNote } from '../evidence.ts';
+import { failures, type Gauge, latency, maxOf, noteCount } from '../gauges.ts';
 import { cures, detects, resolves, shows } from '../patterns.ts';
 import { fault, flawed, loaded, type Setup } from '../setups.ts';
 
-export const proxied = (changes: Partial<Scenario> = {}): Setup =>
+const proxied = (changes: Partial<Scenario> = {}): Setup =>
   loaded('proxy', { workload: 'calls', workloadOptions: { from: 'proxy', to: 'proxy' }, ...changes });
 
-const well = ['with all well', proxied()] as const;
-const slowBackends = [
-  'with backends that take 60 ms longer',
-  { faults: [fault('dependency', { role: 'backend', latencyMs: 60 })] },
-] as const;
-const changes = noted('backend', 'times that a backend was taken out or in');
-const flapping = ['where one check in 200 ms decides', flawed('proxy one-check-decides')] as const;
-const handshakes = (evidence: Evidence): Evidence =>
-  remarked(evidence, 'A handshake is modelled as 6 ms of work; there is no real TLS.');
-const noTls = untried('The reference models a handshake as a fixed time of work, and has no real TLS.');
-export const deadBackendIsLeft = shows('proxy no-checks');
-export const proxyLatency = untried(
-  'What a request costs the proxy of the reference is a setting, on containers too. It takes a real proxy.',
+const stateChanges = noteCount('backend', 'backend state changes');
+const busiestShare: Gauge = {
+  what: 'percentage of requests at the busiest of four backends',
+  of(history) {
+    const chosen = history.operations.flatMap(({ completion }) =>
+      completion.type === 'ok' ? [field(completion.output, 'backend')] : [],
+    );
+    return 100 * maxOf(history.header.nodes.map((node) => shareOf(chosen, (backend) => backend === node)));
+  },
+};
+const modelledTls = (evidence: Evidence): Evidence =>
+  illustrated(evidence, 'There is no real TLS: a handshake is configured as 6 ms of work, and the result follows.');
+const modelledCapacity = (evidence: Evidence): Evidence =>
+  illustrated(evidence, 'The cost of a request is configured so that one proxy cannot carry this load.');
+
+export const proxyLatency = notTried(
+  'This requires a real proxy. In ours, the cost of a request is a setting, even on containers.',
 );
-export const bottleneck = shows('proxy one-proxy');
 
 export const proxyRows = rowsOf('proxy/', {
-  'provides-load-balancing': compared(
-    {
-      what: 'percent of the requests that the busiest of four backends served',
-      of(history) {
-        const chosen = history.operations.flatMap(({ completion }) =>
-          completion.type === 'ok' ? [field(completion.output, 'backend')] : [],
-        );
-        return 100 * greatest(history.header.nodes.map((node) => shareOf(chosen, (backend) => backend === node)));
-      },
-    },
-    { 'by least connections, at three quarters of their capacity': proxied({ rate: 300 }) },
-    atMost(35),
+  'provides-load-balancing': illustrated(
+    compared(busiestShare, { 'with least-connections balancing': proxied({ rate: 300 }) }, atMost(35)),
+    'Our proxy is written to pick the least busy of four identical backends.',
   ),
-  'provides-cross-cutting': untried(
-    'The reference only balances: it has no authentication, limit or cache of its own.',
-  ),
-  'failure-bottleneck overload-cause-capacity': bottleneck,
-  'recovery-scaling overload-scale-out scaling-horizontal': resolves('proxy one-proxy'),
+  'provides-cross-cutting': notTried('Our proxy only balances load. It has no authentication, rate limit or cache.'),
+  'failure-bottleneck overload-cause-capacity': modelledCapacity(shows('proxy one-proxy')),
+  'recovery-scaling overload-scale-out scaling-horizontal': modelledCapacity(resolves('proxy one-proxy')),
   'haproxy-use-git haproxy-use-web haproxy-use-api envoy-sidecars envoy-use-services envoy-use-edge envoy-use-gateway':
-    beyond('It says how one company uses its proxies.'),
-  'flapping-symptom-state flapping-symptom-routing flapping-cause-timing flapping-grace-period':
+    outOfReach('This describes how one company uses its proxies.'),
+  'flapping-symptom-state': byDefinition(shows('proxy one-check-decides')),
+  'flapping-symptom-routing': illustrated(
     shows('proxy one-check-decides'),
+    'Our proxy routes by backend state, so every state change is a routing change.',
+  ),
+  'flapping-cause-timing flapping-grace-period': withNote(
+    rises('proxy one-check-decides', stateChanges),
+    'The fixed variant waits for three failed checks, or two successful ones, before it changes a state.',
+  ),
   'flapping-cause-resources': varying(
-    changes,
-    ['at a quarter of the capacity', proxied({ duration: seconds(5) })],
-    ['where checks wait behind more requests than backends can do', { rate: 420 }],
+    stateChanges,
+    ['at a quarter of capacity', proxied({ duration: seconds(5) })],
+    ['when health checks queue behind an overload', { rate: 420 }],
     grows(),
   ),
-  'flapping-detection metric-backend-health daily-backends deploy-monitoring': detects('proxy one-check-decides'),
-  'flapping-longer-intervals deploy-health-checks': varying(
-    changes,
-    flapping,
-    ['with one a second', { settings: { checkEveryMs: 1000 } }],
+  'flapping-detection': byDefinition(detects('proxy one-check-decides')),
+  'flapping-longer-intervals': varying(
+    stateChanges,
+    ['with a check every 200 ms', flawed('proxy one-check-decides')],
+    ['with one every second', { settings: { checkEveryMs: 1000 } }],
     shrinks(),
   ),
-  'flapping-better-checks': untried(
-    'The document does not say which checks it means; those of the reference are ordinary requests.',
-  ),
-  'overload-symptom-latency overload-detect-response-time metric-response-time': rises('proxy one-proxy', latency(50)),
+  'flapping-better-checks': notTried('The specification does not say which checks it means. Ours are plain requests.'),
+  'overload-symptom-latency overload-detect-response-time': rises('proxy one-proxy', latency(50)),
   'overload-symptom-timeouts': rises('proxy no-shedding', {
     what: 'calls that timed out',
     of: ({ operations }) => operations.filter(({ completion }) => completion.type === 'info').length,
   }),
-  'overload-symptom-cpu overload-detect-resources daily-resources metric-cpu': detects('proxy one-proxy'),
-  'overload-cause-backends metric-connections': varying(peak('proxy_active_connections'), well, slowBackends, grows()),
-  'metric-error-rate daily-errors': varying(failures(), well, slowBackends, grows()),
-  'metric-backend-response-time': varying(
-    {
-      what: 'median time of the backends in ms, as the proxy sees it',
-      of: (history) =>
-        quantile(
-          callsBetween(history, seconds(1)).flatMap(({ completion }) =>
-            completion.type === 'ok' ? [numberField(completion.output, 'tookMs', 0)] : [],
-          ),
-          0.5,
-        ) ?? Number.NaN,
-    },
-    well,
-    slowBackends,
+  'overload-symptom-cpu overload-detect-resources': illustrated(
+    detects('proxy one-proxy'),
+    'Simulated CPU use is the request rate times a configured cost.',
+  ),
+  'overload-cause-backends': varying(
+    failures(),
+    ['with healthy backends', proxied()],
+    ['with backends that take 60 ms longer', { faults: [fault('dependency', { role: 'backend', latencyMs: 60 })] }],
     grows(),
   ),
-  'metric-request-rate': varying(
-    total('proxy_requests_total'),
-    well,
-    ['in an overload', { faults: [fault('overload', { factor: 5 })] }],
-    grows(),
-  ),
-  'overload-circuit-breakers': untried(
-    'The proxy of the reference ejects backends and sheds load, and has no circuit breaker.',
-  ),
+  'overload-circuit-breakers': notTried('Our proxy ejects backends and sheds load, but has no circuit breaker.'),
   'overload-queueing overload-shedding': shows('proxy no-shedding'),
-  'tls-symptom-latency': handshakes(rises('proxy no-session-reuse', latency(50))),
-  'tls-symptom-cpu tls-detect-cpu': handshakes(detects('proxy no-session-reuse')),
-  'tls-cause-no-reuse': handshakes(shows('proxy no-session-reuse')),
-  'tls-session-cache': handshakes(resolves('proxy no-session-reuse')),
-  'scaling-vertical': handshakes(cures('proxy no-session-reuse', 'with four processors', { workers: 4 })),
-  'tls-cause-configuration tls-detect-handshake-time tls-hardware tls-ciphers metric-handshake-time daily-certificates':
-    noTls,
-  'deploy-algorithm': varying(
-    latency(90),
-    [
-      'by round robin, with one slow backend',
-      proxied({
-        settings: { algorithm: 'round-robin', checks: false },
-        faults: [fault('dependency', { target: 'b4', latencyMs: 50 }, 0.5)],
-      }),
-    ],
-    ['by least connections', { settings: { algorithm: 'least-connections' } }],
-    shrinks(),
+  'tls-symptom-latency': modelledTls(rises('proxy no-session-reuse', latency(50))),
+  'tls-symptom-cpu tls-detect-cpu': modelledTls(detects('proxy no-session-reuse')),
+  'tls-cause-no-reuse': modelledTls(shows('proxy no-session-reuse')),
+  'tls-session-cache': modelledTls(resolves('proxy no-session-reuse')),
+  'scaling-vertical': modelledTls(cures('proxy no-session-reuse', 'with four processors', { workers: 4 })),
+  'tls-cause-configuration tls-detect-handshake-time tls-hardware tls-ciphers': notTried(
+    'This requires real TLS. We model a handshake as a fixed amount of work.',
   ),
-  'deploy-tls deploy-test-failover': advice,
-  'daily-connection-reuse scaling-http2 scaling-pooling scaling-keepalive': untried(
-    'The reference speaks to its backends in messages, and has neither HTTP nor connections to keep.',
+  'scaling-http2 scaling-pooling scaling-keepalive': notTried(
+    'Our proxy exchanges messages with its backends. It has neither HTTP nor connections to reuse.',
   ),
-  'scaling-geographic': untried('The reference has no regions.'),
-  'requires-health-checks': deadBackendIsLeft,
+  'scaling-geographic': notTried('Our implementation has no regions.'),
+  'requires-health-checks': shows('proxy no-checks'),
   'added-latency': proxyLatency,
 });

@@ -1,6 +1,6 @@
 /** Claims from a specification, and the results of testing them. */
 
-export const claimStatuses = ['confirmed', 'refuted', 'undecided', 'out-of-reach', 'not-tried'] as const;
+export const claimStatuses = ['confirmed', 'refuted', 'illustrated', 'undecided', 'out-of-reach', 'not-tried'] as const;
 export type ClaimStatus = (typeof claimStatuses)[number];
 
 export interface ClaimVerdict {
@@ -9,6 +9,12 @@ export interface ClaimVerdict {
   readonly because: string;
   /** The command that repeats the measurement. */
   readonly command?: string;
+  /** The name of the experiment, if there was one. Claims that share it are not independent results. */
+  readonly experiment?: string;
+  /** How it was measured: one simulated configuration, a sweep of simulated settings, or real time on containers. */
+  readonly basis?: 'simulation' | 'sweep' | 'containers';
+  /** For a refuted claim: what is wrong, and why. Claims that fail for the same reason share the text. */
+  readonly finding?: string;
 }
 
 export interface JudgedClaim extends ClaimVerdict {

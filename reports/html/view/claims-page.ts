@@ -1,14 +1,14 @@
-/** The claims with their evidence: the refuted ones first, then all of them in their original order. */
+/** The errors found in the specification, then all claims with their evidence in their original order. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { claimStatuses, type JudgedClaim } from '../../../harness/core/model/claims.ts';
-import { claimWords, countOf, tallyText } from '../../claims.ts';
+import { claimWords, countExperiments, errorsOf, tallyText, withStatus } from '../../claims.ts';
 import { visible } from '../../text.ts';
 import { Table } from './table.ts';
 
 export function ClaimsPage({ claims, version }: { claims: readonly JudgedClaim[]; version: string }): VNode {
   const required = claims.filter(({ isRequired }) => isRequired);
-  const refuted = claims.filter(({ status }) => status === 'refuted');
+  const errors = errorsOf(claims);
   const chapters = [...new Set(claims.map(({ chapter }) => chapter))];
   return html`<main class="static index claims">
     <header class="verdict pass"><p class="crumb">pitchpole ${version}</p>
@@ -16,14 +16,17 @@ export function ClaimsPage({ claims, version }: { claims: readonly JudgedClaim[]
       <p class="sentence">${tallyText(claims)}.</p>
       <p class="meaning">The claims, their wording, their kinds and their assignment to experiments are model-labelled.</p>
     </header>
-    <${Table} label="What the verdicts mean" heads=${['verdict', 'all', 'core', 'meaning']}>${claimStatuses.map(
-      (
-        status,
-      ) => html`<tr><th scope="row" class=${`status ${status}`}>${claimWords[status].glyph} ${claimWords[status].word}</th>
-        <td>${countOf(claims, status)}</td><td>${countOf(required, status)}</td><td>${claimWords[status].meaning}</td></tr>`,
+    ${errors.length === 0 ? null : html`<h2>What is wrong in the specification</h2><ol>${errors.map(errorItem)}</ol>`}
+    <h2>All claims</h2>
+    <${Table} label="What the verdicts mean" heads=${['verdict', 'claims', 'experiments', 'core claims', 'meaning']}>${claimStatuses.map(
+      (status) => {
+        const { glyph, word, meaning } = claimWords[status];
+        const group = withStatus(claims, status);
+        return html`<tr><th scope="row" class=${`status ${status}`}>${glyph} ${word}</th>
+          <td>${group.length}</td><td>${countExperiments(group)}</td><td>${withStatus(required, status).length}</td><td>${meaning}</td></tr>`;
+      },
     )}<//>
-    <details><summary>How to read a verdict</summary><ul>${readings.map((text) => html`<li>${text}</li>`)}</ul></details>
-    ${refuted.length === 0 ? null : html`<h2>Refuted</h2><ul class="refutations">${refuted.map(({ id, claim, line }) => html`<li><a href=${`#${id}`}>${claim}</a> <span class="of">line ${line}</span></li>`)}</ul>`}
+    <details><summary>How to read a verdict</summary><ul>${notes.map((text) => html`<li>${text}</li>`)}</ul></details>
     <p class="filter needs-js"><label>Filter <input type="search" id="filter" placeholder="cache confirmed, core …" /></label> <span id="filter-count" role="status"></span></p>
     ${chapters.map((name) => {
       const own = claims.filter(({ chapter }) => chapter === name);
@@ -32,14 +35,16 @@ export function ClaimsPage({ claims, version }: { claims: readonly JudgedClaim[]
   </main>` as VNode;
 }
 
-const readings = [
-  'Core claims are the failure patterns, detections, preventions, resolutions, guarantees and formulas, and the tables of recovery times, scaling limits, performance and selection. Each has a measurement or a reason.',
-  'Experiments run pitchpole’s implementations of the mechanisms, not the products that the claims name. Unless a row says “on containers”, they run in the simulator on three seeds that must agree. The cost of work in the simulator is a setting.',
-  'A guarantee is confirmed if it held in those runs. This is not a proof.',
-  'A claim about what to monitor is confirmed if the metric distinguishes a failing run from a healthy one.',
-  'A recommendation is confirmed if it achieves its purpose. Whether it is the best option is not measured.',
-  'A time range is treated as an upper limit: a faster result confirms it.',
+const notes = [
+  'Experiments run our own implementations of the mechanisms, not the products that the specification names. They run in the simulator unless a row says “on containers”.',
+  'A verdict needs three seeds to agree. A guarantee that held in those runs is not proven.',
+  'A figure is confirmed only if it holds across a sweep of the settings that it depends on, or was measured on containers. Simulated time never decides a real duration or rate.',
+  'Claims that share an experiment are not independent results.',
+  'Core claims are the failure patterns, detections, preventions, resolutions, guarantees and formulas, and the tables of recovery times, scaling limits, performance and selection. Each has an experiment or a specific reason for having none.',
 ];
+
+const errorItem = ([text, refuted]: readonly [string, readonly JudgedClaim[]]): VNode =>
+  html`<li><p>${text} ${refuted.map(({ id, line }) => html`<a href=${`#${id}`}>Line ${line}</a>. `)}</p></li>` as VNode;
 
 function tile({ id, line, kind, claim, status, because, command, isRequired }: JudgedClaim): VNode {
   const { glyph, word } = claimWords[status];
