@@ -18,6 +18,8 @@ interface Flags {
 }
 
 const defaultPort = 8080;
+/** SQL Server, MySQL, PostgreSQL, AMQP, Redis, Kafka, Memcached and MongoDB. The generated client speaks only HTTP. */
+const nonHttpPorts = [1433, 3306, 5432, 5672, 6379, 9092, 11_211, 27_017];
 
 export async function create(context: Context, name: string, flags: Flags): Promise<number> {
   if (!/^[a-z][a-z0-9-]*$/.test(name)) {
@@ -79,6 +81,7 @@ function fromCompose({ folder, stderr }: Context, flags: Flags, port: number | u
   if (unknown !== undefined) throw read.noSuch('service', unknown, services);
 
   const withPorts = nodes.filter((node) => containerOf(node).ports.length > 0);
+  const withHttp = withPorts.filter((node) => !nonHttpPorts.includes(containerOf(node).ports[0] ?? 0));
   const clientPort = port ?? (withPorts.length === 0 ? defaultPort : undefined);
   if (clientPort !== port) {
     stderr.write(
@@ -86,13 +89,14 @@ function fromCompose({ folder, stderr }: Context, flags: Flags, port: number | u
     );
   }
   // With a port: the nodes that publish it, or else those that publish nothing, or else all.
-  const clientNodes =
+  const groups =
     clientPort === undefined
-      ? withPorts
-      : ([
+      ? [withHttp, withPorts]
+      : [
           nodes.filter((node) => containerOf(node).ports.includes(clientPort)),
           nodes.filter((node) => !withPorts.includes(node)),
-        ].find((group) => group.length > 0) ?? nodes);
+        ];
+  const clientNodes = groups.find((group) => group.length > 0) ?? nodes;
 
   const urls = paths.map((path) => `new URL(${quoted(`./${relative(folder, path)}`)}, import.meta.url)`).join(', ');
   const ports = clientNodes.map((node) => `${/^[a-z]\w*$/i.test(node) ? node : quoted(node)}: [${clientPort}]`);

@@ -22,6 +22,7 @@ const progressAfterMs = 3_000;
 /** How long a node's wrong ports must stay unchanged before it fails, depending on whether it is still logging. */
 const giveUpAfterMs = { silent: 8_000, writing: 25_000 };
 const pollIntervalMs = 500;
+const crashLoop = 'it keeps exiting and being restarted';
 
 export interface ReadinessOptions {
   readonly target: { readonly name: string; readonly system?: Pick<System, 'ready'> };
@@ -47,11 +48,13 @@ export async function untilReady(node: Node, options: ReadinessOptions): Promise
   const checkPorts = createPortCheck(node, options);
   let hasReported = false;
   let lastReason = '';
+  /** Set once the node has exited and been restarted. */
+  let exitOutput: string | undefined;
   const { every, retries, within = 0, startPeriod = 0 } = node.setting.healthCheck ?? {};
   const limitMs = Math.max(readyTimeoutMs, (startPeriod + (retries ?? 3) * ((every ?? 0) + within)) / 1e6);
   const mayGiveUp = every !== undefined && retries !== undefined;
   while (performance.now() - began < limitMs && node.alive()) {
-    const state = node.running() ? await isReady(node, options) : 'it keeps exiting and being restarted';
+    const state = node.running() ? await isReady(node, options) : crashLoop;
     if (state === true) return;
     if (mayGiveUp && node.running() && (await node.health()) === 'unhealthy') {
       const hint =
@@ -63,6 +66,7 @@ export async function untilReady(node: Node, options: ReadinessOptions): Promise
       });
     }
     lastReason = state;
+    if (!node.running()) exitOutput = node.lastOutput();
     if (signal?.aborted === true) {
       const message = `The run was interrupted before ${node.id} was ready.`;
       throw new HarnessError({ code: 'interrupted', message, hint: 'Run it again.' });
@@ -72,7 +76,8 @@ export async function untilReady(node: Node, options: ReadinessOptions): Promise
       if (wrongPort !== undefined && isStuck) throw startupError(node, options, wrongPort);
       if (!hasReported && performance.now() - began > progressAfterMs) {
         hasReported = true;
-        progress?.(`${node.id} is not ready yet: ${wrongPort?.reason ?? lastReason}`);
+        const reason = exitOutput ? `${crashLoop} (${exitOutput})` : (wrongPort?.reason ?? lastReason);
+        progress?.(`${node.id} is not ready yet: ${reason}`);
       }
     }
     // Back off, because each poll takes CPU time from a node that is slow to start.
@@ -85,7 +90,10 @@ export async function untilReady(node: Node, options: ReadinessOptions): Promise
   const { wrongPort } = await checkPorts();
   const where = mainPort === undefined ? '' : ` on port ${mainPort}`;
   const reason = `it is not ready${where} after ${Math.round(limitMs / 1000)} s: ${lastReason}`;
-  const hint = 'Check the `ready` hook, and the log to see how far the node got.';
+  const hint =
+    exitOutput === undefined
+      ? 'Check the `ready` hook, and the log to see how far the node got.'
+      : 'It exited and was restarted while starting. Check its command and its environment.';
   throw startupError(node, options, wrongPort ?? { code: 'broken', reason, hint });
 }
 
