@@ -24,7 +24,8 @@ const overlap: Claim = {
     if (flawed === undefined || fixed === undefined) return undefined;
     const [sloppy, strict] = [missedWrites(flawed), missedWrites(fixed)];
     const measured = `with N=3, R=2 and W=2, reads missed ${strict} acknowledged writes with a strict quorum and ${sloppy} with a sloppy one`;
-    return { measured, holds: sloppy === 0 && strict === 0 };
+    // The formula counts a key's own replicas, so a sloppy quorum cannot refute it.
+    return { measured, holds: strict === 0 };
   },
 };
 

@@ -49,7 +49,7 @@ const faultIntervals = ({ faults, endedAt }: History): readonly Stretch[] =>
 
 export const noRisk: Claim = {
   id: 'shadow/risk-zero',
-  quote: 'Mirroring cannot harm production',
+  quote: 'A new version can be tested safely on mirrored traffic',
   measure({ fixed }) {
     if (fixed === undefined) return undefined;
     const intervals = faultIntervals(fixed);
