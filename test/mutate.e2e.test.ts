@@ -168,7 +168,14 @@ it('classifies each detection, and reports a checker that throws or a worker tha
   // The fourth error is the mutant `if (true) process.exit(7)`.
   expect({ code, errors: breakdown?.error }).toEqual({ code: 70, errors: 4 });
   expect(err).toContain('4 mutants could not be tested');
-  expect(out).toMatch(/^ +2 +\d+% +detected only by a white-box check$/m);
+  // The third white-box detection is an empty request handler, which writes no notes.
+  const internal = mutants.filter(({ detectedBy }) => detectedBy === 'white-box');
+  expect(internal.map(({ kind, because }) => `${kind} ${because}`).sort()).toEqual([
+    'BlockStatement noted: noted',
+    'BooleanLiteral gauge: gauge',
+    'BooleanLiteral noted: noted',
+  ]);
+  expect(out).toMatch(/^ +3 +\d+% +detected only by a white-box check$/m);
   expect(out).toMatch(/^ +4 +could not be tested/m);
   expect(read('mine.html')).toContain('detected only by a white-box check');
   expect(read('mine.html')).toContain('bad rule');
