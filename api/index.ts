@@ -9,10 +9,8 @@ export { composeFile } from '../harness/compose/compose-file.ts';
 export type { KnownFailure } from '../harness/config.ts';
 export type {
   ActiveFault,
-  /** The running nodes, as a nemesis sees them. */
   Cluster,
   DefinedNemesis,
-  /** The first argument of `Nemesis.inject`: the cluster, and functions that record the fault. */
   FaultContext,
   Heal,
   Nemesis,
@@ -23,10 +21,10 @@ export type {
  * @example
  * faultPlan.every(['2s', '5s'], faultPlan.fault('kill', '1s'));
  */
+// biome-ignore lint/performance/noReExportAll: A namespace adds only one name to the API.
 export * as faultPlan from '../harness/core/faults/fault-plan.ts';
 export type {
   Capability,
-  /** A primitive fault, as data for `Cluster.inject`. */
   FaultSpec,
 } from '../harness/core/faults/faults.ts';
 export {
@@ -42,10 +40,10 @@ export {
   seconds,
 } from '../harness/core/model/define.ts';
 export type {
-  /** The result of one pattern over all of its flaws and seeds. */
   Finding,
-  /** The outcome of a `Finding`, as it appears in JSON. */
   FindingStatus,
+  FixedRuns,
+  RunId,
   RunResult,
   SuiteResult,
 } from '../harness/core/model/finding.ts';
@@ -59,9 +57,7 @@ export type {
   TargetInput,
 } from '../harness/core/model/inputs.ts';
 export type {
-  /** Performs operations against the nodes, one at a time. */
   Client,
-  /** Creates the client of one logical process. */
   ClientFactory,
   Connection,
   Control,
@@ -78,14 +74,11 @@ export type {
   Scenario,
   Signal,
   Span,
-  /** How to run a real system in containers. */
   System,
   /** The settings of one container. */
   SystemContainer,
-  /** A system under test: its nodes, clients and patterns. */
   Target,
   Workload,
-  /** The parameters of a run that a workload generates operations for. */
   WorkloadPlan,
 } from '../harness/core/model/target.ts';
 export type {
@@ -136,9 +129,10 @@ export type {
   /** Options of `clientProgram`. */
   ClientProgramOptions,
 } from '../harness/process/client-program.ts';
+export type { RunOptions } from '../harness/run/deprecated.ts';
 export type {
   /** Options of `runOnce`. */
-  RunOptions,
+  RunConfig,
 } from '../harness/run/run.ts';
 export type {
   /** The description of a service for `defineService`. */

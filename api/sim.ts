@@ -8,21 +8,17 @@ export type {
   /** A node's view of time, which faults can skew. */
   Clock,
   Disk,
-  /** Everything that a node may use: clock, timers, network, disk and randomness. */
   Environment,
   Metrics,
   /** Sends messages to other nodes. */
   Network,
-  /** The synchronous handlers of one running node. */
   Node,
   NodeFactory,
   /** A node's named timers. */
   Timers,
 } from '../harness/core/model/node.ts';
 export type {
-  /** The event that triggered a `NodeStep`. */
   Cause,
-  /** A disk operation that a node made during a `NodeStep`. */
   DiskCall,
   NodeStep,
   Rules,
@@ -32,7 +28,6 @@ export type {
   Invariants,
   Membership,
   Reply,
-  /** A broken invariant. */
   Violation,
 } from '../harness/core/model/target.ts';
 export { loadLibrary } from '../harness/sim/library/library.ts';

@@ -13,7 +13,8 @@ import type { Checker } from '../harness/core/model/verdict.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { resolveMillis, type WithDurationText } from '../harness/core/util/duration.ts';
 import { type ClientProgramOptions, clientProgram as createClientProgram } from '../harness/process/client-program.ts';
-import { type FullRunResult, type RunOptions, runOnce as run } from '../harness/run/run.ts';
+import { type RunOptions, withCurrentNames } from '../harness/run/deprecated.ts';
+import { type FullRunResult, type RunConfig, runOnce as run } from '../harness/run/run.ts';
 import { defineService as createService, type Service } from '../harness/service.ts';
 import { checkers as builtInCheckers } from '../targets/built-ins.ts';
 
@@ -69,8 +70,16 @@ export const clientProgram = (
 ): ClientFactory => createClientProgram(command, resolveMillis<ClientProgramOptions>(options));
 
 /** Runs one scenario on one seed, and returns its history and verdicts. */
-export const runOnce = async (options: Replace<RunOptions, { scenario: ScenarioInput }>): Promise<FullRunResult> =>
-  run({ ...options, scenario: resolveScenario(options.scenario) });
+export function runOnce(config: WithScenarioInput<RunConfig>): Promise<FullRunResult>;
+/** @deprecated Pass `variant`, `settings`, `script` and `sourceWorld`, as in `RunConfig`. */
+export function runOnce(options: WithScenarioInput<RunOptions>): Promise<FullRunResult>;
+export async function runOnce(
+  options: WithScenarioInput<RunConfig> | WithScenarioInput<RunOptions>,
+): Promise<FullRunResult> {
+  return run(withCurrentNames({ ...options, scenario: resolveScenario(options.scenario) }));
+}
+
+type WithScenarioInput<Options> = Replace<Options, { scenario: ScenarioInput }>;
 
 type AcceptingText<Create> = Create extends (...args: infer Args) => infer Result
   ? (...args: { [Index in keyof Args]: WithDurationText<Args[Index]> }) => Result

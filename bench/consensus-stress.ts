@@ -13,7 +13,7 @@ import type { RunResult } from '../harness/core/model/finding.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { addMarks } from '../harness/suite/search/coverage.ts';
 import { createPool, defaultWorkers, type Pool } from '../harness/suite/workers/pool.ts';
-import type { AcquitResult, SearchResult } from '../harness/suite/workers/task.ts';
+import type { VerifyResult, SearchResult } from '../harness/suite/workers/task.ts';
 import * as registry from './consensus-registry.ts';
 
 const { values } = parseArgs({
@@ -56,7 +56,7 @@ async function driveReference(pool: Pool): Promise<boolean> {
   let marks: Readonly<Record<string, number>> = {};
   let [next, done, operations, faults, shown] = [from, 0, 0, 0, began];
 
-  const take = (workload: string, result: AcquitResult): void => {
+  const take = (workload: string, result: VerifyResult): void => {
     done += result.tried;
     operations += result.operations;
     faults += result.faults;
@@ -98,10 +98,10 @@ async function driveReference(pool: Pool): Promise<boolean> {
   return failures.length === 0;
 }
 
-async function verify(pool: Pool, flaw: string, own: readonly number[]): Promise<AcquitResult> {
+async function verify(pool: Pool, flaw: string, own: readonly number[]): Promise<VerifyResult> {
   const base = { target: targets.consensus.name, pattern: stressPattern.id, flaw, overrides: {} };
-  const result = await pool.run({ kind: 'acquit', ...base, seeds: own });
-  if (result.kind !== 'acquit') throw new Error(`seeds ${own[0]}…: ${JSON.stringify(result)}`);
+  const result = await pool.run({ kind: 'verify', ...base, seeds: own });
+  if (result.kind !== 'verify') throw new Error(`seeds ${own[0]}…: ${JSON.stringify(result)}`);
   return result;
 }
 

@@ -39,7 +39,7 @@ async function histories(
   const variant = { ...target.reference, ...settings };
   const found: History[] = [];
   for (let seed = 1; seed <= seeds; seed++) {
-    const options = { target, variant, seed, world: 'sim', registries: { workloads, nemeses } } as const;
+    const options = { target, settings: variant, seed, world: 'sim', registries: { workloads, nemeses } } as const;
     found.push((await runOnce({ ...options, scenario: { ...baseline, ...scenario } })).history);
   }
   return found;

@@ -33,7 +33,7 @@ const [searches, tries, workers] = [values.searches, values.tries, values.worker
 ];
 const preset = values.weather ?? values['fault-plan'];
 if (!Object.hasOwn(presets, preset)) throw new Error(`Unknown fault preset: ${preset}`);
-const overrides: Overrides = { weather: presets[preset as keyof typeof presets] };
+const overrides: Overrides = { faultPlan: presets[preset as keyof typeof presets] };
 const target = registry.targets.consensus;
 const pool = createPool({ workers, registryUrl: new URL('./consensus-registry.ts', import.meta.url).href, registry });
 
@@ -67,7 +67,7 @@ try {
   console.log(table.toString());
   if (values.flaw === undefined) {
     const flaw = 'commit-old-term';
-    const [random, guided] = [await searchAll('acquit', flaw, false), await searchAll('acquit', flaw, true)];
+    const [random, guided] = [await searchAll('verify', flaw, false), await searchAll('verify', flaw, true)];
     const mean = (all: readonly Searched[]): string =>
       (all.reduce((sum, { paths }) => sum + paths, 0) / all.length).toFixed(1);
     console.log(`paths covered by the reference after ${tries} runs: ${mean(random)} random, ${mean(guided)} guided`);
@@ -83,13 +83,13 @@ function cellsOf(all: readonly Searched[]): string[] {
 }
 
 /** Runs all searches in parallel. Their seeds are fixed, so the results are reproducible. */
-async function searchAll(kind: 'search' | 'acquit', flaw: string, guided: boolean): Promise<Searched[]> {
+async function searchAll(kind: 'search' | 'verify', flaw: string, guided: boolean): Promise<Searched[]> {
   return Promise.all(
     Array.from({ length: searches }, (_, index) => search(kind, flaw, guided, seedStride * (index + 1))),
   );
 }
 
-async function search(kind: 'search' | 'acquit', name: string, guided: boolean, baseSeed: number): Promise<Searched> {
+async function search(kind: 'search' | 'verify', name: string, guided: boolean, baseSeed: number): Promise<Searched> {
   const pattern = target.patterns.find((entry) => flawsOf(entry).some((flaw) => flaw.name === name));
   const flaw = pattern?.flaws.find((entry) => entry.name === name);
   if (pattern === undefined || flaw === undefined) throw new Error(`consensus has no flaw ${name}`);
@@ -109,10 +109,10 @@ async function search(kind: 'search' | 'acquit', name: string, guided: boolean, 
       flaw: name,
       overrides,
       seeds: runs.map((run) => seedOf(baseSeed, run)),
-      bred: Object.fromEntries(mutated),
+      schedules: Object.fromEntries(mutated),
     };
     const result: TaskResult = await pool.run(task);
-    if (result.kind !== 'search' && result.kind !== 'acquit') throw new Error(`${name}: ${JSON.stringify(result)}`);
+    if (result.kind !== 'search' && result.kind !== 'verify') throw new Error(`${name}: ${JSON.stringify(result)}`);
     for (const path of result.paths?.flat() ?? []) paths.add(path);
     // Under a generic fault plan, a flaw may be detected without its alert firing.
     const failing = result.kind === 'search' ? [result.found, result.silent].flatMap((run) => run?.seed ?? []) : [];

@@ -12,7 +12,7 @@ import { percent } from '../harness/core/measure/format.ts';
 import type { Target } from '../harness/core/model/target.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { runOnce } from '../harness/run/run.ts';
-import { circumstancesOf, flawsOf } from '../harness/run/run-config.ts';
+import { runConfigOf, flawsOf } from '../harness/run/run-config.ts';
 import { presets } from '../nemeses/presets.ts';
 import { nemeses, targets, workloads } from '../targets/catalogue.ts';
 
@@ -38,7 +38,7 @@ async function drive(target: Target, preset: keyof typeof presets): Promise<void
   let lowestSuccessRate = 1;
   for (let seed = from; seed < from + seeds; seed++) {
     const test = tests[seed % tests.length] as (typeof tests)[number];
-    const config = circumstancesOf(test, 'fixed', 'sim', { weather: presets[preset] });
+    const config = runConfigOf(test, 'fixed', 'sim', { faultPlan: presets[preset] });
     const { valid, anomalies, served = 1 } = await runOnce({ ...config, seed, registries: { workloads, nemeses } });
     count[valid]++;
     if (valid === 'valid') lowestSuccessRate = Math.min(lowestSuccessRate, served);

@@ -86,10 +86,10 @@ async function once(row: Row, seed: number): Promise<void> {
     target,
     pattern,
     flaw,
-    twin: variantName,
+    variant: variantName,
     seed,
     world: 'process',
-    variant: {},
+    settings: {},
     registries: { workloads, nemeses },
     scenario: scenarioOf(flaw, 'process', { duration: seconds(3), nemesis: 'partition' }),
     createWorld: (options) =>

@@ -44,14 +44,14 @@ async function tryAll(mechanism: string, bugs: readonly Bug[], kind: string, min
 async function isDetected(mechanism: string, bug: Bug): Promise<boolean> {
   const { tryReference } = await withBug(mechanism, bug);
   const baseSeed = 1;
-  const plans = [{}, { weather: presets.moderate }, { weather: presets.severe }];
+  const plans = [{}, { faultPlan: presets.moderate }, { faultPlan: presets.severe }];
   let runs = 0;
   for (const plan of plans) {
     const { detected, runs: tried } = await tryReference(mechanism, baseSeed, seeds, plan);
     runs += tried;
     if (detected === undefined) continue;
     const { where, seed, anomalies } = detected;
-    const suffix = 'weather' in plan ? ', under a fault preset' : '';
+    const suffix = 'faultPlan' in plan ? ', under a fault preset' : '';
     process.stdout.write(
       `  ✓ ${bug.name}: ${anomalies.join(', ')} in ${where}, seed ${seedText(seed)}, run ${runs}${suffix}\n`,
     );

@@ -69,7 +69,7 @@ async function scriptFor(pattern: FailurePattern, flaw: Flaw, run: FullRunResult
   const name = [flaw.name, seedText(run.seed)];
   if (shrunk === undefined) return [...name, '', '', '', '', '', 'does not fail as a script'];
   const { seeded, runs, milliseconds, finished } = shrunk;
-  const [operations, faults] = [seeded.story.operations.length, seeded.schedule.length];
+  const [operations, faults] = [seeded.script.operations.length, seeded.schedule.length];
   const meets = finished && operations < bounds.operations && faults < bounds.faults;
   if (meets) small++;
   return [
@@ -85,6 +85,6 @@ async function scriptFor(pattern: FailurePattern, flaw: Flaw, run: FullRunResult
 
 function plan(pattern: FailurePattern, flaw: Flaw) {
   const scenario = scenarioOf(flaw, 'sim');
-  const variant = variantOf(target, flaw, scenario, 'flawed');
-  return { target, pattern, flaw, twin: 'flawed', scenario, variant, registries: { nemeses, workloads } } as const;
+  const settings = variantOf(target, flaw, scenario, 'flawed');
+  return { target, pattern, flaw, variant: 'flawed', scenario, settings, registries: { nemeses, workloads } } as const;
 }

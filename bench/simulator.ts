@@ -174,7 +174,7 @@ async function wholeRun(seed: number): Promise<void> {
   const { valid, doubts } = await runOnce({
     target: consensus,
     scenario,
-    variant: consensus.reference,
+    settings: consensus.reference,
     seed,
     world: 'sim',
     registries: { workloads, nemeses },
@@ -187,7 +187,7 @@ async function steadyRun(duration: Nanos, rate: number, seed: number): Promise<v
   const { valid, doubts } = await runOnce({
     target: consensus,
     scenario: { ...scenario, concurrency: 20, rate, duration, faults: [] },
-    variant: consensus.reference,
+    settings: consensus.reference,
     seed,
     world: 'sim',
     registries: { workloads, nemeses },

@@ -1,4 +1,4 @@
-/** The example client in Go, in a run against a small store on loopback. */
+/** Runs the example Go client against a small store on the loopback interface. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,7 +8,7 @@ import { clientProgram } from '../api/index.ts';
 import { runRegister } from './testing/loopback.ts';
 import { root } from './testing/program.ts';
 
-test('a client in Go: one process for all clients', async ({ skip, onTestFinished }) => {
+test('the Go client serves all clients from one process', async ({ skip, onTestFinished }) => {
   if (spawnSync('go', ['version']).status !== 0) skip('go is not installed');
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-client-go-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));

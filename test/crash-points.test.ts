@@ -17,8 +17,8 @@ const run = ({ target, flaw, twin, variant }: VariantRun, faults: readonly Fault
   runOnce({
     target,
     flaw,
-    twin,
-    variant,
+    variant: twin,
+    settings: variant,
     seed,
     world: 'sim',
     registries: registry,
@@ -39,7 +39,7 @@ async function failuresOf(variant: VariantRun, most: number): Promise<(readonly 
   const progress = (done: number): void => {
     reported = done;
   };
-  const tried = await tryPoints(pool, points, { base, twin: variant.twin, seed, signal, progress });
+  const tried = await tryPoints(pool, points, { base, variant: variant.twin, seed, signal, progress });
   expect([reported, tried.length]).toEqual([most, most]);
   expect(tried.filter(({ valid }) => valid === 'unknown')).toEqual([]);
   return tried.filter(({ valid }) => valid === 'invalid').map(({ anomalies }) => anomalies);
@@ -88,7 +88,7 @@ it("a suite's crash trials fail an early acknowledgement and pass the reference"
         runOnce({
           target,
           flaw,
-          variant,
+          settings: variant,
           seed,
           world: 'sim',
           registries: registry,

@@ -21,7 +21,7 @@ const faultsOn = (target: string, share: number): readonly FaultRule[] => [
 
 const run = (target: Target, variant: VariantSettings, scenario: Scenario, seed: number): Promise<FullRunResult> => {
   const registries = { workloads: { ...workloads, ...notebooks.workloads }, nemeses };
-  return runOnce({ target, variant, scenario, seed, world: 'sim', registries });
+  return runOnce({ target, settings: variant, scenario, seed, world: 'sim', registries });
 };
 
 const keeper = { ...notebooks.scenario, faults: faultsOn('n1', 0.5) };

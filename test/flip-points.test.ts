@@ -16,12 +16,12 @@ function run(variantName: 'flawed' | 'fixed', faults: readonly FaultPlan[], crea
   return runOnce({
     target,
     flaw,
-    twin: variantName,
+    variant: variantName,
     scenario,
     seed: 1,
     world: 'sim',
     registries: { workloads, nemeses },
-    variant: variantOf(target, flaw, scenario, variantName),
+    settings: variantOf(target, flaw, scenario, variantName),
     ...(createWorld === undefined ? {} : { createWorld }),
   });
 }

@@ -13,7 +13,12 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const imports = 'lint/style/noRestrictedImports';
 const globals = 'lint/style/noRestrictedGlobals';
 
-/** [file, what it says, the rule that must object]. */
+const cycles = 'lint/suspicious/noImportCycles';
+const longFunctions = 'lint/complexity/noExcessiveLinesPerFunction';
+
+const functionOf = (lines: number): string => `export function f() {\n${'  f();\n'.repeat(lines)}}`;
+
+/** [file, its contents, the rule that must fire]. */
 const forbidden: readonly (readonly [file: string, line: string, rule: string])[] = [
   ['harness/core/a.ts', "import 'node:fs';", imports],
   ['harness/core/b.ts', "import 'zod';", imports],
@@ -68,13 +73,28 @@ const forbidden: readonly (readonly [file: string, line: string, rule: string])[
   ['workloads/c.ts', 'export const x = Math.random();', 'plugin'],
   ['nemeses/c.ts', 'setInterval(() => {}, 1);', globals],
   ['checkers/c.ts', 'export const x = new Date();', 'plugin'],
-  ['reports/c.ts', 'export const openDoors = 1;', 'plugin'],
+  ['harness/a.ts', "import '../cli/registry.ts';", imports],
+  ['harness/b.ts', "import '../api/index.ts';", imports],
+  ['harness/c.ts', "import '../targets/catalogue.ts';", imports],
+  ['harness/compose/a.ts', "import '../../claims/index.ts';", imports],
+  ['harness/compose/b.ts', "import '../../cli/registry.ts';", imports],
+  ['cli/cycle-a.ts', "import { b } from './cycle-b.ts';\nexport const a = () => b;", cycles],
+  ['cli/cycle-b.ts', "import { a } from './cycle-a.ts';\nexport const b = () => a;", cycles],
+  ['api/a.ts', "export * from './b.ts';", 'lint/performance/noReExportAll'],
+  ['cli/long.ts', functionOf(121), longFunctions],
+  ['cli/spread.ts', 'export const x = { a: 1, ...{ b: 2 } };', 'plugin'],
+  ['cli/b.ts', "export const x = 'Quoted from the document.';", 'plugin'],
+  ['cli/c.ts', 'export const x = `The node stands still`;', 'plugin'],
+  ['cli/d.ts', 'export function judgeHistory() {}', 'plugin'],
+  ['reports/c.ts', 'export const isExcused = true;', 'plugin'],
   ['reports/d.ts', 'export interface Injury {}', 'plugin'],
   ['cli/a.ts', "export const x = 'the flawed twin was convicted';", 'plugin'],
 ];
 
 const allowed: readonly (readonly [file: string, line: string])[] = [
   ['harness/core/ok.ts', "import 'pure-rand/generator/xoroshiro128plus';\nimport './types.ts';"],
+  ['harness/ok.ts', "import './core/types.ts';\nimport 'node:http';"],
+  ['harness/compose/ok.ts', "import '../docker/world.ts';"],
   ['harness/sim/ok.ts', "import '../core/types.ts';"],
   ['harness/docker/ok.ts', "import '../core/types.ts';\nimport 'node:fs';\nimport 'dockerode';"],
   ['harness/process/ok.ts', "import '../core/types.ts';\nimport '../sim/network.ts';\nimport 'node:fs';"],
@@ -95,14 +115,24 @@ const allowed: readonly (readonly [file: string, line: string])[] = [
   ['targets/systems/x/ok.ts', "import '../../../harness/core/define.ts';"],
 ];
 
-describe('the layers', () => {
+/** Files that come close to breaking a rule. */
+const clean: readonly (readonly [file: string, line: string])[] = [
+  ['cli/type-a.ts', "import type { B } from './type-b.ts';\nexport const a: B = 1;"],
+  ['cli/type-b.ts', "import { a } from './type-a.ts';\nexport type B = number;\nexport const b = a;"],
+  ['cli/short.ts', functionOf(120)],
+  ['cli/long.test.ts', functionOf(121)],
+  ['cli/conditional-spread.ts', 'export const x = (b: boolean) => ({ a: 1, ...(b ? { b } : {}) });'],
+  ['cli/stored.ts', "export const x = { twin: 'fixed', status: 'convicted', history: 'See the documentation.' };"],
+];
+
+describe('the lint rules', () => {
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-borders-'));
   const found = new Map<string, string[]>();
 
   beforeAll(() => {
     cpSync(join(root, 'biome.json'), join(folder, 'biome.json'));
     cpSync(join(root, 'lint'), join(folder, 'lint'), { recursive: true });
-    for (const [file, line] of [...forbidden, ...allowed]) {
+    for (const [file, line] of [...forbidden, ...allowed, ...clean]) {
       mkdirSync(dirname(join(folder, file)), { recursive: true });
       writeFileSync(join(folder, file), `${line}\n`);
     }
@@ -127,6 +157,10 @@ describe('the layers', () => {
 
   it.each(forbidden)('rejects in %s: %s', (file, _line, rule) => {
     expect(found.get(file)).toContain(rule);
+  });
+
+  it.each(clean)('accepts %s', (file) => {
+    expect(found.get(file)).toBeUndefined();
   });
 
   it.each(allowed)('accepts the imports of %s', (file) => {

@@ -15,7 +15,7 @@ const liveness = { within: seconds(3) };
 const runConsensus = (seed: number, nemesis: string, options = {}, members = 0): Promise<FullRunResult> =>
   runOnce({
     target: consensus,
-    variant: { ...consensus.reference, members },
+    settings: { ...consensus.reference, members },
     seed,
     world: 'sim',
     registries: { workloads, nemeses },
@@ -34,7 +34,7 @@ const runConsensus = (seed: number, nemesis: string, options = {}, members = 0):
 const runNotebook = (seed: number): Promise<FullRunResult> =>
   runOnce({
     target: notebooks.notebook,
-    variant: { sync: true },
+    settings: { sync: true },
     seed,
     world: 'sim',
     registries: notebooks,
@@ -118,7 +118,7 @@ test('without a liveness phase, the progress check is inconclusive', async () =>
   };
   const run = await runOnce({
     target: notebooks.notebook,
-    variant: {},
+    settings: {},
     seed: 1,
     world: 'sim',
     registries: notebooks,

@@ -14,7 +14,7 @@ it.each(names)('%s changes the operations until it is healed', async (nemesis) =
     scenario: loadScenario(nemesis),
     seed: 1,
     world: 'docker',
-    variant: consensus.reference,
+    settings: consensus.reference,
     registries: { workloads, nemeses },
   });
   expect([valid, doubts]).toEqual(['valid', []]);

@@ -15,7 +15,7 @@ async function run(scenario: Scenario, seed = 1, more: Partial<Parameters<typeof
     scenario,
     seed,
     world: 'sim',
-    variant: consensus.reference,
+    settings: consensus.reference,
     registries: { workloads, nemeses },
     sink: (line) => lines.push(line),
     ...more,
@@ -42,7 +42,7 @@ describe.each(Object.keys(loadFaults) as (keyof typeof loadFaults)[])('%s', (nem
     const { history } = await run(loadScenario(nemesis), 3);
     const scripted = await run(loadScenario(nemesis), 3, {
       schedule: history.header.schedule,
-      story: scriptOf(history, loadScenario(nemesis).duration),
+      script: scriptOf(history, loadScenario(nemesis).duration),
     });
     expect(scripted.history.faults.map(({ skipped }) => skipped)).toEqual([expect.stringMatching(/scripted/)]);
     expect(scripted.doubts).toEqual([]);

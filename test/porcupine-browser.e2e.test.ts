@@ -1,9 +1,9 @@
 /**
- * The built `porcupine-ts` and `porcupine-ts/workers` in a page of a real browser, in its main thread and in Web Workers.
- * Skipped with one line where there is no Chromium.
+ * Runs the built `porcupine-ts` and `porcupine-ts/workers` in a real browser, in the main thread and in Web Workers.
+ * Skipped if Chromium is not installed.
  *
- * Nothing is bundled. A page finds the package by an import map, which its workers do not have, and so the model
- * is named to them by its address.
+ * Nothing is bundled. The page resolves the package through an import map. Workers have no import map, so they get the
+ * model's URL.
  */
 import { readFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:http';
@@ -18,7 +18,7 @@ const dist = join(root, 'checkers/porcupine/dist');
 const page = `<!doctype html><title>porcupine-ts</title>
 <script type="importmap">{ "imports": { "porcupine-ts": "/index.js", "porcupine-ts/workers": "/workers/index.js" } }</script>`;
 
-/** In the page. Each key is put and got; the get of a wrong one returns what nobody has put. */
+/** Runs in the page. Each key is written and then read. A read of a key in `wrong` returns a value that was never written. */
 const shared = `
   const history = (keys, wrong = []) => Array.from({ length: keys }, (_, key) => [
     { process: key, input: { action: 'put', key: 'k' + key, value: 'v' }, call: 0, return: 1 },
@@ -26,13 +26,13 @@ const shared = `
   ]).flat();
   const { checkOperations, keyValue, verifyLinearization } = await import('porcupine-ts');
   const { checkInWorkers, webHandle } = await import('porcupine-ts/workers');
-  const told = ({ verdict, counterexample }) => ({ verdict, core: counterexample?.core, message: counterexample?.message });
+  const summarize = ({ verdict, counterexample }) => ({ verdict, core: counterexample?.core, message: counterexample?.message });
 `;
 
 describe.skipIf(lacksChromium('porcupine-ts'))('porcupine-ts in a browser', () => {
   let server: Server;
   let browser: Browser;
-  let complaints: string[];
+  let pageErrors: string[];
   let tab: Page;
 
   beforeAll(async () => {
@@ -50,9 +50,9 @@ describe.skipIf(lacksChromium('porcupine-ts'))('porcupine-ts in a browser', () =
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     browser = await launchChromium();
     tab = await browser.newPage();
-    complaints = [];
-    tab.on('pageerror', (error) => complaints.push(error.message));
-    tab.on('requestfailed', (request) => complaints.push(`could not load ${request.url()}`));
+    pageErrors = [];
+    tab.on('pageerror', (error) => pageErrors.push(error.message));
+    tab.on('requestfailed', (request) => pageErrors.push(`could not load ${request.url()}`));
     await tab.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
   });
   afterAll(async () => {
@@ -62,37 +62,37 @@ describe.skipIf(lacksChromium('porcupine-ts'))('porcupine-ts in a browser', () =
 
   const inPage = (body: string): Promise<unknown> => tab.evaluate(`(async () => {${shared}${body}})()`);
 
-  it('judges in the main thread, with evidence', async () => {
+  it('checks a history in the main thread and returns evidence', async () => {
     const [valid, invalid] = (await inPage(`
       const good = checkOperations(keyValue(), history(5));
       const fault = verifyLinearization(keyValue(), history(5), good.linearizations);
-      return [{ ...told(good), fault }, told(checkOperations(keyValue(), history(5, [3])))];
+      return [{ ...summarize(good), fault }, summarize(checkOperations(keyValue(), history(5, [3])))];
     `)) as [object, object];
     expect(valid).toMatchObject({ verdict: 'valid', fault: undefined });
     expect(invalid).toMatchObject({ verdict: 'invalid', core: [7] });
   });
 
-  it('judges in Web Workers, and there the same', async () => {
-    const begun: string[] = [];
-    tab.on('worker', (worker) => begun.push(new URL(worker.url()).pathname));
+  it('gives the same results in Web Workers', async () => {
+    const started: string[] = [];
+    tab.on('worker', (worker) => started.push(new URL(worker.url()).pathname));
     const result = (await inPage(`
       const model = { module: new URL('/index.js', location.href), name: 'keyValue' };
       const inWorkers = (operations) => checkInWorkers(model, operations, { workers: 2, keepFree: true });
       const good = await inWorkers(history(60));
       const fault = verifyLinearization(keyValue(), history(60), good.linearizations);
       const bad = history(60, [17, 41]);
-      return { good: { ...told(good), fault }, bad: told(await inWorkers(bad)), alone: told(checkOperations(keyValue(), bad)) };
-    `)) as { good: object; bad: object; alone: object };
+      return { good: { ...summarize(good), fault }, bad: summarize(await inWorkers(bad)), mainThread: summarize(checkOperations(keyValue(), bad)) };
+    `)) as { good: object; bad: object; mainThread: object };
     expect(result.good).toMatchObject({ verdict: 'valid', fault: undefined });
     expect(result.bad).toMatchObject({ verdict: 'invalid', core: [35] });
-    expect(result.bad).toEqual(result.alone);
-    expect(begun).toEqual(Array(4).fill('/workers/worker.js'));
-    // All are ended; the browser may tell so a little later.
+    expect(result.bad).toEqual(result.mainThread);
+    expect(started).toEqual(Array(4).fill('/workers/worker.js'));
+    // All workers have been terminated, but the browser may report that a little later.
     await Promise.all(tab.workers().map((worker) => worker.waitForEvent('close')));
-    expect(complaints).toEqual([]);
+    expect(pageErrors).toEqual([]);
   });
 
-  it('a worker that cannot begin is an error, and not a wait', async () => {
+  it('rejects instead of hanging if a worker cannot start', async () => {
     const error = await inPage(`
       const model = { module: new URL('/index.js', location.href), name: 'keyValue' };
       const spawn = () => webHandle(new Worker('/absent.js', { type: 'module' }));

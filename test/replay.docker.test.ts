@@ -4,7 +4,7 @@ import type { History } from '../harness/core/model/types.ts';
 import { injectedOf, judgeElsewhere } from '../harness/run/cross-backend-replay.ts';
 import { originOf, replay } from '../harness/run/replay.ts';
 import { runScript } from '../harness/suite/shrink/seeded-script.ts';
-import { type ShrinkOptions, shrink } from '../harness/suite/shrink/shrink.ts';
+import { type ShrinkConfig, shrink } from '../harness/suite/shrink/shrink.ts';
 import { nemeses } from '../targets/catalogue.ts';
 import { targets } from '../targets/index.ts';
 import { unsyncedLogPattern } from '../targets/mechanisms/consensus/patterns/unsynced-log.ts';
@@ -17,7 +17,7 @@ if (flaw === undefined) throw new Error('consensus/unsynced-log has no flaw');
 
 /** A failing simulator run of the buggy variant, whose schedule cuts the power of all nodes. */
 async function failInSimulator() {
-  const origin = { target, pattern: unsyncedLogPattern, flaw, twin: 'flawed', seed: 11, world: 'sim' } as const;
+  const origin = { target, pattern: unsyncedLogPattern, flaw, variant: 'flawed', seed: 11, world: 'sim' } as const;
   const { run } = await replay({ ...origin, registries: registry });
   expect(run.anomalies).toContain('lost-write');
   return { ...origin, history: run.history, variant: run.variant };
@@ -40,10 +40,10 @@ test('a flaw found in the simulator is detected in containers with the same sche
 
 // The shrunk run depends on millisecond timing, which containers cannot reproduce, so the verdict is not asserted.
 test('the shrunk run replays in containers with the same operations and faults', async () => {
-  const { history, variant, seed: _, world: __, ...origin } = await failInSimulator();
+  const { history, settings, seed: _, world: __, ...origin } = await failInSimulator();
   const scenario = { ...flaw.scenario, nodes: history.header.nodes.length };
-  const options: ShrinkOptions = { ...origin, scenario, variant, registries: registry, history, anomaly: 'lost-write' };
-  const shrunk = await shrink({ ...options, mostRuns: 150 });
+  const options: ShrinkConfig = { ...origin, scenario, settings, registries: registry, history, anomaly: 'lost-write' };
+  const shrunk = await shrink({ ...options, maxRuns: 150 });
   if (shrunk === undefined) throw new Error('the scripted run lost no write');
   const small = (await runScript(options, shrunk.seeded)).history;
   expect(small.operations.length).toBeLessThan(history.operations.length / 4);

@@ -6,8 +6,8 @@
 import type { RunResult } from '../../harness/core/model/finding.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { NamedFlaw } from '../../harness/run/registry.ts';
-import { type RunOptions, runOnce } from '../../harness/run/run.ts';
-import { circumstancesOf, flawsOf, type Overrides, seedOf } from '../../harness/run/run-config.ts';
+import { type RunConfig, runOnce } from '../../harness/run/run.ts';
+import { runConfigOf, flawsOf, type Overrides, seedOf } from '../../harness/run/run-config.ts';
 import { tryCrashes } from '../../harness/suite/crash/crash-trials.ts';
 import { nemeses, targets, workloads } from '../../targets/catalogue.ts';
 
@@ -36,9 +36,9 @@ export async function tryReference(
     runs,
     detected: { where: `${pattern.id} ${flaw.name}${suffix}`, seed, anomalies },
   });
-  const run = (test: NamedFlaw, seed: number, more: Partial<RunOptions> = {}) => {
+  const run = (test: NamedFlaw, seed: number, more: Partial<RunConfig> = {}) => {
     runs++;
-    return runOnce({ ...circumstancesOf(test, 'fixed', 'sim', overrides), seed, registries, ...more });
+    return runOnce({ ...runConfigOf(test, 'fixed', 'sim', overrides), seed, registries, ...more });
   };
   for (let index = 0; index < seeds; index++) {
     for (const test of tests) {
@@ -46,7 +46,7 @@ export async function tryReference(
       if (result.valid === 'invalid') return found(test, '', result);
     }
   }
-  if (overrides.weather !== undefined) return { runs };
+  if (overrides.faultPlan !== undefined) return { runs };
   for (const pattern of target.patterns) {
     const test = all.find((entry) => entry.pattern === pattern);
     if (test === undefined) continue;

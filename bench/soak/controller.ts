@@ -6,7 +6,7 @@
 import { every, fault, mix } from '../../harness/core/faults/fault-plan.ts';
 import { milliseconds, seconds } from '../../harness/core/model/define.ts';
 import type { FaultPlan } from '../../harness/core/model/target.ts';
-import { runOnce } from '../../harness/run/run.ts';
+import { crashesOf, runOnce } from '../../harness/run/run.ts';
 import { presets } from '../../nemeses/presets.ts';
 import { nemeses } from '../../targets/catalogue.ts';
 import { common } from '../../targets/mechanisms/consensus/patterns/scenario.ts';
@@ -37,7 +37,7 @@ const [planName, faults] = plans[seed % plans.length] as (typeof plans)[number];
 
 const { history, doubts, valid, anomalies } = await runOnce({
   target: consensus,
-  variant: consensus.reference,
+  settings: consensus.reference,
   seed,
   world: 'docker',
   registries: { nemeses, workloads },
@@ -52,6 +52,7 @@ const { history, doubts, valid, anomalies } = await runOnce({
   },
 });
 const crashed = history.events.filter(({ kind }) => kind === 'crashed').length;
+const crashWarnings = crashesOf(history);
 const result: SoakedRun = {
   weather: planName,
   valid: String(valid),
@@ -60,7 +61,7 @@ const result: SoakedRun = {
   struck: history.faults.flatMap(({ nemesis, skipped }) => (skipped === undefined ? [nemesis] : [])),
   skipped: history.faults.flatMap(({ nemesis, skipped }) => (skipped === undefined ? [] : [`${nemesis}: ${skipped}`])),
   // A crash that a fault caused is counted above, and is not a sign of an unverified fault.
-  doubts: doubts.filter((doubt) => !/^\S+ crashed after /.test(doubt)),
+  doubts: doubts.filter((doubt) => !crashWarnings.includes(doubt)),
 };
 process.stdout.write(`${JSON.stringify(result)}\n`);
 process.exit(0);

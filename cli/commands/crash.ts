@@ -132,7 +132,7 @@ async function crashVariant(
   const startedAt = performance.now();
   let printedAt = startedAt;
   const tried = await tryPoints(pool, chosenPoints, {
-    twin: variant,
+    variant,
     seed,
     signal: context.signal,
     base: { target: target.name, pattern: pattern.id, flaw: flaw.name, overrides },

@@ -2,7 +2,7 @@
  * `--against <image>`: runs the same patterns, seeds and faults on another image of the service, and prints the differences.
  * The comparison does not affect the exit code.
  */
-import { serviceOf, serviceText } from '../../checkers/availability/limits.ts';
+import { serviceLevelsOf, describeServiceLevel } from '../../checkers/availability/slo.ts';
 import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
@@ -64,5 +64,5 @@ function outcomeOf(finding: Finding): string {
 /** The availability and latency of the run that the report shows. */
 function serviceLine({ flaws }: Finding, label: string): string {
   const history = flaws.find(({ fixed }) => fixed?.history !== undefined)?.fixed?.history;
-  return history === undefined ? '' : `${label}: ${serviceOf(history).map(serviceText).join('; ')}`;
+  return history === undefined ? '' : `${label}: ${serviceLevelsOf(history).map(describeServiceLevel).join('; ')}`;
 }

@@ -1,10 +1,10 @@
 /*
- * A client program in Java for the workload `register`, over a store with an HTTP API. No dependency.
+ * A client program in Java for the `register` workload and a store with an HTTP API. It has no dependencies.
  *
  *     clientProgram(['java', 'examples/clients/Client.java'], { shared: true })
  *
- * One process carries the operations of all clients, since a JVM for each would take long to start. In place of `HttpClient`
- * stands the driver that you use in production, and in place of `field` the JSON library that you have.
+ * All clients share one process, because starting a JVM for each would be slow. Replace `HttpClient` with your production
+ * driver, and `field` with a JSON library.
  */
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -25,10 +25,10 @@ import java.util.regex.Pattern;
 
 public class Client {
     static final HttpClient driver = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(4)).build();
-    /** The line of `open` of each client: it holds the addresses. */
+    /** Each client's `open` message, which contains the node addresses. */
     static final Map<String, String> opened = new ConcurrentHashMap<>();
 
-    /** The value of a field as it is written: a text without its quotation marks, a number, null, or a list of these. */
+    /** The raw value of a field: a string without its quotes, a number, null, or an array of these. */
     static String field(String json, String name) {
         Matcher found = Pattern.compile("\"" + name + "\":(?:\"([^\"]*)\"|(\\[[^\\]]*\\]|[^,}\\]]+))").matcher(json);
         if (!found.find()) throw new IllegalArgumentException("no " + name + " in " + json);
@@ -52,10 +52,10 @@ public class Client {
             boolean found = action.equals("read") && answer.statusCode() == 200;
             return "\"type\":\"ok\",\"output\":" + (found ? answer.body() : "null");
         } catch (ConnectException error) {
-            // Nothing listened, so nothing was done.
+            // The connection was refused, so the operation did not happen.
             return "\"type\":\"fail\",\"error\":\"refused\"";
         } catch (IOException error) {
-            // Nobody knows whether it was done.
+            // The outcome is unknown.
             return "\"type\":\"info\",\"error\":\"" + error.getClass().getSimpleName() + "\"";
         }
     }

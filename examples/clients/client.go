@@ -1,10 +1,9 @@
-// A client program in Go for the workload `register`, over a store with an HTTP API. No dependency.
+// A client program in Go for the `register` workload and a store with an HTTP API. It has no dependencies.
 //
 //	go build -o client examples/clients/client.go
 //	clientProgram(['./client'], { shared: true })
 //
-// One process carries the operations of all clients, each in a goroutine. In place of `net/http` stands the driver that you
-// use in production.
+// All clients share one process, and each operation runs in a goroutine. Replace `net/http` with your production driver.
 package main
 
 import (
@@ -42,7 +41,7 @@ type result struct {
 
 var driver = http.Client{Timeout: 4 * time.Second}
 
-func ask(method, url, body, expected string) (int, string, error) {
+func request(method, url, body, expected string) (int, string, error) {
 	request, err := http.NewRequest(method, url, strings.NewReader(body))
 	if err != nil {
 		return 0, "", err
@@ -72,13 +71,13 @@ func carry(m message, address string) result {
 		}
 		method, body, expected = "PUT", string(values[1]), string(values[0])
 	}
-	status, text, err := ask(method, url, body, expected)
+	status, text, err := request(method, url, body, expected)
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED):
-		// Nothing listened, so nothing was done.
+		// The connection was refused, so the operation did not happen.
 		return result{Type: "fail", Error: "refused"}
 	case err != nil:
-		// Nobody knows whether it was done.
+		// The outcome is unknown.
 		return result{Type: "info", Error: err.Error()}
 	case status == http.StatusPreconditionFailed:
 		return result{Type: "fail", Error: "precondition"}

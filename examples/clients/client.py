@@ -1,10 +1,10 @@
 """
-A client program in Python for the workload `register`, over a store with an HTTP API. No dependency.
+A client program in Python for the `register` workload and a store with an HTTP API. It has no dependencies.
 
     clientProgram(['python3', 'examples/clients/client.py'])
 
-Each client of a run has a process of its own, so this one does one thing after the other. In place of `http.client` stands
-the driver that you use in production.
+Each client runs in its own process, so this program handles one operation at a time. Replace `http.client` with your
+production driver.
 """
 import http.client
 import json
@@ -13,7 +13,7 @@ import sys
 connections = {}
 
 
-def ask(address, method, key, body=None, headers={}):
+def request(address, method, key, body=None, headers={}):
     if address not in connections:
         connections[address] = http.client.HTTPConnection(address, timeout=4)
     connection = connections[address]
@@ -24,14 +24,14 @@ def ask(address, method, key, body=None, headers={}):
 
 def carry(address, action, key, value):
     if action == "read":
-        status, text = ask(address, "GET", key)
+        status, text = request(address, "GET", key)
         return {"type": "ok", "output": None if status == 404 else json.loads(text)}
     if action == "write":
-        ask(address, "PUT", key, json.dumps(value))
+        request(address, "PUT", key, json.dumps(value))
         return {"type": "ok"}
-    # cas: only if the key holds what is expected.
+    # cas: write only if the key has the expected value.
     expected, new = value
-    status, _ = ask(address, "PUT", key, json.dumps(new), {"If-Match": json.dumps(expected)})
+    status, _ = request(address, "PUT", key, json.dumps(new), {"If-Match": json.dumps(expected)})
     return {"type": "ok"} if status == 200 else {"type": "fail", "error": "precondition"}
 
 
@@ -45,10 +45,10 @@ for line in sys.stdin:
         try:
             result = carry(address, message["action"], message["key"], message["input"])
         except ConnectionRefusedError:
-            # Nothing listened, so nothing was done.
+            # The connection was refused, so the operation did not happen.
             result = {"type": "fail", "error": "refused"}
         except (OSError, http.client.HTTPException) as error:
-            # Nobody knows whether it was done.
+            # The outcome is unknown.
             result = {"type": "info", "error": repr(error)}
         if result["type"] != "ok":
             connections.pop(address, None)

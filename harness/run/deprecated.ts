@@ -23,12 +23,9 @@ export interface RunOptions extends Omit<RunConfig, Renamed>, FormerNames {
   readonly variant: VariantSettings;
 }
 
-/** Options with the current or the former names. */
-export type WithFormerNames<T> = (T & Pick<FormerNames, 'story' | 'cameFrom'>) | (Omit<T, Renamed> & FormerNames);
-
-export function withCurrentNames<T extends Partial<Pick<RunConfig, Renamed>>>(options: WithFormerNames<T>): T {
+export function withCurrentNames(options: RunConfig | RunOptions): RunConfig {
   const given = options as Omit<FormerNames, 'variant'> & { readonly variant?: VariantName | VariantSettings };
   const { twin, variant, story, cameFrom, ...rest } = given;
   const selection = typeof variant === 'string' ? { variant } : defined({ variant: twin, settings: variant });
-  return { ...selection, ...defined({ script: story, sourceWorld: cameFrom }), ...rest } as T;
+  return { ...selection, ...defined({ script: story, sourceWorld: cameFrom }), ...rest } as RunConfig;
 }

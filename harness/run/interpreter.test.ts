@@ -9,7 +9,7 @@ import { HarnessError } from '../core/util/errors.ts';
 import { createSimWorld } from '../sim/world.ts';
 import { nemeses, notebook, scenario, workloads } from './notebook.fixture.ts';
 import { injectInto, quiet, run, withFault } from './run.fixture.ts';
-import type { RunOptions, WorldFactory } from './run.ts';
+import type { RunConfig, WorldFactory } from './run.ts';
 
 /** Nodes that crash when an fsync fails. */
 const strict: NodeFactory = (environment, variant) => {
@@ -103,7 +103,7 @@ describe('faults', () => {
   });
 
   describe('a node that exits on a disk error after the heal', () => {
-    const crashAndRestart = async (schedule: NonNullable<RunOptions['schedule']>, more: Partial<Scenario>) => {
+    const crashAndRestart = async (schedule: NonNullable<RunConfig['schedule']>, more: Partial<Scenario>) => {
       const { history, doubts } = await run({
         target: { ...notebook, node: strict },
         scenario: { ...quiet, ...more },
@@ -206,7 +206,7 @@ describe('faults', () => {
   });
 
   describe('a node that exits because its disk is full', () => {
-    const fullDisk = (change: Partial<RunOptions> = {}) =>
+    const fullDisk = (change: Partial<RunConfig> = {}) =>
       run({
         ...withFault({
           needs: ['disk-full'],

@@ -10,7 +10,6 @@ import type { Scenario } from '../core/model/target.ts';
 import type { HistoryHeader, VariantSettings } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
-import { type WithFormerNames, withCurrentNames } from './deprecated.ts';
 import { findFlaw, type NamedFlaw, type Registry } from './registry.ts';
 import { type FullRunResult, type RunConfig, runOnce } from './run.ts';
 import {
@@ -43,8 +42,7 @@ export interface Replay {
   readonly digest: string;
 }
 
-export async function replay(given: WithFormerNames<ReplayOptions>): Promise<Replay> {
-  const { overrides: requested = {}, nodes, sink, ...options } = withCurrentNames<ReplayOptions>(given);
+export async function replay({ overrides: requested = {}, nodes, sink, ...options }: ReplayOptions): Promise<Replay> {
   const { sourceWorld = options.world, ...config } = options;
   const { target, flaw, variant, world, settings } = config;
   const overrides = withSwarmDuration(flaw, sourceWorld, requested);

@@ -3,14 +3,13 @@ import type { ActiveFault, FaultContext, Inject, Nemesis } from '../core/faults/
 import { milliseconds, seconds } from '../core/model/define.ts';
 import type { Client, Connection, Scenario } from '../core/model/target.ts';
 import type { Completion, Invocation } from '../core/model/types.ts';
-import { type WithFormerNames, withCurrentNames } from './deprecated.ts';
 import { nemeses, notebook, scenario, workloads } from './notebook.fixture.ts';
 import { type RunConfig, runOnce } from './run.ts';
 
 export const quiet: Scenario = { ...scenario, faults: [], duration: seconds(1) };
 
 /** Runs the notebook in the simulator. `lines` is what the history file would contain. */
-export async function run(change: WithFormerNames<Partial<RunConfig>> = {}) {
+export async function run(change: Partial<RunConfig> = {}) {
   const lines: string[] = [];
   const result = await runOnce({
     target: notebook,
@@ -20,7 +19,7 @@ export async function run(change: WithFormerNames<Partial<RunConfig>> = {}) {
     world: 'sim',
     registries: { workloads, nemeses },
     sink: (line) => lines.push(line),
-    ...withCurrentNames<Partial<RunConfig>>(change),
+    ...change,
   });
   return { ...result, lines };
 }

@@ -101,7 +101,7 @@ export function runOnce(config: RunConfig): Promise<FullRunResult>;
 /** @deprecated Use `RunConfig`, with `variant`, `settings`, `script` and `sourceWorld`. */
 export function runOnce(options: RunOptions): Promise<FullRunResult>;
 export async function runOnce(options: RunConfig | RunOptions): Promise<FullRunResult> {
-  const config = withCurrentNames<RunConfig>(options);
+  const config = withCurrentNames(options);
   return execute(config.script === undefined ? drawVaried(config) : config);
 }
 
@@ -275,7 +275,7 @@ function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): Hi
 const excerpt = (text: string): string => (text.length > 300 ? `${text.slice(0, 300)}…` : text);
 
 /** A crash that no fault explains is a bug in the node, whatever the checkers say. */
-const crashesOf = (history: History): string[] =>
+export const crashesOf = (history: History): string[] =>
   deathsOf(history)
     .filter((death) => death.of !== 'fault')
     .slice(0, 3)

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { milliseconds, seconds } from '../core/model/define.ts';
-import { type FlawFinding, isUnjudged, type RunResult } from '../core/model/finding.ts';
+import { type FlawFinding, isMostlyInconclusive, type RunResult } from '../core/model/finding.ts';
 import type { NodeFactory } from '../core/model/node.ts';
 import type { Completion, History } from '../core/model/types.ts';
 import { conclude } from '../suite/results/conclude.ts';
 import { notebook, scenario } from './notebook.fixture.ts';
 import { answering, quiet, run, withClient } from './run.fixture.ts';
-import type { RunOptions } from './run.ts';
+import type { RunConfig } from './run.ts';
 import { refuseUnreachable, unserved } from './vacuity.ts';
 
 const always = (completion: Completion) => withClient(answering(() => completion));
@@ -21,7 +21,7 @@ function mute(after: number): NodeFactory {
   };
 }
 
-const silentAfter = (requests: number): Partial<RunOptions> => ({ target: { ...notebook, node: mute(requests) } });
+const silentAfter = (requests: number): Partial<RunConfig> => ({ target: { ...notebook, node: mute(requests) } });
 
 describe('a run is vacuous', () => {
   test('if every request is rejected', async () => {
@@ -87,7 +87,7 @@ describe('an unresponsive target', () => {
 
   test('is inconclusive if it stops after a fault and never recovers, with or without final reads', async () => {
     const faults = [{ nemesis: 'dark', first: milliseconds(500), lasts: milliseconds(100) }];
-    const late = (): Partial<RunOptions> => ({ ...silentAfter(300), scenario: { ...scenario, faults } });
+    const late = (): Partial<RunConfig> => ({ ...silentAfter(300), scenario: { ...scenario, faults } });
     const { vacuous } = await run(late());
     const neverRecovered = /but the last \d+ failed after all faults were healed \(timeout\)/;
     expect(vacuous).toMatch(neverRecovered);
@@ -160,7 +160,7 @@ describe('across seeds', () => {
     const { status } = concluded(6);
     expect(status).toBe('unknown');
     const finding = { status, fixedTried: 10, fixedUnknown: 6, flawed: { ...vacuous, valid: 'invalid' } };
-    expect(isUnjudged(finding as unknown as FlawFinding)).toBe(true);
-    expect(isUnjudged({ ...finding, fixedUnknown: 4 } as unknown as FlawFinding)).toBe(false);
+    expect(isMostlyInconclusive(finding as unknown as FlawFinding)).toBe(true);
+    expect(isMostlyInconclusive({ ...finding, fixedUnknown: 4 } as unknown as FlawFinding)).toBe(false);
   });
 });

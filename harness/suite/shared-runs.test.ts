@@ -38,12 +38,12 @@ function counting(): { pool: Pool; ran: string[] } {
   const pool: Pool = {
     width: 2,
     async run(task: Task): Promise<TaskResult> {
-      if (task.kind !== 'acquit') throw new Error('unexpected task');
+      if (task.kind !== 'verify') throw new Error('unexpected task');
       ran.push(`${task.flaw} ${task.seeds.join(' ')}`);
       await Promise.resolve();
       const alike = task.alike?.map(() => task.seeds.map((seed) => [seed, runOf(seed, true)] as const));
       return {
-        kind: 'acquit',
+        kind: 'verify',
         ...sumFixedRuns(task.seeds.map((seed) => runOf(seed, false))),
         ...(alike === undefined ? {} : { alike }),
       };
@@ -54,7 +54,7 @@ function counting(): { pool: Pool; ran: string[] } {
 }
 
 const taskOf = (flaw: Flaw, seeds: readonly number[]): Task => ({
-  kind: 'acquit',
+  kind: 'verify',
   target: notebook.name,
   pattern: pattern.id,
   flaw: flaw.name,

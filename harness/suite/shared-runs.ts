@@ -11,7 +11,7 @@ import { compact, sumFixedRuns } from './results/runs.ts';
 import type { Pool } from './workers/pool.ts';
 import type { Task, TaskResult } from './workers/task.ts';
 
-type FixedTask = Extract<Task, { readonly kind: 'acquit' }>;
+type FixedTask = Extract<Task, { readonly kind: 'verify' }>;
 
 /** A flaw, and the results by seed that other flaws have produced for it. */
 interface Member {
@@ -41,7 +41,7 @@ export function sharingRuns(pool: Pool, flaws: readonly NamedFlaw[], overrides: 
   return {
     ...pool,
     run(task) {
-      if (task.kind !== 'acquit' || task.bred !== undefined) return pool.run(task);
+      if (task.kind !== 'verify' || task.schedules !== undefined) return pool.run(task);
       for (const group of shared) {
         const member = group.members.find(({ names }) => names.pattern === task.pattern && names.flaw === task.flaw);
         if (member !== undefined) return runShared(pool, task, group, member);
@@ -60,7 +60,7 @@ async function runShared(pool: Pool, task: FixedTask, group: Group, member: Memb
   if (isCached()) {
     const runs = seeds.flatMap((seed) => cached.get(seed) ?? []);
     for (const seed of seeds) cached.delete(seed);
-    return { kind: 'acquit', ...compact(sumFixedRuns(runs)) };
+    return { kind: 'verify', ...compact(sumFixedRuns(runs)) };
   }
   const others = group.members.filter((other) => other !== member);
   const running = pool.run({ ...task, alike: others.map(({ names }) => names) });
@@ -68,7 +68,7 @@ async function runShared(pool: Pool, task: FixedTask, group: Group, member: Memb
   group.inProgress.add(batch);
   try {
     const result = await running;
-    if (result.kind !== 'acquit') return result;
+    if (result.kind !== 'verify') return result;
     for (const [index, other] of others.entries()) {
       for (const [seed, run] of result.alike?.[index] ?? []) other.cached.set(seed, run);
     }

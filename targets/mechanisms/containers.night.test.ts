@@ -33,11 +33,11 @@ describe.each(flaws)('$name', (testCase) => {
   // Flaws that share a scenario share a fixed variant, so run it only for the first of them.
   const isRepeat =
     flaws.find((other) => isSame(testOf(other, 'docker', {}), testOf(testCase, 'docker', {}))) !== testCase;
-  const run = (variantName: 'flawed' | 'fixed', seed: number) => {
+  const run = (variant: 'flawed' | 'fixed', seed: number) => {
     const scenario = scenarioOf(flaw, 'docker');
-    const variant = variantOf(target, flaw, scenario, variantName);
+    const settings = variantOf(target, flaw, scenario, variant);
     const registries = { workloads, nemeses };
-    return runOnce({ target, pattern, flaw, twin: variantName, scenario, variant, seed, world: 'docker', registries });
+    return runOnce({ target, pattern, flaw, variant, scenario, settings, seed, world: 'docker', registries });
   };
 
   test.skipIf(isControl(flaw))('the buggy variant fails', async () => {

@@ -7,7 +7,7 @@ import type { NodeFactory } from '../../harness/core/model/node.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { VariantSettings } from '../../harness/core/model/types.ts';
 import { runOnce } from '../../harness/run/run.ts';
-import { circumstancesOf, flawsOf } from '../../harness/run/run-config.ts';
+import { runConfigOf, flawsOf } from '../../harness/run/run-config.ts';
 import { presets } from '../../nemeses/presets.ts';
 import { nemeses, targets, workloads } from '../catalogue.ts';
 
@@ -31,7 +31,7 @@ test.each<[keyof typeof targets, string, VariantSettings, string]>([
   const node: NodeFactory = (environment, variant) =>
     (target.node as NodeFactory)(environment, { ...variant, ...overrides });
   const { verdicts } = await runOnce({
-    ...circumstancesOf(caseOf({ ...target, node }, control), 'fixed', 'sim', {}),
+    ...runConfigOf(caseOf({ ...target, node }, control), 'fixed', 'sim', {}),
     seed: 1,
     registries,
   });
@@ -46,7 +46,7 @@ test.each([
   ['a replica rebuilds a drifted table before it becomes primary', caseOf(targets.replication, 'rebuilt'), 1],
 ])('%s', async (_, testCase, seed) => {
   const { valid } = await runOnce({
-    ...circumstancesOf(testCase, 'fixed', 'sim', { weather: presets.hurricane }),
+    ...runConfigOf(testCase, 'fixed', 'sim', { faultPlan: presets.severe }),
     seed,
     registries,
   });

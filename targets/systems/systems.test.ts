@@ -112,7 +112,7 @@ describe('an open breaker', () => {
 
   it('probes with one call at a time', () => {
     const reached = (at: number, inFlight: number): Draft =>
-      fail('call', null, at, at + 1, {}, `ill, with ${inFlight} in flight`);
+      fail('call', null, at, at + 1, {}, `degraded, with ${inFlight} in flight`);
     const checked = (inFlight: number) =>
       singleProbes.check(historyOf({ operations: [reached(50, 9), rejection, reached(3000, inFlight)] })).valid;
     expect([checked(1), checked(2)]).toEqual(['valid', 'invalid']);

@@ -1,7 +1,7 @@
 /** Runs one variant of a pattern on containers. */
 import type { Target } from '../../harness/core/model/target.ts';
 import { type FullRunResult, runOnce } from '../../harness/run/run.ts';
-import { circumstancesOf, flawsOf, type VariantName } from '../../harness/run/run-config.ts';
+import { runConfigOf, flawsOf, type VariantName } from '../../harness/run/run-config.ts';
 import { nemeses, targets, workloads } from '../../targets/catalogue.ts';
 
 export function run(patternId: string, flawName: string, variant: VariantName, seed: number): Promise<FullRunResult> {
@@ -11,5 +11,5 @@ export function run(patternId: string, flawName: string, variant: VariantName, s
     )
     .find(({ pattern, flaw }) => pattern.id === patternId && flaw.name === flawName);
   if (named === undefined) throw new Error(`there is no ${patternId} ${flawName}`);
-  return runOnce({ ...circumstancesOf(named, variant, 'docker'), seed, registries: { workloads, nemeses } });
+  return runOnce({ ...runConfigOf(named, variant, 'docker'), seed, registries: { workloads, nemeses } });
 }

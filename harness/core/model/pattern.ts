@@ -152,23 +152,23 @@ export interface Control {
 /** Represents a control as a flaw with no switches and no expected anomaly. */
 export const flawOf = (control: Control): Flaw => ({ ...control, switches: {}, expect: [] });
 
-/** A description of a failure, quoted from the pattern's source. Reports and `pitchpole explain` show it. */
+/** A description of a failure: its symptoms, causes and remedies. Reports and `pitchpole explain` show it. */
 export interface DocumentCard {
-  /** The place in the source, such as `M5: Consensus (P5), Common Failure Patterns, 1`. */
+  /** Where the failure is described, such as `M5: Consensus (P5), Common Failure Patterns, 1`. */
   readonly section: string;
   readonly symptoms: string;
   readonly causes?: string;
   readonly detection?: string;
   readonly prevention?: string;
   readonly resolution?: string;
-  /** The times that the source gives, such as `5-15s`. Reports show them next to the measured ones. */
+  /** Typical times, such as `5-15s`. Reports show them next to the measured ones. */
   readonly detectionTime?: string;
   readonly recoveryTime?: string;
 }
 
 /** A recommended response to a failure. An extra run applies it when the signal fires and measures the time to recovery. */
 export interface Resolution {
-  /** The recommendation in the words of the pattern's source. */
+  /** The recommendation, in one sentence. */
   readonly quote: string;
   /** One line that says what the run does. */
   readonly about: string;
@@ -180,10 +180,11 @@ export interface Resolution {
   recoveredAt?(history: History, since: Nanos): Nanos | undefined;
 }
 
-/** A statement of the pattern's source that its runs can confirm or refute. */
+/** A statement about a failure that the pattern's runs can confirm or refute. */
 export interface Claim {
   /** `mechanism/slug`. */
   readonly id: string;
+  /** The statement. */
   readonly quote: string;
   /** What was measured and whether the claim holds, or undefined if these runs cannot decide. */
   measure(runs: ShownRuns): { readonly measured: string; readonly holds: boolean } | undefined;

@@ -1,26 +1,26 @@
 import { describe, expect, it } from 'vitest';
-import { judge, worstStatus } from './finding.ts';
+import { validityOf, worstStatus } from './finding.ts';
 import { abstained, invalid, unknown, valid, worst } from './verdict.ts';
 
-describe('verdicts add up', () => {
-  it('so that one broken guarantee outweighs every pass, and doubt outweighs a pass', () => {
+describe('combining results', () => {
+  it('ranks invalid above unknown, and unknown above valid', () => {
     expect(worst([])).toBe('valid');
     expect(worst(['valid', 'unknown', 'valid'])).toBe('unknown');
     expect(worst(['valid', 'unknown', 'invalid'])).toBe('invalid');
   });
 
-  it('so that a fault that did not take effect makes a valid run unknown, and never hides a conviction', () => {
+  it('makes a passing run inconclusive after a warning, but never hides a violation', () => {
     const good = valid('a', 'fine');
     const bad = invalid('b', [{ name: 'stale-read', because: '', operations: [] }], 'no');
-    expect(judge([good], [])).toBe('valid');
-    expect(judge([good], ['the cut did not take'])).toBe('unknown');
-    expect(judge([good, bad], ['the cut did not take'])).toBe('invalid');
-    expect(judge([good, unknown('c', 'budget')], [])).toBe('unknown');
-    expect(judge([good, abstained('d', 'not judged')], [])).toBe('valid');
-    expect(judge([abstained('d', 'not judged')], [])).toBe('unknown');
+    expect(validityOf([good], [])).toBe('valid');
+    expect(validityOf([good], ['the partition had no effect'])).toBe('unknown');
+    expect(validityOf([good, bad], ['the partition had no effect'])).toBe('invalid');
+    expect(validityOf([good, unknown('c', 'budget')], [])).toBe('unknown');
+    expect(validityOf([good, abstained('d', 'skipped')], [])).toBe('valid');
+    expect(validityOf([abstained('d', 'skipped')], [])).toBe('unknown');
   });
 
-  it('and findings in the order crashed, regressed, not-reproduced, unknown, reproduced', () => {
+  it('ranks findings in the order crashed, regressed, not-reproduced, unknown, reproduced', () => {
     expect(worstStatus([])).toBe('reproduced');
     expect(worstStatus(['reproduced', 'unknown', 'not-reproduced'])).toBe('not-reproduced');
     expect(worstStatus(['regressed', 'not-reproduced'])).toBe('regressed');

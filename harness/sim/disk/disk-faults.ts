@@ -77,7 +77,7 @@ export function diskFaults({ injureEach }: Injector): Pick<FaultTable, DiskFault
         return { took: disk.faults().includes(fault), how: `disk is ${behaviourOf(fault).describe(fault)}` };
       },
       ({ disk }) => {
-        disk.unspoil(fault);
+        disk.heal(fault);
         const remaining = disk.faults().map((other) => behaviourOf(other).describe(other));
         const how = remaining.length === 0 ? 'disk is healthy' : `disk is still ${remaining.join(', ')}`;
         return { took: true, how };

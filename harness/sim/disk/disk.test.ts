@@ -227,7 +227,7 @@ describe('a sync that fails', () => {
     disk.sync('f', (error) => errors.push(error?.message));
     while (scheduler.step());
     expect(errors).toEqual(['EIO: input/output error, fsync']);
-    disk.unspoil(failing);
+    disk.heal(failing);
     return { disk, scheduler };
   };
 
@@ -266,7 +266,7 @@ describe('a sync that fails', () => {
     disk.sync('g', () => {});
     disk.syncDirectory(() => {});
     while (scheduler.step());
-    disk.unspoil(failing);
+    disk.heal(failing);
     syncDirectory(disk, scheduler);
     disk.powerCut();
     expect([disk.list(), disk.read('g')]).toEqual([['g'], bytes(2, 1)]);
@@ -289,7 +289,7 @@ describe('a read-only disk', () => {
     disk.inject(readOnly);
     for (const change of changes) expect(change).toThrow(/^EROFS: read-only file system/);
     expect([disk.list(), disk.read('f')]).toEqual([['f', 'old'], bytes(4, 1)]);
-    disk.unspoil(readOnly);
+    disk.heal(readOnly);
     for (const change of changes) expect(change).not.toThrow();
   });
 });

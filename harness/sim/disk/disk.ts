@@ -29,7 +29,7 @@ export interface SimDisk extends Disk {
   powerCut(): PowerLoss;
   /** The fault stays active until it is removed. */
   inject(fault: DiskFault): void;
-  unspoil(fault: DiskFault): void;
+  heal(fault: DiskFault): void;
   /** The active faults. */
   faults(): readonly DiskFault[];
   /** Deletes all files and returns their number. */
@@ -142,7 +142,7 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
     inject(fault) {
       faults.push(fault);
     },
-    unspoil(fault) {
+    heal(fault) {
       const index = faults.indexOf(fault);
       if (index >= 0) faults.splice(index, 1);
     },

@@ -115,7 +115,7 @@ export interface TriedPoint {
 
 export interface TryOptions {
   readonly base: TaskBase;
-  readonly twin: VariantName;
+  readonly variant: VariantName;
   readonly seed: number;
   readonly signal: AbortSignal;
   /** Called after each batch. */
@@ -129,7 +129,7 @@ const batchSize = 10;
 export async function tryPoints(
   pool: Pool,
   points: readonly DiskPoint[],
-  { base, twin, seed, signal, progress }: TryOptions,
+  { base, variant, seed, signal, progress }: TryOptions,
 ): Promise<readonly TriedPoint[]> {
   const tried: (readonly TriedPoint[])[] = [];
   const faultPlan = faultPlanOf(base.overrides) ?? [];
@@ -142,7 +142,7 @@ export async function tryPoints(
       const batch = points.slice(from, next);
       const plans = batch.map(({ fault }) => [...faultPlan, fault]);
       const result = await pool
-        .run({ kind: 'fault-plans', ...base, variant: twin, seed, plans })
+        .run({ kind: 'fault-plans', ...base, variant, seed, plans })
         .catch((error: unknown) => {
           if (signal.aborted) return undefined;
           throw error;

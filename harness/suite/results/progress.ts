@@ -12,7 +12,8 @@ import type { Asked, Shard } from '../../core/model/finding.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import type { VariantName } from '../../run/run-config.ts';
 import type { Corpus } from '../search/corpus.ts';
-import type { AcquitResult, SearchResult } from '../workers/task.ts';
+import type { FixedRuns } from '../../core/model/finding.ts';
+import type { SearchResult } from '../workers/task.ts';
 
 /** The suite's options, and each flaw's results so far. */
 export interface Progress {
@@ -34,7 +35,7 @@ export interface Progress {
 
 export interface FlawProgress {
   readonly searched: SearchResult;
-  readonly acquitted: AcquitResult;
+  readonly acquitted: FixedRuns & { readonly kind: 'acquit' };
   /** The finished seeds of the fixed variant. */
   readonly done: Intervals;
   /** The corpus of each variant in a guided search. */

@@ -150,8 +150,8 @@ async function verify(session: Session): Promise<FixedRuns> {
       gap.from += batch.seeds.length;
       if (gap.from === gap.to) gaps.shift();
       const startedAt = performance.now();
-      const result = await attempt(session, { kind: 'acquit', ...session.base, ...batch });
-      if (result?.kind !== 'acquit') return;
+      const result = await attempt(session, { kind: 'verify', ...session.base, ...batch });
+      if (result?.kind !== 'verify') return;
       size = nextSize(size, result.tried, performance.now() - startedAt);
       tick('fixed', result.tried);
       mutator?.learn(from, result.paths ?? []);
@@ -213,7 +213,7 @@ function batchOf(baseSeed: number, first: number, count: number, mutator: Mutato
     const schedule = mutator.scheduleOf(first + index);
     return schedule === undefined ? [] : [[seed, schedule] as const];
   });
-  return { seeds, twice, bred: Object.fromEntries(schedules) };
+  return { seeds, twice, schedules: Object.fromEntries(schedules) };
 }
 
 function mutatorOf({ options, progress }: Session, variant: VariantName): Mutator | undefined {

@@ -2,7 +2,6 @@
 
 import type { Json, Nanos, ScheduledFault, Script, VariantSettings } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
-import { type WithFormerNames, withCurrentNames } from '../../run/deprecated.ts';
 import { type FullRunResult, type RunConfig, runOnce } from '../../run/run.ts';
 import { variantOf } from '../../run/run-config.ts';
 
@@ -52,12 +51,12 @@ export function failedAt({ verdicts, history }: FullRunResult, anomaly: string):
 
 /** Runs exactly the script's operations and faults in the simulator. */
 export function runScript(
-  setup: WithFormerNames<ScriptSetup>,
+  setup: ScriptSetup,
   seeded: SeededScript,
   sink?: (line: string) => void,
 ): Promise<FullRunResult> {
   const { target, pattern, flaw, variant, scenario, settings, changed, registries, fork } =
-    withCurrentNames<ScriptSetup>(setup);
+    setup;
   const { seed, nodes, schedule, script, stalls = false } = seeded;
   return runOnce({
     target,

@@ -7,9 +7,8 @@
  * other seeds: a script that fails on any seed is just as useful.
  */
 import { createHash } from 'node:crypto';
-import type { History, Nanos, Script } from '../../core/model/types.ts';
+import type { History, Nanos } from '../../core/model/types.ts';
 import { assert } from '../../core/util/errors.ts';
-import { type WithFormerNames, withCurrentNames } from '../../run/deprecated.ts';
 import type { FullRunResult } from '../../run/run.ts';
 import { variantOf } from '../../run/run-config.ts';
 import { scriptOf } from '../../run/script.ts';
@@ -38,14 +37,12 @@ export interface ShrinkConfig extends ScriptSetup {
   /** The wall-clock limit, after which the best result so far is returned. Default: none. */
   readonly limitMs?: number;
   /** The same limit in runs, for a result that does not depend on the machine. Default: none. */
-  readonly mostRuns?: number;
+  readonly maxRuns?: number;
   readonly signal?: AbortSignal;
   /** Called whenever a smaller failing run is found. */
   progress?(state: ShrinkProgress): void;
 }
 
-/** @deprecated Use `ShrinkConfig`. */
-export type ShrinkOptions = WithFormerNames<ShrinkConfig>;
 
 export interface ShrinkProgress {
   readonly runs: number;
@@ -55,10 +52,7 @@ export interface ShrinkProgress {
 }
 
 export interface Shrunk {
-  readonly seeded: SeededScript & {
-    /** @deprecated Use `script`. */
-    readonly story: Script;
-  };
+  readonly seeded: SeededScript;
   /** The run of the script. */
   readonly run: FullRunResult;
   readonly runs: number;
@@ -77,8 +71,7 @@ const loadFirst = [...firstSteps, shortenLoad, removeFaults, removeOperations, r
 const loadLast = [...firstSteps, removeOperations, removeFaults, removeNodes, shortenFaults, shortenLoad];
 
 /** Returns undefined if the run no longer fails as a script, on any of a few seeds. */
-export async function shrink(given: ShrinkOptions): Promise<Shrunk | undefined> {
-  const config = withCurrentNames<ShrinkConfig>(given);
+export async function shrink(config: ShrinkConfig): Promise<Shrunk | undefined> {
   const quick = await search(config, false);
   if (quick === undefined || !(await failsWithoutFlaw(config, quick.seeded))) return quick;
   // Shrinking removed something that a checker relies on, such as a final read. This is rare, so only now is each candidate run twice.
@@ -106,14 +99,14 @@ interface Failure {
 /** @param needsFlaw accepts only scripts on which the fixed variant does not fail */
 async function search(config: ShrinkConfig, needsFlaw: boolean): Promise<Shrunk | undefined> {
   const startedAt = performance.now();
-  const { anomaly, limitMs = Number.POSITIVE_INFINITY, mostRuns = Number.POSITIVE_INFINITY, signal } = config;
+  const { anomaly, limitMs = Number.POSITIVE_INFINITY, maxRuns = Number.POSITIVE_INFINITY, signal } = config;
   let runs = 0;
   let best: Failure | undefined;
   let extraSeeds = 0;
   /** Candidates that did not fail. Each round proposes many of the previous round's again. */
   const rejected = new Set<string>();
   const isOutOfBudget = (): boolean =>
-    runs >= mostRuns || performance.now() - startedAt > limitMs || signal?.aborted === true;
+    runs >= maxRuns || performance.now() - startedAt > limitMs || signal?.aborted === true;
 
   const fails = async (candidate: SeededScript, otherSeeds = extraSeeds): Promise<boolean> => {
     for (let offset = 0; offset <= otherSeeds; offset++) {
@@ -169,7 +162,7 @@ async function search(config: ShrinkConfig, needsFlaw: boolean): Promise<Shrunk 
   }
   const { seeded, run } = smallest();
   const milliseconds = performance.now() - startedAt;
-  return { seeded: { ...seeded, story: seeded.script }, run, runs, milliseconds, finished: !isOutOfBudget() };
+  return { seeded, run, runs, milliseconds, finished: !isOutOfBudget() };
 }
 
 const originalOf = ({ history, scenario, settings }: ShrinkConfig): SeededScript => ({

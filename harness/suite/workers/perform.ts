@@ -43,7 +43,7 @@ export async function perform(task: Task, registry: Registry): Promise<TaskResul
   switch (task.kind) {
     case 'search':
       return search(context, task);
-    case 'acquit':
+    case 'verify':
       return verify(context, task);
     case 'record':
       return record(context, task);
@@ -75,7 +75,7 @@ async function search(context: Context, batch: Batch): Promise<TaskResult> {
   return { kind: 'search', ...total, ...defined({ paths }) };
 }
 
-async function verify(context: Context, task: TaskOf<'acquit'>): Promise<TaskResult> {
+async function verify(context: Context, task: TaskOf<'verify'>): Promise<TaskResult> {
   const { named, overrides, registry } = context;
   const runs: FixedRuns[] = [];
   const alike = task.alike?.map((names) => ({
@@ -99,14 +99,14 @@ async function verify(context: Context, task: TaskOf<'acquit'>): Promise<TaskRes
     }
   }
   return {
-    kind: 'acquit',
+    kind: 'verify',
     ...compact(sumFixedRuns(runs)),
     ...defined({ paths, alike: alike?.map(({ runs }) => runs) }),
   };
 }
 
 /** Only a guided search collects paths. */
-const pathsFor = ({ bred }: Batch): number[][] | undefined => (bred === undefined ? undefined : []);
+const pathsFor = ({ schedules }: Batch): number[][] | undefined => (schedules === undefined ? undefined : []);
 
 async function record(context: Context, task: TaskOf<'record'>): Promise<TaskResult> {
   const { variant, hash } = task;
@@ -142,7 +142,7 @@ async function shrinkFailure(context: Context, task: TaskOf<'shrink'>): Promise<
   const { history, operations, faults } = original;
   const setup = { ...runConfigOf(named, 'flawed', 'sim', overrides), registries: registry, settings: original.variant };
   const until = failedAt(original, anomaly);
-  const shrunk = await shrink({ ...setup, history, anomaly, mostRuns: task.maxRuns, ...defined({ until }) });
+  const shrunk = await shrink({ ...setup, history, anomaly, maxRuns: task.maxRuns, ...defined({ until }) });
   if (shrunk === undefined) return { kind: 'shrink', lines: [] };
   const { seeded, runs, finished } = shrunk;
   const lines: string[] = [];
@@ -159,7 +159,7 @@ async function runChecked(
   batch: Batch,
   paths: number[][] | undefined,
 ): Promise<FullRunResult | CrashResult> {
-  const plan: Planned = { seed, ...defined({ bred: batch.bred?.[seed] }) };
+  const plan: Planned = { seed, ...defined({ bred: batch.schedules?.[seed] }) };
   const marked = (trail: readonly string[]): void => void paths?.push(pathsOf(trail));
   const run = await runVariant(context, variant, plan, paths === undefined ? {} : { marked });
   if ('kind' in run || !batch.twice?.includes(seed)) return run;

@@ -12,7 +12,6 @@ import type { CrashTrials } from '../crash/crash-trials.ts';
 import type { FaultPlansResult } from '../search/fault-plans.ts';
 import type { StabilityPlan, StabilityResult } from '../stability.ts';
 
-/** `progress.json` stores the kinds `search` and `acquit`. */
 export type Task = TaskBase &
   (
     | ({
@@ -21,7 +20,7 @@ export type Task = TaskBase &
       } & Batch)
     | ({
         /** Runs the fixed variant on every seed. */
-        readonly kind: 'acquit';
+        readonly kind: 'verify';
         /** Other flaws with the same fixed variant (`shared-runs.ts`). */
         readonly alike?: readonly Required<FlawNames>[];
       } & Batch)
@@ -72,7 +71,7 @@ export interface Batch {
   /** The seeds to run twice as a determinism check. */
   readonly twice?: readonly number[];
   /** The mutated schedules of a guided search, by seed. If present, the result includes each run's paths. */
-  readonly bred?: Readonly<Record<number, readonly ScheduledFault[]>>;
+  readonly schedules?: Readonly<Record<number, readonly ScheduledFault[]>>;
 }
 
 /** The paths of each run, in order (`pathsOf`). */
@@ -83,8 +82,8 @@ export interface SearchResult extends Searched {
   readonly paths?: Paths;
 }
 
-export interface AcquitResult extends FixedRuns {
-  readonly kind: 'acquit';
+export interface VerifyResult extends FixedRuns {
+  readonly kind: 'verify';
   readonly paths?: Paths;
   /** For each flaw in `alike`, the same runs checked against that flaw's signal. */
   readonly alike?: readonly (readonly (readonly [seed: number, run: FixedRuns])[])[];
@@ -118,7 +117,7 @@ export interface CrashResult {
 
 export type TaskResult =
   | SearchResult
-  | AcquitResult
+  | VerifyResult
   | RecordResult
   | FaultPlansResult
   | CrashTrials

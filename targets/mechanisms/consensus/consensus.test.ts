@@ -22,7 +22,7 @@ const run = (scenario: Scenario, seed: number, switches: VariantSettings = {}, s
   runOnce({
     target: consensus,
     scenario,
-    variant: { ...consensus.reference, ...scenario.settings, ...switches },
+    settings: { ...consensus.reference, ...scenario.settings, ...switches },
     seed,
     world: 'sim',
     registries,

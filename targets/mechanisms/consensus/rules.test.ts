@@ -13,7 +13,7 @@ async function brokenBy(switches: VariantSettings, { scenario } = lateMessagesCo
   for (const seed of [1, 2, 3]) {
     const { verdicts } = await runOnce({
       target: consensus,
-      variant: { ...variant, ...switches },
+      settings: { ...variant, ...switches },
       seed,
       world: 'sim',
       registries: { workloads, nemeses },

@@ -283,7 +283,7 @@ describe('storage', () => {
       storage.append([{ index: 2, term: 1, command: null }]);
       expect(() => settle(scheduler)).toThrow('EIO');
       kill();
-      device.unspoil(failing);
+      device.heal(failing);
       const next = open(boot());
       expect(next.recovered.entries).toHaveLength(2);
       settle(scheduler);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Flaw } from '../../../harness/core/model/target.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { circumstancesOf } from '../../../harness/run/run-config.ts';
+import { runConfigOf } from '../../../harness/run/run-config.ts';
 import { shrink } from '../../../harness/suite/shrink/shrink.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 import { events } from './patterns.ts';
@@ -10,11 +10,11 @@ test('shrinking keeps the fault, although removing the final read would also mak
   const [pattern] = events.patterns;
   const flaw = pattern.flaws.find(({ name }) => name === 'no-replay') as Flaw;
   const options = {
-    ...circumstancesOf({ target: events, pattern, flaw }, 'flawed', 'sim', {}),
+    ...runConfigOf({ target: events, pattern, flaw }, 'flawed', 'sim', {}),
     registries: { workloads, nemeses },
   };
   const { history } = await runOnce({ ...options, seed: 1 });
   const shrunk = await shrink({ ...options, history, anomaly: 'lost-event' });
   expect(shrunk?.seeded.schedule.map(({ nemesis }) => nemesis)).toEqual(['wipe']);
-  expect(shrunk?.seeded.story.operations.length).toBeLessThan(5);
+  expect(shrunk?.seeded.script.operations.length).toBeLessThan(5);
 });

@@ -8,17 +8,17 @@ import { lock } from './patterns.ts';
 
 const [pattern] = lock.patterns;
 
-function run(flaw: (typeof pattern.flaws)[number], variantName: 'flawed' | 'fixed') {
+function run(flaw: (typeof pattern.flaws)[number], variant: 'flawed' | 'fixed') {
   const scenario = scenarioOf(flaw, 'docker');
-  const variant = variantOf(lock, flaw, scenario, variantName);
+  const settings = variantOf(lock, flaw, scenario, variant);
   const registries = { workloads, nemeses };
   return runOnce({
     target: lock,
     pattern,
     flaw,
-    twin: variantName,
-    scenario,
     variant,
+    scenario,
+    settings,
     seed: 1,
     world: 'docker',
     registries,

@@ -14,14 +14,14 @@ const seeds = [1, 2, 3, 4, 5, 6, 7, 8];
 
 const patterns: readonly FailurePattern[] = lock.patterns;
 
-function run(flawName: string, variantName: 'flawed' | 'fixed', seed: number) {
+function run(flawName: string, variant: 'flawed' | 'fixed', seed: number) {
   const pattern = patterns.find((candidate) => flawsOf(candidate).some(({ name }) => name === flawName));
   const flaw = pattern && flawsOf(pattern).find(({ name }) => name === flawName);
   if (pattern === undefined || flaw === undefined) throw new Error(`there is no flaw ${flawName}`);
   const scenario = scenarioOf(flaw, 'sim');
-  const variant = variantOf(lock, flaw, scenario, variantName);
+  const settings = variantOf(lock, flaw, scenario, variant);
   const registries = { workloads, nemeses };
-  return runOnce({ target: lock, pattern, flaw, twin: variantName, scenario, variant, seed, world: 'sim', registries });
+  return runOnce({ target: lock, pattern, flaw, variant, scenario, settings, seed, world: 'sim', registries });
 }
 
 describe.each(patterns.flatMap(({ flaws }) => flaws))('$name', (flaw) => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Flaw } from '../../../harness/core/model/target.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { circumstancesOf } from '../../../harness/run/run-config.ts';
+import { runConfigOf } from '../../../harness/run/run-config.ts';
 import { shrink } from '../../../harness/suite/shrink/shrink.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 import { partitioning } from './patterns.ts';
@@ -10,11 +10,11 @@ test('shrinking terminates if the run fails at any length', async () => {
   const [, pattern] = partitioning.patterns;
   const flaw = pattern.flaws.find(({ name }) => name === 'one-place-each') as Flaw;
   const options = {
-    ...circumstancesOf({ target: partitioning, pattern, flaw }, 'flawed', 'sim', {}),
+    ...runConfigOf({ target: partitioning, pattern, flaw }, 'flawed', 'sim', {}),
     registries: { workloads, nemeses },
   };
   const { history } = await runOnce({ ...options, seed: 1 });
-  const shrunk = await shrink({ ...options, history, anomaly: 'unbalanced', mostRuns: 200 });
+  const shrunk = await shrink({ ...options, history, anomaly: 'unbalanced', maxRuns: 200 });
   expect(shrunk?.finished).toBe(true);
-  expect(shrunk?.seeded.story.operations).toEqual([]);
+  expect(shrunk?.seeded.script.operations).toEqual([]);
 });

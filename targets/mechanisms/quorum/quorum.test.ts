@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { runOnce } from '../../../harness/run/run.ts';
-import { circumstancesOf } from '../../../harness/run/run-config.ts';
+import { runConfigOf } from '../../../harness/run/run-config.ts';
 import { presets } from '../../../nemeses/presets.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
@@ -11,8 +11,8 @@ provePatterns(quorum, [1, 2, 3]);
 test('a new cluster becomes available even if it fails before all nodes have noticed that it is new', async () => {
   const [pattern] = quorum.patterns;
   const [flaw] = pattern.flaws;
-  const config = circumstancesOf({ target: quorum, pattern, flaw }, 'fixed', 'sim', {
-    weather: presets.hurricane,
+  const config = runConfigOf({ target: quorum, pattern, flaw }, 'fixed', 'sim', {
+    faultPlan: presets.severe,
   });
   const { valid } = await runOnce({ ...config, seed: 7, registries: { workloads, nemeses } });
   expect(valid).toBe('valid');

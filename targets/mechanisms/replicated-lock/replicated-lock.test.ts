@@ -12,7 +12,7 @@ test('grants leases again within three seconds of losing the active server', asy
   const at = seconds(2);
   const { history, valid } = await runOnce({
     target: replicatedLock,
-    variant: replicatedLock.reference,
+    settings: replicatedLock.reference,
     seed: 1,
     world: 'sim',
     registries: { workloads, nemeses },

@@ -2,7 +2,7 @@
 import type { Flaw, Target } from '../../../harness/core/model/target.ts';
 import type { WorldKind } from '../../../harness/core/model/types.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { circumstancesOf, flawsOf, type VariantName } from '../../../harness/run/run-config.ts';
+import { runConfigOf, flawsOf, type VariantName } from '../../../harness/run/run-config.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 
 type Measured = Readonly<Record<string, { readonly measured: string; readonly holds: boolean } | undefined>>;
@@ -19,7 +19,7 @@ export async function measureClaims(
   );
   if (found === undefined) throw new Error(`${target.name} has no flaw or control named ${name}`);
   const registries = { workloads, nemeses };
-  const { history } = await runOnce({ ...circumstancesOf(found, variant, 'sim'), seed: 1, registries });
+  const { history } = await runOnce({ ...runConfigOf(found, variant, 'sim'), seed: 1, registries });
   return Object.fromEntries(
     (found.pattern.claims ?? []).map(({ id, measure }) => [
       id,

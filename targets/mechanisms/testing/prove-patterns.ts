@@ -9,11 +9,11 @@ import { nemeses, workloads } from '../../catalogue.ts';
 
 export function provePatterns(target: Target, seeds: readonly number[]): void {
   const all = target.patterns.flatMap((pattern) => flawsOf(pattern).map((flaw) => ({ pattern, flaw })));
-  const run = (flaw: Flaw, pattern: (typeof all)[number]['pattern'], variantName: 'flawed' | 'fixed', seed: number) => {
+  const run = (flaw: Flaw, pattern: (typeof all)[number]['pattern'], variant: 'flawed' | 'fixed', seed: number) => {
     const scenario = scenarioOf(flaw, 'sim');
-    const variant = variantOf(target, flaw, scenario, variantName);
+    const settings = variantOf(target, flaw, scenario, variant);
     const registries = { workloads, nemeses };
-    return runOnce({ target, pattern, flaw, twin: variantName, scenario, variant, seed, world: 'sim', registries });
+    return runOnce({ target, pattern, flaw, variant, scenario, settings, seed, world: 'sim', registries });
   };
 
   describe.each(all.map((entry) => ({ ...entry, name: `${entry.pattern.id} ${entry.flaw.name}` })))(

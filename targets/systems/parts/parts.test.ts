@@ -7,8 +7,8 @@ import { sessionClient } from './session-client.ts';
 
 describe('a client library', () => {
   test('reports the install command if it is missing', () => {
-    expect(installOf('@nobody/has-this')()).toBe('npm install --save-dev @nobody/has-this');
-    expect(() => load('@nobody/has-this')).toThrow('is not installed');
+    expect(installOf('@missing/has-this')()).toBe('npm install --save-dev @missing/has-this');
+    expect(() => load('@missing/has-this')).toThrow('is not installed');
   });
 
   test('is loaded if it is installed', () => {

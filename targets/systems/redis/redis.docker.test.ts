@@ -9,11 +9,11 @@ import { redis } from './patterns.ts';
 const [pattern] = redis.patterns;
 const [flaw] = pattern.flaws;
 
-function run(twin: 'flawed' | 'fixed') {
+function run(variant: 'flawed' | 'fixed') {
   const scenario = scenarioOf(flaw, 'docker');
-  const variant = variantOf(redis, flaw, scenario, twin);
+  const settings = variantOf(redis, flaw, scenario, variant);
   const registries = { workloads, nemeses };
-  return runOnce({ target: redis, pattern, flaw, twin, scenario, variant, seed: 1, world: 'docker', registries });
+  return runOnce({ target: redis, pattern, flaw, variant, scenario, settings, seed: 1, world: 'docker', registries });
 }
 
 test('a power failure loses acknowledged writes with `appendfsync no`', async () => {
