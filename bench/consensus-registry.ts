@@ -29,7 +29,7 @@ const controlOf = (workload: string, members: number): Control => ({
 });
 
 export const stressPattern = definePattern({
-  id: 'consensus/hurricane',
+  id: 'consensus/stress',
   title: 'All faults at once',
   card: { section: 'Stress test', symptoms: 'None expected.' },
   worlds: ['sim'],

@@ -13,7 +13,7 @@ import type { RunResult } from '../harness/core/model/finding.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { addMarks } from '../harness/suite/search/coverage.ts';
 import { createPool, defaultWorkers, type Pool } from '../harness/suite/workers/pool.ts';
-import type { VerifyResult, SearchResult } from '../harness/suite/workers/task.ts';
+import type { SearchResult, VerifyResult } from '../harness/suite/workers/task.ts';
 import * as registry from './consensus-registry.ts';
 
 const { values } = parseArgs({

@@ -12,7 +12,7 @@ import { percent } from '../harness/core/measure/format.ts';
 import type { Target } from '../harness/core/model/target.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { runOnce } from '../harness/run/run.ts';
-import { runConfigOf, flawsOf } from '../harness/run/run-config.ts';
+import { flawsOf, runConfigOf } from '../harness/run/run-config.ts';
 import { presets } from '../nemeses/presets.ts';
 import { nemeses, targets, workloads } from '../targets/catalogue.ts';
 

@@ -92,7 +92,7 @@ function printOutcome(outcome: Outcome): void {
   const how = killed
     ? `killed after ${seconds(lasted)}, ${remained} resources cleaned up after ${seconds(goneAfter)}${swept ? ', swept' : ''}`
     : (broken ??
-      `${result?.weather}, ${result?.struck.length} faults, ${result?.skipped.length} skipped, ${verdict.join(' ')}, ${seconds(lasted)}`);
+      `${result?.faultPlan}, ${result?.struck.length} faults, ${result?.skipped.length} skipped, ${verdict.join(' ')}, ${seconds(lasted)}`);
   const elapsed = (performance.now() - began) / 1000;
   const each = elapsed / (outcomes.length - already);
   const rest = `${each.toFixed(1)} s each, ${Math.ceil((each * (runs - outcomes.length)) / 60)} min left`;

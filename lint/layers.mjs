@@ -17,7 +17,7 @@ const layers = [
   { files: ['harness/process'], folders: ['core', 'sim'], packages: ['node:*'] },
   { files: ['harness/histories'], folders: ['core'], packages: ['node:*', 'zod'] },
   { files: ['harness/compose'], folders: ['core', 'docker'] },
-  { files: ['harness/*.ts'], folders: [] },
+  { files: ['harness/*.ts'], folders: ['core'] },
   { files: ['harness/run'], folders: ['core', 'sim', 'docker'] },
   { files: ['harness/suite', 'harness/mutate'], folders: ['core', 'sim', 'run', 'suite', 'histories'] },
   { files: ['checkers'], folders: ['core'], packages: ['pitchpole/*-ts'], seeded: true },

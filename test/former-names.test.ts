@@ -11,6 +11,7 @@ import {
   type Nemesis,
   nemeses,
   type Rot,
+  runOnce,
   type Story,
   type StoryOperation,
   type Strike,
@@ -33,9 +34,9 @@ const mine = {
   needs: ['kill'],
   async strike(strike: Strike): Promise<Mend | undefined> {
     strike.record(['n2'], 'n2');
-    const injury: Injury = await strike.inflict(strike.cluster.kill(['n2']));
+    const active: Injury = await strike.inflict(strike.cluster.kill(['n2']));
     return async () => {
-      await injury.heal();
+      await active.heal();
     };
   },
 } satisfies Nemesis;
@@ -67,7 +68,11 @@ it('`Door`, `Story` and `Variant` describe connections, scripts and settings', a
   const operation: StoryOperation = { at: 0, process: 0, action: 'add', input: 1, node: 'n1', phase: 'main' };
   const story: Story = { duration: seconds(0.5), operations: [operation] };
   const seen: string[] = [];
-  const { history } = await run({
+  const { history } = await runOnce({
+    scenario: quiet,
+    seed: 7,
+    world: 'sim',
+    registries: { workloads, nemeses },
     variant,
     story,
     target: {
@@ -88,9 +93,9 @@ it('`Door`, `Story` and `Variant` describe connections, scripts and settings', a
 });
 
 it('`DiskSpoil` and `Rot` describe disk faults', () => {
-  const spoil: DiskSpoil = { kind: 'disk-slow', by: seconds(1) };
+  const slow: DiskSpoil = { kind: 'disk-slow', by: seconds(1) };
   const rot: Rot = { kind: 'bit-flip', bits: 1 };
-  expect([spoil.kind, rot.kind]).toEqual(['disk-slow', 'bit-flip']);
+  expect([slow.kind, rot.kind]).toEqual(['disk-slow', 'bit-flip']);
 });
 
 it('the deprecated keys, variables and flags set their successors', async () => {

@@ -87,7 +87,7 @@ const forbidden: readonly (readonly [file: string, line: string, rule: string])[
   ['cli/c.ts', 'export const x = `The node stands still`;', 'plugin'],
   ['cli/d.ts', 'export function judgeHistory() {}', 'plugin'],
   ['reports/c.ts', 'export const isExcused = true;', 'plugin'],
-  ['reports/d.ts', 'export interface Injury {}', 'plugin'],
+  ['reports/d.ts', 'export interface Injuries {}', 'plugin'],
   ['cli/a.ts', "export const x = 'the flawed twin was convicted';", 'plugin'],
 ];
 

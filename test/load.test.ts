@@ -1,14 +1,14 @@
 /** Verifies each load fault in the simulator by the resulting operations. `load.docker.test.ts` does the same for containers. */
 import { describe, expect, it } from 'vitest';
 import type { Scenario } from '../harness/core/model/target.ts';
-import { runOnce } from '../harness/run/run.ts';
+import { type RunConfig, runOnce } from '../harness/run/run.ts';
 import { scriptOf } from '../harness/run/script.ts';
 import { nemeses } from '../targets/catalogue.ts';
 import { consensus } from '../targets/mechanisms/consensus/patterns.ts';
 import { workloads } from '../workloads/index.ts';
 import { loadFaults, loadScenario, rate } from './faults/load.ts';
 
-async function run(scenario: Scenario, seed = 1, more: Partial<Parameters<typeof runOnce>[0]> = {}) {
+async function run(scenario: Scenario, seed = 1, more: Partial<RunConfig> = {}) {
   const lines: string[] = [];
   const result = await runOnce({
     target: consensus,

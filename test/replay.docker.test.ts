@@ -20,12 +20,12 @@ async function failInSimulator() {
   const origin = { target, pattern: unsyncedLogPattern, flaw, variant: 'flawed', seed: 11, world: 'sim' } as const;
   const { run } = await replay({ ...origin, registries: registry });
   expect(run.anomalies).toContain('lost-write');
-  return { ...origin, history: run.history, variant: run.variant };
+  return { ...origin, history: run.history, settings: run.variant };
 }
 
 async function inContainers(history: History) {
   const origin = originOf(history.header, registry);
-  const { run } = await replay({ ...origin, world: 'docker', cameFrom: 'sim', registries: registry });
+  const { run } = await replay({ ...origin, world: 'docker', sourceWorld: 'sim', registries: registry });
   return judgeElsewhere(run, history);
 }
 

@@ -7,7 +7,7 @@ import type { RunResult } from '../../harness/core/model/finding.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { NamedFlaw } from '../../harness/run/registry.ts';
 import { type RunConfig, runOnce } from '../../harness/run/run.ts';
-import { runConfigOf, flawsOf, type Overrides, seedOf } from '../../harness/run/run-config.ts';
+import { flawsOf, type Overrides, runConfigOf, seedOf } from '../../harness/run/run-config.ts';
 import { tryCrashes } from '../../harness/suite/crash/crash-trials.ts';
 import { nemeses, targets, workloads } from '../../targets/catalogue.ts';
 

@@ -54,7 +54,7 @@ const { history, doubts, valid, anomalies } = await runOnce({
 const crashed = history.events.filter(({ kind }) => kind === 'crashed').length;
 const crashWarnings = crashesOf(history);
 const result: SoakedRun = {
-  weather: planName,
+  faultPlan: planName,
   valid: String(valid),
   anomalies,
   crashed,

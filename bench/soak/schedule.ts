@@ -16,7 +16,7 @@ import { tracesOf } from '../../harness/docker/testing/traces.ts';
 /** The output of `controller.ts` for a completed run. */
 export interface SoakedRun {
   /** The name of the fault plan. */
-  readonly weather: string;
+  readonly faultPlan: string;
   readonly valid: string;
   readonly anomalies: readonly string[];
   readonly crashed: number;

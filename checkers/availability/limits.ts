@@ -3,7 +3,6 @@
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { type Objective, type SloOptions, sloChecker } from './slo.ts';
 
-
 export interface LimitsOptions extends Omit<SloOptions, 'baseline'> {
   /** Limits before the first fault. Default: none. */
   readonly calm?: Objective;

@@ -2,7 +2,7 @@
  * `--against <image>`: runs the same patterns, seeds and faults on another image of the service, and prints the differences.
  * The comparison does not affect the exit code.
  */
-import { serviceLevelsOf, describeServiceLevel } from '../../checkers/availability/slo.ts';
+import { describeServiceLevel, serviceLevelsOf } from '../../checkers/availability/slo.ts';
 import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';

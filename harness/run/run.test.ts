@@ -1,3 +1,4 @@
+import { runOnce as publicRunOnce } from '../../api/wrappers.ts';
 import { describe, expect, test } from 'vitest';
 import { HarnessError } from '../core/util/errors.ts';
 import { nemeses, notebook, scenario, workloads } from './notebook.fixture.ts';
@@ -69,7 +70,7 @@ test('the former option names give the same history as the current ones', async 
   } as const;
   const settings = { sync: false };
   const current = await runOnce({ ...base, variant: 'flawed', settings, script, sourceWorld: 'docker' });
-  const former = await runOnce({ ...base, twin: 'flawed', variant: settings, story: script, cameFrom: 'docker' });
+  const former = await publicRunOnce({ ...base, twin: 'flawed', variant: settings, story: script, cameFrom: 'docker' });
   expect(current.history.header).toMatchObject({
     twin: 'flawed',
     variant: settings,

@@ -7,7 +7,7 @@ import type { NodeFactory } from '../../harness/core/model/node.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { VariantSettings } from '../../harness/core/model/types.ts';
 import { runOnce } from '../../harness/run/run.ts';
-import { runConfigOf, flawsOf } from '../../harness/run/run-config.ts';
+import { flawsOf, runConfigOf } from '../../harness/run/run-config.ts';
 import { presets } from '../../nemeses/presets.ts';
 import { nemeses, targets, workloads } from '../catalogue.ts';
 

@@ -1,7 +1,7 @@
 /** Runs one variant of a pattern on containers. */
 import type { Target } from '../../harness/core/model/target.ts';
 import { type FullRunResult, runOnce } from '../../harness/run/run.ts';
-import { runConfigOf, flawsOf, type VariantName } from '../../harness/run/run-config.ts';
+import { flawsOf, runConfigOf, type VariantName } from '../../harness/run/run-config.ts';
 import { nemeses, targets, workloads } from '../../targets/catalogue.ts';
 
 export function run(patternId: string, flawName: string, variant: VariantName, seed: number): Promise<FullRunResult> {

@@ -141,12 +141,10 @@ export async function tryPoints(
       next += batchSize;
       const batch = points.slice(from, next);
       const plans = batch.map(({ fault }) => [...faultPlan, fault]);
-      const result = await pool
-        .run({ kind: 'fault-plans', ...base, variant, seed, plans })
-        .catch((error: unknown) => {
-          if (signal.aborted) return undefined;
-          throw error;
-        });
+      const result = await pool.run({ kind: 'fault-plans', ...base, variant, seed, plans }).catch((error: unknown) => {
+        if (signal.aborted) return undefined;
+        throw error;
+      });
       if (result === undefined) return;
       if (result.kind !== 'fault-plans')
         throw new Error(result.kind === 'crash' ? result.message : `unexpected result: ${result.kind}`);

@@ -8,11 +8,10 @@
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { Asked, Shard } from '../../core/model/finding.ts';
+import type { Asked, FixedRuns, Shard } from '../../core/model/finding.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import type { VariantName } from '../../run/run-config.ts';
 import type { Corpus } from '../search/corpus.ts';
-import type { FixedRuns } from '../../core/model/finding.ts';
 import type { SearchResult } from '../workers/task.ts';
 
 /** The suite's options, and each flaw's results so far. */

@@ -55,8 +55,7 @@ export function runScript(
   seeded: SeededScript,
   sink?: (line: string) => void,
 ): Promise<FullRunResult> {
-  const { target, pattern, flaw, variant, scenario, settings, changed, registries, fork } =
-    setup;
+  const { target, pattern, flaw, variant, scenario, settings, changed, registries, fork } = setup;
   const { seed, nodes, schedule, script, stalls = false } = seeded;
   return runOnce({
     target,

@@ -43,7 +43,6 @@ export interface ShrinkConfig extends ScriptSetup {
   progress?(state: ShrinkProgress): void;
 }
 
-
 export interface ShrinkProgress {
   readonly runs: number;
   readonly operations: number;

@@ -2,7 +2,7 @@
 import type { Flaw, Target } from '../../../harness/core/model/target.ts';
 import type { WorldKind } from '../../../harness/core/model/types.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { runConfigOf, flawsOf, type VariantName } from '../../../harness/run/run-config.ts';
+import { flawsOf, runConfigOf, type VariantName } from '../../../harness/run/run-config.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 
 type Measured = Readonly<Record<string, { readonly measured: string; readonly holds: boolean } | undefined>>;
