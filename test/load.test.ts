@@ -78,7 +78,7 @@ describe('load faults are verified', () => {
         { nemesis: 'thundering-herd', first: 2e9, lasts: 0.5e9 },
       ],
     };
-    const { doubts, history } = await run(scenario, 1, { variant: patient });
+    const { doubts, history } = await run(scenario, 1, { settings: patient });
     expect(doubts).toEqual([]);
     const requests = history.operations.filter(({ calledAt }) => calledAt >= 2e9 && calledAt < 2.5e9);
     expect(requests.length).toBeGreaterThanOrEqual(32);

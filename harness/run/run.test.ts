@@ -1,5 +1,5 @@
-import { runOnce as publicRunOnce } from '../../api/wrappers.ts';
 import { describe, expect, test } from 'vitest';
+import { runOnce as publicRunOnce } from '../../api/wrappers.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import { nemeses, notebook, scenario, workloads } from './notebook.fixture.ts';
 import { quiet, run } from './run.fixture.ts';
