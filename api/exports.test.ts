@@ -12,7 +12,7 @@ interface Export {
   readonly isDocumented: boolean;
 }
 
-const docComment = String.raw`(/\*\*(?:(?!\*/)[^])*\*/\s*)?`;
+const docComment = String.raw`(/\*\*(?:(?!\*/)[^])*\*/\s*(?://.*\n)?)?`;
 const declaration = new RegExp(
   String.raw`${docComment}^export (?:async )?(const|function|class|interface|type|\* as) (\w+)`,
   'gm',

@@ -15,13 +15,13 @@ export type {
   Heal,
   Nemesis,
 } from '../harness/core/faults/cluster.ts';
-// biome-ignore lint/performance/noReExportAll: A namespace adds only one name to the API.
 /**
  * Builders for fault plans: `fault`, `at`, `every`, `during`, `sequence`, `parallel`, `mix` and `swarm`.
  *
  * @example
  * faultPlan.every(['2s', '5s'], faultPlan.fault('kill', '1s'));
  */
+// biome-ignore lint/performance/noReExportAll: A namespace adds only one name to the API.
 export * as faultPlan from '../harness/core/faults/fault-plan.ts';
 export type {
   Capability,
