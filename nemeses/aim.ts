@@ -28,7 +28,7 @@ export async function selectNodes(context: FaultContext, options: JsonObject): P
   const { random } = context;
   const named = context.cluster.nodes.find((node) => node === options.target);
   if (named !== undefined) return [named];
-  const replicas = context.cluster.nodes.filter((node) => /^(.*)-\d+$/.exec(node)?.[1] === (options.target ?? null));
+  const replicas = replicasOf(options.target, context.cluster.nodes);
   if (replicas.length > 0 && !targets.some((name) => name === options.target)) {
     return inOrder(replicas, random.shuffle(replicas).slice(0, numberOption(options, 'count', 1, 1)));
   }
@@ -183,3 +183,7 @@ export async function sleepUnlessOver({ cluster, over }: FaultContext, duration:
   const end = cluster.now() + duration;
   while (!over() && cluster.now() < end) await cluster.sleep(Math.min(step, end - cluster.now()));
 }
+
+/** The replicas of a Compose service, which are named `api-1`, `api-2` and so on. */
+export const replicasOf = (service: unknown, nodes: readonly NodeId[]): NodeId[] =>
+  typeof service === 'string' ? nodes.filter((node) => /^(.*)-\d+$/.exec(node)?.[1] === service) : [];

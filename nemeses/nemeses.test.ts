@@ -46,6 +46,15 @@ describe('built-in nemeses', () => {
     expect(run.log).toEqual([`kill ${run.nodes?.join(' ')}`, `heal kill ${run.nodes?.join(' ')}`]);
   });
 
+  test('the name of a service selects one of its replicas', async () => {
+    const roles = { 'api-1': 'node', 'api-2': 'node', 'api-gateway': 'node', db: 'behind' };
+    const killed = await injectWith(nemeses.kill, { target: 'api' }, { roles });
+    const isolated = await injectWith(nemeses.partition, { shape: 'isolate-random', node: 'api' }, { roles });
+    for (const { nodes } of [killed, isolated]) {
+      expect(nodes).toEqual([expect.stringMatching(/^api-[12]$/)]);
+    }
+  });
+
   test('a majority can exclude the primary', async () => {
     for (let seed = 0; seed < 20; seed++) {
       const run = await injectWith(nemeses.kill, { target: 'majority', spare: 'primary' }, { leads: { n3: 2 }, seed });

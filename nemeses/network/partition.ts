@@ -5,7 +5,7 @@
  * - `shape`: `halves`, `isolate-primary`, `isolate-random`, `majorities-ring`, `bridge`, `one-way` or `random`. Default: `halves`.
  * - `companions`: For `isolate-*`, the number of other nodes on the isolated side. Default: 0.
  * - `spare`: For `isolate-random`, `primary` excludes the primary from the pick. Default: `nobody`.
- * - `node`: For `isolate-random`, the node to isolate. Default: a random node.
+ * - `node`: For `isolate-random`, the node to isolate, or a service whose replicas are the candidates. Default: a random node.
  * - `of`: For `one-way`, the affected node: `primary` or `random`. Default: `random`.
  * - `direction`: For `one-way`, `deaf` drops incoming packets and `mute` outgoing ones. Default: `either`.
  * - `role`: Only partition nodes with this role. Default: any role.
@@ -14,7 +14,7 @@
 import type { FaultContext, Grudge } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject, NodeId } from '../../harness/core/model/types.ts';
-import { candidates, findPrimary, inOrder } from '../aim.ts';
+import { candidates, findPrimary, inOrder, replicasOf } from '../aim.ts';
 import { choiceOption, numberOption } from '../options.ts';
 import { apart, bridge, deaf, halves, majoritiesRing, mute } from './grudge.ts';
 
@@ -58,6 +58,8 @@ const builders: Readonly<Record<(typeof shapes)[number], CutBuilder>> = {
     return primary === undefined ? undefined : isolate(context, primary, nodes, options);
   },
   'isolate-random': async (context, nodes, options) => {
+    const replicas = replicasOf(options.node, nodes);
+    if (replicas.length > 0) return isolate(context, context.random.pick(replicas), nodes, options);
     if (options.node !== undefined) return isolate(context, choiceOption(options, 'node', nodes, ''), nodes, options);
     const spared = choiceOption(options, 'spare', ['nobody', 'primary'], 'nobody') === 'primary';
     const primary = spared ? await findPrimary(context, options) : undefined;

@@ -20,7 +20,7 @@ export interface SystemContainer {
   readonly ports: readonly number[];
   /** The folder with the durable data. It is a volume of its own, and the target of `wipe`, `power` and disk faults. */
   readonly dataFolder?: string;
-  /** Set instead of `dataFolder` if several folders could hold the data. A fault on the data is then refused. */
+  /** The folders that may hold the data. With several, a fault on the data is refused. One overrides the image's volumes. */
   readonly dataFolderCandidates?: readonly string[];
   readonly mounts?: readonly Mount[];
   /** A user name or id, optionally with a group: `1000:1000`. */

@@ -37,7 +37,10 @@ export function optionReaders(owner: 'nemesis' | 'workload') {
       const value = options[name];
       if (value === undefined) return fallback;
       const found = choices.find((choice) => choice === value);
-      return found ?? refuse(name, value, `Give one of ${choices.join(', ')}. Default: ${fallback}.`);
+      return (
+        found ??
+        refuse(name, value, `Give one of ${choices.join(', ')}.${fallback === '' ? '' : ` Default: ${fallback}.`}`)
+      );
     },
     booleanOption(options: JsonObject, name: string, fallback: boolean): boolean {
       const value = options[name];
