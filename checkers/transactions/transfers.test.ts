@@ -13,6 +13,7 @@ test.each([
   ['valid', [moved, info('transfer', ['a', 'b', 2], 2, 3, { process: 1 }), last(5, 15)]],
   ['invalid', [moved, info('transfer', ['a', 'b', 2], 2, 3, { process: 1 }), last(10, 10)]],
   ['invalid', [moved, fail('transfer', ['a', 'b', 2], 2, 3), last(3, 17)]],
+  ['invalid', [moved, ok('read', null, null, 100, 101, { phase: 'final' })]],
   ['unknown', [moved]],
 ] as const)('%s for %j', (verdict, operations) => {
   expect(transfers({ initial: 10 }).check(historyOf({ operations })).valid).toBe(verdict);

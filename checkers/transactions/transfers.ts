@@ -26,8 +26,12 @@ export const transfers = ({ initial }: TransfersOptions): Checker => ({
     if (reads.length === 0) return unknown(name, 'the accounts were not read at the end');
     const expected = boundsOf(operations, initial);
     const anomalies = reads.flatMap((read): Anomaly[] => {
-      const balances = Object.entries(read.completion.type === 'ok' ? (read.completion.output as object) : {});
-      return balances.flatMap(([account, balance]: [string, Json]) => {
+      const output = read.completion.type === 'ok' ? read.completion.output : null;
+      if (typeof output !== 'object' || output === null) {
+        const because = `Wrong balance: ${read.node} returned ${JSON.stringify(output)} instead of the balances in the final read (operation ${read.index}).`;
+        return [{ name: 'wrong-balance', because, operations: [read.index] }];
+      }
+      return Object.entries(output).flatMap(([account, balance]: [string, Json]) => {
         const { min, max } = expected.get(account) ?? { min: initial, max: initial };
         if (typeof balance === 'number' && balance >= min && balance <= max) return [];
         const range = min === max ? `${min}` : `${min} to ${max}`;
