@@ -57,7 +57,6 @@ export function createBreaker(
   let state: BreakerState = 'Closed';
   let period = 0;
   let since: Nanos = 0;
-  // Stryker disable next-line BooleanLiteral: an initial ramp would end immediately
   let ramping = false;
   let trials = 0;
   let successes = 0;
@@ -66,7 +65,6 @@ export function createBreaker(
     const from = state;
     const counts = window.sum(now);
     state = to;
-    // Stryker disable next-line UpdateOperator: any different value works
     period++;
     since = now;
     // Only read in the Closed state.
@@ -164,7 +162,6 @@ function createWindow(length: Nanos, buckets: number) {
       return total;
     },
     clear(): void {
-      // Stryker disable next-line UnaryOperator: any expired bucket number works
       filled.fill(-1);
     },
   };

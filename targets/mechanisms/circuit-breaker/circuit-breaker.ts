@@ -43,9 +43,8 @@ function createCaller(environment: Environment, variant: VariantSettings): Node 
     const breaker = createBreaker(settings, random, (from, to, counts) => {
       note('breaker', { instance: circuit, from, to, ...counts });
       if (to === 'Open') metrics.add('circuit_breaker_opened_total');
-      // Stryker disable all: every call wakes the breaker too; the timer only makes the event punctual
+      // Every call wakes the breaker too; the timer only makes the event punctual.
       if (to === 'Open') timers.set(`reset ${circuit}`, settings.resetMs * 1e6, () => breaker.wake(clock.monotonic()));
-      // Stryker restore all
       if (to === 'HalfOpen') metrics.add('circuit_breaker_half_opened_total');
       if (to === 'Closed') metrics.add('circuit_breaker_closed_total');
       metrics.set(
@@ -77,7 +76,6 @@ function createCaller(environment: Environment, variant: VariantSettings): Node 
     if (call.admission.state === 'HalfOpen' && verdict !== 'ignored') metrics.add('circuit_breaker_trial_calls_total');
     const recording = clock.monotonic();
     call.breaker.record(call.admission, verdict, now);
-    // Stryker disable next-line ArithmeticOperator: only reported
     const guardMs = (call.admitting + clock.monotonic() - recording) / 1e6;
     const { state, period } = call.admission;
     call.reply({ outcome, instance: call.instance, state, period, tookMs, guardMs });
@@ -91,7 +89,6 @@ function createCaller(environment: Environment, variant: VariantSettings): Node 
     }
     const since = clock.monotonic();
     const admission = breaker.admit(since);
-    // Stryker disable next-line ArithmeticOperator: only reported
     const admitting = clock.monotonic() - since;
     metrics.add('circuit_breaker_calls_total');
     if ('refused' in admission) {

@@ -26,22 +26,17 @@ export function createDependency(environment: Environment, variant: Parameters<t
     const failureRate = Math.max(settings.dependencyFailureRate, degradation.failureRate);
     // Drawn for every request, so that bad requests do not shift the random sequence of good ones.
     const fails = random.chance(failureRate);
-    // Stryker disable next-line ArithmeticOperator: any latency is valid
     const latencyMs =
       settings.dependencyLatencyMs + settings.dependencyJitterMs * random.unit() + degradation.latencyMs;
     const outcome = kind === 'bad' ? 'bad' : fails ? 'error' : 'ok';
-    // Stryker disable next-line UpdateOperator: a metric
     concurrent++;
-    // Stryker disable next-line MethodExpression: a metric
     peak = Math.max(peak, concurrent);
     metrics.add('circuit_breaker_dependency_requests_total');
     if (outcome === 'bad') metrics.add('circuit_breaker_dependency_bad_requests_total');
     if (outcome === 'error') metrics.add('circuit_breaker_dependency_errors_total');
     if (latencyMs >= settings.slowCallMs) metrics.add('circuit_breaker_dependency_slow_requests_total');
     metrics.set('circuit_breaker_dependency_concurrent_requests', concurrent);
-    // Stryker disable next-line UpdateOperator: any unique name works
     timers.set(`serve ${served++}`, Math.round(latencyMs * 1e6), () => {
-      // Stryker disable next-line UpdateOperator: a metric
       concurrent--;
       metrics.set('circuit_breaker_dependency_concurrent_requests', concurrent);
       network.send(from, { type: 'answer', id, outcome });
@@ -62,7 +57,6 @@ export function createDependency(environment: Environment, variant: Parameters<t
         failureRate: numberField(body, 'failureRate', degradation.failureRate),
         latencyMs: numberField(body, 'latencyMs', degradation.latencyMs),
       };
-      // Stryker disable next-line ObjectLiteral: only reported
       return { ...degradation };
     },
   };

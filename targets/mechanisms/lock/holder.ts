@@ -77,7 +77,6 @@ export function createHolder(environment: Environment, variant: VariantSettings)
       (response) => {
         if (response.type === 'deadlock')
           return { outcome: 'not-done', because: 'deadlock: who holds it waits for what this session holds' };
-        // Stryker disable next-line ConditionalExpression: only narrows the type; the lock sends no other response
         if (response.type !== 'granted') return { outcome: 'unknown', because: 'the lock gave another answer' };
         const { token, waitedMs } = response;
         leases.set(nameOf(session, key), { token, until: askedAt + (waitedMs + response.ttlMs) * 1e6 });
@@ -96,9 +95,8 @@ export function createHolder(environment: Environment, variant: VariantSettings)
       reply({ outcome: 'not-done', because: 'the lease has run out' });
       return;
     }
-    // Stryker disable next-line ArithmeticOperator: any duration of work is valid
     const workMs = settings.workMs + settings.workJitterMs * random.unit();
-    // Stryker disable next-line UpdateOperator,ArithmeticOperator: any unique name and any delay are valid
+    // Stryker disable next-line UpdateOperator: any unique timer name works
     timers.set(`work ${workId++}`, Math.round(workMs * 1e6), () =>
       ask(
         [resource],

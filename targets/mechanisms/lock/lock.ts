@@ -150,7 +150,6 @@ function createLeaseTable(environment: Environment, settings: Settings, tokens: 
 
   const expireLater = (key: string, now: Nanos): void => {
     const lease = leases.get(key);
-    // Stryker disable next-line ConditionalExpression: only narrows the type; callers have checked the lease
     if (lease === undefined) return;
     const left = Math.max(0, lease.until - now);
     timers.set(`lease ${key}`, settings.monotonicLeases ? left : Math.min(left, pollInterval), () => serve(key));
@@ -158,7 +157,6 @@ function createLeaseTable(environment: Environment, settings: Settings, tokens: 
 
   const end = (key: string, why: 'expired' | 'released'): void => {
     const lease = leases.get(key);
-    // Stryker disable next-line ConditionalExpression: only narrows the type; callers have checked the lease
     if (lease === undefined) return;
     leases.delete(key);
     timers.cancel(`lease ${key}`);
@@ -234,12 +232,10 @@ function createRequestSet(): RequestSet {
     has: (node, id) => names.has(`${node} ${id}`),
     add(node, id) {
       names.add(`${node} ${id}`);
-      // Stryker disable all: only bounds memory use
       for (const oldest of names) {
         if (names.size <= remembered) break;
         names.delete(oldest);
       }
     },
   };
-  // Stryker restore all
 }

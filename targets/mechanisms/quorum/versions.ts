@@ -30,7 +30,7 @@ export function union(a: Context, b: Context): Context {
   const all = { ...a };
   for (const name in b) all[name] = unionOfCounts(a[name] ?? [0], b[name] as readonly number[]);
   const names = Object.keys(all);
-  // Stryker disable next-line ConditionalExpression: an optimisation only, since `a` is already sorted
+  // An optimisation: `a` is already sorted.
   if (names.length === Object.keys(a).length) return all;
   // Sort the names so that equal contexts have equal hashes.
   return Object.fromEntries(names.sort().map((name) => [name, all[name] as readonly number[]]));
