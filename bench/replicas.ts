@@ -85,7 +85,7 @@ async function failovers(): Promise<void> {
   }
   const lease = targets.replication.reference.leaseMs;
   console.log(
-    `Failover after killing the primary: p50 ${percentileText(times, 0.5)}, max ${percentileText(times, 1)}, with a lease of ${lease} ms.\nSpecification: "Automated with Patroni in 30-60 seconds", with a lease of 30 s\n`,
+    `Failover after killing the primary: p50 ${percentileText(times, 0.5)}, max ${percentileText(times, 1)}, with a lease of ${lease} ms.\nSpecification: 30 to 60 s with Patroni, with a lease of 30 s\n`,
   );
 }
 

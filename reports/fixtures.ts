@@ -293,7 +293,7 @@ export function fixtureFinding(options: FixtureOptions = {}): Finding {
       scenario,
       signal: {
         name: 'several leaders',
-        quote: 'Monitor term numbers, track multiple leaders',
+        quote: 'Several nodes report that they are leader',
         fires: () => undefined,
       },
     };
@@ -319,11 +319,11 @@ export function fixtureFinding(options: FixtureOptions = {}): Finding {
       title: 'Split-Brain During Network Partitions',
       card: {
         section: 'M5: Consensus (P5), Common Failure Patterns, 1',
-        symptoms: 'Multiple leaders, inconsistent state',
-        causes: 'Network partitions, asymmetric failures',
-        detection: 'Monitor term numbers, track multiple leaders',
-        prevention: 'Proper quorum sizing (2f+1 for f failures)',
-        resolution: 'Network healing restores single leader',
+        symptoms: 'Two nodes act as leader.',
+        causes: 'The quorums of the two sides do not overlap.',
+        detection: 'Compare the roles that the nodes report.',
+        prevention: 'Require a strict majority.',
+        resolution: 'Heal the partition.',
         detectionTime: '5-15s',
         recoveryTime: '10-30s',
       },

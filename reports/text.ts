@@ -200,7 +200,6 @@ function abridge(text: string): string {
 
 /** Says whether a library's behaviour contradicts its documentation. Only then is it a bug. */
 export function documentationText({ isBroken, quote, source }: Documentation): string {
-  if (isBroken) return `contradicts the documentation: “${quote ?? ''}” (${source})`;
-  const basis = quote === undefined ? `the documentation of ${source} does not rule it out` : `“${quote}” (${source})`;
-  return `not a bug: ${basis}`;
+  const verdict = isBroken ? 'contradicts the documentation' : 'does not contradict the documentation';
+  return `${verdict}${quote === undefined ? '' : `. ${quote}`} (${source})`;
 }

@@ -2,6 +2,8 @@
  * Requirements for every built-in target, nemesis and workload. The tests iterate over the registries, so a new entry is covered
  * as soon as it is registered.
  */
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { checkers as publicCheckers } from '../api/index.ts';
 import { checkers } from '../checkers/index.ts';
@@ -100,13 +102,63 @@ describe.each(patterns.map(({ target, pattern }) => [pattern.id, target, pattern
       const { section, symptoms, causes, detection, prevention } = pattern.card;
       expect(section).not.toBe('');
       for (const text of [symptoms, causes, detection, prevention]) expect(text).toMatch(/^.{15,}\.$/);
-      // The two retry libraries share one failure and one card.
-      if (pattern.id.endsWith('-retry/retry')) return;
       const copies = patterns.filter((other) => other.pattern.card.symptoms === symptoms);
       expect(copies.map((other) => other.pattern.id)).toEqual([pattern.id]);
     });
   },
 );
+
+const root = new URL('../', import.meta.url);
+const specification = new URL('../shared/spec/mechanism-specifications.md', root);
+const hasSpecification = existsSync(specification);
+if (!hasSpecification) console.log('skipped: copied text (the specification is not beside the repository)');
+
+describe.skipIf(!hasSpecification)('the specification', () => {
+  const [runLength, lineLength] = [7, 5];
+  /** Ignores case and punctuation. An identifier, or a number with its unit, is one word. */
+  const wordsOf = (text: string): string[] => text.toLowerCase().match(/\w+(?:[.'’]\w+)*/g) ?? [];
+  const runsOf = (words: readonly string[], length: number): string[] =>
+    words.slice(length - 1).map((_, start) => words.slice(start, start + length).join(' '));
+
+  /** Each whole line of five or more words, and each run of seven words of prose. Section titles may be cited. */
+  function passages(): ReadonlySet<string> {
+    const title = /^(#+ .*|\*\*[^*]+\*\*:?)$/;
+    const parts = readFileSync(specification, 'utf8').split(/^```.*$/m);
+    return new Set(
+      parts.flatMap((part, index) => {
+        const isProse = index % 2 === 0;
+        return part.split('\n').flatMap((line) => {
+          const words = wordsOf(line);
+          if (words.length < lineLength || (isProse && title.test(line))) return [];
+          return isProse && words.length >= runLength ? runsOf(words, runLength) : words.join(' ');
+        });
+      }),
+    );
+  }
+
+  it('is not copied into any tracked file', () => {
+    const forbidden = [...passages()];
+    expect(forbidden.length).toBeGreaterThan(1000);
+    const byOpening = new Map<string, string[]>();
+    for (const passage of forbidden) {
+      const opening = passage.split(' ', lineLength).join(' ');
+      byOpening.set(opening, [...(byOpening.get(opening) ?? []), passage]);
+    }
+    const textFiles = execFileSync('git', ['grep', '-I', '-l', '-z', ''], { cwd: root, encoding: 'utf8' });
+    const copies = textFiles
+      .split('\0')
+      .filter((file) => file !== '')
+      .flatMap((file) => {
+        const words = wordsOf(readFileSync(new URL(file, root), 'utf8'));
+        const text = ` ${words.join(' ')} `;
+        return runsOf(words, lineLength)
+          .flatMap((opening) => byOpening.get(opening) ?? [])
+          .filter((passage) => text.includes(` ${passage} `))
+          .map((passage) => `${file}: ${passage}`);
+      });
+    expect([...new Set(copies)]).toEqual([]);
+  });
+});
 
 describe('every nemesis', () => {
   const fixed = twins.filter(({ twin, target }) => twin === 'fixed' && target.kind !== 'library');

@@ -50,7 +50,7 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
     expect(text).toContain('PASS (reproduced)');
     expect(text).toContain(plain.pattern.title);
     expect(text).toContain(`npx pitchpole replay ${plain.pattern.id}`);
-    expect(text).toContain('Multiple leaders, inconsistent state');
+    expect(text).toContain('Two nodes act as leader.');
     await page.context().close();
   });
 

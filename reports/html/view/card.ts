@@ -24,11 +24,18 @@ export function PatternCard({ page, flaw }: { page: FindingPage; flaw: FlawPage 
   </section>` as VNode;
 }
 
-const cited = (figure: string | undefined): string => (figure === undefined ? '' : ` (source: ${figure})`);
+const agreement: Readonly<Record<FlawPage['claims'][number]['status'], string>> = {
+  confirmed: 'This run agrees',
+  refuted: 'This run disagrees',
+  unknown: 'This run does not decide it',
+};
 
 function Measured({ page, flaw }: { page: FindingPage; flaw: FlawPage }): VNode {
   const { card } = page;
   const runs = [flaw.flawed, flaw.fixed].filter((run) => run !== undefined);
+  // Simulated times say nothing about real ones, so they are not put side by side.
+  const cited = (figure: string | undefined): string =>
+    figure === undefined || page.world === 'sim' ? '' : ` (source: ${figure})`;
   const recoveries = runs.map((run) => `${runs.length > 1 ? `${run.name}: ` : ''}${recovery(run)}`);
   return html`<div>
     <h3>Measured${page.flaws.length > 1 ? ` with ${flaw.name}` : ''}</h3>
@@ -37,8 +44,8 @@ function Measured({ page, flaw }: { page: FindingPage; flaw: FlawPage }): VNode 
       ${flaw.documentation === undefined ? null : html`<div><dt>Documentation</dt><dd>${flaw.documentation}</dd></div>`}
       <div><dt>Result</dt><dd>${flaw.because}</dd></div>
       ${flaw.signal === undefined ? null : html`<div><dt>Signal</dt><dd><${SignalLine} flaw=${flaw} /></dd></div>`}
-      ${flaw.resolution === undefined ? null : html`<div><dt>Resolution tried</dt><dd>“${flaw.resolution.quote}”: ${flaw.resolution.outcome}.${flaw.resolution.file === undefined ? null : html` <a href=${`./${encodeURI(flaw.resolution.file)}`}>history</a>`}</dd></div>`}
-      ${flaw.claims.map(({ quote, status, measured }) => html`<div><dt>Claim ${status === 'unknown' ? 'inconclusive' : status}</dt><dd>“${quote}”${measured === undefined ? '' : `: ${measured}`}</dd></div>`)}
+      ${flaw.resolution === undefined ? null : html`<div><dt>Resolution tried</dt><dd>${flaw.resolution.quote}: ${flaw.resolution.outcome}.${flaw.resolution.file === undefined ? null : html` <a href=${`./${encodeURI(flaw.resolution.file)}`}>history</a>`}</dd></div>`}
+      ${flaw.claims.map(({ id, quote, status, measured }) => html`<div><dt>Claim</dt><dd>${quote}. ${agreement[status]}${measured === undefined ? '' : `: ${measured}`}. A single run may only reflect its settings; <code>pitchpole claims ${id}</code> gives the verdict.</dd></div>`)}
       ${flaw.signal === undefined || flaw.flawed === undefined ? null : html`<div><dt>Detection time</dt><dd>${detection(flaw.flawed)}${cited(card?.detectionTime)}</dd></div>`}
       ${runs.length === 0 ? null : html`<div><dt>Recovery time</dt><dd>${recoveries.join(', ')}${cited(card?.recoveryTime)}</dd></div>`}
     </dl>
@@ -52,7 +59,7 @@ function SignalLine({ flaw }: { flaw: FlawPage }): VNode {
       : run.signal === undefined
         ? 'did not fire'
         : `fired at ${momentText(run.signal.at)} (${run.signal.because})`;
-  return html`<span><b>${flaw.signal?.name}</b> (“${flaw.signal?.quote}”). Buggy: ${describe(flaw.flawed)}. Fixed: ${describe(flaw.fixed)}.</span>` as VNode;
+  return html`<span><b>${flaw.signal?.name}</b> (${flaw.signal?.quote}). Buggy: ${describe(flaw.flawed)}. Fixed: ${describe(flaw.fixed)}.</span>` as VNode;
 }
 
 /** The time from the most recent fault to the signal. */

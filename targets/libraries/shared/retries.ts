@@ -74,8 +74,7 @@ export const retryPattern = (library: string, version: string, limit: Documentat
     title: `${library} under overload`,
     card: {
       section: readmeOf(version),
-      symptoms:
-        'A dependency stays overloaded after a brief slowdown has ended, and most of its requests are retries. Or calls take much longer than `maxRetryTime`.',
+      symptoms: `A dependency stays overloaded after a brief slowdown has ended, and most of its requests are retries from ${library}. Or calls take much longer than \`maxRetryTime\`.`,
       causes:
         'Each call retries independently, so failures multiply the load. `maxRetryTime` only prevents further attempts and does not interrupt one that hangs.',
       detection:
