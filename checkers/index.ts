@@ -8,7 +8,9 @@ import { goodput } from './availability/goodput.ts';
 import { limits } from './availability/limits.ts';
 import { okShare } from './availability/ok-share.ts';
 import { progress } from './availability/progress.ts';
+import { recovery } from './availability/recovery.ts';
 import { served } from './availability/served.ts';
+import { slo } from './availability/slo.ts';
 import { agreement } from './consistency/agreement.ts';
 import { causal } from './consistency/causal.ts';
 import { convergence } from './consistency/convergence.ts';
@@ -54,6 +56,8 @@ export const checkers = {
   crashes,
   invariants,
   progress,
+  slo,
+  recovery,
   'mutual-exclusion': mutualExclusion,
   overtaking,
   deadlock,

@@ -9,6 +9,9 @@
  * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
  * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
  * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ *
+ * @example
+ * { nemesis: 'dependency', first: '1s', lasts: '2s', options: { failureRate: 0.5, latencyMs: 200 } }
  */
 import { percent } from '../harness/core/measure/format.ts';
 import { defineNemesis } from '../harness/core/model/define.ts';

@@ -9,6 +9,9 @@
  * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
  * - `role`: Only pick nodes with this role. Default: any role.
  * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ *
+ * @example
+ * { nemesis: 'operator', lasts: '2s', options: { command: { throttle: 100 }, undo: { throttle: null } } }
  */
 import { defineNemesis } from '../harness/core/model/define.ts';
 import type { JsonObject } from '../harness/core/model/types.ts';

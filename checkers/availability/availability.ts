@@ -8,5 +8,6 @@ export interface AvailabilityOptions extends Pick<RecoveryOptions, 'actions'> {
   readonly mustRecoverWithinMs?: number;
 }
 
+/** @example availability({ mustRecoverWithinMs: '5s' }) */
 export const availability = ({ mustRecoverWithinMs, actions }: AvailabilityOptions = {}): Checker =>
   recoveryChecker('availability', mustRecoverWithinMs, actions);

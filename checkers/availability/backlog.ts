@@ -8,7 +8,10 @@
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { type FaultFreeOptions, inCalm } from '../lib/calm.ts';
 
-/** @param limits the maximum value of each gauge on any node, by gauge name */
+/**
+ * @param limits the maximum value of each gauge on any node, by gauge name
+ * @example backlog({ queue_length: 100 }, { recoveryMs: '2s' })
+ */
 export const backlog = (limits: Readonly<Record<string, number>>, options: FaultFreeOptions = {}): Checker =>
   inCalm('backlog', options, {
     anomaly: 'piles-up',

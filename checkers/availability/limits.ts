@@ -8,4 +8,5 @@ export interface LimitsOptions extends Omit<SloOptions, 'baseline'> {
   readonly calm?: Objective;
 }
 
+/** @example limits({ calm: { p99Ms: 50 }, faults: { errors: 0.05 } }) */
 export const limits = (options: LimitsOptions = {}): Checker => sloChecker('limits', 'calm', options);

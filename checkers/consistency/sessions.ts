@@ -18,7 +18,10 @@ export const sessionGuarantees = [
 export type SessionGuarantee = (typeof sessionGuarantees)[number];
 
 export interface SessionOptions {
-  /** The guarantees to check. Default: all four. */
+  /**
+   * The guarantees to check: `monotonic-reads`, `read-your-writes`, `monotonic-writes` and `writes-follow-reads`.
+   * Default: all four.
+   */
   readonly guarantees?: readonly SessionGuarantee[];
 }
 

@@ -17,7 +17,10 @@ const quantiles = { median: 0.5, p95: 0.95, p99: 0.99, max: 1 } as const;
 export type Quantile = keyof typeof quantiles;
 export const quantileNames = Object.keys(quantiles) as readonly Quantile[];
 
-/** @param below Exclusive limits in nanoseconds for `median`, `p95`, `p99` and `max`. Default: no limits. */
+/**
+ * @param below Exclusive limits in nanoseconds for `median`, `p95`, `p99` and `max`. Default: no limits.
+ * @example spread({ median: milliseconds(400), max: milliseconds(600) })
+ */
 export const spread = (below: Readonly<Partial<Record<Quantile, Nanos>>> = {}): Checker => ({
   name,
   check(history) {

@@ -14,6 +14,7 @@ export interface StalenessOptions {
   readonly withinMs: number;
 }
 
+/** @example staleness({ withinMs: '2s' }) */
 export const staleness = ({ withinMs }: StalenessOptions): Checker => ({
   name,
   check({ operations }): Verdict {

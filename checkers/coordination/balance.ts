@@ -15,6 +15,8 @@ export interface BalanceOptions {
  * Checks that data is spread evenly over the nodes at the end of the run. Reports `unbalanced`.
  *
  * A node whose gauge is 0 counts as a spare and is left out of the average.
+ *
+ * @example balance({ gauge: 'slots', atMost: 1.5 })
  */
 export const balance = ({ gauge, atMost }: BalanceOptions): Checker => ({
   name,

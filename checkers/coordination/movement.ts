@@ -21,6 +21,8 @@ export interface MovementOptions {
  *
  * Consistent hashing with virtual nodes misses the ideal share by a few tenths of it. Hashing modulo the number of shards
  * moves almost every slot.
+ *
+ * @example movement({ slots: 256, atMost: 0.35 })
  */
 export const movement = ({
   slots,

@@ -18,6 +18,9 @@ const name = 'state-machine';
  *
  * A node records each transition with `note(event, { from, to })`, and adds `instance` if it runs several machines. A
  * transition must start in the state in which the previous one ended; otherwise an unrecorded transition lies between them.
+ *
+ * @example
+ * stateMachine({ event: 'breaker', initial: 'Closed', edges: [['Closed', 'Open'], ['Open', 'Closed']] })
  */
 export const stateMachine = (options: StateMachineOptions): Checker => ({
   name,

@@ -32,6 +32,7 @@ export interface AdmissionOptions {
 const name = 'admission';
 export const limitedError = 'limited';
 
+/** @example admission({ rate: 100, burst: 20 }) */
 export const admission = (options: AdmissionOptions): Checker => ({
   name,
   check(history) {

@@ -61,6 +61,7 @@ export function amplificationOf(
 
 const name = 'amplification';
 
+/** @example amplification({ calls: 'calls_total', attempts: 'attempts_total', atMost: 1.5 }) */
 export const amplification = (options: AmplificationOptions): Checker => ({
   name,
   check(history) {

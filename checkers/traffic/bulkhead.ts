@@ -27,6 +27,7 @@ const dependencyNemesis = 'dependency';
 const dependencyOf = ({ input }: Operation): unknown =>
   typeof input === 'object' && input !== null && 'to' in input ? input.to : undefined;
 
+/** @example isolation({ withinMs: 200, atLeast: 0.99 }) */
 export const isolation = ({ withinMs, atLeast = 0.95 }: IsolationOptions): Checker =>
   rates({
     name: 'isolation',

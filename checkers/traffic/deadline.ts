@@ -27,6 +27,7 @@ function allUpAt({ events, header }: History): Nanos {
   return Math.max(0, ...first);
 }
 
+/** @example deadline({ withinMs: '1s' }) */
 export const deadline = ({ withinMs, slackMs = 200 }: DeadlineOptions): Checker => ({
   name,
   check(history) {

@@ -55,6 +55,17 @@ export interface RatesOptions {
 
 const power = 0.9;
 
+/**
+ * @example
+ * rates({
+ *   name: 'hits',
+ *   anomaly: 'low-hit-rate',
+ *   events: 'cache hits',
+ *   because: 'although the cache was warm',
+ *   claim: { atLeast: 0.8 },
+ *   samples: countHits,
+ * })
+ */
 export const rates = (options: RatesOptions): Checker => ({
   name: options.name,
   check: (history) => check(options, options.samples(history)),

@@ -15,6 +15,7 @@ export interface TrafficOptions {
 
 const name = 'traffic';
 
+/** @example traffic({ most: 30 }) */
 export const traffic = ({ most }: TrafficOptions = {}): Checker => ({
   name,
   check({ operations, messages }) {

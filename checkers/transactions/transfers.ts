@@ -17,6 +17,7 @@ interface Bounds {
   max: number;
 }
 
+/** @example transfers({ initial: 100 }) */
 export const transfers = ({ initial }: TransfersOptions): Checker => ({
   name,
   check({ operations }: History): Verdict {

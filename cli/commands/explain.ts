@@ -1,21 +1,27 @@
-/** `pitchpole explain`: what a pattern is, in the words of the document it comes from, and how to see it. */
+/** `pitchpole explain`: describes every pattern, nemesis, workload and checker that has the given name. */
 
-import { Chalk } from 'chalk';
-import type { DocumentCard, FailurePattern, Target } from '../../harness/core/model/target.ts';
+import { Chalk, type ChalkInstance } from 'chalk';
+import { nemesesOf } from '../../harness/core/faults/fault-plan.ts';
+import type { Flaw } from '../../harness/core/model/target.ts';
+import { HarnessError } from '../../harness/core/util/errors.ts';
 import { configFlags, shellWord } from '../../harness/core/util/shell.ts';
 import { flawsOf, isControl } from '../../harness/run/run-config.ts';
 import { documentationText } from '../../reports/text.ts';
+import type { Registry } from '../build-registry.ts';
 import type { Context } from '../context.ts';
-import { findPattern, openProject } from '../lookup.ts';
+import { fullCheckerName, isBuiltIn, type Kind, ownCheckerText, readReference } from '../help/reference.ts';
+import { allPatterns, type Chosen, openProject } from '../lookup.ts';
+import { suggestion } from '../options/values.ts';
 
-export async function explain(context: Context, id: string, flags: { readonly config?: string }): Promise<number> {
-  const { registry } = await openProject(context.folder, flags.config);
-  const { target, pattern } = findPattern(registry, id);
-  context.stdout.write(`${inWords(target, pattern, context, flags.config).join('\n')}\n`);
-  return 0;
+interface Style {
+  readonly chalk: ChalkInstance;
+  readonly width: number;
 }
 
-const cardRows: readonly (readonly [keyof DocumentCard, string])[] = [
+const singular: Readonly<Record<Kind, string>> = { nemeses: 'nemesis', workloads: 'workload', checkers: 'checker' };
+const kinds = Object.keys(singular) as Kind[];
+
+const cardRows = [
   ['symptoms', 'Symptoms'],
   ['causes', 'Causes'],
   ['detection', 'Detection'],
@@ -23,53 +29,136 @@ const cardRows: readonly (readonly [keyof DocumentCard, string])[] = [
   ['resolution', 'Resolution'],
   ['detectionTime', 'Detection time'],
   ['recoveryTime', 'Recovery time'],
-];
+] as const;
 
-function inWords(target: Target, pattern: FailurePattern, { stdout }: Context, config: string | undefined): string[] {
-  const { id, title, card, worlds } = pattern;
-  const { bold, dim, cyan } = new Chalk({ level: stdout.colors });
-  const width = Math.min(stdout.columns, 110);
-  const lines = [
-    `${bold(id)}  ${title}`,
-    dim(`${target.kind} ${target.name}, in ${worlds.join(' and ')}; ${card.section}`),
-    '',
+export async function explain(
+  context: Context,
+  name: string,
+  { config }: { readonly config?: string },
+): Promise<number> {
+  const { registry } = await openProject(context.folder, config, [name]);
+  const style = { chalk: new Chalk({ level: context.stdout.colors }), width: Math.min(context.stdout.columns, 110) };
+  const blocks = [
+    ...allPatterns(registry)
+      .filter(({ pattern }) => pattern.id === name)
+      .map((chosen) => patternLines(chosen, config, style)),
+    ...kinds
+      .filter((kind) => Object.hasOwn(registry[kind], name))
+      .map((kind) =>
+        definitionLines(registry, kind, kind === 'checkers' ? fullCheckerName(registry, name) : name, style),
+      ),
   ];
-  for (const [key, label] of cardRows) {
-    const text = card[key];
-    if (text !== undefined) lines.push(...wrapped(`${label}:`.padEnd(16), text, width));
-  }
-  for (const flaw of flawsOf(pattern)) {
-    const { name, about, switches, expect, signal, documentation } = flaw;
-    const see = ['npx pitchpole replay', shellWord(id), ...configFlags(config), '--flaw', shellWord(name)].join(' ');
-    const how = `--seed 1${worlds.includes('sim') ? '' : ' -w docker'}`;
-    lines.push('', `${cyan(name)}  ${about}`);
-    if (isControl(flaw)) {
-      lines.push('  expect:   the reference is acquitted', `  see it:   ${see} ${how}`);
-      continue;
-    }
-    const changes = Object.entries(switches).map(
-      ([key, value]) => `${key}: ${JSON.stringify(target.reference[key] ?? null)} -> ${JSON.stringify(value)}`,
-    );
-    lines.push(...wrapped('  differs:  ', changes.join(', '), width));
-    lines.push(...wrapped('  expect:   ', expect.join(' or '), width));
-    if (documentation) lines.push(...wrapped('  its docs: ', documentationText(documentation), width));
-    if (signal) lines.push(...wrapped('  signal:   ', `${signal.name}: "${signal.quote}"`, width));
-    lines.push(`  see it:   ${see} --variant flawed ${how}`, `            ${see} --variant fixed ${how}`);
-  }
-  return lines;
+  if (blocks.length === 0) throw unknownName(registry, name);
+  context.stdout.write(`${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`);
+  return 0;
 }
 
-/** The label once, then the text in a column beside it. */
-function wrapped(label: string, text: string, width: number): string[] {
+function unknownName(registry: Registry, name: string): HarnessError {
+  const ids = allPatterns(registry).map(({ pattern }) => pattern.id);
+  const ofTarget = ids.filter((id) => id.startsWith(`${name}/`));
+  const names = [...ids, ...kinds.flatMap((kind) => Object.keys(registry[kind]))];
+  return new HarnessError({
+    code: 'no-match',
+    message: `There is no pattern, nemesis, workload or checker \`${name}\`.`,
+    hint:
+      ofTarget.length > 0
+        ? `It is a target with the patterns ${ofTarget.join(', ')}.`
+        : suggestion(name, names, 'See `pitchpole list`.'),
+  });
+}
+
+function definitionLines(registry: Registry, kind: Kind, name: string, { chalk, width }: Style): string[] {
+  const entry = isBuiltIn(kind, name, registry) ? readReference(kind).get(name) : undefined;
+  // The odd parts are code blocks, which must not be wrapped.
+  const body = (entry ?? selfDescription(registry, kind, name)).split(/\n*```\w*\n?/).flatMap((part, index) =>
+    part.split('\n').flatMap((line) => {
+      if (index % 2 === 1) return line === '' ? [] : [`  ${line}`];
+      return line.startsWith('- ') ? wrap('  - ', line.slice(2), width) : wrap('', line, width);
+    }),
+  );
+  const text = body.join('\n').replaceAll(':\n\n  ', ':\n  ').trimEnd();
+  return [`${chalk.bold(name)}  ${chalk.dim(singular[kind])}`, '', text];
+}
+
+/** What a definition that is not in the reference says about itself. */
+function selfDescription({ nemeses, workloads }: Registry, kind: Kind, name: string): string {
+  if (kind === 'checkers') return ownCheckerText;
+  const field = (label: string, values: readonly (string | undefined)[] = []): string =>
+    values.join('') === '' ? '' : `\n\n${label}: ${values.join(', ')}`;
+  const [nemesis, workload] = [nemeses[name], workloads[name]];
+  return kind === 'nemeses'
+    ? `${nemesis?.about}${field('Options', nemesis?.options)}${field('Required capabilities', nemesis?.needs)}`
+    : `${workload?.about}${field('Actions', Object.keys(workload?.effects ?? {}))}${field('Model', [workload?.model])}`;
+}
+
+function patternLines(chosen: Chosen, config: string | undefined, style: Style): string[] {
+  const { target, pattern } = chosen;
+  const { id, title, card, source = card?.section, worlds } = pattern;
+  const { bold, dim } = style.chalk;
+  // A pattern without a source may name its own target there.
+  const origin = source === undefined || source === target.name ? '' : `; based on ${source}`;
+  const command = (verb: string, ...flags: readonly string[]): string =>
+    [`npx pitchpole ${verb}`, shellWord(id), ...configFlags(config), ...flags].join(' ') +
+    (worlds.includes('sim') ? '' : ' -w docker');
+  const rows = cardRows.flatMap(([key, label]) => {
+    const text = card?.[key];
+    return text === undefined ? [] : wrap(`${label}:`.padEnd(16), text, style.width);
+  });
+  return [
+    `${bold(id)}  ${title}`,
+    dim(`${target.kind} ${target.name}, in ${worlds.join(' and ')}${origin}`),
+    ...(rows.length === 0 ? [] : ['', ...rows]),
+    ...flawsOf(pattern).flatMap((flaw) => ['', ...testLines(chosen, flaw, command, style)]),
+  ];
+}
+
+function testLines(
+  { target, pattern }: Chosen,
+  flaw: Flaw,
+  command: (verb: string, ...flags: readonly string[]) => string,
+  { chalk, width }: Style,
+): string[] {
+  const { name, about, switches, expect, signal, documentation, scenario } = flaw;
+  const row = (label: string, text: string): string[] => wrap(`  ${label}:`.padEnd(12), text, width);
+  const replay = (...flags: readonly string[]): string =>
+    command('replay', '--flaw', shellWord(name), ...flags, '--seed 1');
+  const head = [
+    `${chalk.cyan(name)}  ${about}`,
+    ...row('workload', scenario.workload),
+    ...row('faults', [...new Set(scenario.faults.flatMap(nemesesOf))].join(', ') || 'none'),
+  ];
+  if (isControl(flaw)) {
+    return [
+      ...head,
+      ...row('expected', 'passes'),
+      `  run:      ${pattern.flaws.length === 0 ? command('run') : replay()}`,
+    ];
+  }
+  const changes = Object.entries(switches).map(
+    ([key, value]) => `${key}: ${JSON.stringify(target.reference[key] ?? null)} -> ${JSON.stringify(value)}`,
+  );
+  return [
+    ...head,
+    ...row('bug', changes.join(', ')),
+    ...row('expected', `the buggy variant fails with ${expect.join(' or ')}, and the fixed variant passes`),
+    ...(documentation ? row('library', documentationText(documentation)) : []),
+    ...(signal ? row('alert', `${signal.name}: ${signal.quote}`) : []),
+    `  run:      ${replay('--variant flawed')}`,
+    `            ${replay('--variant fixed')}`,
+  ];
+}
+
+/** Prints the label once, and wraps the text in a column beside it. */
+function wrap(label: string, text: string, width: number): string[] {
   const lines: string[] = [];
   for (const paragraph of text.split('\n')) {
     let line = '';
-    for (const piece of paragraph.split(' ')) {
-      if (line !== '' && label.length + line.length + 1 + piece.length > width) {
+    for (const word of paragraph.split(' ')) {
+      if (line !== '' && label.length + line.length + 1 + word.length > width) {
         lines.push(line);
         line = '';
       }
-      line += line === '' ? piece : ` ${piece}`;
+      line += line === '' ? word : ` ${word}`;
     }
     lines.push(line);
   }

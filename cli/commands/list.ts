@@ -1,11 +1,15 @@
-/** `pitchpole list`: what there is to run, and what can be combined. */
+/** `pitchpole list`: prints everything that can be named on the command line or in a scenario, or one kind of it. */
 
-import { Chalk } from 'chalk';
+import { Chalk, type ChalkInstance } from 'chalk';
+import type { FailurePattern, Target } from '../../harness/core/model/target.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { flawsOf } from '../../harness/run/run-config.ts';
+import type { presetNames } from '../../nemeses/presets.ts';
+import type { Registry } from '../build-registry.ts';
 import type { Context } from '../context.ts';
+import { firstSentence, fullCheckerName, isBuiltIn, ownCheckerText, readReference } from '../help/reference.ts';
 import { openProject } from '../lookup.ts';
-import type { Registry } from '../registry.ts';
+import { choice } from '../options/values.ts';
 
 interface Flags {
   readonly json?: boolean;
@@ -13,61 +17,110 @@ interface Flags {
   readonly config?: string;
 }
 
-export async function list(context: Context, { config, reporter, json = reporter === 'json' }: Flags): Promise<number> {
-  const { registry } = await openProject(context.folder, config);
-  context.stdout.write(json ? `${JSON.stringify(asData(registry), null, 2)}\n` : asText(registry, context));
+interface Entry {
+  readonly name: string;
+  readonly about: string;
+}
+
+const kinds = ['targets', 'patterns', 'workloads', 'nemeses', 'checkers', 'presets'] as const;
+type Kind = (typeof kinds)[number];
+
+const presets: Readonly<Record<(typeof presetNames)[number], string>> = {
+  none: 'No faults: a baseline.',
+  light: 'One small fault at a time, such as a slow link, a short pause or a restart.',
+  moderate: 'One fault at a time: partitions, killed and paused processes, slow links and failing disks.',
+  severe: 'Many faults at once, including power loss.',
+};
+
+export async function list(context: Context, kindName: string | undefined, flags: Flags): Promise<number> {
+  const { config, reporter, json = reporter === 'json' } = flags;
+  const kind = kindName === undefined ? undefined : choice(...kinds)(kindName, '`pitchpole list`');
+  const needsTargets = kind === undefined || kind === 'targets' || kind === 'patterns';
+  const { registry } = await openProject(context.folder, config, needsTargets ? undefined : []);
+  const chalk = new Chalk({ level: context.stdout.colors });
+  const text = json
+    ? JSON.stringify(kind === undefined ? allData(registry) : dataOf(registry, kind), null, 2)
+    : (kind === undefined ? allLines(registry, chalk) : linesOf(registry, kind, chalk)).join('\n');
+  context.stdout.write(`${text}\n`);
   return 0;
 }
 
-function asData({ targets, workloads, nemeses, checkers }: Registry) {
-  return {
-    targets: Object.values(targets).map(
-      ({ name, kind, label, untested, worlds, defaultNodes, reference, clients, patterns }) => ({
-        name,
-        kind,
-        ...defined({ label, untested }),
-        worlds,
-        nodes: defaultNodes,
-        reference,
-        workloads: Object.keys(clients),
-        patterns: patterns.map(({ id, title, worlds: there, flaws }) => ({
-          id,
-          title,
-          worlds: there,
-          flaws: flaws.map(({ name: flaw, about, switches, expect }) => ({ name: flaw, about, switches, expect })),
-        })),
-      }),
-    ),
-    workloads: Object.values(workloads).map(({ name, about, model }) => ({ name, about, ...(model ? { model } : {}) })),
-    nemeses: Object.values(nemeses).map(({ name, about, needs }) => ({ name, about, needs })),
-    checkers: Object.keys(checkers),
-  };
+const allData = (registry: Registry) => ({
+  targets: dataOf(registry, 'targets'),
+  workloads: dataOf(registry, 'workloads'),
+  nemeses: dataOf(registry, 'nemeses'),
+  checkers: Object.keys(registry.checkers),
+});
+
+function dataOf(registry: Registry, kind: Kind): readonly object[] {
+  const { targets, workloads, nemeses } = registry;
+  if (kind === 'targets') return Object.values(targets).map(targetData);
+  if (kind === 'patterns') return Object.values(targets).flatMap(({ patterns }) => patterns.map(patternData));
+  if (kind === 'workloads') return Object.values(workloads).map(({ name, about, model }) => ({ name, about, model }));
+  if (kind === 'nemeses') return Object.values(nemeses).map(({ name, about, needs }) => ({ name, about, needs }));
+  return entriesOf(registry, kind);
 }
 
-function asText({ targets, workloads, nemeses, checkers }: Registry, { stdout }: Context): string {
-  const { bold, dim, cyan } = new Chalk({ level: stdout.colors });
-  const lines: string[] = [];
-  for (const { name, kind, label, untested, worlds, patterns } of Object.values(targets)) {
-    lines.push(`${bold(name)}  ${dim(`${kind}${label === undefined ? '' : ` ${label}`}, in ${worlds.join(' and ')}`)}`);
-    if (untested !== undefined) lines.push(`  untested here: ${untested}`);
-    for (const pattern of patterns) {
-      lines.push(`  ${cyan(pattern.id)}  ${pattern.title}`);
-      for (const flaw of flawsOf(pattern)) lines.push(`      ${flaw.name}: ${flaw.about}`);
-    }
-    lines.push('');
+const targetData = ({ name, kind, label, untested, worlds, defaultNodes, reference, clients, patterns }: Target) => ({
+  name,
+  kind,
+  ...defined({ label, untested }),
+  worlds,
+  nodes: defaultNodes,
+  reference,
+  workloads: Object.keys(clients),
+  patterns: patterns.map(patternData),
+});
+
+const patternData = ({ id, title, worlds, flaws }: FailurePattern) => ({
+  id,
+  title,
+  worlds,
+  flaws: flaws.map(({ name, about, switches, expect }) => ({ name, about, switches, expect })),
+});
+
+function allLines(registry: Registry, chalk: ChalkInstance): string[] {
+  const { bold, dim, cyan } = chalk;
+  const tree = Object.values(registry.targets).flatMap((target) => [
+    `${bold(target.name)}  ${dim(describeTarget(target))}`,
+    ...target.patterns.flatMap((pattern) => [
+      `  ${cyan(pattern.id)}  ${pattern.title}`,
+      ...flawsOf(pattern).map(({ name, about }) => `      ${name}: ${about}`),
+    ]),
+    '',
+  ]);
+  const sections = (['workloads', 'nemeses', 'checkers', 'presets'] as const).flatMap((kind) => [
+    bold(kind),
+    ...linesOf(registry, kind, chalk).map((line) => `  ${line}`),
+    '',
+  ]);
+  return [...tree, ...sections, `To list one kind, add one of: ${kinds.join(', ')}.`];
+}
+
+function linesOf(registry: Registry, kind: Kind, { cyan }: ChalkInstance): string[] {
+  const entries = entriesOf(registry, kind);
+  const width = Math.max(...entries.map(({ name }) => name.length));
+  return entries.map(({ name, about }) => `${cyan(name.padEnd(width))}  ${about}`);
+}
+
+function entriesOf(registry: Registry, kind: Kind): readonly Entry[] {
+  const targets = Object.values(registry.targets);
+  if (kind === 'targets') return targets.map((target) => ({ name: target.name, about: describeTarget(target) }));
+  if (kind === 'patterns') {
+    return targets.flatMap(({ patterns }) => patterns.map(({ id, title }) => ({ name: id, about: title })));
   }
-  const section = (title: string, rows: readonly (readonly [string, string])[]): void => {
-    const width = Math.max(...rows.map(([name]) => name.length));
-    lines.push(bold(title), ...rows.map(([name, about]) => `  ${cyan(name.padEnd(width))}  ${about}`), '');
-  };
-  section(
-    'workloads',
-    Object.entries(workloads).map(([name, { about }]) => [name, about]),
-  );
-  section(
-    'nemeses',
-    Object.entries(nemeses).map(([name, { about }]) => [name, about]),
-  );
-  lines.push(bold('checkers'), `  ${Object.keys(checkers).join(', ')}`, '');
-  return `${lines.join('\n').trimEnd()}\n`;
+  if (kind === 'presets') return Object.entries(presets).map(([name, about]) => ({ name, about }));
+  if (kind !== 'checkers') return Object.values<Entry>(registry[kind]);
+  const reference = readReference('checkers');
+  return Object.keys(registry.checkers)
+    .filter((name) => fullCheckerName(registry, name) === name)
+    .map((name) => ({
+      name,
+      about: isBuiltIn('checkers', name, registry) ? firstSentence(reference.get(name) ?? '') : ownCheckerText,
+    }));
+}
+
+function describeTarget({ kind, label, worlds, untested }: Target): string {
+  const text = `${kind}${label === undefined ? '' : ` ${label}`}, in ${worlds.join(' and ')}`;
+  return untested === undefined ? text : `${text}; untested here: ${untested}`;
 }

@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import type { ConfigInput } from '../../api/config.ts';
 import { entryPoints } from '../../harness/core/util/entry-points.ts';
 import { HarnessError, wordsOf } from '../../harness/core/util/errors.ts';
+import { applyOfflineKey } from './offline.ts';
 import type { Row } from './row.ts';
 import { table } from './table.ts';
 import { suggestion } from './values.ts';
@@ -44,6 +45,7 @@ export async function loadConfig(file: string): Promise<ConfigInput> {
     });
   }
   validate(config, file);
+  applyOfflineKey(config.offline);
   return config;
 }
 

@@ -28,21 +28,25 @@ export type Origin = 'flag' | 'environment' | 'config' | 'default';
 export const variableOf = (name: string): string =>
   `PITCHPOLE_${name.replace(/[A-Z]/g, (letter) => `_${letter}`).toUpperCase()}`;
 
+/** Replaces parts of a setting's help text in one command. */
+export type Help = Partial<Pick<Row<unknown>, 'about' | 'fallbackText'>>;
+
 /** The commander options of a setting: its flag, plus hidden ones for its deprecated name and for Maelstrom's. */
-export function optionsOf(name: SettingName): Option[] {
+export function optionsOf(name: SettingName, help?: Help): Option[] {
   const { flags, also, former } = table[name] as Row<unknown>;
   const aliases = [also?.flags, former === undefined ? undefined : flags.replace(/--[a-z-]+/, `--${former}`)];
   return [
-    optionOf(name),
+    optionOf(name, help),
     ...aliases.filter((alias) => alias !== undefined).map((alias) => new Option(alias).hideHelp()),
   ];
 }
 
 /** The visible commander option of a setting. Its value stays a string until `settle` parses it. */
-export function optionOf(name: SettingName): Option {
-  const { flags, about, fallback, fallbackText, many } = table[name] as Row<unknown>;
+export function optionOf(name: SettingName, help?: Help): Option {
+  const { flags, about, fallback, fallbackText, many } = { ...(table[name] as Row<unknown>), ...help };
   const shown = fallbackText ?? (fallback === false || fallback === undefined ? '' : String(fallback));
-  const option = new Option(flags, `${about}${shown === '' ? '' : ` (default: ${shown})`} [${variableOf(name)}]`);
+  const text = about.replace(/\.$/, '');
+  const option = new Option(flags, `${text}${shown === '' ? '' : ` (default: ${shown})`} [${variableOf(name)}]`);
   return many
     ? option.argParser((text: string, previous: readonly string[] | undefined) => [...(previous ?? []), text])
     : option;

@@ -16,7 +16,7 @@ const fromPattern = 'set by the pattern';
 const selection = inGroup('Selection', {
   world: row({
     flags: '-w, --world <world>',
-    about: 'Run in the simulator (sim), in containers (docker), or as local Maelstrom programs (process, see --bin)',
+    about: 'Run the nodes in the deterministic simulator (sim) or in containers (docker)',
     read: read.choice('sim', 'docker', 'process'),
     fallback: 'sim' as WorldKind,
   }),
@@ -138,7 +138,7 @@ const containers = inGroup('Containers', {
     read: read.wholeNumber(1, 10_000),
     fallback: 1,
   }),
-  offline: toggle('--offline', 'Never contact an image registry'),
+  offline: toggle('--offline', 'Never pull images or fetch remote Compose files'),
   keepCluster: toggle('--keep-cluster', 'Leave the last containers running for inspection'),
 });
 

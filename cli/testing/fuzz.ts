@@ -1,9 +1,8 @@
 /**
- * One mutated history through what `check` does with a file: what came of it, or that something is wrong with us. Used by a
- * sample in the tests and by `bench/fuzz.ts`.
+ * Feeds mutated histories to `pitchpole check`, for the unit tests and `bench/fuzz.ts`.
  *
- * Each answer is tested with poison: wherever an answer is given, it is asked for again with a line at the end that no format has.
- * A reader that had stopped before the end would answer as before, and so be found out.
+ * A history that gets a verdict is checked again with an invalid last line. A reader that stops early would repeat its
+ * verdict instead of rejecting the file.
  */
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
@@ -18,10 +17,10 @@ export interface Outcome {
   readonly format: string;
 }
 
-/** What was made of one specimen, the same for the same seed. */
+/** A mutated specimen. The same seed gives the same mutant. */
 export interface Mutant {
   readonly bytes: Uint8Array;
-  /** From which specimen, and how: for whoever has to find out. */
+  /** The seed, the specimen and the mutations, for debugging. */
   readonly story: string;
 }
 
@@ -31,34 +30,34 @@ export function mutantOf(specimens: readonly Specimen[], seed: number): Mutant {
   const mutated = mutate(
     bytes,
     random,
-    specimens.map((one) => one.bytes),
+    specimens.map((specimen) => specimen.bytes),
   );
   return { bytes: mutated.bytes, story: `seed ${seed}: ${name}, ${mutated.names.join(', ')}` };
 }
 
-/** Throws if anything but a verdict or a HarnessError comes of it, or a verdict without having read to the end. */
+/** Throws if the check fails with an unexpected error, or gives a verdict without reading to the end. */
 export async function examine({ bytes, story }: Mutant): Promise<Outcome> {
-  const told = await outcomeOf(bytes, story);
-  if (told.word === 'refused') return told;
-  // In a log other lines may say anything, and in a history.txt so may those after an error.
-  const poison = told.format.startsWith('jepsen-') ? '\n7\t:ok\t:read\t@\nINFO  jepsen.util - @@@\n' : '\n@@@\n';
+  const outcome = await outcomeOf(bytes, story);
+  if (outcome.word === 'refused') return outcome;
+  // Jepsen's logs and history.txt may contain arbitrary text, so the line must look like a malformed operation.
+  const poison = outcome.format.startsWith('jepsen-') ? '\n7\t:ok\t:read\t@\nINFO  jepsen.util - @@@\n' : '\n@@@\n';
   const poisoned = await outcomeOf(new Uint8Array([...bytes, ...new TextEncoder().encode(poison)]), story);
-  if (poisoned.word !== 'refused') throw new Error(`${story}: ${told.word} without having read to the end`);
-  return told;
+  if (poisoned.word !== 'refused') throw new Error(`${story}: ${outcome.word} without having read to the end`);
+  return outcome;
 }
 
-async function outcomeOf(bytes: Uint8Array, script: string): Promise<Outcome> {
+async function outcomeOf(bytes: Uint8Array, description: string): Promise<Outcome> {
   try {
-    const { verdict, format } = await judge(bytes, 'mutant', {}, nowhere);
+    const { verdict, format } = await judge(bytes, 'mutant', {}, emptyRegistry);
     return { word: verdict, format };
   } catch (error) {
     if (error instanceof HarnessError && (error.code === 'bad-input' || error.code === 'bad-usage')) {
       return { word: 'refused', format: '?' };
     }
-    throw new Error(`${script}: ${error instanceof Error ? error.stack : String(error)}`);
+    throw new Error(`${description}: ${error instanceof Error ? error.stack : String(error)}`);
   }
 }
 
-/** No patterns, so that a history of ours is judged by the model that its header names. */
-const nowhere = (): Promise<Registry> =>
+/** Without patterns, a pitchpole history is checked with the model in its header. */
+const emptyRegistry = (): Promise<Registry> =>
   Promise.resolve({ targets: {}, workloads: {}, nemeses: {}, checkers: {} } as unknown as Registry);

@@ -6,6 +6,9 @@
  * - `betweenMs`: Time between an upgraded node responding and the next upgrade, in milliseconds. Default: 1,000.
  * - `role`: Only upgrade nodes with this role. Default: any role.
  * - `back`: `no` skips the rollback, for systems that cannot read a newer version's data. Default: `yes`.
+ *
+ * @example
+ * { nemesis: 'upgrade', first: '1s', lasts: '20s', options: { image: 'store:1.5' } }
  */
 import type { ActiveFault, FaultContext } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';

@@ -1,0 +1,138 @@
+/** The commands that investigate one failure, and those that explore a target with many simulated runs. */
+import { type Commands, config, flaw, json, option, setting, settings } from './command.ts';
+
+const variant = option(
+  '--variant <variant>',
+  'Run the buggy variant (flawed) or the fixed variant (fixed) of a pattern that has flaws (default: flawed)',
+);
+const threads = setting('workers', { about: 'Use this many threads' });
+const storedHistory = '.pitchpole/runs/20260101-120000/consensus-split-brain.stale-read.flawed.jsonl';
+
+export const debugCommands: Commands = {
+  replay: {
+    summary: 'Repeat one run and write a detailed report',
+    details:
+      'In the simulator, the same seed gives the same history, and every message is recorded. Containers run in real time, so the same faults are injected but the result may differ.',
+    argument: ['<pattern|history>', 'A pattern (requires --seed), or the history file of a run'],
+    options: [
+      config,
+      option('--seed <seed>', 'Use this seed, as printed by `pitchpole run`'),
+      flaw,
+      variant,
+      ...setting('world', { fallbackText: 'the world of the history file, or sim' }),
+      ...settings('nodes', 'duration', 'rate', 'concurrency', 'workload', 'nemesis', 'faultPlan', 'stopEarly'),
+      ...settings('image', 'offline', 'out'),
+      json,
+    ],
+    examples: [
+      'pitchpole replay consensus/split-brain --variant flawed --seed 0x5eed1a7e',
+      `pitchpole replay ${storedHistory}`,
+      `pitchpole replay ${storedHistory} -w docker`,
+    ],
+    load: async () => (await import('../commands/replay.ts')).replay,
+  },
+  shrink: {
+    summary: 'Reduce a failing run to a minimal one (simulator only)',
+    details:
+      'Removes operations, faults and nodes for as long as the same anomaly still occurs. The result is a history file that `pitchpole replay` can repeat.',
+    argument: ['<pattern|history>', 'A pattern, or the history file of a failing run'],
+    options: [
+      config,
+      option('--seed <seed>', 'Shrink the run with this seed (default: the first seed that fails)'),
+      flaw,
+      variant,
+      option('--limit <time>', 'Stop shrinking after this long (default: 10s)'),
+      option('--no-futures', 'Skip the search for when the failure became inevitable'),
+      ...settings('out'),
+      json,
+    ],
+    examples: ['pitchpole shrink consensus/split-brain --seed 0x5eed1a7e', `pitchpole shrink ${storedHistory}`],
+    load: async () => (await import('../commands/shrink.ts')).shrink,
+  },
+};
+
+export const analysisCommands: Commands = {
+  crash: {
+    summary: 'Simulate power loss at each disk operation',
+    details: 'Repeats one run with a different crash point each time, and reports the crash points that fail.',
+    argument: ['<pattern>', 'The pattern that provides the nodes and the load. Its own faults are not injected'],
+    options: [
+      config,
+      flaw,
+      option('--seed <seed>', 'Use this seed for all runs (default: 1)'),
+      option('--points <count>', 'Try at most this many crash points per variant, spread evenly (default: 500)'),
+      option('--alone', 'Cut the power only on the node that performs the disk operation (default: on all nodes)'),
+      option('--flip-bits', 'Flip one bit of the written data in each run, instead of cutting the power'),
+      ...settings('variant', 'nodes', 'duration', 'rate', 'concurrency', 'workload'),
+      ...setting('faultPlan', {
+        about: 'Also inject the faults of a preset, a JSON file or inline JSON',
+        fallbackText: 'no other faults',
+      }),
+      ...threads,
+      ...settings('json'),
+    ],
+    examples: [
+      'pitchpole crash consensus/unsynced-log --seed 1',
+      'pitchpole crash consensus/log-compaction --variant fixed --alone --points 5000',
+      'pitchpole crash log/corruption --flip-bits',
+    ],
+    load: async () => (await import('../commands/crash.ts')).crash,
+  },
+  stability: {
+    summary: 'Find metastable failures: overloads that outlast their cause',
+    details:
+      "Sweeps the load and the duration of a trigger (the pattern's first fault). For each combination, it shows whether the rate of successful operations recovers after the trigger ends.",
+    argument: ['<target|pattern>', 'The target or pattern that provides the nodes, the load and the trigger'],
+    options: [
+      config,
+      flaw,
+      option('--seed <seed>', 'Use this seed for all runs (default: 1)'),
+      option('--trigger <time>', 'Sweep the duration of the trigger up to this time (default: 4s)'),
+      option('--watch <time>', 'Allow this long for recovery after the trigger (default: 10s)'),
+      ...setting('rate', { about: 'Sweep the load up to twice this many operations per second' }),
+      ...setting('nemesis', { about: 'Use this kind of fault as the trigger' }),
+      ...setting('faultPlan', { about: 'Use the first fault of this plan as the trigger' }),
+      ...settings('variant', 'nodes', 'concurrency', 'workload'),
+      ...threads,
+      ...settings('json'),
+    ],
+    examples: ['pitchpole stability retry', 'pitchpole stability proxy/overload-cascade --rate 300 --trigger 8s'],
+    load: async () => (await import('../commands/stability.ts')).stability,
+  },
+  mutate: {
+    summary: "Measure how many injected bugs a target's tests detect",
+    details:
+      "Mutation testing: makes one small change at a time to the target's node code, and runs its patterns until one fails. A mutant that survives points to a missing checker, a missing fault or dead code.",
+    argument: ['<target>', 'A target that runs in the simulator'],
+    options: [
+      config,
+      option('--files <path...>', "Mutate only these files and folders (default: the target's own code)"),
+      option('--changed [ref]', 'Mutate only the lines changed since a branch or commit (default: the main branch)'),
+      option('--min-score <percent>', 'Exit with code 1 if a smaller percentage of the mutants is detected'),
+      option('--time-limit <time>', 'Stop after this much wall-clock time, such as 5m (default: no limit)'),
+      option('--seed <seed>', 'Start from this seed (default: 1)'),
+      option('--seeds <count>', 'Run each scenario with this many seeds (default: 20)'),
+      option('--tries <count>', 'Allow this many runs per mutant (default: two per scenario, and at least 30)'),
+      ...threads,
+      ...settings('out', 'json'),
+    ],
+    examples: ['pitchpole mutate lock', 'pitchpole mutate store --changed main --min-score 80'],
+    load: async () => (await import('../commands/mutate.ts')).mutate,
+  },
+  claims: {
+    summary: 'Test the claims in "Mechanism Specifications"',
+    details:
+      'The built-in mechanisms implement that specification. This command tests its statements, and writes an HTML page with the verdict and the evidence for each. A refuted claim does not change the exit code.',
+    argument: ['[id...]', 'Test only the claims whose ids start with this (default: all)'],
+    options: [
+      option('--with <run...>', 'Use these folders of container runs for the claims about real time'),
+      option(
+        '-o, --output <file>',
+        'Write the page to this file (default: .pitchpole/claims.html, or no page if ids are given)',
+      ),
+      json,
+    ],
+    examples: ['pitchpole claims', 'pitchpole claims retry/success-formula', 'pitchpole claims tables/recovery'],
+    load: async () => (await import('../commands/claims.ts')).claims,
+  },
+};

@@ -1,0 +1,39 @@
+/** The description of a command, from which `--help` and the CLI reference are generated, and the options that commands share. */
+import { Option } from 'commander';
+import type { Work } from '../context.ts';
+import { type Help, optionsOf, type SettingName } from '../options/options.ts';
+
+export interface CommandSpec {
+  /** One line for the list of commands, without a period. */
+  readonly summary: string;
+  /** The paragraph that follows the summary in the command's own help. */
+  readonly details: string;
+  readonly argument?: readonly [name: string, description: string];
+  /** In the order of the help. */
+  readonly options: readonly Option[];
+  readonly examples: readonly string[];
+  /** Imports the implementation. This is deferred so that `--help` is fast. */
+  readonly load: () => Promise<Work<never>>;
+}
+
+export type Commands = Readonly<Record<string, CommandSpec>>;
+
+export const option = (flags: string, description: string): Option => new Option(flags, description);
+
+export const repeatable = (flags: string, description: string): Option =>
+  option(flags, `${description}. May be repeated`).argParser((value, previous: readonly string[] = []) => [
+    ...previous,
+    value,
+  ]);
+
+export const settings = (...names: readonly SettingName[]): Option[] => names.flatMap((name) => optionsOf(name));
+
+/** A setting whose meaning or default is different in this command. */
+export const setting = (name: SettingName, help: Help): Option[] => optionsOf(name, help);
+
+export const config = option('--config <file>', 'Use this config file (default: pitchpole.config.ts, if it exists)');
+export const json = option('--json', 'Print the result as JSON');
+export const flaw = option(
+  '--flaw <name>',
+  "Use this flaw (deliberate bug) of the pattern (default: the pattern's first)",
+);

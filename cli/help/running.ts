@@ -1,0 +1,158 @@
+/** The commands that run tests, and those that show and prepare what can be run. */
+import type { Option } from 'commander';
+import { refusedOptions } from '../maelstrom/unsupported-flags.ts';
+import { type Help, optionsOf, type SettingName, table } from '../options/options.ts';
+import { type Commands, config, json, option, repeatable, settings } from './command.ts';
+
+const allSettings = Object.keys(table) as SettingName[];
+
+/** A setting under its heading. A hidden one is still accepted. */
+const grouped = (name: SettingName, isHidden: boolean, help?: Help): Option[] =>
+  optionsOf(name, help).map((flag) => flag.helpGroup(`${table[name].group}:`).hideHelp(flag.hidden || isHidden));
+
+/** The settings that `test` does not have. Its `-w` is the workload, as in Maelstrom. */
+const notInTest: readonly SettingName[] = [
+  'world',
+  'workload',
+  'grep',
+  'guided',
+  'variant',
+  'workers',
+  'bail',
+  'shard',
+  'lastFailed',
+  'repeat',
+  'against',
+];
+const hiddenInTest: readonly SettingName[] = ['image', 'keepCluster', 'offline'];
+
+const helpInTest: Partial<Record<SettingName, Help>> = {
+  duration: {
+    about: 'Apply the load for this long, such as 30s. Alias: --time-limit, in seconds',
+    fallbackText: '10s',
+  },
+  rate: { fallbackText: '50' },
+  concurrency: { fallbackText: 'four per node, and at least 10' },
+  nodes: { about: 'Start this many nodes. Alias: --node-count', fallbackText: '5' },
+  nemesis: {
+    about: 'Inject this kind of fault repeatedly, such as partition. Separate several names with commas',
+    fallbackText: 'no faults',
+  },
+  faultPlan: {
+    about: 'Inject the faults of a preset (none, light, moderate, severe), a JSON file or inline JSON',
+    fallbackText: 'no faults',
+  },
+  seeds: { about: 'Run with this many seeds, and stop at the first failure. Alias: --test-count', fallbackText: '1' },
+};
+
+export const testCommands: Commands = {
+  run: {
+    summary: 'Run fault-injection tests',
+    details:
+      'A target is a system under test: a service in your config file, or a built-in one. A pattern is one of its tests: it applies a load, injects faults, and checks the recorded history. Most built-in patterns have flaws (deliberate bugs): the buggy variant must fail and the fixed variant must pass. To test a Maelstrom program, use `pitchpole test`.',
+    argument: [
+      '[filter...]',
+      'Targets or patterns to run, or `systems` for all real systems (default: all that run in the chosen world)',
+    ],
+    options: [
+      config,
+      option('--show-config', 'Print the value and origin of every setting, and exit'),
+      option('--resume [run]', 'Continue an interrupted simulator run (default: the latest one)'),
+      ...allSettings.flatMap((name) => grouped(name, table[name].group === 'Maelstrom programs')),
+    ],
+    examples: [
+      'pitchpole run',
+      'pitchpole run consensus --seeds 50',
+      'pitchpole run consensus/split-brain -w docker',
+      'pitchpole run --seed 0x5eed1a7e --reporter line --reporter junit',
+      'pitchpole run --last-failed',
+    ],
+    load: async () => (await import('../commands/run.ts')).run,
+  },
+  test: {
+    summary: 'Test a program that speaks the Maelstrom protocol',
+    details:
+      'Starts one local process per node, routes their messages through a simulated network, and checks the history. It accepts the command lines of `maelstrom test`. Docker is not needed.',
+    argument: ['[argument...]', 'Arguments to pass to the program'],
+    options: [
+      option('-w, --workload <name>', 'Use this workload, such as echo, broadcast or kafka (default: lin-kv)'),
+      ...optionsOf('bin', { fallbackText: 'none, required' }),
+      config,
+      ...allSettings
+        .filter((name) => name !== 'bin' && !notInTest.includes(name))
+        .flatMap((name) => grouped(name, hiddenInTest.includes(name), helpInTest[name])),
+      // These are parsed only so that the error can name an alternative.
+      ...Object.keys(refusedOptions).map((flags) => option(flags, '').hideHelp()),
+    ],
+    examples: [
+      'pitchpole test -w echo --bin ./echo --node-count 1 --time-limit 10',
+      'pitchpole test -w broadcast --bin ./broadcast --node-count 25 --time-limit 20 --rate 100 --latency 100',
+      'pitchpole test -w lin-kv --bin ./kv --nemesis partition',
+    ],
+    load: async () => (await import('../commands/test.ts')).test,
+  },
+  new: {
+    summary: 'Create a config file for your own service',
+    details:
+      'Writes pitchpole.config.ts for a service that runs in containers, with an HTTP client to adapt. It never overwrites a config file.',
+    argument: ['<name>', 'The name of the service, in lowercase letters, digits and hyphens'],
+    options: [
+      option('--image <image>', 'Run the nodes from this image (default: the name of the service)'),
+      repeatable('--compose <file>', 'Take the containers from this Compose file instead of an image'),
+      option('--port <port>', 'Send requests to this container port (default: the port in the Compose file, or 8080)'),
+      option(
+        '--nodes <nodes>',
+        'Start this many nodes (default: 1). With --compose, name the services that receive faults, separated by commas (default: all long-running ones)',
+      ),
+      option('--workload <name>', 'Write a client for this workload: register, append or set (default: register)'),
+    ],
+    examples: [
+      'pitchpole new store --image registry.example/store:1.4 --nodes 3',
+      'pitchpole new shop --compose compose.yaml --compose compose.test.yaml --nodes api,db',
+    ],
+    load: async () => (await import('../commands/new.ts')).create,
+  },
+};
+
+export const infoCommands: Commands = {
+  list: {
+    summary: 'List targets, patterns, workloads, nemeses, checkers and presets',
+    details:
+      'Targets are systems under test, and patterns are their tests. Workloads generate operations, nemeses inject faults, and checkers verify histories. Presets are ready-made fault plans. The definitions of your config file are included.',
+    argument: ['[kind]', 'List only targets, patterns, workloads, nemeses, checkers or presets (default: everything)'],
+    options: [config, json, option('--reporter <name>', '').choices(['list', 'json']).hideHelp()],
+    examples: ['pitchpole list targets', 'pitchpole list nemeses', 'pitchpole list --json'],
+    load: async () => (await import('../commands/list.ts')).list,
+  },
+  explain: {
+    summary: 'Describe a pattern, nemesis, workload or checker',
+    details:
+      'For a pattern, shows what it tests and the commands that run it. For the others, shows their options and an example.',
+    argument: ['<name>', 'A name from `pitchpole list`'],
+    options: [config],
+    examples: ['pitchpole explain consensus/split-brain', 'pitchpole explain partition', 'pitchpole explain register'],
+    load: async () => (await import('../commands/explain.ts')).explain,
+  },
+  doctor: {
+    summary: 'Check which features and faults work on this machine',
+    details: 'Tries Docker and each way of injecting faults, and says how to fix what is missing.',
+    argument: ['[target]', "Also check that this target's images are available"],
+    options: [
+      config,
+      option('--clean', 'Remove the containers, networks and volumes that dead runs left behind'),
+      ...settings('offline'),
+      json,
+    ],
+    examples: ['pitchpole doctor', 'pitchpole doctor etcd', 'pitchpole doctor --clean'],
+    load: async () => (await import('../commands/doctor.ts')).doctor,
+  },
+  images: {
+    summary: 'Build, list or prune the container images of targets',
+    details:
+      '`build` builds the images in advance; otherwise a run builds those that it needs. `list` shows the images that pitchpole built. `prune` removes those that no target uses any more.',
+    argument: ['<action...>', 'build, list or prune, optionally followed by targets (default: all targets)'],
+    options: [config, ...settings('offline'), json],
+    examples: ['pitchpole images build kafka postgres', 'pitchpole images list', 'pitchpole images prune'],
+    load: async () => (await import('../commands/images.ts')).images,
+  },
+};

@@ -1,0 +1,144 @@
+/** The pages of the command line, the config file and the API. */
+
+import type { CommandSpec } from '../../cli/help/command.ts';
+import { commandGroups } from '../../cli/help/commands.ts';
+import { longFlagOf, type SettingName, table as settings, variableOf } from '../../cli/options/options.ts';
+import type { Row } from '../../cli/options/row.ts';
+import { entryPoints } from '../../harness/core/util/entry-points.ts';
+import { codeBlock, link, page, paragraphs, table } from './markdown.ts';
+import {
+  declarationOf,
+  fail,
+  fromRoot,
+  headerOf,
+  type Location,
+  membersOf,
+  parseDoc,
+  read,
+  signatureOf,
+} from './source.ts';
+
+const code = (text: string): string => `\`${text}\``;
+
+/** Groups items by key, in the order in which the keys first appear. */
+const groups = <T>(items: readonly T[], keyOf: (item: T) => string): [string, T[]][] =>
+  [...new Set(items.map(keyOf))].map((key) => [key, items.filter((item) => keyOf(item) === key)]);
+
+export const cliPage = (): string =>
+  page(
+    'Command line',
+    'Run a command with `npx pitchpole COMMAND`. `--help` prints the same text as this page. The flags of `run` can also be set in the [config file or the environment](config.md).',
+    table(
+      ['Command', 'Description'],
+      Object.values(commandGroups).flatMap((commands) =>
+        Object.entries(commands).map(([name, { summary }]) => [link(name), summary]),
+      ),
+    ),
+    ...Object.entries(commandGroups).flatMap(([group, commands]) => [
+      `## ${group}`,
+      ...Object.entries(commands).map(([name, command]) => commandSection(name, command)),
+    ]),
+  );
+
+function commandSection(name: string, { summary, details, argument, options, examples }: CommandSpec): string {
+  const visible = options.filter(({ hidden }) => !hidden);
+  return paragraphs(
+    `### ${code(name)}`,
+    codeBlock('text', `pitchpole ${name} [options] ${argument?.[0] ?? ''}`.trimEnd()),
+    `${summary}. ${details}`,
+    argument && `${code(argument[0])}: ${argument[1]}.`,
+    ...groups(visible, ({ helpGroupHeading = 'Options:' }) => helpGroupHeading).map(([heading, flags]) =>
+      table(
+        [heading.replace(':', ''), 'Description'],
+        flags.map(({ flags: text, description }) => [code(text), description.replace(/ \[PITCHPOLE_\w+\]$/, '')]),
+      ),
+    ),
+    codeBlock('sh', examples.map((example) => `npx ${example}`).join('\n')),
+  );
+}
+
+export function configPage(): string {
+  const api = fromRoot('api/index.ts');
+  const fields = (at: Location, head: string): string =>
+    table(
+      [head, 'Type', 'Description'],
+      membersOf(at).map((member) => [
+        code(member.name),
+        code(member.type),
+        `${member.text || fail(member, 'has no description')}${member.isRequired ? ' Required.' : ''}`,
+      ]),
+    );
+  const names = Object.keys(settings) as SettingName[];
+  const settingRow = (name: SettingName): string[] => {
+    const { about, fallback, fallbackText = code(String(fallback)) } = settings[name] as Row<unknown>;
+    return [
+      code(name),
+      `${code(longFlagOf(name))}, ${code(variableOf(name))}`,
+      about.replace(/\.?$/, '.'),
+      fallbackText,
+    ];
+  };
+  return page(
+    'Configuration',
+    'pitchpole reads `pitchpole.config.ts` (or `.mts`, `.js`, `.mjs`) from the working directory, or the file given with `--config`. TypeScript needs no build step. `pitchpole new` writes a config file for your service.',
+    codeBlock(
+      'ts',
+      `import { defineConfig } from 'pitchpole';\n\n${parseDoc(declarationOf({ file: api, name: 'defineConfig' }).comment).example}`,
+    ),
+    '## Definitions',
+    'Create them with [`defineService`](api.md#defineservice) and the other `define` functions of the [API](api.md).',
+    fields({ file: fromRoot('api/config.ts'), name: 'Definitions' }, 'Key'),
+    fields({ file: api, name: 'KnownFailure' }, 'Field of `KnownFailure`'),
+    '## Settings',
+    "A flag overrides the environment variable, which overrides the config key. `pitchpole run --show-config` prints the value and origin of each setting. Write durations as text, such as `'30s'`, and switches as `true` or `false`.",
+    ...groups(names, (name) => settings[name].group ?? '').flatMap(([group, members]) => [
+      `### ${group}`,
+      table(['Key', 'Flag and variable', 'Description', 'Default'], members.map(settingRow)),
+    ]),
+  );
+}
+
+export function apiPage(): string {
+  // The list that `api/exports.test.ts` keeps up to date. Deprecated names have a fourth column.
+  const exported = [...read(fromRoot('api/exports.txt')).matchAll(/^(\S+) (value|type) (\w+)$/gm)];
+  return page(
+    'API',
+    'The package also exports its two checker libraries, as `pitchpole/porcupine-ts` and `pitchpole/elle-ts`. Deprecated names are not listed here: your editor shows their replacements.',
+    ...Object.entries(entryPoints).flatMap(([module, file]) => {
+      const [values = [], types = []] = ['value', 'type'].map((kind) =>
+        exported.filter((line) => line[1] === module && line[2] === kind).map(([, , , name = '']) => name),
+      );
+      const { text, example } = parseDoc(headerOf(file));
+      return [
+        paragraphs(`## ${code(module)}`, text, example && codeBlock('ts', example)),
+        `Functions and values: ${values.map(link).join(', ')}.`,
+        ...[...values, ...types].map((name) => exportSection({ file, name }, types)),
+      ];
+    }),
+  );
+}
+
+function exportSection(at: Location, exported: readonly string[]): string {
+  const declaration = declarationOf(at);
+  const { text, example } = parseDoc(declaration.comment);
+  const [, namespace] = /^\* as \w+ from '(.+)'/.exec(declaration.code) ?? [];
+  const signature = signatureOf(declaration.code);
+  // Also show the functions of a namespace, and options whose type has no section of its own.
+  const related =
+    namespace === undefined
+      ? (signature?.match(/\b[A-Z]\w+Options\b/g) ?? []).filter((name) => !exported.includes(name))
+      : [...text.matchAll(/`(\w+)`/g)].map(([, name = '']) => name);
+  const file = new URL(namespace ?? '', declaration.file);
+  const shown = paragraphs(
+    /^(interface|type) /.test(declaration.code) ? declaration.code : signature,
+    ...related
+      .map((name) => declarationOf({ file, name }))
+      .map(({ comment = '', code }) => comment + (signatureOf(code) ?? code)),
+  );
+  return paragraphs(
+    `### ${code(at.name)}`,
+    text || fail(at, 'has no doc comment'),
+    shown && codeBlock('ts', shown),
+    example && paragraphs('Example:', codeBlock('ts', example)),
+  );
+}

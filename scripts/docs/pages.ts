@@ -1,0 +1,12 @@
+import { definitionsPage } from './definitions.ts';
+import { apiPage, cliPage, configPage } from './interfaces.ts';
+
+/** The generator of each page, by its path from the repository root. */
+export const pages: Readonly<Record<string, () => string | Promise<string>>> = {
+  'docs/reference/cli.md': cliPage,
+  'docs/reference/config.md': configPage,
+  'docs/reference/api.md': apiPage,
+  'docs/reference/nemeses.md': () => definitionsPage('nemeses'),
+  'docs/reference/workloads.md': () => definitionsPage('workloads'),
+  'docs/reference/checkers.md': () => definitionsPage('checkers'),
+};
