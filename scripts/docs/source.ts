@@ -77,7 +77,9 @@ export function declarationOf(
 ): Location & { readonly comment: string | undefined; readonly code: string } {
   const head = String.raw`(?:async )?(?:const|function|class|interface|type|\* as) ${at.name}\b`;
   const indentedLines = String.raw`(?:\n+[ })\]>].*)*`;
-  const match = new RegExp(`${docComment}^(?:export )?(${head}.*${indentedLines})`, 'm').exec(read(at.file));
+  const match = new RegExp(`${docComment}(?:^//.*\n)*^(?:export )?(${head}.*${indentedLines})`, 'm').exec(
+    read(at.file),
+  );
   if (match) return { file: at.file, name: at.name, comment: match[1], code: match[2] ?? '' };
   const { source, comment } = importsOf(at.file).find(({ name }) => name === at.name) ?? fail(at, 'is not declared');
   const declaration = declarationOf(source);
