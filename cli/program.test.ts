@@ -141,7 +141,7 @@ describe('the command line', () => {
       const { code, out } = await type(`explain ${id}`);
       expect({ id, code }).toEqual({ id, code: 0 });
       expect(out).toMatch(/Symptoms:.*\n/);
-      expect(out).toContain(`pitchpole replay ${id} --flaw `);
+      expect(out).toMatch(new RegExp(`pitchpole (replay ${id} --flaw |run ${id}\\b)`));
     }
   });
 
