@@ -33,8 +33,9 @@ export async function runProgram(
   settings: Settings,
   project: Project,
   filters: readonly string[],
+  nodeNames?: readonly string[],
 ): Promise<number> {
-  const program = programOf(settings, filters);
+  const program = { ...programOf(settings, filters), nodeNames };
   if (settings.sabotage) return runSabotaged(context, settings, project, program);
   const { seed = randomInt(2 ** 32), seeds = 1 } = settings;
   let worst = 0;
@@ -50,30 +51,32 @@ export async function runProgram(
 interface Program {
   readonly bin: string;
   readonly workload: string;
+  /** Default: n0, n1 and so on. */
+  readonly nodeNames?: readonly string[] | undefined;
 }
 
 /** Runs every kind of sabotage, and a few normal runs, as one suite. */
 async function runSabotaged(context: Context, settings: Settings, project: Project, program: Program): Promise<number> {
-  const { bin, workload } = program;
-  const { target, pattern, control } = ownProgram(bin, workload);
+  const { bin, workload, nodeNames } = program;
+  const { target, pattern, control } = ownProgram(bin, workload, nodeNames);
   const nodes = settings.nodes ?? target.defaultNodes;
   const scenario = { ...programScenario(settings, flawOf(control), workload, nodes), nodes };
   const { nemesis, faultPlan } = settings;
+  const { concurrency } = overridesOf(settings, nodes);
   const { result } = await runChosen(context, {
-    // The faults are already part of the scenario.
-    settings: { ...settings, nodes, nemesis: undefined, faultPlan: undefined },
+    // The nodes, the clients and the faults are already part of the scenario.
+    settings: { ...settings, nodes: undefined, concurrency: undefined, nemesis: undefined, faultPlan: undefined },
     chosen: [{ target, pattern: { ...pattern, controls: [{ ...control, scenario }] } }],
     project,
     filters: ['-w', 'process'],
     program: {
       createWorld: programWorlds(settings, commandOf(bin, context.folder), workload),
       flags: [
-        ...[
-          '--bin',
-          shellWord(bin),
-          ...flagsOf(storedOverrides(defined({ nemesis, faultPlan }))),
-          ...programFlags(settings),
-        ],
+        '--bin',
+        shellWord(bin),
+        ...nodesFlag(nodeNames ?? nodes),
+        ...flagsOf(storedOverrides(defined({ concurrency, nemesis, faultPlan }))),
+        ...programFlags(settings),
         '--sabotage',
       ],
     },
@@ -86,16 +89,22 @@ async function runSeed(
   context: Context,
   settings: Settings,
   { registry, configFile }: Project,
-  { bin, workload, seed }: Program & { readonly seed: number },
+  { bin, workload, nodeNames, seed }: Program & { readonly seed: number },
 ): Promise<number> {
   const command = commandOf(bin, context.folder);
-  const { target, pattern, control } = ownProgram(bin, workload);
+  const { target, pattern, control } = ownProgram(bin, workload, nodeNames);
   const flaw = flawOf(control);
   const nodes = settings.nodes ?? target.defaultNodes;
-  const overrides = overridesOf(settings, nodes);
+  const overrides = overridesOf({ ...settings, nodes: undefined }, nodes);
   const scenario = programScenario(settings, flaw, workload, nodes);
   const createWorld = programWorlds(settings, command, workload);
-  const flags = ['--bin', shellWord(bin), ...flagsOf(overrides), ...programFlags(settings)];
+  const flags = [
+    '--bin',
+    shellWord(bin),
+    ...nodesFlag(nodeNames ?? settings.nodes),
+    ...flagsOf(overrides),
+    ...programFlags(settings),
+  ];
   const store = openStore(context.folder, settings, createRunId(seed, new Date()));
   const file = `program-${workload}.jsonl`;
   const logs = resolve(store.folder, `program-${workload}`);
@@ -152,6 +161,9 @@ async function runSeed(
     history.close();
   }
 }
+
+const nodesFlag = (nodes: number | readonly string[] | undefined): string[] =>
+  nodes === undefined ? [] : ['--nodes', String(nodes)];
 
 function programWorlds(settings: Settings, command: ReturnType<typeof commandOf>, workload: string): WorldFactory {
   const network = networkFor(settings);

@@ -5,8 +5,9 @@ import { isPlanned } from '../../harness/run/run-config.ts';
 import { hasImageTools, refuseUninstalled } from '../../harness/run/uninstalled.ts';
 import type { Context } from '../context.ts';
 import { type Chosen, choosePatterns, openProject, type Project } from '../lookup.ts';
+import { settleWithNames } from '../maelstrom/node-names.ts';
 import { asProgram } from '../maelstrom/options.ts';
-import { overridesOf, type Settings, type Settled, settle } from '../options/options.ts';
+import { overridesOf, type Settings, type Settled } from '../options/options.ts';
 import {
   refuseForPrograms,
   refuseGuided,
@@ -32,7 +33,8 @@ interface Flags {
 
 export async function run(context: Context, filters: readonly string[], flags: Flags): Promise<number> {
   const project = await openProject(context.folder, flags.config, neededTargets(filters, flags));
-  const settled = settle(asProgram(flags, project.registry.workloads), context.variables, { ...project.config });
+  const given = asProgram(flags, project.registry.workloads);
+  const settled = settleWithNames(given, context.variables, { ...project.config });
   if (flags.showConfig) return showConfig(settled, project, context);
   if (flags.resume !== undefined) return resumeRun(context, settled, filters, flags.resume, project);
   if (settled.settings.world === 'process') refuseForPrograms(settled.settings);
@@ -47,7 +49,7 @@ export async function run(context: Context, filters: readonly string[], flags: F
   refuseWithSabotage(settings);
   refuseNemeses(settings, project);
   if (settings.world === 'process') {
-    return (await import('./run-program.ts')).runProgram(context, settings, project, filters);
+    return (await import('./run-program.ts')).runProgram(context, settings, project, filters, settled.nodeNames);
   }
   refuseProgram(settings);
   refuseRepeat(settings);

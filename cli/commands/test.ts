@@ -12,7 +12,7 @@ interface Flags {
 /** @param words the arguments after the options, which are passed to the program */
 export async function test(context: Context, words: readonly string[], flags: Flags): Promise<number> {
   refuseMaelstromOnly(flags);
-  const { bin, nodes = flags.nodeCount ?? '5', workload = 'lin-kv' } = flags;
+  const { bin, nodeCount = '5', workload = 'lin-kv' } = flags;
   const command = bin === undefined ? {} : { bin: [bin, ...words.map(shellWord)].join(' ') };
-  return run(context, [], { ...flags, ...command, nodes, workload, world: 'process' });
+  return run(context, [], { ...flags, ...command, nodeCount, workload, world: 'process' });
 }

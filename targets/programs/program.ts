@@ -21,8 +21,11 @@ export interface OwnProgram {
   readonly control: Control;
 }
 
-/** @param command the command that starts a node, for display */
-export function ownProgram(command: string, workload: string): OwnProgram {
+/**
+ * @param command the command that starts a node, for display
+ * @param nodeNames Default: n0, n1 and so on.
+ */
+export function ownProgram(command: string, workload: string, nodeNames: readonly NodeId[] = []): OwnProgram {
   const control = {
     name: workload,
     about: `The ${workload} workload must pass its checks.`,
@@ -30,7 +33,7 @@ export function ownProgram(command: string, workload: string): OwnProgram {
   };
   const pattern: FailurePattern = {
     id: `program/${workload}`,
-    title: `${command} under ${workload}`,
+    title: `${command} (${workload} workload)`,
     card: { section: 'A run of your own program', symptoms: 'None expected: the workload must pass its checks.' },
     worlds: ['process'],
     flaws: [],
@@ -41,7 +44,8 @@ export function ownProgram(command: string, workload: string): OwnProgram {
     kind: 'system',
     worlds: ['process'],
     defaultNodes: 3,
-    roles: (count) => Object.fromEntries(Array.from({ length: count }, (_, index) => [`n${index}`, 'node'])),
+    roles: (count) =>
+      Object.fromEntries(Array.from({ length: count }, (_, index) => [nodeNames[index] ?? `n${index}`, 'node'])),
     reference: {},
     clients: programClients,
     patterns: [pattern],
