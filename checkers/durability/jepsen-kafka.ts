@@ -110,7 +110,7 @@ function checkPollOrder(log: Log | undefined, advance: Advance): Anomaly[] {
   return checkAdvance(advance, skipped.length, first);
 }
 
-/** Within a transaction, sends and polls follow the log's order, and polls do not return its own sends. */
+/** Within a transaction, sends and polls follow the log's order, and polls return only what other operations sent. */
 function checkTransaction({ operation, sends, polls, moved }: Transaction, logs: Analysis['logs']): Anomaly[] {
   const anomalies: Anomaly[] = [];
   const eachPair = (byKey: Transaction['sends'], check: (key: string, a: Sighting, b: Sighting) => Anomaly[]): void => {
@@ -128,6 +128,11 @@ function checkTransaction({ operation, sends, polls, moved }: Transaction, logs:
       ? []
       : checkPollOrder(logs.get(key), { key, from: first.offset, to: second.offset, polls: [operation] }),
   );
+  for (const [key, { id }] of eachMessage(polls)) {
+    // `checkOffsets` covers the messages that a successful operation polled.
+    const log = logs.get(key);
+    if (!log?.senders.has(id) && !log?.pollers.has(id)) anomalies.push(...checkSender(key, id, undefined, operation));
+  }
   for (const [key, { id }] of eachMessage(sends)) {
     if (polls.get(key)?.some((polled) => polled.id === id) !== true) continue;
     const because = `Precommitted read: operation ${operation.index} polled ${id} from log ${key}, which it had sent and not yet committed.`;

@@ -43,7 +43,7 @@ function checkSet({ operations }: History): Verdict {
     .filter(({ action, completion }) => action === 'read' && completion.type === 'ok')
     .sort((a, b) => a.calledAt - b.calledAt);
   const last = reads.at(-1);
-  if (last === undefined) return unknown('set-full', 'the set was never read');
+  if (last === undefined) return unknown('set-full', 'no read succeeded');
 
   const anomalies: Anomaly[] = [];
   /** For each element: the read with it that returned first, and the position of the last read with it. */
@@ -99,7 +99,7 @@ function checkQueue({ operations }: History): Verdict {
   for (const operation of operations) {
     const { action, input, completion } = operation;
     if (action === 'enqueue') append(enqueues, textOf(input), operation);
-    else if (completion.type === 'ok' && completion.output !== null)
+    else if (action === 'dequeue' && completion.type === 'ok' && completion.output !== null)
       append(dequeues, textOf(completion.output), operation);
   }
   const anomalies: Anomaly[] = [];

@@ -1,20 +1,21 @@
 /**
  * Checkers for Maelstrom's workloads, adapted to imported histories. pitchpole's own histories record the node of each operation
- * and mark the final reads. If a history does not, each client stands for a node, and the final reads are those after the last
- * write.
+ * and mark the final reads. If a history does not, each client stands for a node, and its final read is its last operation, if that
+ * is a read after the last write.
  */
 import { type History, type Json, type Operation, unknownNode } from '../../harness/core/model/types.ts';
-import type { Checker } from '../../harness/core/model/verdict.ts';
+import { type Checker, unknown, type Verdict } from '../../harness/core/model/verdict.ts';
 import { convergence } from '../consistency/convergence.ts';
 import { counterSums } from '../consistency/counter-sums.ts';
 import { echoes } from '../consistency/echoes.ts';
 import { checkJepsenKafka } from '../durability/jepsen-kafka.ts';
 import { isKafkaTransaction } from '../durability/jepsen-kafka-logs.ts';
 import { kafka } from '../durability/kafka.ts';
+import { setFull } from '../durability/set-and-queue.ts';
 
 /** Runs a checker on the history with every successful output converted. */
 const adapted =
-  ({ name, check }: Checker, convert: (output: Json) => Json, prepare = (history: History) => history) =>
+  ({ name, check }: Checker, convert: (output: Json) => Json) =>
   (): Checker => ({
     name,
     check(history) {
@@ -23,7 +24,7 @@ const adapted =
         if (completion.type !== 'ok') return operation;
         return { ...operation, completion: { type: 'ok', output: convert(completion.output) } };
       });
-      return check(prepare({ ...history, operations }));
+      return check({ ...history, operations });
     },
   });
 
@@ -34,8 +35,46 @@ function echoedValue(output: Json): Json {
 }
 
 // A read of nil is an empty set or a zero: Go, for example, encodes an empty slice as null.
-const setChecker = adapted(convergence(), (output) => output ?? [], withFinalReads);
-const counterChecker = adapted(counterSums(), (output) => output ?? 0, withFinalReads);
+const setChecker = adapted({ name: 'convergence', check: checkSet }, (output) => output ?? []);
+const counterChecker = adapted({ name: 'counter-sums', check: checkCounter }, (output) => output ?? 0);
+
+const hasMarkedReads = ({ operations }: History): boolean => operations.some(({ phase }) => phase === 'final');
+
+/**
+ * Maelstrom checks these workloads with `set-full`, in which only the last read decides. Comparing the final reads of all nodes
+ * finds more, but only if the history says which reads are final.
+ */
+function checkSet(history: History): Verdict {
+  const converged = convergence().check(withFinalReads(history));
+  const isMarked = hasMarkedReads(history);
+  const isOwn = history.header.nodes.length > 0;
+  if (isOwn || (isMarked && converged.valid !== 'valid')) return converged;
+  if (converged.anomalies.some(({ name }) => name !== 'not-converged')) return converged;
+  const operations = history.operations.map((operation) =>
+    operation.action === 'broadcast' ? { ...operation, action: 'add' } : operation,
+  );
+  const full = setFull().check({ ...history, operations });
+  if (full.valid === converged.valid) return converged;
+  if (converged.valid !== 'invalid') return { ...full, checker: converged.checker };
+  const reason = 'The last read has it, and no read is marked `:final? true`, so it may still have been in transit.';
+  return unknown(converged.checker, `${converged.anomalies[0]?.because} ${reason}`);
+}
+
+/** Maelstrom checks every marked read, even if the same client reads again. */
+function checkCounter(history: History): Verdict {
+  const prepared = withFinalReads(history);
+  if (history.header.nodes.length > 0) return counterSums().check(prepared);
+  const finalReads = prepared.operations.filter(
+    ({ phase, completion }) => phase === 'final' && completion.type === 'ok',
+  );
+  const lastByNode = new Map(finalReads.map((read) => [read.node, read]));
+  const operations = prepared.operations.map((operation) => {
+    const { phase, node, index } = operation;
+    const isSuperseded = phase === 'final' && index < (lastByNode.get(node)?.index ?? 0);
+    return isSuperseded ? { ...operation, node: `${node} (read ${finalReads.indexOf(operation) + 1})` } : operation;
+  });
+  return counterSums().check({ ...prepared, operations });
+}
 
 /** Jepsen's operations are lists of steps, and the result of its assign is a list of keys instead of a map of offsets. */
 const isJepsenKafka = (operation: Operation): boolean =>
@@ -75,9 +114,13 @@ function withFinalReads(history: History): History {
     (last, { action, calledAt, returnedAt }) => (action === 'read' ? last : Math.max(last, returnedAt ?? calledAt)),
     Number.NEGATIVE_INFINITY,
   );
-  const isMarked = history.operations.some(({ phase }) => phase === 'final');
+  const isMarked = hasMarkedReads(history);
+  const lastByProcess = new Map(history.operations.map((operation) => [operation.process, operation]));
   const operations = history.operations.map((operation): Operation => {
-    const isFinal = !isMarked && operation.action === 'read' && operation.calledAt > lastWriteAt;
+    const { process, action, calledAt, completion } = operation;
+    // A client whose read timed out is replaced, so that read does not leave a node without a final read.
+    const isLast = lastByProcess.get(process) === operation && completion.type !== 'info';
+    const isFinal = !isMarked && isLast && action === 'read' && calledAt > lastWriteAt;
     const node = operation.node === unknownNode ? `client ${operation.process}` : operation.node;
     return { ...operation, node, ...(isFinal ? { phase: 'final' } : {}) };
   });

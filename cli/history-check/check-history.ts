@@ -116,7 +116,7 @@ function compareModels(
     return { model: alternative, ...other };
   }
   if (other.verdict !== 'valid') return { model, ...result };
-  if (result.verdict === 'unknown' || (alternative === 'counter-bounds' && !hasLowerBound(history))) {
+  if (result.verdict === 'unknown' || (alternative === 'counter-bounds' && areAllConcurrent(history))) {
     return { model, ...withRemark(result, `It is valid with --model ${alternative}.`) };
   }
   return {
@@ -126,13 +126,10 @@ function compareModels(
   };
 }
 
-/** If no read began after an add was acknowledged, the bounds cannot detect a lost add, and passing them says too little. */
-function hasLowerBound({ operations }: History): boolean {
-  const lastRead = operations.findLast(({ action, completion }) => action === 'read' && completion.type === 'ok');
-  return operations.some(
-    ({ action, completion, returnedAt = Infinity }) =>
-      action === 'add' && completion.type === 'ok' && returnedAt < (lastRead?.calledAt ?? 0),
-  );
+/** If all operations overlap, a counter's bounds admit every value from zero to the total, and passing them says too little. */
+function areAllConcurrent({ operations }: History): boolean {
+  const lastCall = operations.reduce((last, { calledAt }) => Math.max(last, calledAt), -Infinity);
+  return operations.every(({ returnedAt = Infinity }) => returnedAt >= lastCall);
 }
 
 /**

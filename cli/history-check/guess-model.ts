@@ -40,6 +40,8 @@ export function modelsOf(format: Format, { operations, header }: History): reado
   }
   if (hasOnly('read') && allReads(isNumber)) return ['cas-register', 'counter'];
   if (hasOnly('read', 'write', 'cas')) return registerModels(operations, outputs);
+  // If no read succeeded, a set and a counter look alike, and the verdict is unknown for both.
+  if (hasOnly('add', 'read') && actions.has('read') && reads.length === 0) return ['set-full'];
   if (hasOnly('add', 'read') && readsSets) return ['set', 'set-full'];
   if (hasOnly('add', 'read') && allReads(isNumber)) return ['counter', 'counter-bounds'];
   if (hasOnly('enqueue', 'dequeue')) return ['queue', 'total-queue'];

@@ -58,6 +58,8 @@ describe('kafka', () => {
       op(1, 'txn', '[[:poll]]', '[[:poll {1 [[7 10]]}]]', 'fail'),
     ],
     ['a read of a failed send', 'aborted-read', send(0, 'fail'), poll(1, [0])],
+    ['a failed read of a message that was never sent', 'phantom-read', base, poll(1, [3], 'fail')],
+    ['going back after an empty poll', 'nonmonotonic-poll', base, poll(1, [1]), poll(1, []), poll(1, [1])],
     ['a failed read of a failed send', 'valid', base, send(3, 'fail'), poll(1, [3], 'fail')],
     ['a message that only a failed poll saw', 'lost-write', send(0), send(1), poll(1, [0], 'fail'), poll(2, [1])],
     ['an indefinite send that was polled', 'valid', send(0, 'info'), poll(1, [0])],
@@ -180,9 +182,22 @@ describe('counters', () => {
     expect(await check([...acknowledged, ...op(2, 'read', 'nil', '7')])).toMatchObject({ verdict: 'invalid' });
   });
 
-  it('if no read follows an acknowledged add, the bounds are only mentioned', async () => {
+  it('if all operations overlap, the bounds are only mentioned', async () => {
+    const calls = ['0 invoke add 2', '1 invoke add 7', '2 invoke read nil', '3 invoke read nil'];
     const because = expect.stringContaining('--model counter-bounds');
-    expect(await check(acknowledged)).toMatchObject({ verdict: 'invalid', because });
+    expect(await check([...calls, '2 ok read 7', '3 ok read 2'])).toMatchObject({ verdict: 'invalid', because });
+    expect(await outcome(acknowledged)).toBe('unknown');
+  });
+
+  it('the verdict is unknown if no read succeeded', async () => {
+    expect(await outcome([...op(0, 'add', '2'), ...op(1, 'read', 'nil', 'nil', 'fail')])).toBe('unknown');
+  });
+
+  it("every final read of a pn-counter must be a possible sum, not only a client's last", async () => {
+    const adds = [...op(0, 'add', '6'), ...op(1, 'add', '-4', '-4', 'info')];
+    const finals = (...values: number[]) => values.flatMap((value) => op(0, 'read', 'nil :final? true', `${value}`));
+    expect(await outcome([...adds, ...finals(2, 6)])).toBe('valid');
+    expect(await outcome([...adds, ...finals(3, 6)])).toBe('wrong-sum');
   });
 
   it('a history of only reads may be a counter at 0', async () => {
@@ -257,6 +272,55 @@ describe('sets', () => {
       }),
       { seed: 1, numRuns: 1000 },
     );
+  });
+});
+
+describe('broadcast', () => {
+  const sent = op(0, 'broadcast', '4');
+  const read = (process: number, values: string, mark = '') => op(process, 'read', `nil ${mark}`, values);
+  const final = ':final? true';
+  const cases: [string, string, ...string[][]][] = [
+    ['a stale final read', 'not-converged', sent, read(1, '[]', final), read(2, '[4]', final)],
+    ['a stale read that may not be final', 'unknown', sent, read(1, '[]'), read(2, '[4]')],
+    [
+      'a stale read before a timeout',
+      'valid',
+      sent,
+      read(1, '[]'),
+      op(1, 'read', 'nil', 'nil', 'info'),
+      read(2, '[4]'),
+    ],
+    ['a write after the last read', 'valid', sent, read(1, '[4]'), op(0, 'broadcast', '5')],
+    ['a loss before the last write', 'lost-element', sent, read(1, '[]'), op(0, 'broadcast', '5')],
+    [
+      'an unacknowledged message that was read and then lost',
+      'lost-element',
+      sent,
+      op(1, 'broadcast', '5', '5', 'info'),
+      read(2, '[4 5]'),
+      read(2, '[4]', final),
+    ],
+  ];
+
+  it.each(cases)('%s: %s', async (_, expected, ...parts) => {
+    expect(await outcome(parts.flat())).toBe(expected);
+  });
+});
+
+describe('queues', () => {
+  const enqueued = [...op(0, 'enqueue', '1'), ...op(0, 'enqueue', '2')];
+
+  it.each([{}, { model: 'queue' }, { model: 'total-queue' }])('a drain leaves nothing behind: %j', async (options) => {
+    expect(await check([...enqueued, ...op(1, 'drain', 'nil', '[1 2]')], options)).toMatchObject({ verdict: 'valid' });
+    expect(await check([...enqueued, ...op(1, 'drain', 'nil', '[1]')], options)).toMatchObject({ verdict: 'invalid' });
+  });
+
+  it('total-queue takes elements only from dequeues and drains', async () => {
+    const model = 'total-queue';
+    const others = [...op(1, 'size', 'nil', '7'), ...op(1, 'drain', 'nil', '[2 1]')];
+    expect(await outcome([...enqueued, ...others], { model })).toBe('valid');
+    expect(await outcome(op(1, 'drain', 'nil', '[]'), { model })).toBe('valid');
+    expect(await outcome(op(1, 'drain', 'nil', '[3]'), { model })).toBe('unexpected-element');
   });
 });
 
