@@ -1,7 +1,4 @@
-/**
- * The pages "add a …" are followed word for word in a copy of the repository: files are created, changes applied, commands
- * run. A page that no longer works fails here.
- */
+/** Follows the "Add a …" guides step by step in a copy of the repository, so that a guide that stops working fails here. */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,54 +8,51 @@ import { type Step, stepsOf } from './testing/page.ts';
 import { root, sameSeed } from './testing/program.ts';
 
 const copy = mkdtempSync(join(tmpdir(), 'pitchpole-docs-'));
-const left = ['node_modules', '.git', '.pitchpole'];
+const excluded = ['node_modules', '.git', '.pitchpole'];
+const timeoutMs = 240_000;
 
 beforeAll(() => {
-  cpSync(root, copy, { recursive: true, filter: (path) => !left.includes(basename(path)) });
+  cpSync(root, copy, { recursive: true, filter: (path) => !excluded.includes(basename(path)) });
   symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
 });
 afterAll(() => rmSync(copy, { recursive: true, force: true }));
 
-function follow(step: Step): string {
+const read = (path: string): string => readFileSync(join(copy, path), 'utf8');
+
+/** Performs the guide's steps and returns the output of its commands. */
+const follow = (guide: string): string => stepsOf(guide).map(perform).join('');
+
+function perform(step: Step): string {
   if (step.kind === 'command') {
-    const environment = { ...process.env, ...sameSeed, CI: '1', NO_COLOR: '1' };
-    const { status, stdout, stderr } = spawnSync('bash', ['-c', step.text], {
-      cwd: copy,
-      encoding: 'utf8',
-      env: environment,
-    });
-    expect({ command: step.text, status, said: status === 0 ? '' : `${stdout}\n${stderr}` }).toEqual({
-      command: step.text,
-      status: 0,
-      said: '',
-    });
+    const env = { ...process.env, ...sameSeed, CI: '1', NO_COLOR: '1' };
+    const { status, stdout, stderr } = spawnSync('bash', ['-c', step.text], { cwd: copy, encoding: 'utf8', env });
+    expect(status, `${step.text}\n${stdout}\n${stderr}`).toBe(0);
     return stdout;
   }
   const file = join(copy, step.path);
   mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, step.kind === 'create' ? step.text : addedTo(readFileSync(file, 'utf8'), step.text));
+  writeFileSync(file, step.kind === 'create' ? step.text : addToIndex(read(step.path), step.text));
   return '';
 }
 
-/** An index is imports and one list; the formatter sorts the imports. */
-function addedTo(index: string, lines: string): string {
-  const [imported, entry] = lines.split('\n') as [string, string];
-  const parts = /^(.*?\n)(import .*)(\} as const;\n)$/s.exec(index);
-  expect(parts, 'an index of imports and one list').not.toBeNull();
-  const [, comment, body, end] = parts as unknown as readonly [string, string, string, string];
-  return `${comment}${imported}\n${body}${entry}\n${end}`;
+/** Adds an import and an entry to an index file. The guide's formatting step sorts the imports. */
+function addToIndex(index: string, lines: string): string {
+  const [importLine, entry] = lines.split('\n');
+  return index.replace(/^import /m, `${importLine}\n$&`).replace(/^\} as const;$/m, `${entry}\n$&`);
 }
 
-it.each([
-  ['add-a-mechanism.md', /cell\/unsynced-write +reproduced/],
-  ['add-a-nemesis.md', /^ +stutter /m],
-  ['add-a-checker.md', /^/],
-])(
-  '%s can be followed word for word',
-  (page, said) => {
-    const steps = stepsOf(page);
-    expect(steps.length).toBeGreaterThan(3);
-    expect(steps.map(follow).join('')).toMatch(said);
-  },
-  240_000,
-);
+it('"Add a mechanism" ends with a reproduced failure', { timeout: timeoutMs }, () => {
+  expect(follow('add-a-mechanism.md')).toMatch(/cell\/unsynced-write +PASS \(reproduced\) .*fixed: 50 runs passed/);
+});
+
+it('"Add a nemesis" ends with a documented nemesis that consensus survives', { timeout: timeoutMs }, () => {
+  const output = follow('add-a-nemesis.md');
+  expect(output).toMatch(/Tests +[1-9]\d* passed/);
+  expect(output).toMatch(/consensus\/quorum-loss +PASS \(no violation\)/);
+  expect(read('docs/reference/nemeses.md')).toContain('### `stutter`');
+});
+
+it('"Add a checker" ends with a documented checker whose three tests pass', { timeout: timeoutMs }, () => {
+  expect(follow('add-a-checker.md')).toMatch(/Tests +3 passed \(3\)/);
+  expect(read('docs/reference/checkers.md')).toContain('### `slow-response`');
+});

@@ -1,7 +1,7 @@
 /**
- * A release candidate on containers: compared with the release before it, and in a rolling upgrade in which both run at once.
+ * Tests a release candidate in containers, against another release and in a rolling upgrade.
  *
- * The store keeps each value in a file. Release 1 writes numbers, and release 2 writes objects; `2-bad` forgets that there are numbers.
+ * The store keeps each value in a file. Release 1 writes numbers and release 2 writes objects. `2-bad` cannot read the numbers.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -25,9 +25,9 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 const release = process.env.RELEASE;
 const fileOf = (url) => '/data/' + url.replaceAll('/', '-');
 const read = (file) => {
-  const held = JSON.parse(readFileSync(file, 'utf8'));
-  if (typeof held === 'object') return held.value;
-  return release === '2-bad' ? null : held;
+  const stored = JSON.parse(readFileSync(file, 'utf8'));
+  if (typeof stored === 'object') return stored.value;
+  return release === '2-bad' ? null : stored;
 };
 createServer((request, response) => {
   const file = fileOf(request.url);
@@ -42,17 +42,17 @@ createServer((request, response) => {
 `;
 
 const config = `
-import { checkers, defineConfig, defineService, httpClient, seconds } from '${join(root, 'dist/api/index.js')}';
-const upgradeTo = (image) => [{ nemesis: 'upgrade', options: { image, back: 'no' }, first: seconds(2), lasts: seconds(4), times: 1 }];
+import { checkers, defineConfig, defineService, httpClient } from '${join(root, 'dist/api/index.js')}';
+const upgradeTo = (image) => [{ nemesis: 'upgrade', options: { image, back: 'no' }, first: '2s', lasts: '4s' }];
 const store = defineService({
   name: 'store',
   container: () => ({ image: 'pitchpole-test-store:1', ports: [8080] }),
   clients: {
     register: httpClient({ read: ({ key, get }) => get('/' + key), write: ({ key, input, put }) => put('/' + key, input) }),
   },
-  faults: { calm: [], good: upgradeTo('pitchpole-test-store:2'), bad: upgradeTo('pitchpole-test-store:2-bad') },
-  scenario: { duration: seconds(7) },
-  checkers: [checkers.limits({ calm: { errors: 0.01 } })],
+  faults: { none: [], good: upgradeTo('pitchpole-test-store:2'), bad: upgradeTo('pitchpole-test-store:2-bad') },
+  scenario: { duration: '7s' },
+  checkers: [checkers.slo({ baseline: { errors: 0.01 } })],
 });
 export default defineConfig({ targets: [store], builtIn: false, world: 'docker' });
 `;
@@ -71,16 +71,16 @@ beforeAll(async () => {
   }
 });
 
-test('a release that misreads what the one before wrote is convicted in an upgrade, and one that reads it acquitted', async () => {
+test('an upgrade fails if the new release misreads old data, and passes otherwise', async () => {
   const { out, code } = await run(['run', 'store/good', 'store/bad'], folder);
-  expect(out).toMatch(/✓ store\/good +held/);
-  expect(out).toMatch(/✕ store\/bad +BROKEN/);
+  expect(out).toMatch(/✓ store\/good +PASS \(no violation\)/);
+  expect(out).toMatch(/✕ store\/bad +FAIL \(violation\)/);
   expect(code).toBe(1);
 });
 
-test('--against tells what differs from the release before, on the same seed', async () => {
-  const { out, code } = await run(['run', 'store/calm', '--against', 'pitchpole-test-store:2'], folder);
-  expect(out).toMatch(/against pitchpole-test-store:2, on the same seeds and faults:\n {2}store\/calm: both held\n/);
-  expect(out).toMatch(/now: in calm 0\.0 % errors, 99 % within .+ ms\n +pitchpole-test-store:2: in calm/);
+test('--against compares outcomes and service levels with another release', async () => {
+  const { out, code } = await run(['run', 'store/none', '--against', 'pitchpole-test-store:2'], folder);
+  expect(out).toMatch(/against pitchpole-test-store:2, .*\n {2}store\/none: both PASS \(no violation\)\n/);
+  expect(out).toMatch(/now: at baseline: 0% errors, p99 .+\n +pitchpole-test-store:2: at baseline/);
   expect(code).toBe(0);
 });

@@ -1,4 +1,4 @@
-/** The tutorial of the docs, word for word, in an empty folder: a store with a bug is convicted, and acquitted once it is corrected. */
+/** Follows the tutorial step by step in an empty folder: a store with a bug fails, and passes once it is fixed. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,13 +18,13 @@ afterAll(() => {
 beforeAll(async () => {
   await pythonImage();
   mkdirSync(folder);
-  const words = ['pack', '--ignore-scripts', '--pack-destination', parent];
-  execFileSync('npm', words, { cwd: root, stdio: ['ignore', 'ignore', 'pipe'] });
+  const args = ['pack', '--ignore-scripts', '--pack-destination', parent];
+  execFileSync('npm', args, { cwd: root, stdio: ['ignore', 'ignore', 'pipe'] });
 });
 
-it('a store in Python is convicted, corrected and acquitted within ten minutes', () => {
-  const began = performance.now();
-  const said: string[] = [];
+it('a store in Python fails, is fixed and passes within ten minutes', () => {
+  const startedAt = performance.now();
+  const outputs: string[] = [];
   for (const step of stepsOf('test-your-own-system.md')) {
     if (step.kind === 'create') writeFileSync(join(folder, step.path), step.text);
     else if (step.kind === 'change') execFileSync('patch', ['-p1'], { cwd: folder, input: step.text });
@@ -38,9 +38,11 @@ it('a store in Python is convicted, corrected and acquitted within ten minutes',
       expect({ command: step.text, status, stderr: status === 0 ? '' : stderr }).toMatchObject({
         status: step.text === 'npx pitchpole run store/kill' ? 1 : 0,
       });
-      said.push(stdout);
+      outputs.push(stdout);
     }
   }
-  expect(said.join('\n')).toMatch(/✕ store\/kill +BROKEN[\s\S]*✓ store\/kill +held/);
-  expect(performance.now() - began).toBeLessThan(600_000);
+  const output = outputs.join('\n');
+  expect(output).toMatch(/✕ store\/kill +FAIL \(violation\).*✓ store\/kill +PASS \(no violation\)/s);
+  expect(output).toMatch(/✓ store\/pause +PASS \(no violation\)/);
+  expect(performance.now() - startedAt).toBeLessThan(600_000);
 });

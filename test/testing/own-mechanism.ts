@@ -3,11 +3,14 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { stepsOf } from './page.ts';
 
+const withPackageImports = (source: string): string =>
+  source.replaceAll(/'\.\.\/.*\/(define|types)\.ts'/g, "'pitchpole'").replaceAll(/'\.\.\/.*'/g, "'pitchpole/sim'");
+
 export function writeOwnMechanism(folder: string): void {
   mkdirSync(join(folder, 'cell'));
   for (const step of stepsOf('add-a-mechanism.md')) {
     if (step.kind !== 'create' || step.path.endsWith('.test.ts')) continue;
-    writeFileSync(join(folder, 'cell', basename(step.path)), step.text.replaceAll(/'\.\.\/.*'/g, "'pitchpole'"));
+    writeFileSync(join(folder, 'cell', basename(step.path)), withPackageImports(step.text));
   }
   writeFileSync(
     join(folder, 'pitchpole.config.ts'),
