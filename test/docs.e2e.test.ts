@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Step, stepsOf } from './testing/page.ts';
-import { root, sameSeed } from './testing/program.ts';
+import { root, run, sameSeed } from './testing/program.ts';
 
 const copy = mkdtempSync(join(tmpdir(), 'pitchpole-docs-'));
 const excluded = ['node_modules', '.git', '.pitchpole'];
@@ -40,6 +40,12 @@ function addToIndex(index: string, lines: string): string {
   const [importLine, entry] = lines.split('\n');
   return index.replace(/^import /m, `${importLine}\n$&`).replace(/^\} as const;$/m, `${entry}\n$&`);
 }
+
+it('the tutorial shows the config file that `pitchpole new` creates', async () => {
+  mkdirSync(join(copy, '.pitchpole/new'), { recursive: true });
+  await run(['new', 'store'], join(copy, '.pitchpole/new'));
+  expect(read('docs/guides/test-your-own-system.md')).toContain(read('.pitchpole/new/pitchpole.config.ts'));
+});
 
 it('"Add a mechanism" ends with a reproduced failure', { timeout: timeoutMs }, () => {
   expect(follow('add-a-mechanism.md')).toMatch(/cell\/unsynced-write +PASS \(reproduced\) .*fixed: 50 runs passed/);
