@@ -31,7 +31,6 @@ export async function openClusters(
   project: Project,
   keep: boolean,
   progress: (text: string) => void,
-  offline?: boolean,
 ): Promise<Clusters> {
   const engine = connectEngine();
   const { version, apiVersion } = await requireEngine(engine);
@@ -60,7 +59,6 @@ export async function openClusters(
         engine,
         progress,
         keep,
-        offline,
         powerCuttable: schedule.some(({ nemesis }) =>
           ownDiskNeeded.some((need) => nemeses[nemesis]?.needs.includes(need)),
         ),

@@ -169,7 +169,7 @@ const optionList = (title: string, options: readonly Member[]): string =>
     options.map((option) => {
       const { name, type, isRequired, text } = option;
       const isDocumented = text !== '' && (isRequired || text.includes('Default: '));
-      if (!isDocumented && !isInTarget(option.file)) fail(option, 'needs a description and a default');
+      if (!isDocumented) fail(option, 'needs a description and a default');
       const required = isRequired && !text.includes('Required') ? ' Required.' : '';
       return `\`${name}\` (\`${type}\`): ${text}${required}`;
     }),

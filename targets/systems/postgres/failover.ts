@@ -6,6 +6,7 @@
  * - `by`: `cut` isolates the primary and `kill` kills it. Default: `cut`.
  * - `lagMs`: how far the standbys lag when the primary is killed. Default: 1,000 ms.
  * - `afterMs`: the delay before the promotion. Default: 1,500 ms.
+ * - `patienceMs`: how long to wait for a primary. Default: 2,000 ms.
  */
 import type { ActiveFault, FaultContext } from '../../../harness/core/faults/cluster.ts';
 import { defineNemesis, milliseconds, seconds } from '../../../harness/core/model/define.ts';

@@ -5,10 +5,11 @@ import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { readersOf, tierOf } from '../history.ts';
 
 export interface HitRateOptions {
+  /** Minimum share of reader requests that must be hits, from 0 to 1. Default: 0.8. */
   readonly atLeast?: number;
   /** Count only hits in this tier. Default: every tier except the store. */
   readonly tier?: string;
-  /** The warm-up period to ignore. */
+  /** The warm-up period to ignore, in ms. Default: 2,000. */
   readonly filledAfterMs?: number;
 }
 

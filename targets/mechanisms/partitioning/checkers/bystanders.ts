@@ -8,8 +8,11 @@ import type { History, Operation } from '../../../../harness/core/model/types.ts
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 
 export interface BystandersOptions {
+  /** Maximum latency of a request for another key, in ms. */
   readonly withinMs: number;
+  /** Earlier requests are ignored, in ms since the start of the run. */
   readonly fromMs: number;
+  /** Minimum share of those requests that must complete in time, from 0 to 1. */
   readonly atLeast: number;
 }
 

@@ -7,7 +7,9 @@ import { abstained, type Checker, invalid, valid } from '../../../../harness/cor
 import { settingsOf } from '../settings.ts';
 
 export interface CapacityOptions {
+  /** The number of backends. */
   readonly backends: number;
+  /** Minimum goodput during an overload, as a share of the capacity from 0 to 1. Default: 0.5. */
   readonly atLeast?: number;
 }
 

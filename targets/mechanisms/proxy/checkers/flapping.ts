@@ -4,7 +4,9 @@ import type { History, Nanos } from '../../../../harness/core/model/types.ts';
 import { type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 
 export interface FlappingOptions {
+  /** Maximum state changes of one backend within `withinMs`. Default: 8. */
   readonly atMost?: number;
+  /** Length of the sliding window, in ms. Default: 5,000. */
   readonly withinMs?: number;
 }
 

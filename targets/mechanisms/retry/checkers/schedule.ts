@@ -20,7 +20,10 @@ type Retry = {
   readonly patience: Nanos;
 };
 
-/** Holds under any fault, because it uses only values that the caller knew when it decided to retry. */
+/**
+ * Checks that retries respect the attempt limit and the deadline. This holds under any fault, because it uses only values
+ * that the caller knew when it decided to retry.
+ */
 export const retryLimits = (): Checker =>
   breaches({
     name: 'retry-limits',
@@ -45,7 +48,10 @@ export const retryLimits = (): Checker =>
     },
   });
 
-/** With uniform jitter, 75% of delays fall in the upper three quarters of their range. Late timers lower that share. */
+/**
+ * Checks that retry delays grow exponentially, with jitter. With uniform jitter, 75% of delays fall in the upper three
+ * quarters of their range. Late timers lower that share.
+ */
 export const backoff = (): Checker =>
   rates({
     name: 'backoff',

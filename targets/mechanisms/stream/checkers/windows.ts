@@ -10,8 +10,11 @@ const name = 'windows';
 
 /** Each option defaults to the target's setting of the same name. Default: tumbling windows of 500 ms. */
 export interface WindowsOptions {
+  /** Length of a window, in ms. Default: the target's setting, or 500. */
   readonly windowMs?: number;
+  /** Time between the starts of windows, in ms. Default: the target's setting, or `windowMs`. */
   readonly slideMs?: number;
+  /** If positive, windows are sessions that end after this gap, in ms. Default: the target's setting, or 0. */
   readonly sessionGapMs?: number;
 }
 
