@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Target } from '../../harness/core/model/target.ts';
 import { runOnce } from '../../harness/run/run.ts';
-import { circumstancesOf, flawsOf } from '../../harness/run/run-config.ts';
+import { flawsOf, runConfigOf } from '../../harness/run/run-config.ts';
 import { nemeses, targets, workloads } from '../catalogue.ts';
 
 test.each([
@@ -21,7 +21,7 @@ test.each([
   );
   if (found === undefined) throw new Error(`${name} has no claim ${id}`);
   const registries = { workloads, nemeses };
-  const { history } = await runOnce({ ...circumstancesOf(found, 'fixed', 'sim'), seed: 1, registries });
+  const { history } = await runOnce({ ...runConfigOf(found, 'fixed', 'sim'), seed: 1, registries });
   const relabelled = { ...history, header: { ...history.header, world: 'docker' as const } };
   expect(found.claim.measure({ flawed: history, fixed: history })).toBeUndefined();
   expect(found.claim.measure({ flawed: relabelled, fixed: relabelled })).toBeDefined();

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { runOnce } from '../../../harness/run/run.ts';
-import { circumstancesOf } from '../../../harness/run/run-config.ts';
+import { runConfigOf } from '../../../harness/run/run-config.ts';
 import { appliedAt, documented } from '../../../harness/suite/results/resolutions.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
@@ -41,7 +41,7 @@ test('the ring claims of the specification hold, and its ShardMapper claim does 
 test('isolating the hot slot speeds up the other keys, which stay slow without it', async () => {
   const pattern = partitioning.patterns[1];
   const found = { target: partitioning, pattern, flaw: pattern.flaws[0] };
-  const config = { ...circumstancesOf(found, 'flawed', 'sim'), seed: 1, registries: { workloads, nemeses } };
+  const config = { ...runConfigOf(found, 'flawed', 'sim'), seed: 1, registries: { workloads, nemeses } };
   const flawed = await runOnce(config);
   const resolved = await runOnce({ ...config, schedule: appliedAt(pattern, flawed)?.bred ?? [] });
   const { took, without } = documented(pattern, { flawed, fixed: undefined, resolved }).resolved ?? {};
