@@ -17,7 +17,7 @@ export function applyCommitted(replica: Replica): void {
     metrics.set('consensus_commit_latency_seconds', (now - proposal.at) / 1e9);
     proposal.reply(answer);
   }
-  metrics.set("A leader's log ends before the committed index", replica.applied);
+  metrics.set('consensus_applied_index', replica.applied);
   metrics.set('consensus_snapshot_age_seconds', (now - replica.snapshotAt) / 1e9);
   maybeSnapshot(replica);
 }
