@@ -1,6 +1,6 @@
 /** The type of `pitchpole.config.ts`. Its settings are derived from the option table, so it has every key of the loader. */
 import type { SettingName, Settings } from '../cli/options/options.ts';
-import type { Config as Definitions } from '../harness/config.ts';
+import type { Definitions } from '../harness/config.ts';
 import type { FaultPlanInput, Replace } from '../harness/core/model/inputs.ts';
 import type { Target } from '../harness/core/model/target.ts';
 

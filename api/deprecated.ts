@@ -67,6 +67,8 @@ export type {
   Step,
 } from '../harness/core/generators/generator.ts';
 export {
+  /** @deprecated Use `generator.update?.(event) ?? generator`. */
+  applyUpdate as told,
   /** @deprecated Import it from `pitchpole/generators`. */
   concat,
   /** @deprecated Import it from `pitchpole/generators`. */
@@ -93,8 +95,6 @@ export {
   stagger,
   /** @deprecated Import it from `pitchpole/generators`. */
   timeLimit,
-  /** @deprecated Use `generator.update?.(event) ?? generator`. */
-  told,
   /** @deprecated Import it from `pitchpole/generators`. */
   transform,
 } from '../harness/core/generators/generators.ts';
@@ -118,9 +118,7 @@ export type {
   /** @deprecated Internal. */
   FutureMoment,
   /** @deprecated Internal. */
-  isUnjudged,
-  /** @deprecated Internal. */
-  judge,
+  isMostlyInconclusive as isUnjudged,
   /** @deprecated Internal. */
   leastServed,
   /** @deprecated Internal. */
@@ -137,6 +135,8 @@ export type {
   ShrunkRun,
   /** @deprecated Internal. */
   shardText,
+  /** @deprecated Internal. */
+  validityOf as judge,
   /** @deprecated Internal. */
   worstStatus,
 } from '../harness/core/model/finding.ts';

@@ -129,7 +129,6 @@ export type {
   /** Options of `clientProgram`. */
   ClientProgramOptions,
 } from '../harness/process/client-program.ts';
-export type { RunOptions } from '../harness/run/deprecated.ts';
 export type {
   /** Options of `runOnce`. */
   RunConfig,
@@ -273,4 +272,5 @@ export {
   worst,
   type worstStatus,
 } from './deprecated.ts';
+export type { RunOptions } from './run-options.ts';
 export { checkers, clientProgram, defineService, runOnce, type ServiceInput } from './wrappers.ts';

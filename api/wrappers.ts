@@ -13,10 +13,10 @@ import type { Checker } from '../harness/core/model/verdict.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { resolveMillis, type WithDurationText } from '../harness/core/util/duration.ts';
 import { type ClientProgramOptions, clientProgram as createClientProgram } from '../harness/process/client-program.ts';
-import { type RunOptions, withCurrentNames } from '../harness/run/deprecated.ts';
 import { type FullRunResult, type RunConfig, runOnce as run } from '../harness/run/run.ts';
 import { defineService as createService, type Service } from '../harness/service.ts';
 import { checkers as builtInCheckers } from '../targets/built-ins.ts';
+import { type RunOptions, withCurrentNames } from './run-options.ts';
 
 /** A `Service` whose durations may be text. */
 export type ServiceInput = Replace<

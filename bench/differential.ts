@@ -14,14 +14,14 @@ import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import {
-  judgeLarge,
-  judgeSmall,
+  compareLarge,
+  compareSmall,
   largeSubjects,
   type Outcome,
   type Subject,
   smallSubjects,
 } from '../checkers/porcupine/src/testing/differential.ts';
-import { judgeShortcuts, lostHeavy } from '../checkers/porcupine/src/testing/lost-heavy.ts';
+import { compareShortcuts, lostHeavy } from '../checkers/porcupine/src/testing/lost-heavy.ts';
 
 interface WorkShare {
   readonly small: number;
@@ -120,7 +120,10 @@ function work({ small, large, first, lost, part: own, parts }: WorkShare, report
   for (let seed = first + own; seed < first + small; seed += parts) {
     const { subject, of } = pick(ofSmall, seed);
     const operations = subject.source.small(of);
-    count(judgeSmall(subject, operations), () => `small, seed ${seed}, ${subject.name}: ${JSON.stringify(operations)}`);
+    count(
+      compareSmall(subject, operations),
+      () => `small, seed ${seed}, ${subject.name}: ${JSON.stringify(operations)}`,
+    );
     tally.small++;
     if (tally.small % 20 === 0 || tally.failures.length > 0) reportEvery(tally.small);
   }
@@ -128,7 +131,7 @@ function work({ small, large, first, lost, part: own, parts }: WorkShare, report
   for (let seed = first + own; tally.large < Math.ceil((large - own) / parts); seed += parts) {
     const { subject, of } = pick(ofLarge, seed);
     const operations = subject.source.large(of);
-    const outcome = judgeLarge(subject, operations);
+    const outcome = compareLarge(subject, operations);
     if (outcome?.isCompared) {
       count(outcome, () => `larger, seed ${seed}, ${subject.name}: ${JSON.stringify(operations)}`);
       tally.large++;
@@ -139,7 +142,7 @@ function work({ small, large, first, lost, part: own, parts }: WorkShare, report
   }
   for (let seed = first + own; seed < first + lost; seed += parts) {
     const history = lostHeavy(seed);
-    const { verdict, shortcuts, fault } = judgeShortcuts(history);
+    const { verdict, shortcuts, fault } = compareShortcuts(history);
     count(
       { verdict, fault, isDecided: false, isCompared: true },
       () => `lost, seed ${seed}: ${JSON.stringify(history)}`,

@@ -9,9 +9,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import Table from 'cli-table3';
-import { examine, mutantOf } from '../cli/testing/fuzz.ts';
+import { checkMutant, mutantOf } from '../cli/testing/fuzz.ts';
 import { percentile } from '../harness/core/measure/latency.ts';
-import { wordsOf } from '../harness/core/util/errors.ts';
+import { errorMessage } from '../harness/core/util/errors.ts';
 import { type Specimen, specimens } from '../harness/histories/formats/testing/specimens.ts';
 
 const files = Number(process.argv[2] ?? 100_000);
@@ -44,16 +44,16 @@ for (let seed = first; seed < first + files; seed++) {
   const mutant = mutantOf(all, seed);
   const before = performance.now();
   try {
-    const { word, format } = await examine(mutant);
+    const { word, format } = await checkMutant(mutant);
     const row = counts.get(format) ?? new Map<string, number>();
     counts.set(format, row.set(word, (row.get(word) ?? 0) + 1));
   } catch (error) {
-    failures.push(wordsOf(error));
+    failures.push(errorMessage(error));
     if (failures.length >= 20) break;
   }
   const milliseconds = performance.now() - before;
   times.push(milliseconds);
-  if (milliseconds > worst.milliseconds) worst = { milliseconds, description: mutant.story };
+  if (milliseconds > worst.milliseconds) worst = { milliseconds, description: mutant.description };
 }
 
 const at = (share: number): string => (percentile(times, share) ?? 0).toFixed(2);

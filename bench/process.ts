@@ -18,7 +18,7 @@ import { createProcessWorld } from '../harness/process/world.ts';
 import { runOnce } from '../harness/run/run.ts';
 import { scenarioOf } from '../harness/run/run-config.ts';
 import { nemeses } from '../targets/catalogue.ts';
-import { greetingsOf, ownProgram, programWorkloads } from '../targets/programs/program.ts';
+import { ownProgram, programWorkloads, setupMessagesOf } from '../targets/programs/program.ts';
 import { workloads } from '../workloads/index.ts';
 
 const [runs = 20, concurrency = 1] = process.argv.slice(2, 4).map(Number);
@@ -97,7 +97,7 @@ async function once(row: Row, seed: number): Promise<void> {
         ...options,
         command: [program, file, workload, ...(variantName === 'flawed' ? ['flawed'] : [])],
         logs: join(folder, `${workload}-${language}-${variantName}-${seed}`),
-        greetings: (_node, nodes) => greetingsOf(workload, nodes),
+        setupMessages: (_node, nodes) => setupMessagesOf(workload, nodes),
       }),
   });
   row.tried++;

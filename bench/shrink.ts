@@ -11,7 +11,7 @@ import Table from 'cli-table3';
 import type { FailurePattern, Flaw, Target } from '../harness/core/model/target.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { type FullRunResult, runOnce } from '../harness/run/run.ts';
-import { scenarioOf, variantOf } from '../harness/run/run-config.ts';
+import { scenarioOf, settingsOf } from '../harness/run/run-config.ts';
 import { shrink } from '../harness/suite/shrink/shrink.ts';
 import { nemeses, targets, workloads } from '../targets/catalogue.ts';
 
@@ -85,6 +85,6 @@ async function scriptFor(pattern: FailurePattern, flaw: Flaw, run: FullRunResult
 
 function plan(pattern: FailurePattern, flaw: Flaw) {
   const scenario = scenarioOf(flaw, 'sim');
-  const settings = variantOf(target, flaw, scenario, 'flawed');
+  const settings = settingsOf(target, flaw, scenario, 'flawed');
   return { target, pattern, flaw, variant: 'flawed', scenario, settings, registries: { nemeses, workloads } } as const;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
-import type { ClaimVerdict, JudgedClaim } from '../harness/core/model/claims.ts';
+import type { ClaimVerdict, EvaluatedClaim } from '../harness/core/model/claims.ts';
 import type { Finding } from '../harness/core/model/finding.ts';
 import { errorsOf, tallyText } from '../reports/claims.ts';
 import { renderClaims } from '../reports/html/render.ts';
@@ -79,7 +79,7 @@ describe('a verdict', () => {
     const verdictWith = async (...statuses: readonly string[]) => {
       const claims = statuses.map((status) => ({ id, status }));
       const findings = [{ pattern, flaws: [{ flaw, claims }] }] as unknown as Finding[];
-      return (await evaluate([rowOf(id)], findings).next()).value as JudgedClaim;
+      return (await evaluate([rowOf(id)], findings).next()).value as EvaluatedClaim;
     };
     expect(await statusOf(onContainers('consensus stale-read', id))).toBe('not-tried');
     expect(await verdictWith('confirmed')).toMatchObject({ status: 'confirmed', basis: 'containers' });
@@ -146,7 +146,7 @@ describe.each(['confirmed', 'refuted'] as const)('a %s result', (status) => {
 });
 
 describe('the report', () => {
-  const result = (index: number, verdict: ClaimVerdict): JudgedClaim => ({ ...(rows[index] as Row), ...verdict });
+  const result = (index: number, verdict: ClaimVerdict): EvaluatedClaim => ({ ...(rows[index] as Row), ...verdict });
   const claims = [
     result(0, { status: 'confirmed', because: '<img src=x>', experiment: 'a' }),
     result(1, { status: 'refuted', because: '', experiment: 'b', finding: 'Off by one.' }),

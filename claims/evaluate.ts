@@ -1,6 +1,6 @@
 /** Finds the evidence for each claim and turns it into a verdict. */
 
-import type { ClaimVerdict, JudgedClaim } from '../harness/core/model/claims.ts';
+import type { ClaimVerdict, EvaluatedClaim } from '../harness/core/model/claims.ts';
 import type { Finding } from '../harness/core/model/finding.ts';
 import { assert } from '../harness/core/util/errors.ts';
 import { cacheRows } from './chapters/cache.ts';
@@ -63,7 +63,10 @@ export function limitToBasis({ kind, claim }: Pick<Row, 'kind' | 'claim'>, verdi
   return verdict;
 }
 
-export async function* evaluate(rows: readonly Row[], containerRuns: readonly Finding[]): AsyncGenerator<JudgedClaim> {
+export async function* evaluate(
+  rows: readonly Row[],
+  containerRuns: readonly Finding[],
+): AsyncGenerator<EvaluatedClaim> {
   const session: Session = { containerRuns, results: new Map() };
   for (const row of rows) {
     const evidence = evidenceOf(row);

@@ -1,6 +1,7 @@
 /** Measurements that reduce a history to one number, or to NaN if the history does not contain it. */
 
-import { increasesOf, quantile } from '../harness/core/measure/series.ts';
+import { percentile } from '../harness/core/measure/latency.ts';
+import { increasesOf } from '../harness/core/measure/series.ts';
 import { seconds } from '../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../harness/core/model/types.ts';
 import { callsBetween, isOk, shareOf, tookMs } from '../targets/compositions/checkers/figures.ts';
@@ -28,13 +29,13 @@ export const throughput: Gauge = {
 };
 
 /** Covers all calls that returned, including failed ones. */
-export const latency = (percentile: number, action?: string): Gauge => ({
-  what: `p${percentile}${action === undefined ? '' : ` ${action}`} latency in simulated ms`,
+export const latency = (rank: number, action?: string): Gauge => ({
+  what: `p${rank}${action === undefined ? '' : ` ${action}`} latency in simulated ms`,
   of(history) {
     const calls = callsBetween(history, warmUp).filter(
       (call) => call.returnedAt !== undefined && call.action === (action ?? call.action),
     );
-    return quantile(calls.map(tookMs), percentile / 100) ?? Number.NaN;
+    return percentile(calls.map(tookMs), rank / 100) ?? Number.NaN;
   },
 });
 

@@ -6,7 +6,7 @@ import type { Flaw, ShownRuns } from '../harness/core/model/pattern.ts';
 import type { Nanos, VariantSettings } from '../harness/core/model/types.ts';
 import type { Anomaly, Validity } from '../harness/core/model/verdict.ts';
 import { assert } from '../harness/core/util/errors.ts';
-import { appliedAt, documented } from '../harness/suite/results/resolutions.ts';
+import { evaluateSource, planResolution } from '../harness/suite/results/resolutions.ts';
 import { type Evidence, mapSeries, seeds, shared, verdictOf } from './evidence.ts';
 import { changed, type FlawName, fixed, flawed, type PatternSetup, type Run, run, type Setup } from './setups.ts';
 
@@ -69,10 +69,11 @@ export const detects = (name: FlawName): Evidence =>
 /** The pattern's resolution, applied when the signal fires, ends the failure sooner than waiting does. */
 export const resolves = (name: FlawName): Evidence =>
   onFailingRuns(name, 'resolution', async (failing, setup) => {
-    const plan = appliedAt(setup.pattern, failing);
+    const plan = planResolution(setup.pattern, failing);
     if (plan === undefined) return [undefined, 'the alert did not fire in time to apply the resolution'];
     const resolved = await run({ ...setup, schedule: plan.bred }, plan.seed);
-    const { took, without } = documented(setup.pattern, { flawed: failing, fixed: undefined, resolved }).resolved ?? {};
+    const { took, without } =
+      evaluateSource(setup.pattern, { flawed: failing, fixed: undefined, resolved }).resolved ?? {};
     const recovery = (time: Nanos | undefined): string =>
       time === undefined ? 'did not recover' : `recovered in ${formatDuration(time)}`;
     const isSooner = took !== undefined && (without === undefined || took < without);

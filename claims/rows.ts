@@ -1,9 +1,9 @@
 /** Reads `claims.tsv`: the statements of the specification in their original order, paraphrased and model-labelled. */
 
 import { readFileSync } from 'node:fs';
-import type { ClaimVerdict, JudgedClaim } from '../harness/core/model/claims.ts';
+import type { ClaimVerdict, EvaluatedClaim } from '../harness/core/model/claims.ts';
 
-export interface Row extends Omit<JudgedClaim, keyof ClaimVerdict> {
+export interface Row extends Omit<EvaluatedClaim, keyof ClaimVerdict> {
   /** An experiment that could test the claim. */
   readonly proposal: string;
   /** Whether an experiment can decide the claim: `yes`, `partly`, or `no: ` and the reason. */

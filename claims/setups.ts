@@ -6,13 +6,13 @@ import type { FaultRule, Scenario } from '../harness/core/model/pattern.ts';
 import type { Target, Workload } from '../harness/core/model/target.ts';
 import type { JsonObject } from '../harness/core/model/types.ts';
 import { assert } from '../harness/core/util/errors.ts';
-import { type FullRunResult, type RunOptions, runOnce } from '../harness/run/run.ts';
-import { circumstancesOf, flawsOf, type VariantName } from '../harness/run/run-config.ts';
+import { type FullRunResult, type RunConfig, runOnce } from '../harness/run/run.ts';
+import { flawsOf, runConfigOf, type VariantName } from '../harness/run/run-config.ts';
 import { nemeses, targets, workloads } from '../targets/catalogue.ts';
 import { usual } from '../targets/mechanisms/parts/scenario.ts';
 import { createService } from '../targets/mechanisms/parts/service.ts';
 
-export type Setup = Omit<RunOptions, 'seed'>;
+export type Setup = Omit<RunConfig, 'seed'>;
 export type PatternSetup = Setup & Required<Pick<Setup, 'pattern' | 'flaw'>>;
 export type Run = FullRunResult;
 
@@ -28,7 +28,7 @@ function variantNamed(name: FlawName, variant: VariantName): PatternSetup {
     ),
   );
   assert(found !== undefined && others.length === 0, `\`${name}\` must name exactly one flaw or control`);
-  return { ...circumstancesOf(found, variant, 'sim'), registries: { workloads, nemeses } };
+  return { ...runConfigOf(found, variant, 'sim'), registries: { workloads, nemeses } };
 }
 
 export const flawed = (name: FlawName): PatternSetup => variantNamed(name, 'flawed');
@@ -38,7 +38,7 @@ export const fixed = (name: FlawName): PatternSetup => variantNamed(name, 'fixed
 export const changed = (setup: Setup, changes: Partial<Scenario>): Setup => ({
   ...setup,
   scenario: { ...setup.scenario, ...changes },
-  variant: { ...setup.variant, ...changes.settings },
+  settings: { ...setup.settings, ...changes.settings },
 });
 
 /** The reference implementation, set up for measuring: no checkers, final reads or random stalls. Default: no faults. */
@@ -50,7 +50,7 @@ export function loaded(name: keyof typeof targets, changes: Partial<Scenario> = 
   return {
     target,
     scenario,
-    variant: { ...target.reference, ...changes.settings },
+    settings: { ...target.reference, ...changes.settings },
     world: 'sim',
     registries,
     stalls: false,

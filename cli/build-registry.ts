@@ -1,5 +1,5 @@
 /** Combines the definitions of the config file with the built-in ones. */
-import type { Config } from '../harness/config.ts';
+import type { Definitions } from '../harness/config.ts';
 import { resolveTarget } from '../harness/core/model/inputs.ts';
 import type { Checker } from '../harness/core/model/verdict.ts';
 import type { Registry as RunRegistry } from '../harness/run/registry.ts';
@@ -20,7 +20,7 @@ export const loadBuiltInTargets = async (needed: boolean): Promise<Registry['tar
  *
  * @throws HarnessError for any other name collision.
  */
-export function buildRegistry(config: Config, builtInTargets: Registry['targets']): Registry {
+export function buildRegistry(config: Definitions, builtInTargets: Registry['targets']): Registry {
   const { builtIn = true, nemeses = [], workloads = [] } = config;
   const configFile = { name: 'the config file', nemeses, workloads };
   const listed = Object.values(indexByName('targets', [configFile], () => config.targets));

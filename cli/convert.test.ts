@@ -6,7 +6,7 @@ import { parseEDNString } from 'edn-data';
 import { afterAll, describe, expect, it } from 'vitest';
 import { specimens } from '../harness/histories/formats/testing/specimens.ts';
 import { convert } from './commands/convert.ts';
-import { type CheckResult, judge } from './history-check/check-history.ts';
+import { type CheckResult, checkHistory } from './history-check/check-history.ts';
 import { type Registry, registryOf } from './registry.ts';
 
 const shipped = registryOf({});
@@ -16,7 +16,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const registry = (): Promise<Registry> =>
   Promise.resolve({ targets: {}, workloads: {}, nemeses: {}, checkers: {} } as unknown as Registry);
-const checked = (bytes: Uint8Array): Promise<CheckResult> => judge(bytes, 'x', {}, registry);
+const checked = (bytes: Uint8Array): Promise<CheckResult> => checkHistory(bytes, 'x', {}, registry);
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 async function converted(bytes: Uint8Array, to: string, key?: string): Promise<{ text: string; stderr: string }> {
@@ -179,10 +179,10 @@ describe('a pitchpole history keeps its verdict', () => {
     ] as const) {
       const bytes = pitchpoleHistory(workload, lines);
       const all = () => Promise.resolve(shipped);
-      expect(await judge(bytes, 'x', {}, all)).toMatchObject({ verdict });
+      expect(await checkHistory(bytes, 'x', {}, all)).toMatchObject({ verdict });
       for (const to of ['edn', 'jsonl']) {
         const { text, stderr } = await converted(bytes, to);
-        expect([to, await judge(bytesOf(text), 'x', {}, all)]).toMatchObject([to, { verdict }]);
+        expect([to, await checkHistory(bytesOf(text), 'x', {}, all)]).toMatchObject([to, { verdict }]);
         expect(stderr).not.toContain('EDN cannot represent');
       }
     }

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { nemeses } from '../targets/catalogue.ts';
-import { faultsKnown } from './faults.ts';
+import { staticFaultFindings } from './faults.ts';
 
 describe('the faults that doctor lists without an engine', () => {
   const namesIn = (world: string): string[] =>
-    faultsKnown().flatMap((fault) => (fault.world === world ? [fault.name] : []));
+    staticFaultFindings().flatMap((fault) => (fault.world === world ? [fault.name] : []));
 
   it('are the same in every world, without duplicates, and cover all nemeses', () => {
     const needed = new Set(Object.values(nemeses).flatMap(({ needs }) => needs));
@@ -14,7 +14,7 @@ describe('the faults that doctor lists without an engine', () => {
   });
 
   it('have a description, and unsupported ones do not count against the machine', () => {
-    for (const { ok, never, means } of faultsKnown()) {
+    for (const { ok, never, means } of staticFaultFindings()) {
       expect(means).toMatch(/\w+ \w+/);
       expect(never ?? false).toBe(!ok);
     }
@@ -22,7 +22,7 @@ describe('the faults that doctor lists without an engine', () => {
 
   it('include signals and the network for processes, but not clocks', () => {
     const process = new Map(
-      faultsKnown()
+      staticFaultFindings()
         .filter(({ world }) => world === 'process')
         .map((fault) => [fault.name, fault]),
     );

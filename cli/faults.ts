@@ -4,30 +4,30 @@
  */
 import type { Capability } from '../harness/core/faults/cluster.ts';
 import type { LoadAbility } from '../harness/core/faults/load.ts';
-import { membershipMeans } from '../harness/core/faults/membership.ts';
+import { membershipMethod } from '../harness/core/faults/membership.ts';
 import type { WorldKind } from '../harness/core/model/types.ts';
 import type { Diagnosis } from '../harness/docker/doctor.ts';
 import * as process from '../harness/process/cluster.ts';
-import { loadMeans } from '../harness/run/load.ts';
+import { loadCapabilities } from '../harness/run/load.ts';
 import * as sim from '../harness/sim/cluster.ts';
 
-export const faultsKnown = (): Diagnosis[] => [
+export const staticFaultFindings = (): Diagnosis[] => [
   ...rows(
     'sim',
     [
-      ...sim.means,
+      ...sim.supportedFaults,
       ['control', 'the node’s own control handler: a slow or failing dependency'],
-      ['membership', membershipMeans],
+      ['membership', membershipMethod],
     ],
-    sim.lacking,
+    sim.unsupportedFaults,
   ),
-  ...faultsOfLoad('sim'),
-  ...rows('process', process.means, process.lacking),
-  ...faultsOfLoad('process'),
+  ...loadFaultFindings('sim'),
+  ...rows('process', process.capabilities, process.unsupportedCapabilities),
+  ...loadFaultFindings('process'),
 ];
 
 /** Load faults act on the run's own clients, so every world supports them. */
-export const faultsOfLoad = (world: WorldKind): Diagnosis[] => rows(world, loadMeans, []);
+export const loadFaultFindings = (world: WorldKind): Diagnosis[] => rows(world, loadCapabilities, []);
 
 type Descriptions = Iterable<readonly [name: Capability | LoadAbility, text: string]>;
 

@@ -4,7 +4,7 @@ import type { Finding } from '../harness/core/model/finding.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import type { Screen } from '../reports/reporter.ts';
 import { runProgram } from './program.ts';
-import { asExpected } from './running/outcome.ts';
+import { isAcceptable } from './running/outcome.ts';
 
 export async function runInTest(filters: readonly string[], options: HoldsOptions): Promise<void> {
   const { config, settings = {}, signal = new AbortController().signal } = options;
@@ -46,7 +46,7 @@ interface Result {
 }
 
 function describeFailures({ findings }: Result): string {
-  const failures = findings.filter((finding) => !asExpected(finding) || finding.status === 'unknown');
+  const failures = findings.filter((finding) => !isAcceptable(finding) || finding.status === 'unknown');
   const paragraphs = failures.map(({ pattern, sentence, replay, report }) =>
     [
       `${pattern.id}: ${sentence}`,

@@ -37,16 +37,16 @@ export async function openProject(
   return file === undefined ? project : { ...project, configFile: file };
 }
 
-export interface Chosen {
+export interface SelectedPattern {
   readonly target: Target;
   readonly pattern: FailurePattern;
 }
 
-export const allPatterns = ({ targets }: Registry): Chosen[] =>
+export const allPatterns = ({ targets }: Registry): SelectedPattern[] =>
   Object.values(targets).flatMap((target) => target.patterns.map((pattern) => ({ target, pattern })));
 
 /** @throws HarnessError that suggests a similar id. */
-export function findPattern(registry: Registry, id: string): Chosen {
+export function findPattern(registry: Registry, id: string): SelectedPattern {
   const all = allPatterns(registry);
   const exact = all.find(({ pattern }) => pattern.id === id);
   if (exact) return exact;
@@ -70,7 +70,11 @@ export function findPattern(registry: Registry, id: string): Chosen {
 const allSystems = 'systems';
 
 /** Each filter is a target or a pattern. Without filters, all patterns are selected except those of untested targets. */
-export function choosePatterns(registry: Registry, filters: readonly string[], grep: string | undefined): Chosen[] {
+export function selectPatterns(
+  registry: Registry,
+  filters: readonly string[],
+  grep: string | undefined,
+): SelectedPattern[] {
   const all = allPatterns(registry);
   const names = [allSystems, ...Object.keys(registry.targets), ...all.map(({ pattern }) => pattern.id)];
   for (const filter of filters) {
@@ -101,7 +105,7 @@ export function choosePatterns(registry: Registry, filters: readonly string[], g
 }
 
 /** Finds a flaw or control of a pattern by name. Default: the first one. */
-export function flawNamed({ pattern }: Chosen, name: string | undefined): Flaw {
+export function flawNamed({ pattern }: SelectedPattern, name: string | undefined): Flaw {
   const flaws = flawsOf(pattern);
   const found = name === undefined ? flaws[0] : [...flaws, ...sabotagesOf(pattern)].find((flaw) => flaw.name === name);
   if (found !== undefined) return found;

@@ -10,7 +10,7 @@ import { getEventListeners } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
-import { exitCodes, wordsOf } from '../harness/core/util/errors.ts';
+import { errorMessage, exitCodes } from '../harness/core/util/errors.ts';
 import { createScreen } from './output/screen.ts';
 import { runProgram } from './program.ts';
 
@@ -67,7 +67,7 @@ function onSignal(signal: 'SIGINT' | 'SIGTERM' | 'SIGHUP'): void {
   }
   import('./running/force-cleanup.ts')
     .then(({ forceCleanup }) => forceCleanup())
-    .catch((error: unknown) => process.stderr.write(`${wordsOf(error)}\n`))
+    .catch((error: unknown) => process.stderr.write(`${errorMessage(error)}\n`))
     .finally(() => process.exit(signalExitCode));
 }
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { workloadsOfTemplates } from './commands/new.ts';
-import { typeIn } from './testing/type.ts';
+import { runCli } from './testing/run-cli.ts';
 
 // The first test compiles the whole CLI.
 vi.setConfig({ testTimeout: 120_000 });
@@ -16,14 +16,14 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 async function patterns(): Promise<{ name: string; nodes: number; ids: string[] }[]> {
-  const { targets } = JSON.parse((await typeIn(folder, ['list', '--json'])).out) as {
+  const { targets } = JSON.parse((await runCli(folder, ['list', '--json'])).out) as {
     targets: { name: string; nodes: number; patterns: { id: string }[] }[];
   };
   return targets.map(({ name, nodes, patterns: all }) => ({ name, nodes, ids: all.map(({ id }) => id) }));
 }
 
 test.each(workloadsOfTemplates)('with a client for the workload `%s`', async (workload) => {
-  const { code, out } = await typeIn(folder, ['new', 'store', '--workload', workload, '--nodes', '3']);
+  const { code, out } = await runCli(folder, ['new', 'store', '--workload', workload, '--nodes', '3']);
   expect([code, out]).toEqual([0, expect.stringContaining('npx pitchpole run')]);
   expect(await patterns()).toEqual([
     { name: 'store', nodes: 3, ids: ['store/kill', 'store/pause', 'store/partition'] },
@@ -32,10 +32,10 @@ test.each(workloadsOfTemplates)('with a client for the workload `%s`', async (wo
 
 test('for services of a compose file', async () => {
   writeFileSync(join(folder, 'compose.yaml'), 'services: { a: { image: a, ports: [80] }, db: { image: db } }');
-  expect((await typeIn(folder, ['new', 'shop', '--compose', 'compose.yaml', '--nodes', 'b'])).err).toContain(
+  expect((await runCli(folder, ['new', 'shop', '--compose', 'compose.yaml', '--nodes', 'b'])).err).toContain(
     'service `b`',
   );
-  await typeIn(folder, ['new', 'shop', '--compose', 'compose.yaml', '--nodes', 'a']);
+  await runCli(folder, ['new', 'shop', '--compose', 'compose.yaml', '--nodes', 'a']);
   expect(await patterns()).toEqual([{ name: 'shop', nodes: 1, ids: ['shop/kill', 'shop/pause'] }]);
 });
 
@@ -48,7 +48,7 @@ test('all long-running services become nodes, and clients use those that have a 
   schema: { image: schema }
 `,
   );
-  await typeIn(folder, ['new', 'shop', '--compose', 'compose.yaml']);
+  await runCli(folder, ['new', 'shop', '--compose', 'compose.yaml']);
   expect(await patterns()).toMatchObject([{ name: 'shop', nodes: 2 }]);
   const text = readFileSync(join(folder, 'pitchpole.config.ts'), 'utf8');
   expect(text).toContain("nodes: ['api', 'db'],\n  clientNodes: ['api'],");
@@ -61,13 +61,13 @@ test.each([
 ])('%j gives the client nodes a port', async (flags, expected) => {
   const services = 'services: { n1: { image: s }, n2: { image: s }, front: { image: p, ports: [80, 81] } }';
   writeFileSync(join(folder, 'compose.yaml'), services);
-  await typeIn(folder, ['new', 'shop', '--compose', 'compose.yaml', ...flags]);
+  await runCli(folder, ['new', 'shop', '--compose', 'compose.yaml', ...flags]);
   expect(readFileSync(join(folder, 'pitchpole.config.ts'), 'utf8')).toContain(expected);
   expect(await patterns()).toMatchObject([{ name: 'shop' }]);
 });
 
 test('never overwrites a config file', async () => {
   writeFileSync(join(folder, 'pitchpole.config.ts'), 'export default {};');
-  expect(await typeIn(folder, ['new', 'store'])).toMatchObject({ code: 64, err: expect.stringContaining('already') });
-  expect((await typeIn(folder, ['new', 'My Store'])).code).toBe(64);
+  expect(await runCli(folder, ['new', 'store'])).toMatchObject({ code: 64, err: expect.stringContaining('already') });
+  expect((await runCli(folder, ['new', 'My Store'])).code).toBe(64);
 });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { readSuite } from '../harness/histories/store.ts';
 import { pipelineOf, shardOf } from './options/ci-options.ts';
-import { typeIn } from './testing/type.ts';
+import { runCli } from './testing/run-cli.ts';
 
 let folder = '';
 beforeEach(() => {
@@ -41,11 +41,11 @@ const statuses = (run: string) =>
 
 test('three shards merge into the whole suite, and a missing shard is reported', async () => {
   writeConfig();
-  expect((await typeIn(folder, ['run', '--results', 'whole'])).code).toBe(1);
+  expect((await runCli(folder, ['run', '--results', 'whole'])).code).toBe(1);
   for (const part of ['1/3', '2/3', '3/3']) {
-    await typeIn(folder, ['run', '--shard', part, '--results', `parts/shard-${part[0]}`]);
+    await runCli(folder, ['run', '--shard', part, '--results', `parts/shard-${part[0]}`]);
   }
-  const merged = await typeIn(folder, ['merge', 'parts', '--results', 'merged']);
+  const merged = await runCli(folder, ['merge', 'parts', '--results', 'merged']);
   expect(merged).toMatchObject({ code: 1, err: '' });
   expect(statuses('merged')).toEqual(statuses('whole'));
   expect(readdirSync(join(folder, 'merged')).sort()).toEqual(readdirSync(join(folder, 'whole')).sort());
@@ -53,21 +53,21 @@ test('three shards merge into the whole suite, and a missing shard is reported',
   mkdirSync(join(folder, 'left'));
   for (const part of ['shard-1', 'shard-2'])
     cpSync(join(folder, 'parts', part), join(folder, 'left', part), { recursive: true });
-  const lacking = await typeIn(folder, ['merge', 'left']);
+  const lacking = await runCli(folder, ['merge', 'left']);
   expect(lacking.out).toContain('shard 3/3 is missing');
   expect(lacking.code).not.toBe(0);
-  expect((await typeIn(folder, ['merge', 'whole'])).err).toContain('is not a shard');
+  expect((await runCli(folder, ['merge', 'whole'])).err).toContain('is not a shard');
 }, 120_000);
 
 test('--last-failed re-runs only the failures', async () => {
   writeConfig();
-  await typeIn(folder, ['run', '--seed', '9', '--seeds', '2']);
-  const { out } = await typeIn(folder, ['run', '--last-failed', '--json']);
+  await runCli(folder, ['run', '--seed', '9', '--seeds', '2']);
+  const { out } = await runCli(folder, ['run', '--last-failed', '--json']);
   const again = JSON.parse(out) as { baseSeed: number; seeds: number; findings: { pattern: { id: string } }[] };
   expect(again.findings.map(({ pattern }) => pattern.id)).toEqual(['mine/bad']);
   expect(again.baseSeed).toBe(1);
-  await typeIn(folder, ['run', 'mine/good', '--results', 'fine']);
-  expect((await typeIn(folder, ['run', '--last-failed', '--results', 'fine'])).out).toContain('Nothing to re-run');
+  await runCli(folder, ['run', 'mine/good', '--results', 'fine']);
+  expect((await runCli(folder, ['run', '--last-failed', '--results', 'fine'])).out).toContain('Nothing to re-run');
 });
 
 describe('a known failure', () => {
@@ -76,7 +76,7 @@ describe('a known failure', () => {
 
   test('is tolerated until its date, and reported', async () => {
     known('2999-12-31');
-    const { code, out } = await typeIn(folder, ['run', '--reporter', 'list', '--reporter', 'junit', '--results', 'r']);
+    const { code, out } = await runCli(folder, ['run', '--reporter', 'list', '--reporter', 'junit', '--results', 'r']);
     expect([code, out]).toEqual([0, expect.stringContaining('accepted until 2999-12-31: ticket 7')]);
     expect(readFileSync(join(folder, 'r/junit.xml'), 'utf8')).toContain('failures="0"');
   });
@@ -88,19 +88,19 @@ describe('a known failure', () => {
     ['needs a pattern', '2999-12-31', 'mine/bda', 64, 'unknown pattern'],
   ])('%s', async (_, until, pattern, code, message) => {
     known(until, pattern);
-    expect(await typeIn(folder, ['run'])).toMatchObject({ code, err: expect.stringContaining(message) });
+    expect(await runCli(folder, ['run'])).toMatchObject({ code, err: expect.stringContaining(message) });
   });
 });
 
 test('--image and --against are refused for a target without an image', async () => {
   writeConfig();
-  for (const flag of ['--image', '--against']) expect((await typeIn(folder, ['run', flag, 'x'])).code).toBe(64);
+  for (const flag of ['--image', '--against']) expect((await runCli(folder, ['run', flag, 'x'])).code).toBe(64);
 });
 
 test('flags for suites are refused for Maelstrom programs', async () => {
   const words = ['run', '-w', 'process', '--workload', 'echo', '--bin', 'true'];
   for (const more of [['--shard', '1/2'], ['--last-failed'], ['--repeat', '2']]) {
-    expect(await typeIn(folder, [...words, ...more])).toMatchObject({
+    expect(await runCli(folder, [...words, ...more])).toMatchObject({
       code: 64,
       err: expect.stringContaining('is for patterns'),
     });
@@ -111,7 +111,7 @@ test('--results does not empty a folder that has other files', async () => {
   writeConfig();
   mkdirSync(join(folder, 'src'));
   writeFileSync(join(folder, 'src/main.c'), '');
-  expect((await typeIn(folder, ['run', '--results', 'src'])).code).toBe(64);
+  expect((await runCli(folder, ['run', '--results', 'src'])).code).toBe(64);
   expect(existsSync(join(folder, 'src/main.c'))).toBe(true);
 });
 
@@ -119,7 +119,7 @@ test('on GitHub Actions, failures are annotated and listed in the job summary', 
   writeConfig();
   const summary = join(folder, 'step.md');
   const github = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: summary, GITHUB_WORKSPACE: folder };
-  const { err } = await typeIn(folder, ['run'], github);
+  const { err } = await runCli(folder, ['run'], github);
   // The path is relative, because the user's clone is in a different place.
   const replay = 'npx pitchpole replay mine/bad --config pitchpole.config.ts ';
   expect(err).toMatch(/^::error title=mine\/bad FAIL \(not reproduced\)::/m);
@@ -146,6 +146,6 @@ describe('--shard auto', () => {
   test('is refused outside CI, as is a shard beyond the total', async () => {
     writeConfig();
     expect(() => shardOf(auto, {})).toThrow('Cannot determine the shard');
-    expect((await typeIn(folder, ['run', '--shard', '9/8'])).code).toBe(64);
+    expect((await runCli(folder, ['run', '--shard', '9/8'])).code).toBe(64);
   });
 });

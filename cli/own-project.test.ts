@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { readSuite } from '../harness/histories/store.ts';
 import { junitText } from '../reports/junit.ts';
-import { typeIn } from './testing/type.ts';
+import { runCli } from './testing/run-cli.ts';
 
 // The folder name has spaces and a quote, which the printed commands must escape.
 const folder = mkdtempSync(join(tmpdir(), "pitchpole it's mine-"));
@@ -71,7 +71,7 @@ beforeAll(() => {
   writeFileSync(join(folder, 'only.config.ts'), config('builtIn: false'));
 });
 
-const type = (words: readonly string[], where = folder) => typeIn(where, words);
+const type = (words: readonly string[], where = folder) => runCli(where, words);
 
 /** Parses a command as a shell would, and runs it in another folder. */
 function paste(command: string) {

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { complain } from './output/errors.ts';
+import { reportError } from './output/errors.ts';
 import { runProgram } from './program.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-cli-'));
@@ -122,7 +122,7 @@ describe('the command line', () => {
       now: () => 0,
     } as const;
     const error = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' });
-    expect(complain(error, { stderr, variables: {} })).toBe(69);
+    expect(reportError(error, { stderr, variables: {} })).toBe(69);
     expect(written).toContain('There is no space left on the disk: ENOSPC');
   });
 
@@ -161,7 +161,7 @@ describe('the command line', () => {
   it('skips a limit under a custom fault plan, and says so in `run` and `check`', async () => {
     // On this seed the log of the reference grows to fifteen times what the pattern allows.
     const run =
-      'run consensus/log-compaction --fault-plan hurricane --variant fixed --seeds 1 --seed 2 -j 0 --reporter list';
+      'run consensus/log-compaction --fault-plan severe --variant fixed --seeds 1 --seed 2 -j 0 --reporter list';
     const { code, out } = await type(`${run} --out limits`);
     expect(code).toBe(0);
     const line = /log-growth.*(skipped|not judged)/;

@@ -3,7 +3,7 @@ import { Command } from 'commander';
 import type { Context, Work } from './context.ts';
 import { commandGroups } from './help/commands.ts';
 import { withOffline } from './options/offline.ts';
-import { complain } from './output/errors.ts';
+import { reportError } from './output/errors.ts';
 
 /** Runs one command line and returns the exit code. It never throws. */
 export async function runProgram(words: readonly string[], context: Context): Promise<number> {
@@ -31,7 +31,7 @@ export async function runProgram(words: readonly string[], context: Context): Pr
     await program.parseAsync(words, { from: 'user' });
     return code;
   } catch (error) {
-    return complain(error, context);
+    return reportError(error, context);
   }
 }
 

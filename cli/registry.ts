@@ -2,7 +2,7 @@
  * The registry as a module, for worker threads. Functions cannot be sent to a thread, so the config file is part of this
  * module's URL (`registry.js?config=…`), and each thread that imports the URL builds the same registry.
  */
-import type { Config } from '../harness/config.ts';
+import type { Definitions } from '../harness/config.ts';
 import { buildRegistry, loadBuiltInTargets, type Registry } from './build-registry.ts';
 
 export { type Registry, registryUrl } from './build-registry.ts';
@@ -10,7 +10,7 @@ export { type Registry, registryUrl } from './build-registry.ts';
 const parameters = new URL(import.meta.url).searchParams;
 const builtInTargets = await loadBuiltInTargets(parameters.get('builtIn') !== 'false');
 
-export const registryOf = (config: Config): Registry => buildRegistry(config, builtInTargets);
+export const registryOf = (config: Definitions): Registry => buildRegistry(config, builtInTargets);
 
 // The config loader imports the option table. A thread that needs neither starts in half the time.
 const file = parameters.get('config');

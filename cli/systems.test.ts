@@ -3,13 +3,13 @@ import { referenceOf } from '../harness/docker/images/images.ts';
 import { hasImageTools } from '../harness/run/uninstalled.ts';
 import { targets } from '../targets/catalogue.ts';
 import { untestedAmong } from './commands/doctor.ts';
-import { choosePatterns } from './lookup.ts';
+import { selectPatterns } from './lookup.ts';
 import { registryOf } from './registry.ts';
 import { onImage } from './running/against.ts';
 
 const registry = registryOf({});
 const chosen = (...filters: string[]) => [
-  ...new Set(choosePatterns(registry, filters, undefined).map(({ target }) => target)),
+  ...new Set(selectPatterns(registry, filters, undefined).map(({ target }) => target)),
 ];
 
 it('`systems` selects all tested systems; untested ones run only by name', () => {
@@ -27,7 +27,7 @@ it('doctor lists untested targets without failing', () => {
 });
 
 it('another image replaces a proxy, and not its back-ends', () => {
-  const [first] = onImage(choosePatterns(registry, ['nginx'], undefined), 'candidate');
+  const [first] = onImage(selectPatterns(registry, ['nginx'], undefined), 'candidate');
   const nodes = ['n1', 'n2'];
   expect(nodes.map((node) => first?.target.system?.container(node, nodes, {}).image)).toEqual(['candidate', 'backend']);
 });

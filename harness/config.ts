@@ -3,7 +3,7 @@ import type { Nemesis } from './core/faults/cluster.ts';
 import type { TargetInput } from './core/model/inputs.ts';
 import type { Workload } from './core/model/target.ts';
 
-export interface Config {
+export interface Definitions {
   /** Your own targets. A target with the name of a built-in target replaces it. */
   readonly targets?: readonly TargetInput[];
   /** Your own workloads. Their names must differ from those of the built-in workloads. */

@@ -143,7 +143,10 @@ function patternOf(
   return {
     id: `${name}/${test}`,
     title: faults.length === 0 ? `${name} without faults` : `${name} under ${test}`,
-    card: { section: name, symptoms: `What the workload \`${workload}\` promises does not hold.` },
+    card: {
+      section: 'your config file',
+      symptoms: `A failure means that ${name} violated a guarantee of the ${workload} workload.`,
+    },
     worlds: ['docker'],
     flaws: [],
     controls: [

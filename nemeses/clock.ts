@@ -4,8 +4,8 @@ import { formatDuration } from '../harness/core/measure/format.ts';
 import { defineNemesis } from '../harness/core/model/define.ts';
 import type { Nanos, NodeId } from '../harness/core/model/types.ts';
 import type { Random } from '../harness/core/util/random.ts';
-import { endOf, selectionOptions, selectNodes } from './aim.ts';
 import { choiceOption, durationOption, numberOption } from './options.ts';
+import { awaitOnHeal, selectionOptions, selectNodes } from './select-nodes.ts';
 
 /**
  * Shifts wall clocks, and shifts them back when the fault ends.
@@ -40,7 +40,7 @@ export const clock = defineNemesis({
       for (const [node, offset] of offsets) await context.inflict(cluster.inject({ kind: 'clock', node, offset }));
       return undefined;
     }
-    return endOf(strobe(context, offsets, every));
+    return awaitOnHeal(strobe(context, offsets, every));
   },
 });
 

@@ -15,8 +15,8 @@
  */
 import { percent } from '../harness/core/measure/format.ts';
 import { defineNemesis } from '../harness/core/model/define.ts';
-import { selectionOptions, selectNodes } from './aim.ts';
 import { numberOption } from './options.ts';
+import { selectionOptions, selectNodes } from './select-nodes.ts';
 
 const healthy = { failureRate: 0, latencyMs: 0 } as const;
 

@@ -11,8 +11,8 @@
 import type { Administration, FaultContext } from '../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../harness/core/model/define.ts';
 import type { Evidence, NodeId } from '../harness/core/model/types.ts';
-import { findPrimary } from './aim.ts';
 import { choiceOption } from './options.ts';
+import { findPrimary } from './select-nodes.ts';
 
 const moves = ['join', 'leave', 'replace'] as const;
 
@@ -52,14 +52,14 @@ export const membership = defineNemesis({
 });
 
 async function moveAndRecord(context: FaultContext, node: NodeId, move: 'join' | 'leave'): Promise<boolean> {
-  const { took, how } = await ask(context, node, move);
+  const { took, how } = await requestMove(context, node, move);
   if (took) context.record([node], `${node} ${move === 'join' ? 'joined' : 'left'}`);
   else context.skip(how);
   return took;
 }
 
 /** Adds or removes a node. If the cluster does not confirm it before the fault ends, reverts the change. */
-export async function ask(
+export async function requestMove(
   { cluster, inflict, over }: FaultContext,
   node: NodeId,
   move: 'join' | 'leave',

@@ -15,8 +15,8 @@
  */
 import { defineNemesis } from '../harness/core/model/define.ts';
 import type { JsonObject } from '../harness/core/model/types.ts';
-import { selectionOptions, selectNodes } from './aim.ts';
 import { objectOption } from './options.ts';
+import { selectionOptions, selectNodes } from './select-nodes.ts';
 
 export const operator = defineNemesis({
   name: 'operator',

@@ -6,7 +6,7 @@ import { optionReaders } from '../harness/core/util/options.ts';
 export const { numberOption, stringOption, choiceOption, refuse } = optionReaders('nemesis');
 
 /** Returns the names of the options that `read` accesses. It must access all of them unconditionally. */
-export function namesRead(read: (options: JsonObject) => unknown): readonly string[] {
+export function accessedOptions(read: (options: JsonObject) => unknown): readonly string[] {
   const names = new Set<string>();
   const record = (_: object, name: string | symbol): undefined => {
     names.add(String(name));

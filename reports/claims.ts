@@ -1,10 +1,10 @@
 /** Formats the results of claims for the terminal and the page. */
 
 import { formatCount } from '../harness/core/measure/format.ts';
-import { type ClaimStatus, claimStatuses, type JudgedClaim } from '../harness/core/model/claims.ts';
+import { type ClaimStatus, claimStatuses, type EvaluatedClaim } from '../harness/core/model/claims.ts';
 import { plural, visible } from './text.ts';
 
-export const claimWords: Readonly<
+export const claimLabels: Readonly<
   Record<ClaimStatus, { readonly glyph: string; readonly word: string; readonly meaning: string }>
 > = {
   confirmed: {
@@ -31,26 +31,26 @@ export const claimWords: Readonly<
   'not-tried': { glyph: '○', word: 'not tried', meaning: 'An experiment could decide it, but none was run.' },
 };
 
-export const withStatus = (claims: readonly JudgedClaim[], wanted: ClaimStatus): readonly JudgedClaim[] =>
+export const withStatus = (claims: readonly EvaluatedClaim[], wanted: ClaimStatus): readonly EvaluatedClaim[] =>
   claims.filter(({ status }) => status === wanted);
 
-export const countExperiments = (claims: readonly JudgedClaim[]): number =>
+export const countExperiments = (claims: readonly EvaluatedClaim[]): number =>
   new Set(claims.flatMap(({ experiment }) => experiment ?? [])).size;
 
 /** Example: `12 claims: 5 confirmed (3 experiments), 7 not tried`. */
-export function tallyText(claims: readonly JudgedClaim[]): string {
+export function tallyText(claims: readonly EvaluatedClaim[]): string {
   const counts = claimStatuses.flatMap((status) => {
     const group = withStatus(claims, status);
     const experiments = countExperiments(group);
     const suffix = experiments === 0 ? '' : ` (${plural(experiments, 'experiment')})`;
-    return group.length === 0 ? [] : [`${formatCount(group.length)} ${claimWords[status].word}${suffix}`];
+    return group.length === 0 ? [] : [`${formatCount(group.length)} ${claimLabels[status].word}${suffix}`];
   });
   return `${plural(claims.length, 'claim')}: ${counts.join(', ')}`;
 }
 
 /** Groups the refuted claims by what is wrong, so that each error is reported once. */
-export function errorsOf(claims: readonly JudgedClaim[]): readonly (readonly [string, readonly JudgedClaim[]])[] {
-  const errors = new Map<string, readonly JudgedClaim[]>();
+export function errorsOf(claims: readonly EvaluatedClaim[]): readonly (readonly [string, readonly EvaluatedClaim[]])[] {
+  const errors = new Map<string, readonly EvaluatedClaim[]>();
   for (const claim of withStatus(claims, 'refuted')) {
     const text = claim.finding ?? `Refuted: ${claim.claim}.`;
     errors.set(text, [...(errors.get(text) ?? []), claim]);
@@ -58,14 +58,14 @@ export function errorsOf(claims: readonly JudgedClaim[]): readonly (readonly [st
   return [...errors];
 }
 
-export const errorLines = (claims: readonly JudgedClaim[]): readonly string[] =>
+export const errorLines = (claims: readonly EvaluatedClaim[]): readonly string[] =>
   errorsOf(claims).flatMap(([text, refuted]) => [
-    ` ${claimWords.refuted.glyph} ${text}`,
+    ` ${claimLabels.refuted.glyph} ${text}`,
     ...refuted.map(({ id, line }) => `     line ${line}: ${id}`),
   ]);
 
-export const claimLines = ({ status, id, line, claim, because, finding }: JudgedClaim): readonly string[] => [
-  ` ${claimWords[status].glyph} ${id}  ${claimWords[status].word}`,
+export const claimLines = ({ status, id, line, claim, because, finding }: EvaluatedClaim): readonly string[] => [
+  ` ${claimLabels[status].glyph} ${id}  ${claimLabels[status].word}`,
   `     line ${line}: ${claim}`,
   ...(finding === undefined ? [] : [`     ${finding}`]),
   `     ${visible(because)}`,

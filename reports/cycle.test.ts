@@ -46,7 +46,7 @@ describe('a cycle as text', () => {
     };
     const print = (finding: Finding): string => {
       lines.length = 0;
-      createTerminalReporter({ screen, chatter: screen }).end(fixtureSuite([finding]), []);
+      createTerminalReporter({ screen, progressScreen: screen }).end(fixtureSuite([finding]), []);
       return lines.join('');
     };
     const regressed = fixtureFinding({ status: 'regressed' });

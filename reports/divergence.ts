@@ -1,6 +1,6 @@
 /** Finds the first operation or event that differs between two runs with the same seed. */
 import type { History, Nanos, Operation } from '../harness/core/model/types.ts';
-import { answerText, requestText } from './text.ts';
+import { requestText, resultText } from './text.ts';
 
 export interface Divergence {
   readonly at: Nanos;
@@ -16,7 +16,7 @@ export function divergenceOf(flawed: History | undefined, fixed: History | undef
     if (first === undefined || at < first.at) first = { at, what };
   };
   const describe = (operation: Operation | undefined): string =>
-    operation === undefined ? 'nothing' : `${requestText(operation)} ${answerText(operation)}`;
+    operation === undefined ? 'nothing' : `${requestText(operation)} ${resultText(operation)}`;
   for (let index = 0; index < Math.max(flawed.operations.length, fixed.operations.length); index++) {
     const [a, b] = [flawed.operations[index], fixed.operations[index]];
     if (JSON.stringify(a) === JSON.stringify(b)) continue;

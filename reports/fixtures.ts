@@ -48,6 +48,65 @@ export interface FixtureOptions {
   readonly seed?: number;
 }
 
+/** The faults, observations and node events of the fixture history. */
+function clusterRecords(flawed: boolean, hostile: boolean, endedAt: number) {
+  const faults: Fault[] = [
+    {
+      id: 0,
+      nemesis: 'partition',
+      options: { kind: 'isolate-primary' },
+      nodes: ['n1'],
+      what: hostile ? hostileStrings[3] : '{n1} | {n2 n3}',
+      ...injected,
+      struck: [{ took: true, how: 'n1 → n2: 3 probe packets, 0 answered' }],
+      healed: [{ took: true, how: 'n1 → n2: 3 probe packets, 3 answered' }],
+    },
+    {
+      id: 1,
+      nemesis: 'kill',
+      options: {},
+      nodes: ['n3'],
+      what: 'n3',
+      from: 9_000 * ms,
+      until: 9_800 * ms,
+      struck: [{ took: true, how: 'n3: process gone' }],
+      healed: [{ took: true, how: 'n3: answers again' }],
+    },
+  ];
+  const observations: Observation[] = [];
+  for (let at = 0; at < endedAt; at += 100 * ms) {
+    const second = at > 4_600 * ms;
+    const first = at < (flawed ? injected.until : 4_500 * ms);
+    for (const node of nodes) {
+      const leads = node === 'n1' ? first : node === 'n2' ? second : false;
+      observations.push({
+        at,
+        node,
+        state: { role: leads ? 'leader' : 'follower' },
+        metrics: {
+          consensus_leader_elections_total: second ? 2 : 1,
+          consensus_log_entries: Math.floor(at / (node === 'n3' ? 9e7 : 8e7)),
+        },
+        ...(leads ? { leads: { term: node === 'n1' ? 1 : 2 } } : {}),
+      });
+    }
+  }
+  const events: NodeEvent[] = [
+    { at: 4_550 * ms, node: 'n2', kind: 'note', name: 'candidate', data: { term: 2 } },
+    { at: 9_000 * ms, node: 'n3', kind: 'killed' },
+    { at: 9_800 * ms, node: 'n3', kind: 'started' },
+  ];
+  if (hostile)
+    events.push({
+      at: 5_000 * ms,
+      node: 'n2',
+      kind: 'note',
+      name: hostileStrings[2],
+      data: { state: hostileStrings[0] },
+    });
+  return { faults, observations, events };
+}
+
 export function fixtureHistory(
   seed: number,
   flawed: boolean,
@@ -117,60 +176,6 @@ export function fixtureHistory(
       phase: 'main',
     });
   }
-  const faults: Fault[] = [
-    {
-      id: 0,
-      nemesis: 'partition',
-      options: { kind: 'isolate-primary' },
-      nodes: ['n1'],
-      what: hostile ? hostileStrings[3] : '{n1} | {n2 n3}',
-      ...injected,
-      struck: [{ took: true, how: 'n1 → n2: 3 probe packets, 0 answered' }],
-      healed: [{ took: true, how: 'n1 → n2: 3 probe packets, 3 answered' }],
-    },
-    {
-      id: 1,
-      nemesis: 'kill',
-      options: {},
-      nodes: ['n3'],
-      what: 'n3',
-      from: 9_000 * ms,
-      until: 9_800 * ms,
-      struck: [{ took: true, how: 'n3: process gone' }],
-      healed: [{ took: true, how: 'n3: answers again' }],
-    },
-  ];
-  const observations: Observation[] = [];
-  for (let at = 0; at < endedAt; at += 100 * ms) {
-    const second = at > 4_600 * ms;
-    const first = at < (flawed ? injected.until : 4_500 * ms);
-    for (const node of nodes) {
-      const leads = node === 'n1' ? first : node === 'n2' ? second : false;
-      observations.push({
-        at,
-        node,
-        state: { role: leads ? 'leader' : 'follower' },
-        metrics: {
-          consensus_leader_elections_total: second ? 2 : 1,
-          consensus_log_entries: Math.floor(at / (node === 'n3' ? 9e7 : 8e7)),
-        },
-        ...(leads ? { leads: { term: node === 'n1' ? 1 : 2 } } : {}),
-      });
-    }
-  }
-  const events: NodeEvent[] = [
-    { at: 4_550 * ms, node: 'n2', kind: 'note', name: 'candidate', data: { term: 2 } },
-    { at: 9_000 * ms, node: 'n3', kind: 'killed' },
-    { at: 9_800 * ms, node: 'n3', kind: 'started' },
-  ];
-  if (hostile)
-    events.push({
-      at: 5_000 * ms,
-      node: 'n2',
-      kind: 'note',
-      name: hostileStrings[2],
-      data: { state: hostileStrings[0] },
-    });
   const variant: VariantSettings = { checkQuorum: !flawed, readIndex: !flawed, preVote: true, persistVote: true };
   const history: History = {
     header: {
@@ -188,9 +193,7 @@ export function fixtureHistory(
       schedule: [],
     },
     operations,
-    faults,
-    observations,
-    events,
+    ...clusterRecords(flawed, hostile, endedAt),
     messages: [],
     endedAt,
     complete: true,

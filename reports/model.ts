@@ -27,11 +27,11 @@ import {
   documentationText,
   durationText,
   hasVariants,
-  momentText,
   plural,
   replayCommand,
   selectionOf,
   sentence,
+  timestampText,
   type VariantName,
   variantDifferences,
 } from './text.ts';
@@ -160,14 +160,14 @@ export function findingSentence(finding: Finding): string {
 }
 
 /** `at least 43%`: the lowest share of successful operations in any passing run. */
-export function leastServedText(flaws: readonly FlawFinding[]): string | undefined {
+export function minSuccessRateText(flaws: readonly FlawFinding[]): string | undefined {
   const least = leastServed(flaws.map((flaw) => flaw.leastServed));
   if (least === 1) return '100%';
   return least === undefined ? undefined : `at least ${percent(Math.floor(100 * least) / 100)}`;
 }
 
 /** The checks that were skipped, each with its reason. */
-export const abstentions = ({ flaws }: Finding): readonly string[] => [
+export const skippedChecks = ({ flaws }: Finding): readonly string[] => [
   ...new Set(flaws.flatMap(({ fixed, flawed }) => abstentionsOf((fixed ?? flawed)?.verdicts ?? []).map(sentence))),
 ];
 
@@ -256,7 +256,7 @@ function flawPage(flaw: FlawFinding, finding: Finding, suite: SuiteResult): Flaw
   const hasBuggyVariant = hasVariants(flaw.flaw, finding.world) && flaw.flaw.sabotage === undefined;
   const divergence = hasBuggyVariant ? divergenceOf(flaw.flawed?.history, flaw.fixed?.history) : undefined;
   const { signal, documentation } = flaw.flaw;
-  const least = leastServedText([flaw]);
+  const least = minSuccessRateText([flaw]);
   const succeeded = least === undefined ? '' : `; ${least} of the operations in each passing run succeeded`;
   return {
     name: flaw.flaw.name,
@@ -294,7 +294,7 @@ function resolutionOf({ resolved }: FlawFinding, { pattern }: Finding): FlawPage
   const { at, took, without, run } = resolved;
   const recovery = (time: Nanos | undefined): string =>
     time === undefined ? 'did not recover in this run' : `recovered after ${durationText(time)}`;
-  const outcome = `${resolution.about} at ${momentText(at)}, when the signal fired. The system ${recovery(took)}; without the resolution it ${recovery(without)}`;
+  const outcome = `${resolution.about} at ${timestampText(at)}, when the signal fired. The system ${recovery(took)}; without the resolution it ${recovery(without)}`;
   return { quote: resolution.quote, outcome, ...defined({ file: run.file }) };
 }
 

@@ -109,7 +109,7 @@ export function breakdownRows({ mutants }: Pick<MutationResult, 'mutants'>) {
 }
 
 /** The score, the share of client-visible detections, and the mutants that the score leaves out. */
-export function scoreWords({ mutants }: Pick<MutationResult, 'mutants'>): string {
+export function scoreText({ mutants }: Pick<MutationResult, 'mutants'>): string {
   const { found, missed } = scoreOf(mutants);
   const total = found + missed;
   const { 'client-checker': visible, unclassified, unreached, untried, error } = breakdownOf(mutants);
@@ -126,7 +126,7 @@ export function scoreWords({ mutants }: Pick<MutationResult, 'mutants'>): string
 function scoreSentence({ target, mutants, milliseconds }: MutationResult, chalk: ChalkInstance): string {
   if (mutants.length === 0)
     return `${chalk.bold(target)}: no line of its node code has changed, so there are no mutants`;
-  return `${chalk.bold(target)}: ${scoreWords({ mutants })} · ${durationText(milliseconds * 1e6)}`;
+  return `${chalk.bold(target)}: ${scoreText({ mutants })} · ${durationText(milliseconds * 1e6)}`;
 }
 
 export const mutantsPageName = ({ target }: Pick<MutationResult, 'target'>): string => `mutants-${target}.html`;

@@ -15,7 +15,7 @@ function terminalText(finding: Finding): string {
     text += more;
   };
   const screen = { write, live: false, columns: 120, colors: 0, now: () => 0 } as const;
-  const reporter = createTerminalReporter({ screen, chatter: screen });
+  const reporter = createTerminalReporter({ screen, progressScreen: screen });
   reporter.finding(finding);
   reporter.end(fixtureSuite([finding]), []);
   return text;

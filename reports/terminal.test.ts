@@ -4,20 +4,20 @@ import type { Screen } from './reporter.ts';
 import { createTerminalReporter } from './terminal.ts';
 
 function screens({ live = false, colors = 0 as Screen['colors'] } = {}) {
-  const written = { results: '', chatter: '' };
+  const written = { results: '', progressScreen: '' };
   let clock = 0;
   const screen = (where: keyof typeof written): Screen => ({
     write(text) {
       written[where] += text;
     },
-    live: where === 'chatter' && live,
+    live: where === 'progressScreen' && live,
     columns: 80,
     colors,
     now: () => clock,
   });
   return {
     written,
-    options: { screen: screen('results'), chatter: screen('chatter') },
+    options: { screen: screen('results'), progressScreen: screen('progressScreen') },
     pass(milliseconds: number) {
       clock += milliseconds;
     },
@@ -108,7 +108,7 @@ describe('the terminal', () => {
     reporter.start(suiteStart);
     pass(10_000);
     reporter.progress({ pattern: 'a/b', done: 900, planned: 1000, all: { done: 1500, planned: 3000, before: 500 } });
-    expect(written.chatter).toContain('10 s elapsed · 0/2 patterns · 1,500/3,000 runs (100/s), 15 s left');
+    expect(written.progressScreen).toContain('10 s elapsed · 0/2 patterns · 1,500/3,000 runs (100/s), 15 s left');
   });
 
   it('lists code paths that were reached never or too rarely', () => {
@@ -147,10 +147,10 @@ describe('the terminal', () => {
       pass(200);
       reporter.progress({ pattern: 'a/b', done, planned: 4, doing: 'fixed variant' });
     }
-    expect(written.chatter).toContain('3 of 4 runs');
-    expect(written.chatter.split('\u001b[2A\u001b[J')).toHaveLength(3);
+    expect(written.progressScreen).toContain('3 of 4 runs');
+    expect(written.progressScreen.split('\u001b[2A\u001b[J')).toHaveLength(3);
     expect(written.results).not.toContain('\u001b');
-    for (const line of written.chatter.split('\n'))
+    for (const line of written.progressScreen.split('\n'))
       expect(line.replaceAll('\u001b[2A\u001b[J', '').length).toBeLessThan(80);
   });
 
@@ -162,8 +162,8 @@ describe('the terminal', () => {
       pass(1000);
       reporter.progress({ pattern: 'a/b', done, planned: 40 });
     }
-    expect(written.chatter.trimEnd().split('\n')).toHaveLength(2);
-    expect(written.chatter).not.toContain('\u001b');
+    expect(written.progressScreen.trimEnd().split('\n')).toHaveLength(2);
+    expect(written.progressScreen).not.toContain('\u001b');
   });
 
   it('uses colours only if the screen supports them', () => {

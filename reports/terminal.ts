@@ -18,15 +18,15 @@ import {
 } from '../harness/core/model/finding.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import {
-  abstentions,
   displayStatus,
   findingReplay,
   findingSentence,
   hasNoFlaw,
-  leastServedText,
   measures,
+  minSuccessRateText,
   pageName,
   regressedCycle,
+  skippedChecks,
   statusOf,
   totalsOf,
 } from './model.ts';
@@ -45,7 +45,7 @@ import { cycleLines, durationText, plural, visible } from './text.ts';
 export interface TerminalOptions {
   readonly screen: Screen;
   /** Receives progress: the live display or the heartbeat. */
-  readonly chatter: Screen;
+  readonly progressScreen: Screen;
   /** Print only a line per pattern and the totals. */
   readonly brief?: boolean;
 }
@@ -53,7 +53,7 @@ export interface TerminalOptions {
 const heartbeatMs = 15_000;
 const redrawMs = 100;
 
-export function createTerminalReporter({ screen, chatter, brief = false }: TerminalOptions): Reporter {
+export function createTerminalReporter({ screen, progressScreen, brief = false }: TerminalOptions): Reporter {
   const chalk = new Chalk({ level: screen.colors });
   const running = new Map<string, SuiteProgress>();
   let width = 0;
@@ -67,15 +67,15 @@ export function createTerminalReporter({ screen, chatter, brief = false }: Termi
 
   const print = (line: string): void => screen.write(`${line}\n`);
   const erase = (): void => {
-    if (drawn > 0) chatter.write(`\u001b[${drawn}A\u001b[J`);
+    if (drawn > 0) progressScreen.write(`\u001b[${drawn}A\u001b[J`);
     drawn = 0;
   };
   const progressText = (): string =>
-    `${durationText((chatter.now() - startedAt) * 1e6)} elapsed · ${finished}/${patterns} patterns${pace}`;
+    `${durationText((progressScreen.now() - startedAt) * 1e6)} elapsed · ${finished}/${patterns} patterns${pace}`;
   const draw = (): void => {
-    const lines = [...running.values()].map((progress) => liveLine(progress, width, chatter.columns));
+    const lines = [...running.values()].map((progress) => liveLine(progress, width, progressScreen.columns));
     const block = [...lines, `   ${progressText()}`];
-    chatter.write(`${block.join('\n')}\n`);
+    progressScreen.write(`${block.join('\n')}\n`);
     drawn = block.length;
   };
 
@@ -91,14 +91,14 @@ export function createTerminalReporter({ screen, chatter, brief = false }: Termi
     },
     progress(progress) {
       running.set(progress.pattern, progress);
-      const now = chatter.now();
-      if (now - lastDrawnAt < (chatter.live ? redrawMs : heartbeatMs)) return;
+      const now = progressScreen.now();
+      if (now - lastDrawnAt < (progressScreen.live ? redrawMs : heartbeatMs)) return;
       lastDrawnAt = now;
       pace = paceText(progress, now - startedAt);
-      if (chatter.live) {
+      if (progressScreen.live) {
         erase();
         draw();
-      } else chatter.write(` … ${progressText()} · running ${[...running.keys()].join(', ')}\n`);
+      } else progressScreen.write(` … ${progressText()} · running ${[...running.keys()].join(', ')}\n`);
     },
     finding(finding) {
       running.delete(finding.pattern.id);
@@ -112,7 +112,7 @@ export function createTerminalReporter({ screen, chatter, brief = false }: Termi
       const isExplained = brief || sabotages.length > 0 || statusOf(finding) === 'reproduced';
       if (!isExplained) print(`     ${findingSentence(finding)}`);
       if (finding.accepted !== undefined) print(`     ${acceptedText(finding.accepted)}`);
-      for (const line of [...abstentions(finding), ...measures(finding)]) print(`     ${line}`);
+      for (const line of [...skippedChecks(finding), ...measures(finding)]) print(`     ${line}`);
     },
     end(suite, paths) {
       erase();
@@ -168,7 +168,7 @@ function findingLine(finding: Finding, width: number, chalk: ChalkInstance): str
   const status = displayStatus(finding);
   const color = chalk[colors[outcomeOf(status)]];
   // A pass without a reproduced failure is only as strong as the share of operations that succeeded.
-  const least = status === 'held' ? leastServedText(finding.flaws) : undefined;
+  const least = status === 'held' ? minSuccessRateText(finding.flaws) : undefined;
   const succeeded = least === undefined ? '' : `${least} of operations succeeded`;
   const details =
     finding.skipped ??

@@ -44,7 +44,7 @@ export const visible = (text: string): string =>
     );
 
 /** A timestamp within a run. Always in seconds, so that timestamps are easy to compare. */
-export const momentText = (at: Nanos): string => `${(at / 1_000_000_000).toFixed(3)} s`;
+export const timestampText = (at: Nanos): string => `${(at / 1_000_000_000).toFixed(3)} s`;
 
 export const plural = (count: number, noun: string, many = `${noun}s`): string =>
   `${formatCount(count)} ${count === 1 ? noun : many}`;
@@ -80,7 +80,7 @@ export function requestText(operation: Pick<Operation, 'action' | 'key' | 'input
 }
 
 /** An operation's result: `→ 3`, `ok`, `failed: not leader`, `unknown: timeout`. */
-export function answerText(operation: Pick<Operation, 'action' | 'input' | 'completion'>, limit = 40): string {
+export function resultText(operation: Pick<Operation, 'action' | 'input' | 'completion'>, limit = 40): string {
   const { completion } = operation;
   if (completion.type === 'fail') return `failed: ${cut(completion.error, limit)}`;
   if (completion.type === 'info') return `unknown: ${cut(completion.error, limit)}`;

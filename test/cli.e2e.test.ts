@@ -74,7 +74,7 @@ describe('an interruption', () => {
     ['SIGINT', 130],
     ['SIGTERM', 143],
   ] as const)('by %s writes the report and exits with %i', async (signal, expected) => {
-    const { child, ended, said } = start(['run', 'consensus', '--seeds', '100000'], folder);
+    const { child, ended, waitForOutput: said } = start(['run', 'consensus', '--seeds', '100000'], folder);
     await said('base seed');
     child.kill(signal);
     const { code, out, err } = await ended;
@@ -92,7 +92,11 @@ describe('an interruption', () => {
 
   it('by a closed terminal writes the report', async () => {
     const out = join(folder, 'closed');
-    const { child, ended, said } = start(['run', 'consensus', '--seeds', '100000', '--results', out], folder);
+    const {
+      child,
+      ended,
+      waitForOutput: said,
+    } = start(['run', 'consensus', '--seeds', '100000', '--results', out], folder);
     await said('base seed');
     // The kernel sends the signal first. The next test covers a broken pipe without a signal.
     child.kill('SIGHUP');
@@ -107,7 +111,7 @@ describe('an interruption', () => {
     const out = join(folder, 'unread');
     // The first pattern finishes long before the others, and printing its result detects the broken pipe.
     const words = ['run', 'lock/starvation', 'consensus', '--seeds', '40', '--results', out];
-    const { child, ended, said } = start(words, folder);
+    const { child, ended, waitForOutput: said } = start(words, folder);
     await said('base seed');
     child.stdout?.destroy();
     child.stderr?.destroy();
@@ -130,7 +134,7 @@ describe('an interruption', () => {
   });
 
   it('by a second signal exits immediately', async () => {
-    const { child, ended, said } = start(['run', 'consensus', '--seeds', '100000'], folder);
+    const { child, ended, waitForOutput: said } = start(['run', 'consensus', '--seeds', '100000'], folder);
     await said('base seed');
     child.kill('SIGINT');
     await said('again to stop at once');

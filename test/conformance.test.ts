@@ -22,8 +22,8 @@ import {
   runVariant,
   short,
   targets,
-  twins,
   type VariantRun,
+  variantRuns,
   workloads,
 } from './testing/registries.ts';
 
@@ -99,10 +99,10 @@ describe.each(patterns.map(({ target, pattern }) => [pattern.id, target, pattern
     });
 
     it('has a card of its own, with a source and complete sentences', () => {
-      const { section, symptoms, causes, detection, prevention } = pattern.card;
+      const { section, symptoms, causes, detection, prevention } = pattern.card ?? {};
       expect(section).not.toBe('');
       for (const text of [symptoms, causes, detection, prevention]) expect(text).toMatch(/^.{15,}\.$/);
-      const copies = patterns.filter((other) => other.pattern.card.symptoms === symptoms);
+      const copies = patterns.filter((other) => other.pattern.card?.symptoms === symptoms);
       expect(copies.map((other) => other.pattern.id)).toEqual([pattern.id]);
     });
   },
@@ -161,7 +161,7 @@ describe.skipIf(!hasSpecification)('the specification', () => {
 });
 
 describe('every nemesis', () => {
-  const fixed = twins.filter(({ twin, target }) => twin === 'fixed' && target.kind !== 'library');
+  const fixed = variantRuns.filter(({ variant, target }) => variant === 'fixed' && target.kind !== 'library');
   const hosts = [...new Map(fixed.map((variant) => [variant.target.name, variant] as const)).values()];
 
   // The target makes little difference, so each nemesis is tried on three, in rotation.
@@ -238,7 +238,7 @@ describe('every workload', () => {
 
 describe('every history', () => {
   it.each(
-    twins
+    variantRuns
       .filter((_, index) => index % 4 === 0)
       .map((variant) => [`${variant.pattern.id} ${variant.flaw.name}`, variant] as const),
   )('%s: is unchanged after writing and reading its file', async (_name, variant: VariantRun) => {

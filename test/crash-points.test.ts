@@ -6,19 +6,23 @@ import { runOnce, type WorldFactory } from '../harness/run/run.ts';
 import { type CrashPointOfRun, crashPointsOf, evenly, tryPoints } from '../harness/suite/crash/crash-points.ts';
 import { type CrashTrials, tryCrashes } from '../harness/suite/crash/crash-trials.ts';
 import { createPool } from '../harness/suite/workers/pool.ts';
-import { nemeses, targets, twins, type VariantRun, workloads } from './testing/registries.ts';
+import { nemeses, targets, type VariantRun, variantRuns, workloads } from './testing/registries.ts';
 
 const seed = 1;
 const duration = seconds(1.5);
 const registry = { targets, nemeses, workloads };
-const [flawed, fixed] = twins.filter(({ flaw }) => flaw.name === 'unsynced-ack') as [VariantRun, VariantRun];
+const [flawed, fixed] = variantRuns.filter(({ flaw }) => flaw.name === 'unsynced-ack') as [VariantRun, VariantRun];
 
-const run = ({ target, flaw, twin, variant }: VariantRun, faults: readonly FaultPlan[], createWorld?: WorldFactory) =>
+const run = (
+  { target, flaw, variant, settings }: VariantRun,
+  faults: readonly FaultPlan[],
+  createWorld?: WorldFactory,
+) =>
   runOnce({
     target,
     flaw,
-    variant: twin,
-    settings: variant,
+    variant,
+    settings,
     seed,
     world: 'sim',
     registries: registry,
@@ -26,20 +30,20 @@ const run = ({ target, flaw, twin, variant }: VariantRun, faults: readonly Fault
     ...(createWorld === undefined ? {} : { createWorld }),
   });
 
-const pointsOf = (variant: VariantRun, alone = false): Promise<readonly CrashPointOfRun[]> =>
-  crashPointsOf((createWorld) => run(variant, [], createWorld), { duration, alone });
+const pointsOf = (subject: VariantRun, alone = false): Promise<readonly CrashPointOfRun[]> =>
+  crashPointsOf((createWorld) => run(subject, [], createWorld), { duration, alone });
 
-async function failuresOf(variant: VariantRun, most: number): Promise<(readonly string[])[]> {
-  const { target, pattern, flaw } = variant;
+async function failuresOf(subject: VariantRun, most: number): Promise<(readonly string[])[]> {
+  const { target, pattern, flaw, variant } = subject;
   const pool = createPool({ workers: 0, registryUrl: '', registry });
   const base = { target: target.name, pattern: pattern.id, flaw: flaw.name, overrides: { duration } };
   const signal = new AbortController().signal;
-  const points = evenly(await pointsOf(variant), most);
+  const points = evenly(await pointsOf(subject), most);
   let reported = 0;
   const progress = (done: number): void => {
     reported = done;
   };
-  const tried = await tryPoints(pool, points, { base, variant: variant.twin, seed, signal, progress });
+  const tried = await tryPoints(pool, points, { base, variant, seed, signal, progress });
   expect([reported, tried.length]).toEqual([most, most]);
   expect(tried.filter(({ valid }) => valid === 'unknown')).toEqual([]);
   return tried.filter(({ valid }) => valid === 'invalid').map(({ anomalies }) => anomalies);
@@ -79,7 +83,7 @@ it('a limited sample is spread evenly over all points', () => {
 });
 
 it("a suite's crash trials fail an early acknowledgement and pass the reference", async () => {
-  const trials = ({ target, flaw, variant }: VariantRun) =>
+  const trials = ({ target, flaw, settings }: VariantRun) =>
     tryCrashes({
       seed,
       count: 12,
@@ -88,7 +92,7 @@ it("a suite's crash trials fail an early acknowledgement and pass the reference"
         runOnce({
           target,
           flaw,
-          settings: variant,
+          settings,
           seed,
           world: 'sim',
           registries: registry,

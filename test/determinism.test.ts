@@ -5,7 +5,7 @@
 import { describe, expect, it } from 'vitest';
 import { seconds } from '../harness/core/model/define.ts';
 import type { Scenario } from '../harness/core/model/target.ts';
-import { nemeses, oneFault, runVariant, short, twins, type VariantRun } from './testing/registries.ts';
+import { nemeses, oneFault, runVariant, short, type VariantRun, variantRuns } from './testing/registries.ts';
 
 const seed = 0x5eed1a7e;
 
@@ -17,9 +17,9 @@ const beginningOf = ({ flaw: { scenario } }: VariantRun): Scenario => ({
   duration: Math.min(scenario.duration, seconds(3)),
 });
 
-async function expectRepeatable(variant: VariantRun, scenario = beginningOf(variant), first?: Recorded): Promise<void> {
-  const before = first ?? (await runVariant(variant, seed, scenario));
-  const second = await runVariant(variant, seed, scenario);
+async function expectRepeatable(subject: VariantRun, scenario = beginningOf(subject), first?: Recorded): Promise<void> {
+  const before = first ?? (await runVariant(subject, seed, scenario));
+  const second = await runVariant(subject, seed, scenario);
   expect(second.result.hash).toBe(before.result.hash);
   expect(second.lines.join('\n') === before.lines.join('\n'), firstDifference(before.lines, second.lines)).toBe(true);
   expect(before.lines.length).toBeGreaterThan(50);
@@ -32,37 +32,37 @@ function firstDifference(first: readonly string[], second: readonly string[]): s
 }
 
 /** Every buggy variant, and one fixed variant per target. The nemesis tests below cover the rest of the fixed code. */
-const different = twins.filter(
-  (variant) =>
-    variant.twin === 'flawed' ||
-    twins.find(({ target, twin: other }) => other === 'fixed' && target === variant.target) === variant,
+const different = variantRuns.filter(
+  (subject) =>
+    subject.variant === 'flawed' ||
+    variantRuns.find(({ target, variant: other }) => other === 'fixed' && target === subject.target) === subject,
 );
 
 describe('the same seed twice gives the same bytes', () => {
   it.each(
-    different.map((variant) => [`${variant.pattern.id} ${variant.flaw.name}, ${variant.twin}`, variant] as const),
-  )('%s', async (_name, variant) => expectRepeatable(variant));
+    different.map((subject) => [`${subject.pattern.id} ${subject.flaw.name}, ${subject.variant}`, subject] as const),
+  )('%s', async (_name, subject) => expectRepeatable(subject));
 
   // A nemesis's randomness does not depend on the target, so the targets are assigned round-robin.
-  const fixed = twins.filter(({ twin, target }) => twin === 'fixed' && target.kind !== 'library');
+  const fixed = variantRuns.filter(({ variant, target }) => variant === 'fixed' && target.kind !== 'library');
   const targets = [...new Set(fixed.map(({ target }) => target))];
   it.each(Object.keys(nemeses).map((nemesis, turn) => [nemesis, turn] as const))(
     'under %s, on the next target that supports it',
     async (nemesis, turn) => {
       for (let tried = 1; ; tried++) {
         const target = targets[(turn + tried) % targets.length];
-        const variant = fixed.find((candidate) => candidate.target === target) as VariantRun;
-        const scenario = short(variant.flaw.scenario, [oneFault(nemesis)]);
-        const first = await runVariant(variant, seed, scenario);
+        const subject = fixed.find((candidate) => candidate.target === target) as VariantRun;
+        const scenario = short(subject.flaw.scenario, [oneFault(nemesis)]);
+        const first = await runVariant(subject, seed, scenario);
         const wasInjected = first.result.history.faults.some(({ skipped }) => skipped === undefined);
-        if (wasInjected || tried === targets.length) return expectRepeatable(variant, scenario, first);
+        if (wasInjected || tried === targets.length) return expectRepeatable(subject, scenario, first);
       }
     },
   );
 
   it('and another seed gives different bytes', async () => {
-    const [variant] = twins as [VariantRun, ...VariantRun[]];
-    const [first, other] = [await runVariant(variant, seed), await runVariant(variant, seed + 1)];
+    const [subject] = variantRuns as [VariantRun, ...VariantRun[]];
+    const [first, other] = [await runVariant(subject, seed), await runVariant(subject, seed + 1)];
     expect(other.result.hash).not.toBe(first.result.hash);
     expect(other.lines.slice(1)).not.toEqual(first.lines.slice(1));
   });

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Capability } from '../harness/core/faults/cluster.ts';
 import { createRecorder } from '../harness/core/history/history.ts';
 import { connectEngine } from '../harness/docker/engine/engine.ts';
-import { leavingsOf } from '../harness/docker/testing/leavings.ts';
+import { leftoversOf } from '../harness/docker/testing/leftovers.ts';
 import { createDockerWorld, type DockerWorld } from '../harness/docker/world.ts';
 import { checks } from './faults/conformance.ts';
 import type { Testbed } from './faults/helpers.ts';
@@ -51,7 +51,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await world.close();
-  expect(await leavingsOf(connectEngine(), world.runId)).toEqual([]);
+  expect(await leftoversOf(connectEngine(), world.runId)).toEqual([]);
 });
 
 it.for(all)('%s affects the node until it is healed', async (fault, { skip }) => {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { seconds } from '../harness/core/model/define.ts';
 import type { FaultPlan, Flaw, Target } from '../harness/core/model/target.ts';
 import { runOnce, type WorldFactory } from '../harness/run/run.ts';
-import { scenarioOf, variantOf } from '../harness/run/run-config.ts';
+import { scenarioOf, settingsOf } from '../harness/run/run-config.ts';
 import { flipPointsOf } from '../harness/suite/crash/flip-points.ts';
 import { nemeses, targets, workloads } from '../targets/catalogue.ts';
 
@@ -21,7 +21,7 @@ function run(variantName: 'flawed' | 'fixed', faults: readonly FaultPlan[], crea
     seed: 1,
     world: 'sim',
     registries: { workloads, nemeses },
-    settings: variantOf(target, flaw, scenario, variantName),
+    settings: settingsOf(target, flaw, scenario, variantName),
     ...(createWorld === undefined ? {} : { createWorld }),
   });
 }

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { typeIn } from '../cli/testing/type.ts';
+import { runCli } from '../cli/testing/run-cli.ts';
 import { readSuite } from '../harness/histories/store.ts';
 import { root } from './testing/program.ts';
 
@@ -43,7 +43,7 @@ it('the Kubernetes example tests different seeds each night', async () => {
   // A CronJob names each job after its scheduled time in minutes.
   const seedOf = async (job: string, index: number): Promise<number> => {
     const variables = { JOB_COMPLETION_INDEX: String(index), HOSTNAME: `${job}-${index}` };
-    const { out } = await typeIn(folder, ['run', '--seeds', '1', '--shard', 'auto/4', '--json'], variables);
+    const { out } = await runCli(folder, ['run', '--seeds', '1', '--shard', 'auto/4', '--json'], variables);
     return (JSON.parse(out) as { baseSeed: number }).baseSeed;
   };
   const tonight = await seedOf('night-29000000', 0);
@@ -80,7 +80,7 @@ it.each([
         encoding: 'utf8',
         env: { ...process.env, ...variables },
       });
-      return typeIn(folder, words.trimEnd().split('\n').slice(2), variables);
+      return runCli(folder, words.trimEnd().split('\n').slice(2), variables);
     };
     for (const job of jobs) {
       expect(await paste(part, variablesOf(job))).toMatchObject({ code: 0 });

@@ -1,7 +1,7 @@
 /** Replays a simulator failure in containers, where the same schedule must expose the same bug in real time. */
 import { expect, test } from 'vitest';
 import type { History } from '../harness/core/model/types.ts';
-import { injectedOf, judgeElsewhere } from '../harness/run/cross-backend-replay.ts';
+import { checkReplayedFaults, injectedOf } from '../harness/run/cross-backend-replay.ts';
 import { originOf, replay } from '../harness/run/replay.ts';
 import { runScript } from '../harness/suite/shrink/seeded-script.ts';
 import { type ShrinkConfig, shrink } from '../harness/suite/shrink/shrink.ts';
@@ -26,7 +26,7 @@ async function failInSimulator() {
 async function inContainers(history: History) {
   const origin = originOf(history.header, registry);
   const { run } = await replay({ ...origin, world: 'docker', sourceWorld: 'sim', registries: registry });
-  return judgeElsewhere(run, history);
+  return checkReplayedFaults(run, history);
 }
 
 test('a flaw found in the simulator is detected in containers with the same schedule', async () => {

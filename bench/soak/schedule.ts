@@ -9,8 +9,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Engine } from '../../harness/docker/engine/engine.ts';
-import { findLeavings, sweep } from '../../harness/docker/engine/sweep.ts';
-import { leavingsOf } from '../../harness/docker/testing/leavings.ts';
+import { findRunResources, sweep } from '../../harness/docker/engine/sweep.ts';
+import { leftoversOf } from '../../harness/docker/testing/leftovers.ts';
 import { tracesOf } from '../../harness/docker/testing/traces.ts';
 
 /** The output of `controller.ts` for a completed run. */
@@ -106,15 +106,15 @@ export async function soak(engine: Engine, program: string, seed: number, kill?:
 
 /** The resources of a run that still exist in Docker or on the host. */
 export const remainsOf = async (engine: Engine, run: string | undefined): Promise<string[]> =>
-  run === undefined ? [] : [...(await leavingsOf(engine, run)), ...(await tracesOf(run))];
+  run === undefined ? [] : [...(await leftoversOf(engine, run)), ...(await tracesOf(run))];
 
 async function runOf(engine: Engine, pid: number | undefined): Promise<string | undefined> {
-  const all = await findLeavings(engine);
+  const all = await findRunResources(engine);
   return all.find(({ owner }) => owner.includes(`:${pid}:`))?.run;
 }
 
 const isDead = async (engine: Engine, run: string | undefined): Promise<boolean> =>
-  (await findLeavings(engine)).some((leaving) => leaving.run === run && leaving.state === 'dead');
+  (await findRunResources(engine)).some((leaving) => leaving.run === run && leaving.state === 'dead');
 
 function collect(stream: NodeJS.ReadableStream): () => string {
   let text = '';

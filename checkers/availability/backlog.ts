@@ -6,14 +6,14 @@
  */
 
 import type { Checker } from '../../harness/core/model/verdict.ts';
-import { type FaultFreeOptions, inCalm } from '../lib/calm.ts';
+import { type FaultFreeOptions, faultFreeChecker } from '../lib/fault-free.ts';
 
 /**
  * @param limits the maximum value of each gauge on any node, by gauge name
  * @example backlog({ queue_length: 100 }, { recoveryMs: '2s' })
  */
 export const backlog = (limits: Readonly<Record<string, number>>, options: FaultFreeOptions = {}): Checker =>
-  inCalm('backlog', options, {
+  faultFreeChecker('backlog', options, {
     anomaly: 'piles-up',
     tolerated: 0,
     samples: ({ observations }) =>
@@ -25,7 +25,7 @@ export const backlog = (limits: Readonly<Record<string, number>>, options: Fault
             {
               from: at,
               to: at,
-              trouble: value > limit ? `${gauge} was ${value} on ${node} (limit: ${limit})` : undefined,
+              problem: value > limit ? `${gauge} was ${value} on ${node} (limit: ${limit})` : undefined,
             },
           ];
         }),

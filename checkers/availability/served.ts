@@ -10,7 +10,7 @@ import { succeeded } from '../../harness/core/measure/outcomes.ts';
 import { loadOperations } from '../../harness/core/measure/phases.ts';
 import type { History, Operation } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
-import { type FaultFreeOptions, inCalm, type Sample } from '../lib/calm.ts';
+import { type FaultFreeOptions, faultFreeChecker, type Sample } from '../lib/fault-free.ts';
 
 export interface ServedOptions extends FaultFreeOptions {
   /** Maximum median latency, in ms. Default: no limit. */
@@ -35,7 +35,7 @@ export function served({
       ? `took ${formatDuration(latency)} (limit: ${formatDuration(medianMs * 1e6)})`
       : undefined;
   };
-  return inCalm(
+  return faultFreeChecker(
     'served',
     options,
     { anomaly: 'unserved', tolerated: 0, samples: (history) => samplesOf(history, failed) },
@@ -47,5 +47,5 @@ const samplesOf = (history: History, problemOf: (call: Operation) => string | un
   loadOperations(history).map((call) => {
     const { index, action, node, calledAt, returnedAt = history.endedAt } = call;
     const problem = problemOf(call);
-    return { from: calledAt, to: returnedAt, operation: index, trouble: problem && `${action} on ${node} ${problem}` };
+    return { from: calledAt, to: returnedAt, operation: index, problem: problem && `${action} on ${node} ${problem}` };
   });

@@ -2,11 +2,11 @@
 import { describe, expect, it } from 'vitest';
 import { type Draft, fail, historyOf, info, ok } from '../lib/history.fixture.ts';
 import { linearizable } from './linearizable.ts';
-import { type WeakerLevel, weaker } from './weak-consistency.ts';
+import { type WeakerLevel, weakConsistency } from './weak-consistency.ts';
 
 const verdict = (level: WeakerLevel | 'linearizable', operations: readonly Draft[], model = 'register') => {
   const history = historyOf({ operations });
-  return (level === 'linearizable' ? linearizable({ model }) : weaker({ level, model })).check(history).valid;
+  return (level === 'linearizable' ? linearizable({ model }) : weakConsistency({ level, model })).check(history).valid;
 };
 
 const by = (process: number, key?: string) => ({ process, ...(key === undefined ? {} : { key }) });
@@ -60,8 +60,8 @@ describe('a history that is not linearizable', () => {
   it('uses the given initial value', () => {
     const history = historyOf({ operations: [ok('read', null, 0, 0, 1)] });
     for (const level of ['sequential', 'regular', 'safe'] as const) {
-      expect(weaker({ level, model: 'register', initial: 0 }).check(history).valid).toBe('valid');
-      expect(weaker({ level, model: 'register', initial: 5 }).check(history).valid).toBe('invalid');
+      expect(weakConsistency({ level, model: 'register', initial: 0 }).check(history).valid).toBe('valid');
+      expect(weakConsistency({ level, model: 'register', initial: 5 }).check(history).valid).toBe('invalid');
     }
   });
 

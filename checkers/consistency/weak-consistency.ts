@@ -32,7 +32,7 @@ export interface WeakerOptions {
   readonly configurations?: number;
 }
 
-export const weaker = (options: WeakerOptions): Checker => ({
+export const weakConsistency = (options: WeakerOptions): Checker => ({
   name: options.level,
   check: (history) => (options.level === 'sequential' ? sequential(history, options) : register(history, options)),
 });

@@ -4,9 +4,9 @@ import { dirname, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { evaluate } from '../../claims/evaluate.ts';
 import { type Row, readRows } from '../../claims/rows.ts';
-import type { JudgedClaim } from '../../harness/core/model/claims.ts';
+import type { EvaluatedClaim } from '../../harness/core/model/claims.ts';
 import type { Finding } from '../../harness/core/model/finding.ts';
-import { exitCodes, HarnessError, wordsOf } from '../../harness/core/util/errors.ts';
+import { errorMessage, exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { readSuite } from '../../harness/histories/store.ts';
 import { claimLines, errorLines, tallyText } from '../../reports/claims.ts';
 import { renderClaims } from '../../reports/html/render.ts';
@@ -29,7 +29,7 @@ export async function claims(context: Context, filters: readonly string[], flags
   // Fail on an unwritable file now, rather than after the experiments.
   if (page !== undefined) write(page, '', 'a');
 
-  const results: JudgedClaim[] = [];
+  const results: EvaluatedClaim[] = [];
   for await (const claim of evaluate(rows, containerRuns)) {
     if (isFullRun && claim.chapter !== results.at(-1)?.chapter) stderr.write(`${claim.chapter}\n`);
     results.push(claim);
@@ -75,7 +75,7 @@ function write(file: string, text: string, flag: 'a' | 'w'): void {
   } catch (cause) {
     throw new HarnessError({
       code: 'bad-usage',
-      message: `Cannot write \`${file}\`: ${wordsOf(cause)}.`,
+      message: `Cannot write \`${file}\`: ${errorMessage(cause)}.`,
       hint: 'Choose another file with --output.',
       cause,
     });

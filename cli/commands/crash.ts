@@ -35,8 +35,8 @@ import { createPool, defaultWorkers, type Pool } from '../../harness/suite/worke
 import { paceText } from '../../reports/terminal.ts';
 import { plural, replayCommand, selectionOf } from '../../reports/text.ts';
 import type { Context } from '../context.ts';
-import { type Chosen, findPattern, flawNamed, openProject, type Project } from '../lookup.ts';
-import { flagsOf, overridesOf, settle } from '../options/options.ts';
+import { findPattern, flawNamed, openProject, type Project, type SelectedPattern } from '../lookup.ts';
+import { flagsOf, overridesOf, resolveSettings } from '../options/options.ts';
 import * as read from '../options/values.ts';
 import { overwrite } from '../output/screen.ts';
 
@@ -55,7 +55,7 @@ interface Flags {
 const defaultPoints = 500;
 
 interface Plan {
-  readonly chosen: Chosen;
+  readonly chosen: SelectedPattern;
   readonly flaw: Flaw;
   readonly seed: number;
   readonly overrides: Overrides;
@@ -67,7 +67,7 @@ interface Plan {
 
 export async function crash(context: Context, id: string, flags: Flags): Promise<number> {
   const project = await openProject(context.folder, flags.config, [id]);
-  const { settings } = settle({ ...flags, seed: undefined }, context.variables, { ...project.config });
+  const { settings } = resolveSettings({ ...flags, seed: undefined }, context.variables, { ...project.config });
   const chosen = findPattern(project.registry, id);
   const flaw = flawNamed(chosen, flags.flaw);
   if (!chosen.pattern.worlds.includes('sim')) {

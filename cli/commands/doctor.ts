@@ -6,7 +6,7 @@ import { exitCodes } from '../../harness/core/util/errors.ts';
 import { type Diagnosis, examineEngine } from '../../harness/docker/doctor.ts';
 import { recipesOf } from '../../harness/docker/images/images.ts';
 import type { Context } from '../context.ts';
-import { faultsKnown, faultsOfLoad } from '../faults.ts';
+import { loadFaultFindings, staticFaultFindings } from '../faults.ts';
 import { openProject } from '../lookup.ts';
 import { noSuch } from '../options/values.ts';
 import type { Registry } from '../registry.ts';
@@ -29,9 +29,9 @@ export async function doctor(context: Context, name: string | undefined, flags: 
     ok: true,
     means: `Node ${process.versions.node}, nothing else needed`,
   };
-  const containers = engine.some(({ world }) => world === 'docker') ? faultsOfLoad('docker') : [];
-  const findings = [simulator, ...engine, ...untestedAmong(registry, name), ...containers, ...faultsKnown()];
-  context.stdout.write(flags.json ? `${JSON.stringify({ findings }, null, 2)}\n` : inWords(context, findings));
+  const containers = engine.some(({ world }) => world === 'docker') ? loadFaultFindings('docker') : [];
+  const findings = [simulator, ...engine, ...untestedAmong(registry, name), ...containers, ...staticFaultFindings()];
+  context.stdout.write(flags.json ? `${JSON.stringify({ findings }, null, 2)}\n` : formatFindings(context, findings));
   return findings.every(({ ok, never }) => ok || never) ? 0 : exitCodes.missing;
 }
 
@@ -64,7 +64,7 @@ const sections: readonly (readonly [title: string, world: WorldKind | undefined]
 ];
 
 /** Exported for its test. */
-export function inWords({ stdout }: Pick<Context, 'stdout'>, findings: readonly Diagnosis[]): string {
+export function formatFindings({ stdout }: Pick<Context, 'stdout'>, findings: readonly Diagnosis[]): string {
   const chalk = new Chalk({ level: stdout.colors });
   const width = Math.max(...findings.map(({ name }) => name.length));
   const line = ({ name, ok, never, means, remedy }: Diagnosis): string[] => {

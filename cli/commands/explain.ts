@@ -10,7 +10,7 @@ import { documentationText } from '../../reports/text.ts';
 import type { Registry } from '../build-registry.ts';
 import type { Context } from '../context.ts';
 import { fullCheckerName, isBuiltIn, type Kind, ownCheckerText, readReference } from '../help/reference.ts';
-import { allPatterns, type Chosen, openProject } from '../lookup.ts';
+import { allPatterns, openProject, type SelectedPattern } from '../lookup.ts';
 import { suggestion } from '../options/values.ts';
 
 interface Style {
@@ -91,7 +91,7 @@ function selfDescription({ nemeses, workloads }: Registry, kind: Kind, name: str
     : `${workload?.about}${field('Actions', Object.keys(workload?.effects ?? {}))}${field('Model', [workload?.model])}`;
 }
 
-function patternLines(chosen: Chosen, config: string | undefined, style: Style): string[] {
+function patternLines(chosen: SelectedPattern, config: string | undefined, style: Style): string[] {
   const { target, pattern } = chosen;
   const { id, title, card, source = card?.section, worlds } = pattern;
   const { bold, dim } = style.chalk;
@@ -113,7 +113,7 @@ function patternLines(chosen: Chosen, config: string | undefined, style: Style):
 }
 
 function testLines(
-  { target, pattern }: Chosen,
+  { target, pattern }: SelectedPattern,
   flaw: Flaw,
   command: (verb: string, ...flags: readonly string[]) => string,
   { chalk, width }: Style,

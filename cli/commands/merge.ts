@@ -17,7 +17,7 @@ import { mergeShards } from '../../harness/suite/results/merge.ts';
 import { readProgress } from '../../harness/suite/results/progress.ts';
 import type { Context } from '../context.ts';
 import { openProject } from '../lookup.ts';
-import { settle } from '../options/options.ts';
+import { resolveSettings } from '../options/options.ts';
 import { createReporters, writeReportFiles } from '../output/reporting.ts';
 import { exitCodeOfSuite } from '../running/outcome.ts';
 import { openStore } from '../running/results.ts';
@@ -29,7 +29,7 @@ interface Flags {
 
 export async function merge(context: Context, folders: readonly string[], flags: Flags): Promise<number> {
   const { config } = await openProject(context.folder, flags.config, []);
-  const { settings } = settle(flags, context.variables, { ...config });
+  const { settings } = resolveSettings(flags, context.variables, { ...config });
   const named = folders.map((folder) => resolve(context.folder, folder));
   const runs = named.flatMap((folder) => runsBelow(folder));
   const shards = runs

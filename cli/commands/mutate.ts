@@ -19,7 +19,7 @@ import { plural } from '../../reports/text.ts';
 import { compositions } from '../../targets/compositions/index.ts';
 import type { Context } from '../context.ts';
 import { openProject, type Project } from '../lookup.ts';
-import { settle } from '../options/options.ts';
+import { resolveSettings } from '../options/options.ts';
 import * as read from '../options/values.ts';
 import { overwrite } from '../output/screen.ts';
 import { registryUrl } from '../registry.ts';
@@ -42,7 +42,7 @@ const defaultSeeds = 20;
 
 export async function mutate(context: Context, name: string, flags: Flags): Promise<number> {
   const project = await openProject(context.folder, flags.config);
-  const { settings } = settle({ ...flags, seed: undefined, seeds: undefined }, context.variables, {});
+  const { settings } = resolveSettings({ ...flags, seed: undefined, seeds: undefined }, context.variables, {});
   const target = targetNamed(project, name);
   const { workers = defaultWorkers() } = settings;
   const timeLimit = flags.timeLimit === undefined ? undefined : read.duration(flags.timeLimit, '--time-limit') / 1e6;

@@ -18,11 +18,11 @@ import {
   createRunId,
   createStore,
   historyName,
-  keptLogs,
+  listLogs,
   logsName,
   readHistory,
 } from '../../harness/histories/store.ts';
-import { injectedOf, judgeElsewhere } from '../../harness/run/cross-backend-replay.ts';
+import { checkReplayedFaults, injectedOf } from '../../harness/run/cross-backend-replay.ts';
 import { type Origin, originOf, replay as replayRun } from '../../harness/run/replay.ts';
 import {
   faultPlanOf,
@@ -35,8 +35,8 @@ import { displayStatus } from '../../reports/model.ts';
 import { statusLabel } from '../../reports/status.ts';
 import { cycleLines, plural, selectionFlags, selectionOf } from '../../reports/text.ts';
 import type { Context } from '../context.ts';
-import { type Chosen, findPattern, flawNamed, openProject } from '../lookup.ts';
-import { flagsOf, overridesOf, settle } from '../options/options.ts';
+import { findPattern, flawNamed, openProject, type SelectedPattern } from '../lookup.ts';
+import { flagsOf, overridesOf, resolveSettings } from '../options/options.ts';
 import * as read from '../options/values.ts';
 import { writeReportFiles } from '../output/reporting.ts';
 import type { Registry } from '../registry.ts';
@@ -56,7 +56,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   const project = await openProject(context.folder, flags.config);
   const path = resolve(context.folder, what);
   const stored = existsSync(path) ? readHistory(path).history : undefined;
-  const { settings, origins } = settle({ ...flags, seed: undefined, variant: undefined }, context.variables, {
+  const { settings, origins } = resolveSettings({ ...flags, seed: undefined, variant: undefined }, context.variables, {
     ...project.config,
   });
   const changes = overridesOf(settings);
@@ -65,7 +65,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
       ? { ...namedRun(project.registry, what, flags), world: settings.world, overrides: changes }
       : inWorld(storedRun(stored, project.registry, changes), origins.world === 'flag' ? settings.world : undefined);
   const { pattern, flaw, variant, seed, world, overrides = {} } = origin;
-  const [chosen] = onImage([{ target: origin.target, pattern }], settings.image) as [Chosen];
+  const [chosen] = onImage([{ target: origin.target, pattern }], settings.image) as [SelectedPattern];
   refuseWorld(chosen, world);
   const log = (text: string): void => context.stderr.write(`${text}\n`);
   const clusters =
@@ -85,9 +85,9 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
       signal: context.signal,
     });
     history.close();
-    const run = original === undefined ? replayed : judgeElsewhere(replayed, original);
+    const run = original === undefined ? replayed : checkReplayedFaults(replayed, original);
     const { interrupted, ...finished } = run;
-    const result = { ...finished, ...keptLogs(store.folder, file, run.history.header.nodes) };
+    const result = { ...finished, ...listLogs(store.folder, file, run.history.header.nodes) };
     // A run that came from a file can only be replayed from a file.
     const source = stored === undefined ? {} : { toldBy: resolve(store.folder, file) };
     const suite = suiteOfOne({
@@ -168,7 +168,7 @@ function inWorld(origin: Origin, requested: WorldKind | undefined): Origin {
   return { ...origin, world: requested, sourceWorld: origin.sourceWorld ?? origin.world };
 }
 
-function refuseWorld({ target, pattern }: Chosen, world: WorldKind): void {
+function refuseWorld({ target, pattern }: SelectedPattern, world: WorldKind): void {
   const worlds = pattern.worlds.filter((kind) => target.worlds.includes(kind));
   if (worlds.includes(world)) return;
   throw new HarnessError({

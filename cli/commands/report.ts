@@ -5,7 +5,7 @@ import { HarnessError } from '../../harness/core/util/errors.ts';
 import { latestRun, readSuite } from '../../harness/histories/store.ts';
 import type { Context } from '../context.ts';
 import { openProject } from '../lookup.ts';
-import { settle } from '../options/options.ts';
+import { resolveSettings } from '../options/options.ts';
 import { writeReportFiles } from '../output/reporting.ts';
 
 interface Flags {
@@ -15,7 +15,7 @@ interface Flags {
 
 export async function report(context: Context, run: string | undefined, { out, config }: Flags): Promise<number> {
   const project = await openProject(context.folder, config, []);
-  const { settings } = settle({ out }, context.variables, { ...project.config });
+  const { settings } = resolveSettings({ out }, context.variables, { ...project.config });
   const root = resolve(context.folder, settings.out);
   const folder = run === undefined ? newest(root, settings.out) : folderOf(run, root, context.folder);
   const suite = readSuite(folder);

@@ -14,8 +14,8 @@ import { createRunId } from '../../harness/histories/store.ts';
 import { commandOf } from '../../harness/process/command.ts';
 import { createProcessWorld } from '../../harness/process/world.ts';
 import { runOnce, type WorldFactory } from '../../harness/run/run.ts';
-import { seedOf, storedOverrides, variantOf } from '../../harness/run/run-config.ts';
-import { greetingsOf, ownProgram, programWorkloads } from '../../targets/programs/program.ts';
+import { seedOf, settingsOf, storedOverrides } from '../../harness/run/run-config.ts';
+import { ownProgram, programWorkloads, setupMessagesOf } from '../../targets/programs/program.ts';
 import type { Context } from '../context.ts';
 import type { Project } from '../lookup.ts';
 import { networkFor, programFlags, programScenario } from '../maelstrom/plan.ts';
@@ -126,7 +126,7 @@ async function runSeed(
       seed,
       world: 'process',
       registries: registry,
-      settings: variantOf(target, flaw, scenario, 'fixed'),
+      settings: settingsOf(target, flaw, scenario, 'fixed'),
       createWorld: (options) => createWorld({ ...options, logs }),
       sink: history.sink,
       messages: true,
@@ -172,7 +172,7 @@ function programWorlds(settings: Settings, command: ReturnType<typeof commandOf>
       ...options,
       command,
       logs,
-      greetings: (_node, all) => greetingsOf(workload, all, settings.topology),
+      setupMessages: (_node, all) => setupMessagesOf(workload, all, settings.topology),
       ...defined({ network }),
     });
 }

@@ -4,10 +4,10 @@ import { HarnessError } from '../../harness/core/util/errors.ts';
 import { isPlanned } from '../../harness/run/run-config.ts';
 import { hasImageTools, refuseUninstalled } from '../../harness/run/uninstalled.ts';
 import type { Context } from '../context.ts';
-import { type Chosen, choosePatterns, openProject, type Project } from '../lookup.ts';
+import { openProject, type Project, type SelectedPattern, selectPatterns } from '../lookup.ts';
 import { settleWithNames } from '../maelstrom/node-names.ts';
 import { asProgram } from '../maelstrom/options.ts';
-import { overridesOf, type Settings, type Settled } from '../options/options.ts';
+import { overridesOf, type ResolvedSettings, type Settings } from '../options/options.ts';
 import {
   refuseForPrograms,
   refuseGuided,
@@ -53,7 +53,7 @@ export async function run(context: Context, filters: readonly string[], flags: F
   }
   refuseProgram(settings);
   refuseRepeat(settings);
-  const chosen = choosePatterns(project.registry, filters, settings.grep).filter(
+  const chosen = selectPatterns(project.registry, filters, settings.grep).filter(
     ({ pattern }) => failed?.patterns.includes(pattern.id) !== false,
   );
   const runnable = onImage(installed(inWorld(chosen, settings.world, filters), filters, settings), settings.image);
@@ -103,19 +103,19 @@ function neededTargets(filters: readonly string[], { bin, world, resume }: Flags
 
 async function resumeRun(
   context: Context,
-  settled: Settled,
+  settled: ResolvedSettings,
   filters: readonly string[],
   run: string | true,
   project: Project,
 ): Promise<number> {
   const stopped = findStopped(context, settled, filters, run);
-  const chosen = choosePatterns(project.registry, stopped.progress.patterns, undefined);
+  const chosen = selectPatterns(project.registry, stopped.progress.patterns, undefined);
   const { result } = await runChosen(context, { settings: stopped.settings, chosen, project, filters: [], stopped });
   return exitCodeOfSuite(result, stopped.settings);
 }
 
 /** The patterns that did not pass in the last run, and the seeds that it used. */
-function lastFailed({ folder }: Context, { settings, origins }: Settled) {
+function lastFailed({ folder }: Context, { settings, origins }: ResolvedSettings) {
   const { findings, baseSeed, seeds } = lastResult(folder, settings);
   const patterns = findings
     .filter(({ skipped, status }) => skipped === undefined && status !== 'reproduced')
@@ -131,7 +131,11 @@ function lastFailed({ folder }: Context, { settings, origins }: Settled) {
  * Patterns that were named stay in the list and are reported as skipped. Without names, only those that run in this world are
  * chosen.
  */
-function inWorld(chosen: readonly Chosen[], world: Settings['world'], filters: readonly string[]): readonly Chosen[] {
+function inWorld(
+  chosen: readonly SelectedPattern[],
+  world: Settings['world'],
+  filters: readonly string[],
+): readonly SelectedPattern[] {
   const runnable = chosen.filter(
     ({ target, pattern }) => target.worlds.includes(world) && pattern.worlds.includes(world),
   );
@@ -148,7 +152,11 @@ function inWorld(chosen: readonly Chosen[], world: Settings['world'], filters: r
  * A missing dependency is an error for a target that was named, and otherwise leaves the target out. Under custom faults,
  * libraries run only if named, because they make no promises about clock skew or crashes.
  */
-function installed(chosen: readonly Chosen[], filters: readonly string[], settings: Settings): readonly Chosen[] {
+function installed(
+  chosen: readonly SelectedPattern[],
+  filters: readonly string[],
+  settings: Settings,
+): readonly SelectedPattern[] {
   if (filters.length === 0) {
     const asPlanned = isPlanned(overridesOf(settings));
     return chosen.filter(
@@ -180,7 +188,7 @@ async function holdCluster({ stderr, signal }: Context, id: string, leave: () =>
   });
 }
 
-function showConfig({ settings, origins }: Settled, { configFile }: Project, { stdout }: Context): number {
+function showConfig({ settings, origins }: ResolvedSettings, { configFile }: Project, { stdout }: Context): number {
   if (configFile !== undefined) stdout.write(`# ${configFile}\n`);
   for (const [name, value] of Object.entries(settings)) {
     const shown = value === undefined || (Array.isArray(value) && value.length === 0) ? '-' : String(value);

@@ -7,7 +7,7 @@ import { readSuite } from '../../harness/histories/store.ts';
 import { createRunServer } from '../../reports/server/server.ts';
 import type { Context } from '../context.ts';
 import { openProject } from '../lookup.ts';
-import { settle } from '../options/options.ts';
+import { resolveSettings } from '../options/options.ts';
 import * as read from '../options/values.ts';
 
 interface Flags {
@@ -23,7 +23,7 @@ const defaultPort = '4747';
 export async function serve(context: Context, { out, config, host = loopback, port }: Flags): Promise<number> {
   const number = read.wholeNumber(0, 65_535)(port ?? defaultPort, '--port');
   const project = await openProject(context.folder, config, []);
-  const { settings } = settle({ out }, context.variables, { ...project.config });
+  const { settings } = resolveSettings({ out }, context.variables, { ...project.config });
   const isPublic = ![loopback, 'localhost', '::1'].includes(host);
   const server = createRunServer({
     root: resolve(context.folder, settings.out),

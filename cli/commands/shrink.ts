@@ -22,7 +22,7 @@ import { drawnSettings, runScript } from '../../harness/suite/shrink/seeded-scri
 import { shrink as shrinkRun } from '../../harness/suite/shrink/shrink.ts';
 import type { Context } from '../context.ts';
 import { findPattern, flawNamed, openProject, type Project } from '../lookup.ts';
-import { settle } from '../options/options.ts';
+import { resolveSettings } from '../options/options.ts';
 import * as read from '../options/values.ts';
 import { writeReportFiles } from '../output/reporting.ts';
 import { overwrite } from '../output/screen.ts';
@@ -52,7 +52,7 @@ interface Original {
 export async function shrink(context: Context, what: string, flags: Flags): Promise<number> {
   const { signal, stderr } = context;
   const project = await openProject(context.folder, flags.config);
-  const { out } = settle({ out: flags.out }, context.variables, { ...project.config }).settings;
+  const { out } = resolveSettings({ out: flags.out }, context.variables, { ...project.config }).settings;
   const limitMs = read.duration(flags.limit ?? '10s', '--limit') / 1e6;
   const path = resolve(context.folder, what);
   const { config, run } = await (existsSync(path) ? fromFile(project, path) : fromPattern(project, what, flags));

@@ -26,8 +26,8 @@ import { mapStability, triggerFor, triggerOf, warmUp } from '../../harness/suite
 import { createPool, defaultWorkers } from '../../harness/suite/workers/pool.ts';
 import { durationText } from '../../reports/text.ts';
 import type { Context } from '../context.ts';
-import { type Chosen, findPattern, flawNamed, openProject, type Project } from '../lookup.ts';
-import { flagsOf, overridesOf, settle } from '../options/options.ts';
+import { findPattern, flawNamed, openProject, type Project, type SelectedPattern } from '../lookup.ts';
+import { flagsOf, overridesOf, resolveSettings } from '../options/options.ts';
 import { refuseNemeses } from '../options/validate-options.ts';
 import * as read from '../options/values.ts';
 import { writeReportFiles } from '../output/reporting.ts';
@@ -48,7 +48,7 @@ const shownWatch = 30_000_000_000;
 
 export async function stability(context: Context, what: string, flags: Flags): Promise<number> {
   const project = await openProject(context.folder, flags.config, [what]);
-  const { settings } = settle({ ...flags, seed: undefined }, context.variables, { ...project.config });
+  const { settings } = resolveSettings({ ...flags, seed: undefined }, context.variables, { ...project.config });
   refuseNemeses(settings, project);
   const { chosen, flaw } = choose(project, what, flags.flaw);
   if (!chosen.pattern.worlds.includes('sim')) {
@@ -105,7 +105,7 @@ export async function stability(context: Context, what: string, flags: Flags): P
 }
 
 /** Resolves a pattern or a target. For a target, prefers a flaw that causes a collapse under overload. */
-function choose(project: Project, what: string, name: string | undefined): { chosen: Chosen; flaw: Flaw } {
+function choose(project: Project, what: string, name: string | undefined): { chosen: SelectedPattern; flaw: Flaw } {
   const target = project.registry.targets[what];
   if (target === undefined) {
     const chosen = findPattern(project.registry, what);
@@ -128,7 +128,7 @@ function choose(project: Project, what: string, name: string | undefined): { cho
 const collapseAnomalies: readonly string[] = ['metastable-failure', 'goodput-collapse'];
 
 interface ReportOptions {
-  readonly chosen: Chosen;
+  readonly chosen: SelectedPattern;
   readonly flaw: Flaw;
   readonly variants: readonly VariantName[];
   readonly seed: number;
@@ -179,7 +179,7 @@ const glyphs: Readonly<Record<StabilityField['outcome'], string>> = { back: '✓
 
 function stabilityText(
   { stdout }: Context,
-  { pattern }: Chosen,
+  { pattern }: SelectedPattern,
   flaw: Flaw,
   seed: number,
   map: StabilityMap,

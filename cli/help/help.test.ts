@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { formats } from '../../harness/histories/formats/detect.ts';
-import { typeIn } from '../testing/type.ts';
+import { runCli } from '../testing/run-cli.ts';
 import { commandGroups } from './commands.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-help-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const type = (line: string) => typeIn(folder, line.split(' '));
+const type = (line: string) => runCli(folder, line.split(' '));
 const output = async (line: string): Promise<string> => {
   const { code, out, err } = await type(line);
   expect({ line, code, err }).toEqual({ line, code: 0, err: '' });
@@ -47,7 +47,7 @@ it('`new --compose` can be repeated', async () => {
   writeFileSync(join(project, 'a.yaml'), "services: { api: { image: api, ports: ['80'] } }");
   writeFileSync(join(project, 'b.yaml'), 'services: { db: { image: db } }');
   const words = 'new shop --compose a.yaml --compose b.yaml'.split(' ');
-  expect((await typeIn(project, words)).code).toBe(0);
+  expect((await runCli(project, words)).code).toBe(0);
   expect(readFileSync(join(project, 'pitchpole.config.ts'), 'utf8')).toContain("nodes: ['api', 'db']");
 });
 

@@ -1,6 +1,6 @@
 /** The commands that run tests, and those that show and prepare what can be run. */
 import type { Option } from 'commander';
-import { refusedOptions } from '../maelstrom/unsupported-flags.ts';
+import { unsupportedOptions } from '../maelstrom/unsupported-flags.ts';
 import { type Help, optionsOf, type SettingName, table } from '../options/options.ts';
 import { type Commands, config, json, option, repeatable, settings } from './command.ts';
 
@@ -82,7 +82,7 @@ export const testCommands: Commands = {
         .filter((name) => name !== 'bin' && !notInTest.includes(name))
         .flatMap((name) => grouped(name, hiddenInTest.includes(name), helpInTest[name])),
       // These are parsed only so that the error can name an alternative.
-      ...Object.keys(refusedOptions).map((flags) => option(flags, '').hideHelp()),
+      ...Object.keys(unsupportedOptions).map((flags) => option(flags, '').hideHelp()),
     ],
     examples: [
       'pitchpole test -w echo --bin ./echo --node-count 1 --time-limit 10',

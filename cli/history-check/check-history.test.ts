@@ -2,14 +2,14 @@
 import { describe, expect, it } from 'vitest';
 import { specimens } from '../../harness/histories/formats/testing/specimens.ts';
 import { type Registry, registryOf } from '../registry.ts';
-import { examine, mutantOf } from '../testing/fuzz.ts';
-import { type CheckOptions, judge } from './check-history.ts';
+import { checkMutant, mutantOf } from '../testing/fuzz.ts';
+import { type CheckOptions, checkHistory } from './check-history.ts';
 import { checkModel, levelNames, modelNames } from './levels.ts';
 
 const all = specimens();
 const registry = () => Promise.reject<Registry>(new Error('no pattern is named'));
 const checked = (text: string, options: CheckOptions = {}) =>
-  judge(new TextEncoder().encode(text), 'x', options, registry);
+  checkHistory(new TextEncoder().encode(text), 'x', options, registry);
 
 const edn = (...ops: readonly string[]): string => ops.map((op) => `{${op}}`).join('\n');
 const write = (process: number, value: string) => [
@@ -47,7 +47,7 @@ describe('the model is inferred from the operations', () => {
     ['edn.gz', 'cas-register'],
   ])('%s: %s', async (name, model) => {
     const bytes = all.find((specimen) => specimen.name === name)?.bytes ?? new Uint8Array();
-    const { model: found, because } = await judge(bytes, 'x', {}, registry);
+    const { model: found, because } = await checkHistory(bytes, 'x', {}, registry);
     expect(found).toBe(model);
     expect(because).not.toBe('');
   });
@@ -215,14 +215,14 @@ describe('a damaged file', () => {
 
   it('is rejected or read to its end, without a crash: a sample of bench/fuzz.ts', async () => {
     const words = new Set<string>();
-    for (let seed = 0; seed < 600; seed++) words.add((await examine(mutantOf(all, seed))).word);
+    for (let seed = 0; seed < 600; seed++) words.add((await checkMutant(mutantOf(all, seed))).word);
     expect([...words].sort()).toEqual(['invalid', 'refused', 'unknown', 'valid']);
   });
 
   it('each specimen truncated anywhere is rejected or read to its end', async () => {
     for (const { name, bytes } of all) {
       for (let size = 0; size < bytes.byteLength; size += 7) {
-        await examine({ bytes: bytes.subarray(0, size), story: `${name}, ${size} bytes` });
+        await checkMutant({ bytes: bytes.subarray(0, size), description: `${name}, ${size} bytes` });
       }
     }
   });
@@ -246,7 +246,7 @@ it('a stored run is checked at the consistency level of its run', async () => {
       '{"t":"end","at":7}\n',
     ].join('\n');
   const verdictOf = async (options: string) =>
-    (await judge(new TextEncoder().encode(lines(options)), 'x', {}, async () => registryOf({}))).verdict;
+    (await checkHistory(new TextEncoder().encode(lines(options)), 'x', {}, async () => registryOf({}))).verdict;
   expect(await verdictOf('')).toBe('invalid');
   expect(await verdictOf('"workloadOptions":{"consistency":"serializable"},')).toBe('valid');
 });

@@ -13,7 +13,7 @@ import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { Format } from '../../harness/histories/formats/detect.ts';
 import { flawsOf, scenarioOf } from '../../harness/run/run-config.ts';
-import { unserved } from '../../harness/run/vacuity.ts';
+import { servingVerdicts } from '../../harness/run/vacuity.ts';
 import type { Registry } from '../registry.ts';
 import { modelsOf } from './guess-model.ts';
 import { checkModel, type ModelResult, modelNames } from './levels.ts';
@@ -42,7 +42,7 @@ export interface CheckResult extends ModelResult {
  * @param registry Called only for pitchpole's own histories, whose patterns name their checkers.
  * @throws HarnessError (`bad-input`) with the file and line, if any part of the file is malformed.
  */
-export async function judge(
+export async function checkHistory(
   bytes: Uint8Array,
   file: string,
   given: CheckOptions,
@@ -147,5 +147,5 @@ function checkStoredRun(history: History, registry: Registry): readonly Verdict[
   const own = registry.workloads[header.workload]?.checkers(workloadOptions);
   const checkers: readonly Checker[] = own === undefined ? [linearizable()] : [...own, ...(scenario?.checkers ?? [])];
   const ownSockets = header.world !== 'process' && (target === undefined || target.system !== undefined);
-  return [...unserved(history, ownSockets, scenario), ...checkers.map((checker) => checker.check(history))];
+  return [...servingVerdicts(history, ownSockets, scenario), ...checkers.map((checker) => checker.check(history))];
 }

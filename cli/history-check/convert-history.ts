@@ -7,7 +7,7 @@ import type { Format } from '../../harness/histories/formats/detect.ts';
 import { ednLinesOf } from '../../harness/histories/formats/write-edn.ts';
 import { noSuch } from '../options/values.ts';
 import type { Registry } from '../registry.ts';
-import { judge } from './check-history.ts';
+import { checkHistory } from './check-history.ts';
 import { modelsOf } from './guess-model.ts';
 import { isJepsenFormat, originOf, type ReadOptions, readAnyFormat } from './read-history.ts';
 
@@ -41,7 +41,7 @@ export async function convertHistory(
   if (origin !== 'pitchpole' || options.key !== undefined) return { text, warnings };
   // EDN cannot represent node observations, leases or fault details, and some verdicts depend on them.
   const verdictOf = (content: Uint8Array): Promise<string> =>
-    judge(content, file, {}, registry).then(
+    checkHistory(content, file, {}, registry).then(
       ({ verdict }) => verdict,
       () => 'unreadable',
     );

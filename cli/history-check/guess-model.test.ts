@@ -1,7 +1,7 @@
 /** Tests model inference for imported histories, and that an ambiguous history is not reported as invalid. */
 import { describe, expect, it } from 'vitest';
 import type { Registry } from '../registry.ts';
-import { type CheckOptions, judge } from './check-history.ts';
+import { type CheckOptions, checkHistory } from './check-history.ts';
 
 const registry = () => Promise.reject<Registry>(new Error('no pattern is named'));
 
@@ -17,7 +17,7 @@ function checked(lines: readonly string[], options: CheckOptions = {}) {
     const op = `{:process ${process}, :f :${verb}`;
     return `${op}, :type :invoke, :value ${invoked}}\n${op}, :type :${type}, :value ${returned}}`;
   });
-  return judge(new TextEncoder().encode(text.join('\n')), 'x', options, registry);
+  return checkHistory(new TextEncoder().encode(text.join('\n')), 'x', options, registry);
 }
 
 /** One operation map per line, for interleaved operations. */
@@ -196,7 +196,7 @@ it('reads of one key among concurrent writes of others', async () => {
     ':process 2 :type :ok :f :write :value [4 9]',
     ':process 0 :type :ok :f :write :value [3 1]',
   );
-  const answer = await judge(new TextEncoder().encode(text), 'x', {}, registry);
+  const answer = await checkHistory(new TextEncoder().encode(text), 'x', {}, registry);
   expect(answer).toMatchObject({ verdict: 'valid', model: 'cas-register' });
   expect(answer.because).toContain('2 keys');
 });

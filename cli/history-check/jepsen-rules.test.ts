@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Registry } from '../registry.ts';
-import { type CheckOptions, judge } from './check-history.ts';
+import { type CheckOptions, checkHistory } from './check-history.ts';
 import { convertHistory } from './convert-history.ts';
 import { parseActionMap } from './map-actions.ts';
 
@@ -14,7 +14,7 @@ const edn = (lines: readonly string[]): string =>
   lines.map((line) => line.replace(/^(\S+) (\S+) (\S+) (.*)$/, '{:process $1 :type :$2 :f :$3 :value $4}')).join('\n');
 
 const check = (lines: readonly string[], options: CheckOptions = {}) =>
-  judge(encode(edn(lines)), 'x', options, registry);
+  checkHistory(encode(edn(lines)), 'x', options, registry);
 
 /** The names of the anomalies, or the verdict if there are none. */
 async function outcome(lines: readonly string[], options: CheckOptions = {}): Promise<string> {
@@ -110,7 +110,7 @@ describe('kafka', () => {
     const { because } = await check(parts.flat());
     for (const to of ['edn', 'jsonl'] as const) {
       const { text } = await convertHistory(encode(edn(parts.flat())), 'x', { to }, registry);
-      expect(await judge(encode(text), 'x', {}, registry)).toMatchObject({ because });
+      expect(await checkHistory(encode(text), 'x', {}, registry)).toMatchObject({ because });
     }
   });
 
@@ -364,7 +364,7 @@ it.each([
   '[\n {\n  "Client": 1,\n  "event": {"Start": "Read"}\n }\n]',
   '{"Client": 1, "type": "put", "value": 3}',
 ])("rejects another tool's records by their fields: %s", async (text) => {
-  await expect(judge(encode(text), 'x', {}, registry)).rejects.toThrow(
+  await expect(checkHistory(encode(text), 'x', {}, registry)).rejects.toThrow(
     /records with the fields Client, .* not a supported/,
   );
 });
@@ -373,5 +373,7 @@ it.each([
   ['EDN', (values: string) => `{:process 0 :type :invoke :f :write :value [${values}1]}`],
   ['JSON', (values: string) => `{"process": 0, "type": "invoke", "f": "write", "value": [${values}1]}`],
 ])('rejects an operation with a huge vector in %s', async (_, textOf) => {
-  await expect(judge(encode(textOf('1,'.repeat(10_000_001))), 'x', {}, registry)).rejects.toThrow('10,000,000 values');
+  await expect(checkHistory(encode(textOf('1,'.repeat(10_000_001))), 'x', {}, registry)).rejects.toThrow(
+    '10,000,000 values',
+  );
 });

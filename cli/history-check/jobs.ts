@@ -1,6 +1,6 @@
 /** The memory-intensive part of `check` and `convert`. Inputs and results are plain data, so a job can run in a child process. */
 import type { Registry } from '../registry.ts';
-import { type CheckOptions, judge } from './check-history.ts';
+import { type CheckOptions, checkHistory } from './check-history.ts';
 import { type ConvertOptions, convertHistory } from './convert-history.ts';
 
 interface Input {
@@ -22,7 +22,9 @@ export interface ConvertJob extends Input {
 }
 
 export type Job = CheckJob | ConvertJob;
-export type ResultOf<J extends Job> = Awaited<ReturnType<J extends CheckJob ? typeof judge : typeof convertHistory>>;
+export type ResultOf<J extends Job> = Awaited<
+  ReturnType<J extends CheckJob ? typeof checkHistory : typeof convertHistory>
+>;
 
 export const openRegistry = async (folder: string, config?: string): Promise<Registry> =>
   (await (await import('../lookup.ts')).openProject(folder, config)).registry;
@@ -31,7 +33,7 @@ export function runJob<J extends Job>(given: J, registry = () => openRegistry(gi
   const job: Job = given;
   const result =
     job.kind === 'check'
-      ? judge(job.bytes, job.file, job.options, registry)
+      ? checkHistory(job.bytes, job.file, job.options, registry)
       : convertHistory(job.bytes, job.file, job.options, registry);
   return result as Promise<ResultOf<J>>;
 }

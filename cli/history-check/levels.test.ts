@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { admits, levels as bruteLevels } from '../../checkers/elle/src/testing/brute-force.ts';
 import { type Simulation, simulateLists, simulateRegisters } from '../../checkers/elle/src/testing/database.ts';
 import { allows } from '../../checkers/elle/src/testing/definitions.ts';
-import { allowsLists, isRestless } from '../../checkers/elle/src/testing/lists.ts';
+import { allowsLists, readsPastOwnAppend } from '../../checkers/elle/src/testing/lists.ts';
 import { oracle } from '../../checkers/elle/src/testing/weak-oracle.ts';
 import { type Draft, fail, historyOf, info, ok } from '../../checkers/lib/history.fixture.ts';
 import { registersOf } from '../../checkers/transactions/transactions.ts';
@@ -278,7 +278,7 @@ describe('histories of a simulated database', () => {
     'to lists: %s',
     (level) =>
       compare(level, 6, simulateLists, (history) =>
-        history.some(isRestless) ? undefined : allowsLists(level, history),
+        history.some(readsPastOwnAppend) ? undefined : allowsLists(level, history),
       ),
     patience,
   );

@@ -8,7 +8,7 @@
 
 import { modelNames as elleModels, forbidden, isModel } from 'pitchpole/elle-ts';
 import { linearizable } from '../../checkers/consistency/linearizable.ts';
-import { type WeakerLevel, weaker, weakerLevels } from '../../checkers/consistency/weak-consistency.ts';
+import { type WeakerLevel, weakConsistency, weakerLevels } from '../../checkers/consistency/weak-consistency.ts';
 import { jepsenWorkloads, type WorkloadCheck } from '../../checkers/models/jepsen-workloads.ts';
 import { models } from '../../checkers/models/models.ts';
 import { transactional } from '../../checkers/transactions/transactional.ts';
@@ -156,7 +156,7 @@ function checkObject(
   const checkerFor = (name: string, configurations?: number): Checker =>
     name === 'linearizable'
       ? linearizable({ model, ...start, certificate })
-      : weaker({ model, level: name as WeakerLevel, ...start, ...defined({ configurations }) });
+      : weakConsistency({ model, level: name as WeakerLevel, ...start, ...defined({ configurations }) });
   const verdict = checkerFor(level).check(history);
   if (verdict.valid === 'valid') return resultOf(verdict, [level]);
   if (verdict.valid === 'unknown' || consistency !== undefined) return resultOf(verdict);

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { typeIn } from '../testing/type.ts';
+import { runCli } from '../testing/run-cli.ts';
 import { settleWithNames } from './node-names.ts';
 
 const world = 'process';
@@ -47,7 +47,7 @@ it('gives the names to the program, its logs and the rerun command', { timeout: 
   });`;
   writeFileSync(join(folder, 'node.cjs'), program);
   const flags = '-w unique-ids --nodes west,east.1 --concurrency 2n --time-limit 1 --out runs'.split(' ');
-  const { code, out } = await typeIn(folder, ['test', '--bin', `${process.execPath} node.cjs`, ...flags]);
+  const { code, out } = await runCli(folder, ['test', '--bin', `${process.execPath} node.cjs`, ...flags]);
   expect(out).toContain('--nodes west,east.1 ');
   expect(out).toContain('--concurrency 4');
   expect(code).toBe(1);

@@ -3,13 +3,13 @@
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { isClient } from '../../harness/process/message.ts';
 import { serviceNames } from '../../harness/process/services.ts';
-import { type Settled, settle } from '../options/options.ts';
+import { type ResolvedSettings, resolveSettings } from '../options/options.ts';
 import { maxNodes } from '../options/values.ts';
 
 /** Like `settle`. If a program's nodes are listed by name, `settings.nodes` is their number. */
 export function settleWithNames(
-  ...[flags, variables, config]: Parameters<typeof settle>
-): Settled & { readonly nodeNames?: readonly string[] } {
+  ...[flags, variables, config]: Parameters<typeof resolveSettings>
+): ResolvedSettings & { readonly nodeNames?: readonly string[] } {
   const sources = [
     { origin: 'flag', label: '--nodes', value: flags.nodes },
     // `--node-count` overrides the sources below, and takes only a number.
@@ -19,9 +19,9 @@ export function settleWithNames(
   ] as const;
   const source = sources.find(({ value }) => value !== undefined);
   const text = String(source?.value);
-  if (source === undefined || !/^[a-z]|,/i.test(text)) return settle(flags, variables, config);
-  const { settings, origins } = settle({ ...flags, nodes: '1' }, variables, config);
-  if (settings.world !== 'process') return settle(flags, variables, config);
+  if (source === undefined || !/^[a-z]|,/i.test(text)) return resolveSettings(flags, variables, config);
+  const { settings, origins } = resolveSettings({ ...flags, nodes: '1' }, variables, config);
+  if (settings.world !== 'process') return resolveSettings(flags, variables, config);
   const nodeNames = parseNames(text, source.label);
   return {
     settings: { ...settings, nodes: nodeNames.length },

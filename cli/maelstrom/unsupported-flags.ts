@@ -5,7 +5,7 @@ import { HarnessError } from '../../harness/core/util/errors.ts';
 const noMachines = 'Remove it: nodes run as local processes.';
 const recorded = 'Remove it: the history records every message between servers. Use --out to choose its folder.';
 
-export const refusedOptions: Readonly<Record<string, string>> = {
+export const unsupportedOptions: Readonly<Record<string, string>> = {
   '--log-net-send': recorded,
   '--log-net-recv': recorded,
   '-n, --node <name>': 'Use --node-count to set the number of nodes.',
@@ -21,7 +21,7 @@ export const refusedOptions: Readonly<Record<string, string>> = {
 
 /** @throws HarnessError for the first unsupported option that was given */
 export function refuseMaelstromOnly(given: Readonly<Record<string, unknown>>): void {
-  for (const [flags, hint] of Object.entries(refusedOptions)) {
+  for (const [flags, hint] of Object.entries(unsupportedOptions)) {
     const { long, negate } = new Option(flags);
     const value = given[new Option(flags).attributeName()];
     // Commander sets `ssh` to true if `--no-ssh` is absent.

@@ -7,7 +7,7 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ConfigInput } from '../../api/config.ts';
 import { entryPoints } from '../../harness/core/util/entry-points.ts';
-import { HarnessError, wordsOf } from '../../harness/core/util/errors.ts';
+import { errorMessage, HarnessError } from '../../harness/core/util/errors.ts';
 import { applyOfflineKey } from './offline.ts';
 import type { Row } from './row.ts';
 import { table } from './table.ts';
@@ -39,7 +39,7 @@ export async function loadConfig(file: string): Promise<ConfigInput> {
   } catch (cause) {
     throw new HarnessError({
       code: 'bad-usage',
-      message: `The config file \`${file}\` cannot be loaded (${wordsOf(cause).split('\n')[0]}).`,
+      message: `The config file \`${file}\` cannot be loaded (${errorMessage(cause).split('\n')[0]}).`,
       hint: cause instanceof HarnessError ? cause.hint : 'Correct the file, or choose another one with --config.',
       cause,
     });

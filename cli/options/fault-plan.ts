@@ -13,20 +13,20 @@ import { mapSpans, parseShare, resolveFaultPlan, type SpanInput } from '../../ha
 import type { FaultPlan, Span } from '../../harness/core/model/target.ts';
 import type { Nanos } from '../../harness/core/model/types.ts';
 import { type Duration, parseDuration } from '../../harness/core/util/duration.ts';
-import { HarnessError, wordsOf } from '../../harness/core/util/errors.ts';
-import { decoded } from '../../harness/histories/formats/decode.ts';
+import { errorMessage, HarnessError } from '../../harness/core/util/errors.ts';
+import { decodeText } from '../../harness/histories/formats/decode.ts';
 import { presetNames, presets } from '../../nemeses/presets.ts';
 import { suggestion } from './values.ts';
 
 /** @throws HarnessError that names the invalid part. */
 export function readFaultPlan(text: string, name: string): readonly FaultPlan[] {
   if (Object.hasOwn(presets, text)) return presets[text as keyof typeof presets];
-  const source = /^\s*[[{]/.test(text) ? text.trim() : decoded(readFile(text, name), text);
+  const source = /^\s*[[{]/.test(text) ? text.trim() : decodeText(readFile(text, name), text);
   let value: unknown;
   try {
     value = JSON.parse(source);
   } catch (cause) {
-    throw invalidPlan(`${name} is not JSON: ${wordsOf(cause).replace(/\s+/g, ' ')}.`);
+    throw invalidPlan(`${name} is not JSON: ${errorMessage(cause).replace(/\s+/g, ' ')}.`);
   }
   const parsed = z.array(planSchema).safeParse(Array.isArray(value) ? value : [value]);
   if (parsed.success) return parsed.data.map(resolveFaultPlan);

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { type MockEngine, mockEngine } from '../../harness/docker/testing/mock-engine.ts';
-import { typeIn } from '../testing/type.ts';
+import { runCli } from '../testing/run-cli.ts';
 
 let engine: MockEngine;
 beforeEach(async () => {
@@ -44,7 +44,7 @@ const writeConfig = (keys = '') =>
     join(engine.folder, 'pitchpole.config.ts'),
     `export default { builtIn: false, targets: [${target}], ${keys} };`,
   );
-const type = (line: string, variables = {}) => typeIn(engine.folder, line.split(' '), variables);
+const type = (line: string, variables = {}) => runCli(engine.folder, line.split(' '), variables);
 
 /** Runs a command that needs the image, and returns whether it tried to pull it. */
 async function pulls(line: string, variables = {}): Promise<boolean> {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import { optionOf, overridesOf, type SettingName, settle, table, variableOf } from './options.ts';
+import { optionOf, overridesOf, resolveSettings, type SettingName, table, variableOf } from './options.ts';
 
 const names = Object.keys(table) as SettingName[];
 
@@ -30,19 +30,19 @@ describe('settle', () => {
   it('takes the flag over the environment over the config file over the default, and records the origin', () => {
     const environment = { PITCHPOLE_SEEDS: '3', PITCHPOLE_WORLD: 'docker' };
     const config = { seeds: 4, world: 'sim', rate: 50 };
-    const { settings, origins } = settle({ seeds: '2' }, environment, config);
+    const { settings, origins } = resolveSettings({ seeds: '2' }, environment, config);
     expect(settings).toMatchObject({ seeds: 2, world: 'docker', rate: 50, variant: 'both' });
     expect(origins).toMatchObject({ seeds: 'flag', world: 'environment', rate: 'config', variant: 'default' });
   });
 
   it('reads times, seeds and lists', () => {
-    const { settings } = settle({ duration: '1.5s', seed: '0x5eed', reporter: ['line,json', 'html'] }, {}, {});
+    const { settings } = resolveSettings({ duration: '1.5s', seed: '0x5eed', reporter: ['line,json', 'html'] }, {}, {});
     expect(settings).toMatchObject({ duration: 1_500_000_000, seed: 0x5eed, reporter: ['line', 'json', 'html'] });
   });
 
   it("reads Maelstrom's flags, whose durations have no unit", () => {
     const spelled = { nodeCount: '25', timeLimit: '20', testCount: '3', latency: '100', concurrency: '2n' };
-    const { settings, origins } = settle({ ...spelled, consistencyModels: 'PL-1,read-committed' }, {}, {});
+    const { settings, origins } = resolveSettings({ ...spelled, consistencyModels: 'PL-1,read-committed' }, {}, {});
     expect(settings).toMatchObject({ nodes: 25, duration: 20e9, seeds: 3, latency: 100e6, concurrency: '2n' });
     expect(settings.consistency).toBe('read-uncommitted,read-committed');
     expect(origins.nodes).toBe('flag');
@@ -50,17 +50,19 @@ describe('settle', () => {
   });
 
   it("counts Maelstrom's node names", () => {
-    const counts = ['n1', 'n1,n2,n3', 'n0,n1', 'n2,n1', '4'].map((nodes) => settle({ nodes }, {}, {}).settings.nodes);
+    const counts = ['n1', 'n1,n2,n3', 'n0,n1', 'n2,n1', '4'].map(
+      (nodes) => resolveSettings({ nodes }, {}, {}).settings.nodes,
+    );
     expect(counts).toEqual([1, 3, 2, 2, 4]);
-    expect(settle({}, {}, { nodes: ['n1', 'n2'] }).settings.nodes).toBe(2);
+    expect(resolveSettings({}, {}, { nodes: ['n1', 'n2'] }).settings.nodes).toBe(2);
   });
 
   it('reads offline from the flag, the environment and the config file', () => {
     const all = [
-      settle({ offline: true }, {}, {}),
-      settle({}, { PITCHPOLE_OFFLINE: '1' }, {}),
-      settle({}, {}, { offline: true }),
-      settle({}, {}, {}),
+      resolveSettings({ offline: true }, {}, {}),
+      resolveSettings({}, { PITCHPOLE_OFFLINE: '1' }, {}),
+      resolveSettings({}, {}, { offline: true }),
+      resolveSettings({}, {}, {}),
     ];
     expect(all.map(({ settings }) => settings.offline)).toEqual([true, true, true, false]);
   });
@@ -88,15 +90,15 @@ describe('settle', () => {
     [{ grep: '(' }, '--grep does not take `(`.', 'regular expression'],
     [{ reporter: ['htlm'] }, '--reporter does not take `htlm`.', 'Did you mean `html`?'],
   ])('refuses %j with the value and the remedy', (flags, message, hint) => {
-    const error = thrownBy(() => settle(flags, {}, {}));
+    const error = thrownBy(() => resolveSettings(flags, {}, {}));
     expect(error).toMatchObject({ code: 'bad-usage', message });
     expect(error.hint).toContain(hint);
   });
 
   it('names the environment variable or config key that has the invalid value', () => {
-    expect(thrownBy(() => settle({}, { PITCHPOLE_SEEDS: 'x' }, {})).message).toContain('PITCHPOLE_SEEDS');
-    expect(thrownBy(() => settle({}, {}, { seeds: 'x' })).message).toContain('`seeds` in the config file');
-    expect(thrownBy(() => settle({}, {}, { seeds: { a: 1 } })).message).toContain('{"a":1}');
+    expect(thrownBy(() => resolveSettings({}, { PITCHPOLE_SEEDS: 'x' }, {})).message).toContain('PITCHPOLE_SEEDS');
+    expect(thrownBy(() => resolveSettings({}, {}, { seeds: 'x' })).message).toContain('`seeds` in the config file');
+    expect(thrownBy(() => resolveSettings({}, {}, { seeds: { a: 1 } })).message).toContain('{"a":1}');
   });
 });
 

@@ -52,7 +52,7 @@ export function optionOf(name: SettingName, help?: Help): Option {
     : option;
 }
 
-export interface Settled {
+export interface ResolvedSettings {
   readonly settings: Settings;
   readonly origins: Readonly<Record<SettingName, Origin>>;
 }
@@ -62,11 +62,11 @@ export interface Settled {
  *
  * @param flags commander's values, whose attribute names are the keys of the table
  */
-export function settle(
+export function resolveSettings(
   flags: Readonly<Record<string, unknown>>,
   environment: Variables,
   config: Readonly<Record<string, unknown>>,
-): Settled {
+): ResolvedSettings {
   const settings: Record<string, unknown> = {};
   const origins: Record<string, Origin> = {};
   for (const name of Object.keys(table) as SettingName[]) {

@@ -3,7 +3,7 @@
 import { nemesesOf, rulesOf } from '../../harness/core/faults/fault-plan.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { flawsOf } from '../../harness/run/run-config.ts';
-import type { Chosen, Project } from '../lookup.ts';
+import type { Project, SelectedPattern } from '../lookup.ts';
 import { programRows } from '../maelstrom/options.ts';
 import { longFlagOf, type Settings, table } from './options.ts';
 import { noSuch } from './values.ts';
@@ -76,7 +76,7 @@ export function refuseNemeses(
 }
 
 /** Refuses scenarios that name an unknown nemesis, nemesis option or workload. */
-export function refuseScenarios(chosen: readonly Chosen[], project: Project): void {
+export function refuseScenarios(chosen: readonly SelectedPattern[], project: Project): void {
   for (const { target, pattern } of chosen) {
     for (const { scenario, inDocker } of flawsOf(pattern)) {
       refuseNemeses({ faultPlan: [...scenario.faults, ...(inDocker?.faults ?? [])] }, project);
@@ -87,7 +87,7 @@ export function refuseScenarios(chosen: readonly Chosen[], project: Project): vo
 
 export function refuseWorkload(
   { workload }: { readonly workload?: string | undefined },
-  chosen: readonly Chosen[],
+  chosen: readonly SelectedPattern[],
   { registry }: Project,
 ): void {
   if (workload === undefined) return;

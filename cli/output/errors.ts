@@ -1,10 +1,10 @@
 /** Prints an error as one line: what is wrong, then what to do. PITCHPOLE_DEBUG adds the stack trace. */
 import { CommanderError } from 'commander';
-import { exitCodes, HarnessError, isDiskFull, wordsOf } from '../../harness/core/util/errors.ts';
+import { errorMessage, exitCodes, HarnessError, isDiskFull } from '../../harness/core/util/errors.ts';
 import type { Context } from '../context.ts';
 
 /** Prints the error and returns the exit code. */
-export function complain(error: unknown, { stderr, variables }: Pick<Context, 'stderr' | 'variables'>): number {
+export function reportError(error: unknown, { stderr, variables }: Pick<Context, 'stderr' | 'variables'>): number {
   // Commander also throws after printing the help or the version.
   if (error instanceof CommanderError && error.exitCode === 0) return 0;
   const { code, message, hint } = describe(error);
@@ -19,13 +19,13 @@ function describe(error: unknown): Pick<HarnessError, 'code' | 'message' | 'hint
   if (isDiskFull(error)) {
     return {
       code: 'missing',
-      message: `There is no space left on the disk: ${wordsOf(error)}.`,
+      message: `There is no space left on the disk: ${errorMessage(error)}.`,
       hint: 'Free some space, or write the results elsewhere with --out.',
     };
   }
   return {
     code: 'broken',
-    message: `Internal error: ${wordsOf(error)}.`,
+    message: `Internal error: ${errorMessage(error)}.`,
     hint: 'Run the command again with PITCHPOLE_DEBUG=1, and please report the stack trace.',
   };
 }

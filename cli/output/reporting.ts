@@ -25,7 +25,9 @@ export function createReporters(choice: Choice, { stdout, stderr, variables }: C
     ...(names.has('github') || isOnGithub(choice, variables)
       ? [createGithubReporter(stderr.write, variables.GITHUB_WORKSPACE)]
       : []),
-    ...(wantsText || !json ? [createTerminalReporter({ screen, chatter: stderr, brief: names.has('line') })] : []),
+    ...(wantsText || !json
+      ? [createTerminalReporter({ screen, progressScreen: stderr, brief: names.has('line') })]
+      : []),
   ];
 }
 

@@ -9,10 +9,10 @@ import { HarnessError } from '../../harness/core/util/errors.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
 import { displayStatus } from '../../reports/model.ts';
 import { statusLabel } from '../../reports/status.ts';
-import type { Chosen } from '../lookup.ts';
+import type { SelectedPattern } from '../lookup.ts';
 
 /** @throws HarnessError if a target does not run from an image */
-export const onImage = (chosen: readonly Chosen[], image: string | undefined): readonly Chosen[] =>
+export const onImage = (chosen: readonly SelectedPattern[], image: string | undefined): readonly SelectedPattern[] =>
   image === undefined ? chosen : chosen.map(({ target, pattern }) => ({ target: withImage(target, image), pattern }));
 
 /** For the replay commands in reports. */

@@ -10,7 +10,7 @@ import type { WorldOptions } from '../../harness/core/model/world.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { connectEngine, requireEngine } from '../../harness/docker/engine/engine.ts';
 import { removeAll } from '../../harness/docker/engine/sweep.ts';
-import { ownDiskNeeded } from '../../harness/docker/faults/capabilities.ts';
+import { dedicatedDiskFaults } from '../../harness/docker/faults/capabilities.ts';
 import { createDockerWorld } from '../../harness/docker/world.ts';
 import type { WorldFactory } from '../../harness/run/run.ts';
 import type { Project } from '../lookup.ts';
@@ -60,7 +60,7 @@ export async function openClusters(
         progress,
         keep,
         powerCuttable: schedule.some(({ nemesis }) =>
-          ownDiskNeeded.some((need) => nemeses[nemesis]?.needs.includes(need)),
+          dedicatedDiskFaults.some((need) => nemeses[nemesis]?.needs.includes(need)),
         ),
         ...(entry !== undefined && userTargets.some(({ name }) => name === options.target.name)
           ? { entry: entry.file }

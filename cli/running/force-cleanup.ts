@@ -5,7 +5,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { connectEngine, type Engine } from '../../harness/docker/engine/engine.ts';
 import { owner } from '../../harness/docker/engine/owner.ts';
-import { findLeavings, removeAll } from '../../harness/docker/engine/sweep.ts';
+import { findRunResources, removeAll } from '../../harness/docker/engine/sweep.ts';
 
 const timeoutMs = 10_000;
 
@@ -17,7 +17,7 @@ async function removeOurs(): Promise<void> {
   const engine = await reachableEngine();
   // Without a Docker engine, the run was a simulation.
   if (engine === undefined) return;
-  const ours = (await findLeavings(engine)).filter((resource) => resource.owner === owner());
+  const ours = (await findRunResources(engine)).filter((resource) => resource.owner === owner());
   await Promise.all(ours.map(({ run }) => removeAll(engine, run)));
 }
 

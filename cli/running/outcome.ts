@@ -7,13 +7,13 @@ import {
   type SuiteResult,
   worstStatus,
 } from '../../harness/core/model/finding.ts';
-import { exitCodeOfUnknown, exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
+import { exitCodes, HarnessError, inconclusiveExitCode } from '../../harness/core/util/errors.ts';
 import type { Settings } from '../options/options.ts';
 
 const failures: readonly FindingStatus[] = ['crashed', 'regressed', 'not-reproduced'];
 
 /** True unless the finding is a failure that needs attention. */
-export const asExpected = ({ status, skipped, accepted }: Finding): boolean =>
+export const isAcceptable = ({ status, skipped, accepted }: Finding): boolean =>
   skipped !== undefined || accepted !== undefined || !failures.includes(status);
 
 /** In order of precedence: interrupted, error, failure, inconclusive, pass. A suite with a missing shard does not pass. */
@@ -26,9 +26,9 @@ export function exitCodeOfSuite(
   const status = worstStatus(done.map((finding) => finding.status));
   if (status === 'crashed') return exitCodes.broken;
   if (status === 'regressed' || status === 'not-reproduced') return 1;
-  if (missing !== undefined) return exitCodeOfUnknown;
+  if (missing !== undefined) return inconclusiveExitCode;
   if (status === 'reproduced') return 0;
-  return failOn === 'unknown' || done.some(({ flaws }) => flaws.some(isMostlyInconclusive)) ? exitCodeOfUnknown : 0;
+  return failOn === 'unknown' || done.some(({ flaws }) => flaws.some(isMostlyInconclusive)) ? inconclusiveExitCode : 0;
 }
 
 /**

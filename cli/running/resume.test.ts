@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Context } from '../context.ts';
-import { settle } from '../options/options.ts';
+import { resolveSettings } from '../options/options.ts';
 import { findStopped } from './resume.ts';
 
 let folder: string;
@@ -28,7 +28,7 @@ const stop = (id: string, change = {}): void => {
 const find = (run: string | true, flags: Record<string, unknown> = {}, filters: string[] = []) =>
   findStopped(
     { folder, version: '1.0.0' } as Context,
-    settle({ out: 'runs', ...flags }, {}, { seeds: 3, rate: 9 }),
+    resolveSettings({ out: 'runs', ...flags }, {}, { seeds: 3, rate: 9 }),
     filters,
     run,
   );

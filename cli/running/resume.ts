@@ -10,7 +10,7 @@ import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { latestStopped, type Progress, readProgress } from '../../harness/suite/results/progress.ts';
 import type { Context } from '../context.ts';
-import { longFlagOf, type SettingName, type Settings, type Settled } from '../options/options.ts';
+import { longFlagOf, type ResolvedSettings, type SettingName, type Settings } from '../options/options.ts';
 
 export interface Stopped {
   readonly id: string;
@@ -36,7 +36,7 @@ const storedSettings: readonly SettingName[] = [
 /** @param run a folder, the ID of a run in the results folder, or `true` for the most recent interrupted run */
 export function findStopped(
   { folder, version }: Context,
-  { settings, origins }: Settled,
+  { settings, origins }: ResolvedSettings,
   filters: readonly string[],
   run: string | true,
 ): Stopped {

@@ -13,14 +13,14 @@ import { runSuite } from '../../harness/suite/suite.ts';
 import type { Reporter } from '../../reports/reporter.ts';
 import { createLiveFile } from '../../reports/server/live.ts';
 import type { Context } from '../context.ts';
-import { allPatterns, type Chosen, type Project } from '../lookup.ts';
+import { allPatterns, type Project, type SelectedPattern } from '../lookup.ts';
 import { pipelineOf, shardOf } from '../options/ci-options.ts';
 import { flagsOf, overridesOf, type Settings } from '../options/options.ts';
 import { createReporters, writeReportFiles } from '../output/reporting.ts';
 import { imageFlags } from './against.ts';
 import type { Clusters } from './clusters.ts';
 import { describeMachine } from './machine.ts';
-import { acceptance, asExpected } from './outcome.ts';
+import { acceptance, isAcceptable } from './outcome.ts';
 import { openStore } from './results.ts';
 import type { Stopped } from './resume.ts';
 
@@ -32,7 +32,7 @@ const quickSeeds = 8;
 
 export interface SuiteRequest {
   readonly settings: Settings;
-  readonly chosen: readonly Chosen[];
+  readonly chosen: readonly SelectedPattern[];
   readonly project: Project;
   readonly clusters?: Clusters | undefined;
   /** The pattern and target names from the command line. */
@@ -110,7 +110,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
       finding(finding) {
         const accepted = known.accept(finding);
         notify((reporter) => reporter.finding(accepted));
-        if (settings.bail && !asExpected(accepted)) stop.abort();
+        if (settings.bail && !isAcceptable(accepted)) stop.abort();
       },
     });
     const flags = changesOf(request, overrides);

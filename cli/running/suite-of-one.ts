@@ -4,7 +4,7 @@ import type { Finding, FlawFinding, RunResult, SuiteResult } from '../../harness
 import type { Flaw } from '../../harness/core/model/target.ts';
 import { isExpected } from '../../harness/core/model/target.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import { exitCodeOfUnknown } from '../../harness/core/util/errors.ts';
+import { inconclusiveExitCode } from '../../harness/core/util/errors.ts';
 import { configFlags } from '../../harness/core/util/shell.ts';
 import type { NamedFlaw } from '../../harness/run/registry.ts';
 import type { VariantName } from '../../harness/run/run-config.ts';
@@ -58,6 +58,6 @@ export function suiteOfOne(options: SingleRuns): SuiteResult {
 
 /** 0 if the buggy variant failed as expected or the fixed variant passed. */
 export function exitCodeOfRun({ valid, anomalies }: RunResult, variant: VariantName, flaw: Flaw): number {
-  if (variant === 'fixed') return { valid: 0, unknown: exitCodeOfUnknown, invalid: 1 }[valid];
+  if (variant === 'fixed') return { valid: 0, unknown: inconclusiveExitCode, invalid: 1 }[valid];
   return anomalies.some((name) => isExpected(flaw, name)) ? 0 : 1;
 }

@@ -8,7 +8,7 @@ import { HarnessError } from '../../harness/core/util/errors.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
 import { mutate } from '../../harness/histories/formats/testing/mutations.ts';
 import type { Specimen } from '../../harness/histories/formats/testing/specimens.ts';
-import { judge } from '../history-check/check-history.ts';
+import { checkHistory } from '../history-check/check-history.ts';
 import type { Registry } from '../registry.ts';
 
 export interface Outcome {
@@ -21,7 +21,7 @@ export interface Outcome {
 export interface Mutant {
   readonly bytes: Uint8Array;
   /** The seed, the specimen and the mutations, for debugging. */
-  readonly story: string;
+  readonly description: string;
 }
 
 export function mutantOf(specimens: readonly Specimen[], seed: number): Mutant {
@@ -32,23 +32,23 @@ export function mutantOf(specimens: readonly Specimen[], seed: number): Mutant {
     random,
     specimens.map((specimen) => specimen.bytes),
   );
-  return { bytes: mutated.bytes, story: `seed ${seed}: ${name}, ${mutated.names.join(', ')}` };
+  return { bytes: mutated.bytes, description: `seed ${seed}: ${name}, ${mutated.names.join(', ')}` };
 }
 
 /** Throws if the check fails with an unexpected error, or gives a verdict without reading to the end. */
-export async function examine({ bytes, story }: Mutant): Promise<Outcome> {
-  const outcome = await outcomeOf(bytes, story);
+export async function checkMutant({ bytes, description }: Mutant): Promise<Outcome> {
+  const outcome = await outcomeOf(bytes, description);
   if (outcome.word === 'refused') return outcome;
   // Jepsen's logs and history.txt may contain arbitrary text, so the line must look like a malformed operation.
   const poison = outcome.format.startsWith('jepsen-') ? '\n7\t:ok\t:read\t@\nINFO  jepsen.util - @@@\n' : '\n@@@\n';
-  const poisoned = await outcomeOf(new Uint8Array([...bytes, ...new TextEncoder().encode(poison)]), story);
-  if (poisoned.word !== 'refused') throw new Error(`${story}: ${outcome.word} without having read to the end`);
+  const poisoned = await outcomeOf(new Uint8Array([...bytes, ...new TextEncoder().encode(poison)]), description);
+  if (poisoned.word !== 'refused') throw new Error(`${description}: ${outcome.word} without having read to the end`);
   return outcome;
 }
 
 async function outcomeOf(bytes: Uint8Array, description: string): Promise<Outcome> {
   try {
-    const { verdict, format } = await judge(bytes, 'mutant', {}, emptyRegistry);
+    const { verdict, format } = await checkHistory(bytes, 'mutant', {}, emptyRegistry);
     return { word: verdict, format };
   } catch (error) {
     if (error instanceof HarnessError && (error.code === 'bad-input' || error.code === 'bad-usage')) {

@@ -14,7 +14,7 @@ import { type FaultTable, injectFrom } from '../core/faults/faults.ts';
 import { createAdministration } from '../core/faults/membership.ts';
 import type { Reply, System } from '../core/model/target.ts';
 import type { Evidence, Json, JsonObject, Nanos, NodeId } from '../core/model/types.ts';
-import { wordsOf } from '../core/util/errors.ts';
+import { errorMessage } from '../core/util/errors.ts';
 import { impossible } from './agent/protocol.ts';
 import { ports } from './entry/settings.ts';
 import { capabilitiesOf } from './faults/capabilities.ts';
@@ -39,7 +39,7 @@ async function sendControl({ control }: System, port: number | undefined, comman
   });
   const reply = control(`127.0.0.1:${port}`, command).then(
     (body): Reply => ({ kind: 'answer', body }),
-    (error: unknown): Reply => ({ kind: 'lost', reason: wordsOf(error) }),
+    (error: unknown): Reply => ({ kind: 'lost', reason: errorMessage(error) }),
   );
   return Promise.race([reply, timeout]);
 }

@@ -4,8 +4,8 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test } from 'vitest';
 import { connectEngine, partLabel, runLabel } from './engine/engine.ts';
-import { findLeavings, sweep } from './engine/sweep.ts';
-import { leavingsOf } from './testing/leavings.ts';
+import { findRunResources, sweep } from './engine/sweep.ts';
+import { leftoversOf } from './testing/leftovers.ts';
 import { createToyWorld } from './testing/toy-world.ts';
 
 const engine = connectEngine();
@@ -22,14 +22,14 @@ async function startController(): Promise<{ child: ChildProcess; run: string }> 
   controller = child;
   const [line] = (await once(createInterface({ input: child.stdout }), 'line')) as [string];
   const { run } = JSON.parse(line) as { run: string };
-  const left = await leavingsOf(engine, run);
+  const left = await leftoversOf(engine, run);
   // Four nodes and the agent; the network; four disks, as volumes and as loop devices.
   expect(left).toHaveLength(5 + 1 + 4 + 4);
   return { child, run };
 }
 
 const expectCleanedUp = async (run: string, withinMs: number): Promise<void> => {
-  await expect.poll(() => leavingsOf(engine, run), { timeout: withinMs, interval: 250 }).toEqual([]);
+  await expect.poll(() => leftoversOf(engine, run), { timeout: withinMs, interval: 250 }).toEqual([]);
 };
 
 describe('within 30 s everything of a run is healed and removed', () => {
@@ -49,21 +49,21 @@ describe('within 30 s everything of a run is healed and removed', () => {
 describe('a sweep', () => {
   test('skips a run in progress, and removes one whose controller and agent have died', async () => {
     const { child, run } = await startController();
-    expect((await findLeavings(engine)).find((resources) => resources.run === run)?.state).toBe('alive');
+    expect((await findRunResources(engine)).find((resources) => resources.run === run)?.state).toBe('alive');
     await sweep(engine);
-    expect(await leavingsOf(engine, run)).toHaveLength(14);
+    expect(await leftoversOf(engine, run)).toHaveLength(14);
 
     await killBoth(run, child);
-    expect((await findLeavings(engine)).find((resources) => resources.run === run)?.state).toBe('dead');
+    expect((await findRunResources(engine)).find((resources) => resources.run === run)?.state).toBe('dead');
     await sweep(engine);
-    expect(await leavingsOf(engine, run)).toEqual([]);
+    expect(await leftoversOf(engine, run)).toEqual([]);
   });
 
   test('can run concurrently with other sweeps', async () => {
     const { child, run } = await startController();
     await killBoth(run, child);
     await Promise.all([sweep(engine), sweep(engine), sweep(engine)]);
-    expect(await leavingsOf(engine, run)).toEqual([]);
+    expect(await leftoversOf(engine, run)).toEqual([]);
   });
 });
 
@@ -75,7 +75,7 @@ test('a world whose agent dies during cleanup still closes and leaves nothing be
   const closing = world.close();
   await agent.kill();
   await closing;
-  expect(await leavingsOf(engine, world.runId)).toEqual([]);
+  expect(await leftoversOf(engine, world.runId)).toEqual([]);
 });
 
 async function agentOf(run: string) {

@@ -4,7 +4,7 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { membershipMeans } from '../core/faults/membership.ts';
+import { membershipMethod } from '../core/faults/membership.ts';
 import type { ImageRecipe } from '../core/model/target.ts';
 import type { WorldKind } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
@@ -13,10 +13,10 @@ import { type Abilities, type Ability, type AbilityName, impossible } from './ag
 import { startAgent } from './agent-link.ts';
 import { connectEngine, type Engine, reasonOf, requireEngine } from './engine/engine.ts';
 import { noCpuController, resourcesOf } from './engine/resources.ts';
-import { findLeavings, type RunResources, sweep } from './engine/sweep.ts';
+import { findRunResources, type RunResources, sweep } from './engine/sweep.ts';
 import { engineFaults } from './faults/capabilities.ts';
 import { baseImage, targetImage } from './images/images.ts';
-import { foreignImage } from './images/pull.ts';
+import { requireExternalImage } from './images/pull.ts';
 
 export interface Diagnosis {
   readonly name: string;
@@ -82,12 +82,12 @@ export async function examineEngine(options: ExamineOptions = {}): Promise<Diagn
     const isReference = typeof image === 'string';
     await attempt(
       isReference ? 'image' : `image of ${image.name}`,
-      () => (isReference ? foreignImage(image, imageOptions) : targetImage(image, imageOptions)),
+      () => (isReference ? requireExternalImage(image, imageOptions) : targetImage(image, imageOptions)),
       (reference) => reference,
     );
   }
   if (base !== undefined) findings.push(...(await examineAgent(engine, base)));
-  findings.push(...leftovers(clean ? await sweep(engine) : await findLeavings(engine), clean));
+  findings.push(...leftovers(clean ? await sweep(engine) : await findRunResources(engine), clean));
   return findings;
 }
 
@@ -156,7 +156,7 @@ async function examineAgent(engine: Engine, image: string): Promise<Diagnosis[]>
           means: 'a request to a mechanism’s node, which simulates a slow or failing dependency',
           world: 'docker',
         },
-        { name: 'membership', ok: true, means: membershipMeans, world: 'docker' },
+        { name: 'membership', ok: true, means: membershipMethod, world: 'docker' },
       ];
     } finally {
       await agent.finish();

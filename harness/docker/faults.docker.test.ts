@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import type { Evidence } from '../core/model/types.ts';
 import { connectEngine } from './engine/engine.ts';
-import { leavingsOf } from './testing/leavings.ts';
+import { leftoversOf } from './testing/leftovers.ts';
 import { createToyWorld, type ToyWorld } from './testing/toy-world.ts';
 
 const engine = connectEngine();
@@ -12,7 +12,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await world.close();
-  expect(await leavingsOf(engine, world.runId)).toEqual([]);
+  expect(await leftoversOf(engine, world.runId)).toEqual([]);
 });
 
 /** After each test, every node must respond and receive messages from its peers. */

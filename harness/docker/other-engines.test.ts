@@ -10,7 +10,7 @@ import { limitsOf, resourcesOf } from './engine/resources.ts';
 import { capabilitiesOf } from './faults/capabilities.ts';
 import type { ClusterParts } from './faults/injector.ts';
 import { ownerFlags } from './images/archive.ts';
-import { foreignImage } from './images/pull.ts';
+import { requireExternalImage } from './images/pull.ts';
 import { disksOf } from './nodes/start-up.ts';
 import { type MockEngine, mockEngine } from './testing/mock-engine.ts';
 
@@ -60,10 +60,10 @@ test('offline, a missing image is an error and nothing is pulled', async () => {
     '/images/create': [200, {}],
     '/images/local/json': [200, { Architecture: 'amd64' }],
   });
-  await expect(foreignImage('redis', { engine, offline: true })).rejects.toMatchObject({ code: 'missing' });
+  await expect(requireExternalImage('redis', { engine, offline: true })).rejects.toMatchObject({ code: 'missing' });
   vi.stubEnv('PITCHPOLE_OFFLINE', '1');
-  await expect(foreignImage('redis', { engine })).rejects.toThrow('offline');
-  expect(await foreignImage('local', { engine }, { pull: 'always' })).toBe('local');
+  await expect(requireExternalImage('redis', { engine })).rejects.toThrow('offline');
+  expect(await requireExternalImage('local', { engine }, { pull: 'always' })).toBe('local');
   expect(pulls()).toEqual([]);
 });
 
@@ -73,10 +73,10 @@ test('the pull policy and the platform decide whether an image is pulled', async
     '/images/create': [200, {}],
     '/images/local/json': [200, { Architecture: 'amd64' }],
   });
-  await foreignImage('local', { engine }, { platform: 'linux/x86_64' });
-  await expect(foreignImage('redis', { engine }, { pull: 'never' })).rejects.toThrow('pull policy');
+  await requireExternalImage('local', { engine }, { platform: 'linux/x86_64' });
+  await expect(requireExternalImage('redis', { engine }, { pull: 'never' })).rejects.toThrow('pull policy');
   expect(pulls()).toEqual([]);
-  await foreignImage('local', { engine }, { pull: 'always' });
-  await foreignImage('local', { engine }, { platform: 'linux/arm64' });
+  await requireExternalImage('local', { engine }, { pull: 'always' });
+  await requireExternalImage('local', { engine }, { platform: 'linux/arm64' });
   expect(pulls()).toEqual([expect.any(String), expect.stringContaining('arm64')]);
 });

@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { connectEngine, engineSocket } from './engine/engine.ts';
 import { baseImage } from './images/images.ts';
-import { leavingsOf } from './testing/leavings.ts';
+import { leftoversOf } from './testing/leftovers.ts';
 
 const program = fileURLToPath(new URL('./testing/short-run.ts', import.meta.url));
 const unprivilegedId = 65534;
@@ -46,7 +46,7 @@ test.skipIf(process.getuid?.() !== 0)(
       expect(injected, name).toMatchObject({ took: true });
       expect(healed, name).toMatchObject({ took: true });
     }
-    expect(await leavingsOf(engine, run)).toEqual([]);
+    expect(await leftoversOf(engine, run)).toEqual([]);
     // The clock fault affected one process, not the host.
     expect(Math.abs(wallAgainstMonotonic() - before)).toBeLessThan(5000);
   },

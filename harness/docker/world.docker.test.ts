@@ -7,7 +7,7 @@ import { owner } from './engine/owner.ts';
 import { removeAll } from './engine/sweep.ts';
 import { ports } from './entry/settings.ts';
 import { baseImage } from './images/images.ts';
-import { leavingsOf } from './testing/leavings.ts';
+import { leftoversOf } from './testing/leftovers.ts';
 import { toy } from './testing/toy.ts';
 import { createToyWorld, type ToyWorld } from './testing/toy-world.ts';
 import { createDockerWorld } from './world.ts';
@@ -21,7 +21,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await world.close();
   await world.close();
-  expect(await leavingsOf(engine, world.runId)).toEqual([]);
+  expect(await leftoversOf(engine, world.runId)).toEqual([]);
 });
 
 describe('a node in a container', () => {
@@ -111,11 +111,11 @@ test('a kept cluster stays up after its run until it is removed', async () => {
   const kept = await createToyWorld(1, { keep: true, powerCuttable: true });
   await kept.close();
   // The node, its network, its disk (a volume and a loop device), and the agent's journal.
-  expect(await leavingsOf(engine, kept.runId)).toHaveLength(5);
+  expect(await leftoversOf(engine, kept.runId)).toHaveLength(5);
   const answer = await fetch(`http://${kept.connection(0, 'n1').address('n1')}/inspect`);
   expect(await answer.json()).toMatchObject({ state: { self: 'n1' } });
   await removeAll(engine, kept.runId);
-  expect(await leavingsOf(engine, kept.runId)).toEqual([]);
+  expect(await leftoversOf(engine, kept.runId)).toEqual([]);
 });
 
 test('a node that fails to start is reported with its last output and cleaned up', async () => {

@@ -19,7 +19,7 @@ const run = async (sink?: (line: string) => void, seed = 3) =>
   runOnce({
     target: notebook,
     scenario: { ...scenario, duration: 1_500_000_000 },
-    variant: { sync: true },
+    settings: { sync: true },
     seed,
     world: 'sim',
     registries: { workloads, nemeses },

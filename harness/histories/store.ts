@@ -156,7 +156,7 @@ export const historyName = ({ id }: FailurePattern, { name }: Flaw, what: string
 export const logsName = (history: string): string => history.replace(/\.jsonl$/, '');
 
 /** Lists the log files of a history's run, nodes first and then helpers. A process without output has no file. */
-export function keptLogs(folder: string, history: string, nodes: readonly NodeId[]): Pick<RunResult, 'logs'> {
+export function listLogs(folder: string, history: string, nodes: readonly NodeId[]): Pick<RunResult, 'logs'> {
   const [begin, end] = [`${logsName(history)}.`, '.log'];
   const found = readdirSync(folder).filter((file) => file.startsWith(begin) && file.endsWith(end));
   const ids = found.map((file) => file.slice(begin.length, -end.length)).sort();

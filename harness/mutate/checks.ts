@@ -11,8 +11,8 @@ import type { Detection } from '../core/model/mutants.ts';
 import { type History, stallNote } from '../core/model/types.ts';
 import type { Checker, Verdict } from '../core/model/verdict.ts';
 import { defined } from '../core/util/defined.ts';
-import { messageOf } from '../core/util/errors.ts';
-import type { FullRunResult, RunOptions } from '../run/run.ts';
+import { messageWithHint } from '../core/util/errors.ts';
+import type { FullRunResult, RunConfig } from '../run/run.ts';
 
 export interface Failure {
   readonly detectedBy: Extract<Detection, 'client-checker' | 'white-box' | 'crash'>;
@@ -21,7 +21,7 @@ export interface Failure {
 
 export interface Checks {
   /** The options to run with. */
-  readonly options: RunOptions;
+  readonly options: RunConfig;
   /** The first exception from a checker, rule or invariant. */
   error(): string | undefined;
   /** The anomalies that a passing run appears to have once internal state is removed. They say nothing about clients. */
@@ -30,7 +30,7 @@ export interface Checks {
   failureOf(result: FullRunResult, artifacts: readonly string[]): Failure;
 }
 
-export function observeChecks(options: RunOptions): Checks {
+export function observeChecks(options: RunConfig): Checks {
   const { target, scenario, registries } = options;
   const { rules } = scenario;
   const checkerOf = new Map<Verdict, Checker>();
@@ -40,7 +40,7 @@ export function observeChecks(options: RunOptions): Checks {
     try {
       return check();
     } catch (thrown) {
-      error ??= `${name} threw: ${messageOf(thrown)}`;
+      error ??= `${name} threw: ${messageWithHint(thrown)}`;
       throw thrown;
     }
   };

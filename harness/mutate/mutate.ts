@@ -16,11 +16,11 @@ import {
   type MutationResult,
 } from '../core/model/mutants.ts';
 import type { Target } from '../core/model/target.ts';
-import { HarnessError, messageOf } from '../core/util/errors.ts';
+import { HarnessError, messageWithHint } from '../core/util/errors.ts';
 import { seedText } from '../core/util/random.ts';
 import type { NamedFlaw } from '../run/registry.ts';
 import { flawsOf, seedOf } from '../run/run-config.ts';
-import { isSame, type Test, testOf } from '../suite/repeats.ts';
+import { isSameTest, type Test, testOf } from '../suite/repeats.ts';
 import { bundle, type Entry } from './build.ts';
 import { type BuildName, instrument, type MarkedMutant } from './instrument.ts';
 import { createMutantPool, type MutantPool, StuckError } from './pool.ts';
@@ -122,7 +122,7 @@ function scenariosOf(target: Target): NamedFlaw[] {
     .flatMap((pattern) => flawsOf(pattern).map((flaw) => ({ target, pattern, flaw })))
     .filter((candidate) => {
       const test = testOf(candidate, 'sim', {});
-      if (tests.some((other) => isSame(other, test))) return false;
+      if (tests.some((other) => isSameTest(other, test))) return false;
       tests.push(test);
       return true;
     });
@@ -218,7 +218,7 @@ async function attempt(pool: MutantPool, mutant: Attempted, runs: Reached<Marked
   } catch (error) {
     if (error instanceof StuckError)
       return { status: 'timed-out', detectedBy: 'hang', because: error.message, runs: 1, differed: 1 };
-    return { status: 'error', because: `the worker thread failed: ${messageOf(error)}`, runs: 0, differed: 0 };
+    return { status: 'error', because: `the worker thread failed: ${messageWithHint(error)}`, runs: 0, differed: 0 };
   }
 }
 

@@ -4,15 +4,15 @@
  * The target's modules are reused between mutants, because JIT-compiled code is several times faster. They are evaluated
  * again for a mutant in load-time code, and after a mutant that left state behind in module variables.
  */
-import type { Config } from '../config.ts';
+import type { Definitions } from '../config.ts';
 import type { MutantRun } from '../core/model/mutants.ts';
 import type { Node } from '../core/model/node.ts';
 import type { Target } from '../core/model/target.ts';
 import { defined } from '../core/util/defined.ts';
-import { messageOf } from '../core/util/errors.ts';
+import { messageWithHint } from '../core/util/errors.ts';
 import { findFlaw, type Registry } from '../run/registry.ts';
 import { type FullRunResult, runOnce } from '../run/run.ts';
-import { circumstancesOf } from '../run/run-config.ts';
+import { runConfigOf } from '../run/run-config.ts';
 import { isInNode } from '../sim/guard.ts';
 import { createSimWorld, type SimWorld, TooManyEvents } from '../sim/world.ts';
 import { type Checks, observeChecks } from './checks.ts';
@@ -59,8 +59,8 @@ export interface RunnerOptions {
   readonly target: string;
   readonly mutants: MutantSwitch;
   /** Evaluates a fresh copy of a build. */
-  evaluate(build: BuildName): Promise<Config>;
-  registryOf(config: Config): Registry;
+  evaluate(build: BuildName): Promise<Definitions>;
+  registryOf(config: Definitions): Registry;
 }
 
 /** A run with a mutant counts as endless if it has this many times the events of the original run. */
@@ -78,7 +78,7 @@ export function createRunner({ target, mutants, evaluate, registryOf }: RunnerOp
     if (named === undefined) throw new Error(`there is no flaw ${flaw} of ${pattern}`);
     // A signal has no effect on the verdict.
     const { signal: _, ...withoutSignal } = named.flaw;
-    const config = circumstancesOf({ ...named, flaw: withoutSignal }, 'fixed', 'sim');
+    const config = runConfigOf({ ...named, flaw: withoutSignal }, 'fixed', 'sim');
     return observeChecks({ ...config, seed, registries: registry, stopEarly: false });
   };
 
@@ -186,7 +186,7 @@ async function run({ options }: Checks, mostEvents: number) {
 /** `pitchpole run` would report the aborted run, so it counts as a detection. */
 const abortedTrial = (error: unknown): Trial => ({
   result: error instanceof TooManyEvents ? 'hang' : 'aborted',
-  because: `the run aborted: ${messageOf(error)}`,
+  because: `the run aborted: ${messageWithHint(error)}`,
   differs: true,
 });
 

@@ -1,8 +1,8 @@
 /** The entry point of a mutation worker thread. It owns a mutant switch and executes one task at a time. */
 import { parentPort, workerData } from 'node:worker_threads';
-import type { Config } from '../config.ts';
+import type { Definitions } from '../config.ts';
 import type { MutantRun } from '../core/model/mutants.ts';
-import { messageOf } from '../core/util/errors.ts';
+import { messageWithHint } from '../core/util/errors.ts';
 import type { Registry } from '../run/registry.ts';
 import type { BuildName } from './instrument.ts';
 import { type Attempted, type Coverage, createRunner } from './runner.ts';
@@ -36,14 +36,14 @@ export type WorkerMessage =
 const { target, builds, registry } = workerData as MutantWorkerData;
 const mutants = createSwitch();
 (globalThis as Record<symbol, unknown>)[Symbol.for(switchName)] = mutants;
-const loading = import(registry) as Promise<{ registryOf(config: Config): Registry }>;
+const loading = import(registry) as Promise<{ registryOf(config: Definitions): Registry }>;
 let evaluated = 0;
 const runner = loading.then(({ registryOf }) =>
   createRunner({
     target,
     mutants,
     registryOf,
-    evaluate: async (build) => ((await import(`${builds[build]}?${evaluated++}`)) as { default: Config }).default,
+    evaluate: async (build) => ((await import(`${builds[build]}?${evaluated++}`)) as { default: Definitions }).default,
   }),
 );
 
@@ -54,7 +54,7 @@ parentPort?.on('message', (task: MutantTask) => {
     .then((ready) => perform(ready, task))
     .then(
       (answer) => post({ answer }),
-      (error: unknown) => post({ error: messageOf(error) }),
+      (error: unknown) => post({ error: messageWithHint(error) }),
     );
 });
 

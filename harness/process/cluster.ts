@@ -8,8 +8,8 @@ import { type FaultTable, injectFrom } from '../core/faults/faults.ts';
 import type { Evidence, Nanos, NodeId } from '../core/model/types.ts';
 import { assert } from '../core/util/errors.ts';
 import { diskFaultKinds } from '../sim/disk/disk-faults.ts';
-import { type Injector, together } from '../sim/injector.ts';
-import { networkFaults, type Wired } from '../sim/network/network-faults.ts';
+import { combineEvidence, type Injector } from '../sim/injector.ts';
+import { type NetworkNode, networkFaults } from '../sim/network/network-faults.ts';
 import { type Machine, stateOf } from './machine.ts';
 import type { Router } from './router.ts';
 import { serviceNames } from './services.ts';
@@ -56,7 +56,7 @@ export function createCluster({ roles, machines, router, now, sleep, leader, onC
   ): Promise<ActiveFault> => {
     const targets = hostsOf(ids);
     const each = async (action: (machine: Machine) => Work): Promise<Evidence> =>
-      together(
+      combineEvidence(
         await Promise.all(
           targets.map(async (machine) => {
             const evidence = await action(machine);
@@ -72,8 +72,8 @@ export function createCluster({ roles, machines, router, now, sleep, leader, onC
   const injector: Injector<Machine> = {
     hostOf,
     hostsOf,
-    injure: (_what, apply, heal) => injectOne(apply, heal),
-    injureEach: (_what, ids, apply, heal) => injectEach(ids, apply, heal),
+    activate: (_what, apply, heal) => injectOne(apply, heal),
+    activateEach: (_what, ids, apply, heal) => injectEach(ids, apply, heal),
   };
 
   const terminate =
@@ -87,8 +87,11 @@ export function createCluster({ roles, machines, router, now, sleep, leader, onC
         },
         (machine) => machine.release(),
       );
-  const { injure } = injector;
-  const serviceFaults = networkFaults({ ...endpointsOf(machines), injure, injureEach: unsupported }, router.services);
+  const { activate } = injector;
+  const serviceFaults = networkFaults(
+    { ...endpointsOf(machines), activate, activateEach: unsupported },
+    router.services,
+  );
   const table: FaultTable = {
     ...networkFaults(injector, router.network),
     kill: terminate('SIGKILL'),
@@ -112,14 +115,14 @@ export function createCluster({ roles, machines, router, now, sleep, leader, onC
         },
       ),
   };
-  const inject = injectFrom(table, lacking);
+  const inject = injectFrom(table, unsupportedCapabilities);
 
   return {
     world: 'process',
     nodes,
     roles,
-    can: means,
-    cannot: lacking,
+    can: capabilities,
+    cannot: unsupportedCapabilities,
     now,
     sleep,
     async inspect(node) {
@@ -133,7 +136,7 @@ export function createCluster({ roles, machines, router, now, sleep, leader, onC
     },
     inject,
     ...methodsOf(inject),
-    services: { names: serviceNames, inject: injectFrom(serviceFaults, lacking) },
+    services: { names: serviceNames, inject: injectFrom(serviceFaults, unsupportedCapabilities) },
     hub: leader,
     // No fault in this world makes a process exit on its own, so there is never one to restart.
     restart: async () => undefined,
@@ -147,8 +150,8 @@ const unsupported = async (): Promise<never> => {
 };
 
 /** Looks up nodes and services as endpoints of the network between them. */
-function endpointsOf(machines: ReadonlyMap<NodeId, Machine>): Pick<Injector<Wired>, 'hostOf' | 'hostsOf'> {
-  const hostOf = (id: string): Wired =>
+function endpointsOf(machines: ReadonlyMap<NodeId, Machine>): Pick<Injector<NetworkNode>, 'hostOf' | 'hostsOf'> {
+  const hostOf = (id: string): NetworkNode =>
     machines.get(id) ?? { id, index: machines.size + serviceNames.indexOf(id), resetClients: () => 0 };
   return { hostOf, hostsOf: (ids) => [...new Set(ids)].map(hostOf) };
 }
@@ -171,7 +174,7 @@ async function settledState(
 
 const simulatedNetwork = 'the simulated network between the processes';
 /** The supported faults, each with how it is implemented. */
-export const means: ReadonlyMap<Capability, string> = new Map<Capability, string>([
+export const capabilities: ReadonlyMap<Capability, string> = new Map<Capability, string>([
   ['kill', 'SIGKILL to the process group, then a restart'],
   ['stop', 'SIGTERM to the process group, then a restart'],
   ['wipe', 'SIGKILL to the process group, then a restart in an empty folder'],
@@ -184,7 +187,7 @@ export const means: ReadonlyMap<Capability, string> = new Map<Capability, string
 const sharedHost =
   "all processes share one host, and pitchpole does not alter the host's power, clock, disks or limits";
 /** The unsupported faults, each with the reason. */
-export const lacking: ReadonlyMap<Capability, string> = new Map<Capability, string>([
+export const unsupportedCapabilities: ReadonlyMap<Capability, string> = new Map<Capability, string>([
   ...(['power', 'clock', 'drift', ...diskFaultKinds, 'disk-rot', 'crash-point', 'torn-write'] as const).map(
     (capability) => [capability, sharedHost] as const,
   ),

@@ -7,7 +7,7 @@
 import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { writeExactly } from '../core/history/exact-json.ts';
 import type { Evidence, JsonObject, NodeEvent, NodeId } from '../core/model/types.ts';
-import { HarnessError, wordsOf } from '../core/util/errors.ts';
+import { errorMessage, HarnessError } from '../core/util/errors.ts';
 import { lastOutput } from './last-output.ts';
 import { type Envelope, parseMessages, tooLong, truncate } from './message.ts';
 import { type Program, startProgram } from './program.ts';
@@ -139,7 +139,7 @@ export class Machine {
       await ready;
     } catch (error) {
       if (this.#downs > 0) return { took: true, how: 'another fault took it down again' };
-      return { took: false, how: wordsOf(error) };
+      return { took: false, how: errorMessage(error) };
     }
     return { took: true, how: `process ${program.id} was ready after ${Math.round(performance.now() - began)} ms` };
   }

@@ -77,7 +77,7 @@ test('setup requests wait for all nodes, so a node can contact a slow starter in
     topology(message) { for (const other of all) put(other, { type: 'hello' }); reply(message, { type: 'topology_ok' }); },
     hello({ src }) { (on.greeted ??= []).push(src); },
     who(message) { reply(message, { type: 'who_ok', greeted: on.greeted.sort() }); }`,
-    { greetings: () => [{ type: 'topology', topology: {} }] },
+    { setupMessages: () => [{ type: 'topology', topology: {} }] },
   );
   await world?.cluster.sleep(20e6);
   for (const id of nodes) expect(await ask(id, { type: 'who' })).toMatchObject({ greeted: nodes });

@@ -31,7 +31,7 @@ export interface ProcessOptions {
   /** Path prefix of the nodes' standard error logs: `<logs>.<node>.log`. */
   readonly logs: string;
   /** Requests that each node gets after `init`, such as the topology. Each needs a response, which may be an error. */
-  readonly greetings?: (node: NodeId, nodes: readonly NodeId[]) => readonly JsonObject[];
+  readonly setupMessages?: (node: NodeId, nodes: readonly NodeId[]) => readonly JsonObject[];
   /** Default: the simulator's network, with in-order delivery on each link. */
   readonly network?: Partial<NetworkOptions>;
 }
@@ -96,7 +96,7 @@ export async function createProcessWorld(options: WorldOptions & ProcessOptions)
         folder: join(folder, id),
         logFile: `${options.logs}.${id}.log`,
         init: { type: 'init', node_id: id, node_ids: ids },
-        setup: options.greetings?.(id, ids) ?? [],
+        setup: options.setupMessages?.(id, ids) ?? [],
         isKnown: (name) => machines.has(name) || serviceNames.includes(name) || isClient(name),
         onMessage: (envelope) => loop.guard(() => router.route(machine, envelope)),
         onEvent(kind, name) {

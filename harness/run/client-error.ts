@@ -5,7 +5,7 @@
 
 import type { Connection } from '../core/model/target.ts';
 import type { Invocation } from '../core/model/types.ts';
-import { HarnessError, wordsOf } from '../core/util/errors.ts';
+import { errorMessage, HarnessError } from '../core/util/errors.ts';
 
 /** The number of stack frames to show. The client's own come first. */
 const frames = 6;
@@ -16,7 +16,7 @@ export function clientError(error: unknown, { action, key }: Invocation): Harnes
   const name = error instanceof Error ? `${error.name}: ` : '';
   return new HarnessError({
     code: 'broken',
-    message: `The client threw during \`${action}${key === undefined ? '' : ` ${key}`}\`: ${name}${wordsOf(error)}.`,
+    message: `The client threw during \`${action}${key === undefined ? '' : ` ${key}`}\`: ${name}${errorMessage(error)}.`,
     hint: `Fix the client. If an outcome is unknown, complete the operation as \`info\`.\n${stack.slice(0, frames).join('\n')}`.trimEnd(),
     cause: error,
   });

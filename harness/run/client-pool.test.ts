@@ -3,7 +3,7 @@ import { openLoop, repeat } from '../core/generators/generators.ts';
 import { milliseconds, promisedClient, seconds } from '../core/model/define.ts';
 import type { Client, Connection } from '../core/model/target.ts';
 import type { History, Nanos, Operation } from '../core/model/types.ts';
-import { messageOf } from '../core/util/errors.ts';
+import { messageWithHint } from '../core/util/errors.ts';
 import { nemeses, notebook, scenario, workloads } from './notebook.fixture.ts';
 import { answering, quiet, run, withClient } from './run.fixture.ts';
 
@@ -134,7 +134,7 @@ describe('operations', () => {
       () => undefined,
       (reason: unknown) => reason,
     );
-    expect(messageOf(error)).toMatch(/^The client threw during `add`: \w*Error: .*\n\s+at /s);
+    expect(messageWithHint(error)).toMatch(/^The client threw during `add`: \w*Error: .*\n\s+at /s);
   });
 
   test.each([undefined, null, 'yes', {}, { type: 'ok' }, { type: 'done', output: 1 }, { type: 'info' }])(
@@ -143,7 +143,9 @@ describe('operations', () => {
       const error = await run(withClient(answering(() => (garbage ?? null) as never))).catch(
         (reason: unknown) => reason,
       );
-      expect(messageOf(error)).toMatch(/^The client completed `add` with `.*`, which is not a valid completion\. Use /);
+      expect(messageWithHint(error)).toMatch(
+        /^The client completed `add` with `.*`, which is not a valid completion\. Use /,
+      );
     },
   );
 

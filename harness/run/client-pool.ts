@@ -5,7 +5,7 @@
  */
 
 import type { Generator, Step } from '../core/generators/generator.ts';
-import { told } from '../core/generators/generators.ts';
+import { applyUpdate } from '../core/generators/generators.ts';
 import type { Skew } from '../core/generators/skew.ts';
 import type { Recorder } from '../core/history/history.ts';
 import { formatCount, formatDuration } from '../core/measure/format.ts';
@@ -318,7 +318,7 @@ class Pool implements ClientPool {
     this.#clients.release(thread, completion.type === 'info');
     const session = this.#session;
     if (session !== undefined) {
-      session.generator = told(session.generator, { invocation, completion, at: session.clock.now(), thread });
+      session.generator = applyUpdate(session.generator, { invocation, completion, at: session.clock.now(), thread });
     }
     this.#dispatch();
   }

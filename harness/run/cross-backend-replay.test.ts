@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Fault, History } from '../core/model/types.ts';
 import type { Verdict } from '../core/model/verdict.ts';
-import { injectedOf, judgeElsewhere } from './cross-backend-replay.ts';
+import { checkReplayedFaults, injectedOf } from './cross-backend-replay.ts';
 
 const fault = (nemesis: string, from: number, skipped?: string): Fault => ({
   id: 0,
@@ -54,20 +54,20 @@ const origin = historyOf(fault('kill', 1), fault('rot', 2), fault('kill', 3));
 describe('a run replayed in another world', () => {
   it('passes if every fault was injected again, in any recorded order', () => {
     const history = historyOf(fault('kill', 1), fault('kill', 4), fault('rot', 2));
-    expect(judgeElsewhere(runOf(history), origin)).toMatchObject({ valid: 'valid', doubts: [] });
+    expect(checkReplayedFaults(runOf(history), origin)).toMatchObject({ valid: 'valid', doubts: [] });
     expect(injectedOf(history)).toEqual(injectedOf(origin));
   });
 
   it('is inconclusive if a fault is not supported there, and says why', () => {
     const history = historyOf(fault('kill', 1), fault('rot', 2, 'cannot disk-rot here: no disk'), fault('kill', 3));
-    expect(judgeElsewhere(runOf(history), origin)).toMatchObject({
+    expect(checkReplayedFaults(runOf(history), origin)).toMatchObject({
       valid: 'unknown',
       doubts: ['rot was not injected: cannot disk-rot here: no disk'],
     });
   });
 
   it('is inconclusive if one of several faults was not injected', () => {
-    const { valid, doubts } = judgeElsewhere(runOf(historyOf(fault('kill', 1), fault('rot', 2))), origin);
+    const { valid, doubts } = checkReplayedFaults(runOf(historyOf(fault('kill', 1), fault('rot', 2))), origin);
     expect({ valid, doubts }).toEqual({
       valid: 'unknown',
       doubts: ['kill was not injected 1 of 2 times: the run ended first'],
@@ -76,11 +76,11 @@ describe('a run replayed in another world', () => {
 
   it('ignores faults that the original run skipped too', () => {
     const before = historyOf(fault('kill', 1, 'no leader'));
-    expect(judgeElsewhere(runOf(historyOf(fault('kill', 1, 'no leader'))), before).valid).toBe('valid');
+    expect(checkReplayedFaults(runOf(historyOf(fault('kill', 1, 'no leader'))), before).valid).toBe('valid');
   });
 
   it('still fails if faults are missing', () => {
     const failure: Verdict = { checker: 'x', valid: 'invalid', anomalies: [], summary: 'lost' };
-    expect(judgeElsewhere(runOf(historyOf(), [failure]), origin).valid).toBe('invalid');
+    expect(checkReplayedFaults(runOf(historyOf(), [failure]), origin).valid).toBe('invalid');
   });
 });

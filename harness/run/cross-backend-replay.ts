@@ -15,7 +15,7 @@ export const injectedOf = ({ faults }: History): string[] =>
     .map(({ nemesis }) => nemesis);
 
 /** Adds a warning for each fault of the original that was not injected. The run can then still fail, but not pass. */
-export function judgeElsewhere<T extends RunResult & { readonly history: History }>(run: T, original: History): T {
+export function checkReplayedFaults<T extends RunResult & { readonly history: History }>(run: T, original: History): T {
   const warnings = [...run.doubts, ...missingFaults(run.history, original)];
   return { ...run, doubts: warnings, valid: validityOf(run.verdicts, warnings) };
 }

@@ -9,7 +9,7 @@ import type { ActiveFault, Capability, Cluster, FaultContext, Heal, Nemesis } fr
 import { injectionOf } from '../core/faults/cluster.ts';
 import type { Load, LoadAbility } from '../core/faults/load.ts';
 import type { Recorder } from '../core/history/history.ts';
-import { aftermath, deadlyAmong, isLifted } from '../core/measure/deaths.ts';
+import { exitGracePeriod, fatalNeeds, isReversible } from '../core/measure/deaths.ts';
 import type { Evidence, Nanos, NodeId, ScheduledFault } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
@@ -60,7 +60,7 @@ export function createFaultInjector(options: FaultInjectorOptions): FaultInjecto
   };
   const restartLate = async (): Promise<void> => {
     if (mayCrashLate.size === 0) return;
-    await cluster.sleep(aftermath);
+    await cluster.sleep(exitGracePeriod);
     if (!closing) await restartCrashed();
   };
   return {
@@ -198,7 +198,7 @@ async function injectAndHeal(
     healOwn === undefined && injected.length > 0 && injected.every(({ nothingToDo }) => nothingToDo === true);
   if (idle) skipped = injected.map(({ how }) => how).join('; ');
   else if (targets.what.length > 0 || injected.length > 0) skipped = undefined;
-  const mayKill = deadlyAmong(nemesis.needs);
+  const mayKill = fatalNeeds(nemesis.needs);
   id = recorder.fault({
     nemesis: name,
     options,
@@ -221,7 +221,7 @@ async function injectAndHeal(
   }
   for (const active of [...unhealed].reverse()) await active.heal();
   const until = cluster.now();
-  if (isLifted(mayKill)) {
+  if (isReversible(mayKill)) {
     for (const node of targets.nodes) mayCrashLate.add(node);
     const restarted = await cluster.restart(targets.nodes).catch(failure);
     if (restarted !== undefined) addEvidence(restarted, healed, 'did not heal');

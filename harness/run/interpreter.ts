@@ -24,7 +24,7 @@ import { quorumCore } from './quorum-core.ts';
 export interface Interpreted {
   readonly history: History;
   /** Reasons why the run is inconclusive although it finished. */
-  readonly doubts: readonly string[];
+  readonly inconclusiveReasons: readonly string[];
   readonly interrupted: boolean;
   /** When the load was stopped early because a violation was found. */
   readonly stoppedAt?: Nanos;
@@ -51,7 +51,7 @@ export interface InterpreterOptions {
   readonly liveness?: { readonly within: Nanos };
   open(connection: Connection): Client;
   /** Polled during the load. Once it returns a violation, the load stops and the final reads are skipped. */
-  convicted?(): string | undefined;
+  violation?(): string | undefined;
   /** Aborting it stops the load, heals all faults and finishes the history. */
   readonly signal?: AbortSignal;
 }
@@ -140,11 +140,11 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
 
   const stopOnViolation = (): void => {
     if (!isLoadRunning()) return;
-    if (options.convicted?.() !== undefined) stoppedAt = world.now();
+    if (options.violation?.() !== undefined) stoppedAt = world.now();
     if (stoppedAt === undefined) at(world.now() + pollInterval, stopOnViolation);
     else endLoad();
   };
-  if (options.convicted !== undefined) at(start + pollInterval, stopOnViolation);
+  if (options.violation !== undefined) at(start + pollInterval, stopOnViolation);
 
   observe(options, at, () => finished);
   options.schedule.forEach((fault, number) => {
@@ -178,7 +178,7 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
   const saturation = pool.saturation();
   if (saturation !== undefined) doubts.push(saturation);
   const history = recorder.end(world.now());
-  return { history, doubts: [...faultInjector.doubts, ...doubts], interrupted, ...defined({ stoppedAt }) };
+  return { history, inconclusiveReasons: [...faultInjector.doubts, ...doubts], interrupted, ...defined({ stoppedAt }) };
 }
 
 /** Runs the final reads and then calls `finish`, with a reason if they had to be cut off. */

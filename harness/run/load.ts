@@ -30,7 +30,7 @@ export interface LoadOptions {
 }
 
 /** How each load fault is implemented, in every world. */
-export const loadMeans: ReadonlyMap<LoadAbility, string> = new Map([
+export const loadCapabilities: ReadonlyMap<LoadAbility, string> = new Map([
   ['overload', "speeds up the workload's clock and adds clients as needed"],
   ['key-skew', "changes the workload's key distribution"],
   ['herd', 'pauses the workload, then releases all its clients at once'],
@@ -42,7 +42,7 @@ export function createLoad({ cluster, control, clients, shape }: LoadOptions): L
   const { surges, skews, herds, pausedFor, activate } = createActiveFaults(cluster, control, clients);
   const paused = (): string => `${control.threads()} clients are paused`;
   return {
-    can: new Map([...loadMeans].filter(([ability]) => !cannot.has(ability))),
+    can: new Map([...loadCapabilities].filter(([ability]) => !cannot.has(ability))),
     cannot,
     clients,
     rate,
@@ -105,7 +105,7 @@ export function createLoad({ cluster, control, clients, shape }: LoadOptions): L
 /** The load faults that this workload cannot support, each with the reason. */
 function unsupportedBy(shape: LoadShape | undefined): ReadonlyMap<LoadAbility, string> {
   if (shape === undefined) {
-    return new Map([...loadMeans.keys()].map((ability) => [ability, 'the operations of this run are scripted']));
+    return new Map([...loadCapabilities.keys()].map((ability) => [ability, 'the operations of this run are scripted']));
   }
   if (shape.keys === undefined) return new Map([['key-skew', 'this workload has no keys']]);
   return new Map(shape.keys.count < 2 ? [['key-skew', 'this workload has only one key']] : []);

@@ -16,8 +16,8 @@ import {
   changesOf,
   crossWorldScenario,
   type Overrides,
+  settingsOf,
   type VariantName,
-  variantOf,
   withSwarmDuration,
 } from './run-config.ts';
 
@@ -53,7 +53,7 @@ export async function replay({ overrides: requested = {}, nodes, sink, ...option
     messages: true,
     ...config,
     scenario,
-    settings: settings ?? variantOf(target, flaw, scenario, variant),
+    settings: settings ?? settingsOf(target, flaw, scenario, variant),
     stopEarly: overrides.stopEarly ?? false,
     ...changesOf(overrides),
     ...(sourceWorld === world ? {} : { sourceWorld }),

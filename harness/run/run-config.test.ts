@@ -5,7 +5,7 @@ import type { Flaw } from '../core/model/target.ts';
 import { named } from '../suite/suite.fixture.ts';
 import * as notebooks from './notebook.fixture.ts';
 import { replay } from './replay.ts';
-import { runConfigOf, scenarioOf, seedOf, variantOf } from './run-config.ts';
+import { runConfigOf, scenarioOf, seedOf, settingsOf } from './run-config.ts';
 
 const { notebook } = notebooks;
 
@@ -23,8 +23,8 @@ test('settings combine the reference, the scenario and, in the buggy variant, th
   const keyed = { ...flaw, scenario: { ...flaw.scenario, workloadOptions: { keys: 1 } } };
   expect(scenarioOf(keyed, 'sim', { rate: 1 }).workloadOptions).toEqual({ keys: 1 });
   expect(scenarioOf(keyed, 'sim', { workload: 'idle' }).workloadOptions).toEqual({});
-  expect(variantOf(target, flaw, scenario, 'fixed')).toEqual({ a: 0, b: 1 });
-  expect(variantOf(target, flaw, scenario, 'flawed')).toEqual({ a: 2, b: 1 });
+  expect(settingsOf(target, flaw, scenario, 'fixed')).toEqual({ a: 0, b: 1 });
+  expect(settingsOf(target, flaw, scenario, 'flawed')).toEqual({ a: 2, b: 1 });
   expect(seedOf(0xffffffff, 2)).toBe(1);
 });
 

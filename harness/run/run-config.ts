@@ -56,14 +56,8 @@ export function runConfigOf(
 ) {
   const overrides = withSwarmDuration(flaw, world, given);
   const scenario = scenarioOf(flaw, world, overrides);
-  const settings = variantOf(target, flaw, scenario, variant);
+  const settings = settingsOf(target, flaw, scenario, variant);
   return { target, pattern, flaw, variant, world, scenario, settings, ...changesOf(overrides) };
-}
-
-/** @deprecated Use `runConfigOf`. */
-export function circumstancesOf(named: NamedFlaw, twin: VariantName, world: WorldKind, overrides?: Overrides) {
-  const { settings, variant: _, ...config } = runConfigOf(named, twin, world, overrides);
-  return { ...config, twin, variant: settings };
 }
 
 /**
@@ -156,7 +150,7 @@ export const flawsOf = ({ flaws, controls = [] }: FailurePattern): readonly Flaw
 ];
 
 /** The target settings of a variant: the reference, the scenario's settings and, in the buggy variant, the flaw's switches. */
-export function variantOf(target: Target, flaw: Flaw, scenario: Scenario, variant: VariantName): VariantSettings {
+export function settingsOf(target: Target, flaw: Flaw, scenario: Scenario, variant: VariantName): VariantSettings {
   return { ...target.reference, ...scenario.settings, ...(variant === 'flawed' ? flaw.switches : {}) };
 }
 

@@ -3,7 +3,7 @@
 import { nemesesOf } from '../core/faults/fault-plan.ts';
 import { createRecorder } from '../core/history/history.ts';
 import { deathsOf } from '../core/measure/deaths.ts';
-import { servedShare } from '../core/measure/serving.ts';
+import { successShare } from '../core/measure/serving.ts';
 import { type RunResult, validityOf } from '../core/model/finding.ts';
 import type {
   Client,
@@ -27,10 +27,9 @@ import type {
 import { type Checker, unknown, type Verdict } from '../core/model/verdict.ts';
 import type { Fork, World, WorldOptions } from '../core/model/world.ts';
 import { defined } from '../core/util/defined.ts';
-import { HarnessError, wordsOf } from '../core/util/errors.ts';
+import { errorMessage, HarnessError } from '../core/util/errors.ts';
 import { createForkingRandom, createRandom } from '../core/util/random.ts';
 import { createSimWorld } from '../sim/world.ts';
-import { type RunOptions, withCurrentNames } from './deprecated.ts';
 import { interpret } from './interpreter.ts';
 import type { LoadShape } from './load.ts';
 import { createOnlineChecker } from './online-checker.ts';
@@ -40,10 +39,8 @@ import { createSaboteur } from './sabotage.ts';
 import { drawSchedule } from './schedule.ts';
 import { playScript, threadsOf } from './script.ts';
 import { refuseUninstalled } from './uninstalled.ts';
-import { refuseUnreachable, unserved, vacuityOf, whyNoFault } from './vacuity.ts';
+import { refuseUnreachable, servingVerdicts, vacuityOf, whyNoFault } from './vacuity.ts';
 import { drawVaried } from './varied.ts';
-
-export type { RunOptions };
 
 /** Creates the world of a run. */
 export type WorldFactory = (options: WorldOptions) => World | Promise<World>;
@@ -97,11 +94,7 @@ export type FullRunResult = RunResult & { readonly history: History; readonly in
  *
  * @throws HarnessError for an unknown name or an invalid option. Any other error is a bug.
  */
-export function runOnce(config: RunConfig): Promise<FullRunResult>;
-/** @deprecated Use `RunConfig`, with `variant`, `settings`, `script` and `sourceWorld`. */
-export function runOnce(options: RunOptions): Promise<FullRunResult>;
-export async function runOnce(options: RunConfig | RunOptions): Promise<FullRunResult> {
-  const config = withCurrentNames(options);
+export async function runOnce(config: RunConfig): Promise<FullRunResult> {
   return execute(config.script === undefined ? drawVaried(config) : config);
 }
 
@@ -152,7 +145,12 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
     world.at(at, () => fork(salt));
   }
   try {
-    const { history, doubts, interrupted, stoppedAt } = await interpret({
+    const {
+      history,
+      inconclusiveReasons: doubts,
+      interrupted,
+      stoppedAt,
+    } = await interpret({
       world,
       recorder,
       random,
@@ -162,7 +160,7 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
       generator: script === undefined ? workload.generator(plan) : playScript(script, 'main'),
       duration: plan.duration,
       settle: scenario.settle,
-      ...(config.stopEarly === true ? { convicted: online.violation } : {}),
+      ...(config.stopEarly === true ? { violation: online.violation } : {}),
       observeEvery: scenario.observeEvery,
       schedule: header.schedule,
       nemeses: registries.nemeses,
@@ -176,7 +174,7 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
     // Checking can be slow and needs no live system, so the world is closed first. The history is valid even if that fails.
     const cleanupErrors = await world.close().then(
       () => [],
-      (error: unknown) => [`cleanup failed (${wordsOf(error)}); run \`pitchpole doctor --clean\``],
+      (error: unknown) => [`cleanup failed (${errorMessage(error)}); run \`pitchpole doctor --clean\``],
     );
     if (target.system !== undefined) refuseUnreachable(history);
     const checked = checkHistory(history, checkers, config);
@@ -194,7 +192,7 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
       operations: history.operations.length,
       faults: history.faults.filter(({ skipped }) => skipped === undefined).length,
       doubts: warnings,
-      ...defined({ vacuous, stoppedAt, hash, sabotaged: saboteur?.count(), served: servedShare(history) }),
+      ...defined({ vacuous, stoppedAt, hash, sabotaged: saboteur?.count(), served: successShare(history) }),
       ...(trail.length === 0 ? {} : { marks: [...new Set(trail)].sort() }),
       milliseconds: performance.now() - startedAt,
       history,
@@ -214,7 +212,7 @@ const shapeOf = ({ keys }: Workload, plan: WorkloadPlan): LoadShape => ({
 /** The Docker world is imported on demand: it has many dependencies, and worker threads only simulate. */
 async function worldFactoryOf(kind: WorldKind, { nemeses }: Registries): Promise<WorldFactory> {
   if (kind === 'sim') return createSimWorld;
-  const [{ createDockerWorld }, { ownDiskNeeded }] = await Promise.all([
+  const [{ createDockerWorld }, { dedicatedDiskFaults: ownDiskNeeded }] = await Promise.all([
     import('../docker/world.ts'),
     import('../docker/faults/capabilities.ts'),
   ]);
@@ -234,12 +232,12 @@ function checkHistory(
   { target, scenario, flaw }: RunConfig,
 ): Pick<RunResult, 'verdicts' | 'anomalies' | 'signal'> {
   const verdicts = [
-    ...unserved(history, target.system !== undefined, scenario),
+    ...servingVerdicts(history, target.system !== undefined, scenario),
     ...checkers.map((checker): Verdict => {
       try {
         return checker.check(history);
       } catch (error) {
-        return unknown(checker.name, `the checker threw: ${wordsOf(error)}`);
+        return unknown(checker.name, `the checker threw: ${errorMessage(error)}`);
       }
     }),
   ];

@@ -7,7 +7,7 @@ import { conclude } from '../suite/results/conclude.ts';
 import { notebook, scenario } from './notebook.fixture.ts';
 import { answering, quiet, run, withClient } from './run.fixture.ts';
 import type { RunConfig } from './run.ts';
-import { refuseUnreachable, unserved } from './vacuity.ts';
+import { refuseUnreachable, servingVerdicts } from './vacuity.ts';
 
 const always = (completion: Completion) => withClient(answering(() => completion));
 const ok: Completion = { type: 'ok', output: { numbers: [] } };
@@ -38,7 +38,7 @@ describe('a run is vacuous', () => {
       ...operation,
       action: operation.completion.type === 'ok' ? 'read' : 'write',
     }));
-    expect(unserved({ ...history, operations }, true)[0]?.summary).toMatch(
+    expect(servingVerdicts({ ...history, operations }, true)[0]?.summary).toMatch(
       /none of \d+ `write` operations succeeded \(HTTP 404\)/,
     );
   });
@@ -103,10 +103,10 @@ describe('an unresponsive target', () => {
 
   test('with clients that open their own sockets, fails only on timeouts', async () => {
     const { history } = await run(silentAfter(0));
-    expect(unserved(history, true)[0]?.valid).toBe('invalid');
+    expect(servingVerdicts(history, true)[0]?.valid).toBe('invalid');
     const validityWith = (completion: Completion) => {
       const operations = history.operations.map((operation) => ({ ...operation, completion }));
-      return unserved({ ...history, operations }, true)[0]?.valid;
+      return servingVerdicts({ ...history, operations }, true)[0]?.valid;
     };
     expect(validityWith({ type: 'info', error: 'HTTP 500' })).toBe('unknown');
     expect(validityWith({ type: 'info', error: 'gave up', kind: 'timeout' })).toBe('invalid');

@@ -13,7 +13,7 @@ import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
 
 /** Runs the `serving` checker, which applies to every run. A pass says nothing about the target, so it is omitted. */
-export function unserved(
+export function servingVerdicts(
   history: History,
   ownSockets: boolean,
   { leastSuccess: least }: Pick<Scenario, 'leastSuccess'> = {},

@@ -4,7 +4,7 @@ import { formatDuration } from '../core/measure/format.ts';
 import type { Evidence, Nanos } from '../core/model/types.ts';
 import type { Injector } from './injector.ts';
 
-export function clockFaults({ hostOf, injure }: Injector): Required<Pick<FaultTable, 'clock' | 'drift'>> {
+export function clockFaults({ hostOf, activate }: Injector): Required<Pick<FaultTable, 'clock' | 'drift'>> {
   return {
     async clock({ node, offset }) {
       const { clock } = hostOf(node);
@@ -17,7 +17,7 @@ export function clockFaults({ hostOf, injure }: Injector): Required<Pick<FaultTa
           how: `${node}: wall clock error changed from ${formatDuration(before)} to ${formatDuration(after)}`,
         };
       };
-      return injure(
+      return activate(
         `clock ${node} ${offset}`,
         () => shift(offset),
         () => shift(-offset),
@@ -26,7 +26,7 @@ export function clockFaults({ hostOf, injure }: Injector): Required<Pick<FaultTa
     async drift({ node, ppm }) {
       const { clock } = hostOf(node);
       let before = 0;
-      return injure(
+      return activate(
         `drift ${node} ${ppm}`,
         () => {
           before = clock.error();

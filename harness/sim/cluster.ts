@@ -8,7 +8,7 @@ import { caughtUp } from '../core/faults/caught-up.ts';
 import type { Capability, Cluster } from '../core/faults/cluster.ts';
 import { methodsOf } from '../core/faults/cluster-methods.ts';
 import { type FaultTable, injectFrom } from '../core/faults/faults.ts';
-import { createAdministration, membershipMeans } from '../core/faults/membership.ts';
+import { createAdministration, membershipMethod } from '../core/faults/membership.ts';
 import type { Reply } from '../core/model/target.ts';
 import type { Evidence, Json, Nanos, NodeId } from '../core/model/types.ts';
 import { clockFaults } from './clock-faults.ts';
@@ -26,8 +26,8 @@ export function createCluster(parts: ClusterParts): Cluster {
   const injector = createInjector(parts);
   const { hostOf } = injector;
   const { restart, ...lifecycle } = processFaults(injector);
-  const can = new Map<Capability, string>(means);
-  const cannot = new Map<Capability, string>(lacking);
+  const can = new Map<Capability, string>(supportedFaults);
+  const cannot = new Map<Capability, string>(unsupportedFaults);
   if ([...hosts.values()].some((host) => host.process()?.node?.control !== undefined)) {
     can.set('control', "calls the node's control handler");
   } else {
@@ -35,7 +35,7 @@ export function createCluster(parts: ClusterParts): Cluster {
   }
   const { membership } = target;
   if (membership === undefined) cannot.set('membership', `${target.name} has a fixed membership`);
-  else can.set('membership', membershipMeans);
+  else can.set('membership', membershipMethod);
 
   const table: FaultTable = {
     ...lifecycle,
@@ -101,7 +101,7 @@ export function createCluster(parts: ClusterParts): Cluster {
 const operatorProcess = -1;
 
 /** The capabilities that the simulator has for every target, and how each is implemented. */
-export const means: ReadonlyMap<Capability, string> = new Map<Capability, string>([
+export const supportedFaults: ReadonlyMap<Capability, string> = new Map<Capability, string>([
   ['kill', 'discards the simulated process'],
   ['stop', 'discards the simulated process'],
   ['wipe', 'discards the simulated process and its files'],
@@ -126,7 +126,7 @@ export const means: ReadonlyMap<Capability, string> = new Map<Capability, string
 ]);
 
 /** The capabilities that the simulator never has, and why. */
-export const lacking: ReadonlyMap<Capability, string> = new Map([
+export const unsupportedFaults: ReadonlyMap<Capability, string> = new Map([
   ['cpu', 'simulated handlers use no CPU time; use `slow` or `pause` instead'],
   ['memory', 'the simulator does not track memory use'],
   ['files', 'simulated nodes have no file descriptors'],
@@ -134,7 +134,7 @@ export const lacking: ReadonlyMap<Capability, string> = new Map([
 ]);
 
 const controlFault =
-  ({ hostOf, injure }: Injector): NonNullable<FaultTable['control']> =>
+  ({ hostOf, activate }: Injector): NonNullable<FaultTable['control']> =>
   async ({ node, command, undo }) => {
     const host = hostOf(node);
     let incarnation = 0;
@@ -150,7 +150,7 @@ const controlFault =
         ? { took: false, how: `${node} crashed on the command ${JSON.stringify(body)}` }
         : { took: true, how: `${node} received ${JSON.stringify(body)} and replied ${JSON.stringify(answer)}` };
     };
-    return injure(
+    return activate(
       `control ${node} ${JSON.stringify(command)}`,
       () => {
         incarnation = host.incarnation();

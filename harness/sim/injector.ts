@@ -34,9 +34,9 @@ export interface Injector<H = Host> {
   /** The hosts of these nodes, without duplicates. */
   hostsOf(ids: readonly NodeId[]): H[];
   /** Runs `apply` and returns the active fault. `what` is part of the run's hash. */
-  injure(what: string, apply: () => Evidence, heal: () => Evidence): Promise<ActiveFault>;
+  activate(what: string, apply: () => Evidence, heal: () => Evidence): Promise<ActiveFault>;
   /** Applies the same fault to each of several nodes. */
-  injureEach(
+  activateEach(
     what: string,
     ids: readonly NodeId[],
     apply: (host: H) => Evidence,
@@ -58,7 +58,7 @@ export function createInjector({ nodes, scheduler, fingerprint, hosts, acted }: 
     return action();
   };
 
-  const injure: Injector['injure'] = (what, apply, heal) =>
+  const activate: Injector['activate'] = (what, apply, heal) =>
     act(what, () => {
       const evidence = apply();
       let healed: Promise<Evidence> | undefined;
@@ -76,17 +76,17 @@ export function createInjector({ nodes, scheduler, fingerprint, hosts, acted }: 
   return {
     hostOf,
     hostsOf,
-    injure,
-    async injureEach(what, ids, apply, heal) {
+    activate,
+    async activateEach(what, ids, apply, heal) {
       const selected = hostsOf(ids);
       const each = (action: (host: Host) => Evidence): Evidence =>
-        together(
+        combineEvidence(
           selected.map((host) => {
             const evidence = action(host);
             return { ...evidence, how: `${host.id}: ${evidence.how}` };
           }),
         );
-      return injure(
+      return activate(
         `${what} ${ids.join(' ')}`,
         () => each(apply),
         () => each(heal),
@@ -95,4 +95,4 @@ export function createInjector({ nodes, scheduler, fingerprint, hosts, acted }: 
   };
 }
 
-export const together = (parts: readonly Evidence[]): Evidence => allOf(parts, ' | ');
+export const combineEvidence = (parts: readonly Evidence[]): Evidence => allOf(parts, ' | ');

@@ -10,8 +10,8 @@ type ProcessFault = 'kill' | 'stop' | 'wipe' | 'power' | 'pause' | 'disk-rot';
 
 export function processFaults({
   hostsOf,
-  injure,
-  injureEach,
+  activate,
+  activateEach,
 }: Injector): Required<Pick<FaultTable, ProcessFault>> & Pick<Cluster, 'restart'> {
   /** Takes the process down, then runs `after`, which may change the machine and returns details for the evidence. */
   const down = (host: Host, how: Parameters<Host['holdDown']>[0], after: (loss: PowerLoss | undefined) => string) => {
@@ -23,17 +23,17 @@ export function processFaults({
   const noDetails = (): string => '';
 
   return {
-    kill: ({ nodes }) => injureEach('kill', nodes, (host) => down(host, 'killed', noDetails), release),
-    stop: ({ nodes }) => injureEach('stop', nodes, (host) => down(host, 'stopped', noDetails), release),
+    kill: ({ nodes }) => activateEach('kill', nodes, (host) => down(host, 'killed', noDetails), release),
+    stop: ({ nodes }) => activateEach('stop', nodes, (host) => down(host, 'stopped', noDetails), release),
     wipe: ({ nodes }) =>
-      injureEach(
+      activateEach(
         'wipe',
         nodes,
         (host) => down(host, 'killed', () => `${host.disk.wipe()} files deleted, ${host.disk.list().length} left`),
         release,
       ),
     async restart(ids) {
-      const { evidence } = await injure(
+      const { evidence } = await activate(
         `restart ${ids.join(' ')}`,
         () => {
           const started = hostsOf(ids).filter((host) => host.restart());
@@ -46,10 +46,10 @@ export function processFaults({
       );
       return evidence.how === '' ? undefined : evidence;
     },
-    power: ({ nodes }) => injureEach('power-cut', nodes, (host) => down(host, 'power-cut', describeLoss), release),
+    power: ({ nodes }) => activateEach('power-cut', nodes, (host) => down(host, 'power-cut', describeLoss), release),
     async 'disk-rot'({ nodes, corruption }) {
       const damaged = new Set<Host>();
-      return injureEach(
+      return activateEach(
         `corruption ${JSON.stringify(corruption)}`,
         nodes,
         (host) => {
@@ -64,7 +64,7 @@ export function processFaults({
       );
     },
     pause: ({ nodes }) =>
-      injureEach(
+      activateEach(
         'pause',
         nodes,
         (host) => {

@@ -10,7 +10,7 @@ import type { NamedFlaw } from '../run/registry.ts';
 import { isControl, type Overrides, type VariantName } from '../run/run-config.ts';
 import { suspectOf } from './results/conclude.ts';
 import type { FlawRuns } from './results/flaw-finding.ts';
-import { appliedAt, documented } from './results/resolutions.ts';
+import { evaluateSource, planResolution } from './results/resolutions.ts';
 import { addFixedRuns, bestOf, fixedRunsOf, noFixedRuns, noSearch } from './results/runs.ts';
 import type { Share } from './shard.ts';
 import type { Planned } from './workers/task.ts';
@@ -66,7 +66,7 @@ export async function examine(runner: Runner, options: ExamineOptions): Promise<
   const flawed = best && ((await runner.record('flawed', best)) ?? best);
   const shrunk = searched.found && (await runner.shrink?.(searched.found));
   const { fixed, paired } = variants === 'flawed' ? {} : await chooseFixedRun(runner, fixedRuns, best);
-  const plan = appliedAt(pattern, flawed);
+  const plan = planResolution(pattern, flawed);
   const resolved = plan && (await runner.resolve(plan));
   return {
     searched,
@@ -74,7 +74,7 @@ export async function examine(runner: Runner, options: ExamineOptions): Promise<
     interrupted: signal.aborted,
     ...defined({ flawed, shrunk, fixed, paired: paired && withoutFiles(paired) }),
     ...runner.crash(),
-    ...documented(pattern, { flawed, fixed: paired ?? fixed, resolved }),
+    ...evaluateSource(pattern, { flawed, fixed: paired ?? fixed, resolved }),
   };
 }
 

@@ -11,8 +11,8 @@ import {
   isControl,
   type Overrides,
   scenarioOf,
+  settingsOf,
   type VariantName,
-  variantOf,
 } from '../run/run-config.ts';
 
 export type Wanted = 'both' | VariantName;
@@ -41,7 +41,7 @@ export function createPlanner(world: WorldKind, overrides: Overrides, variants: 
       const wanted: Wanted = isControl(flaw) ? 'fixed' : variants;
       if (!(hasCustomFaults || flaw.sabotage !== undefined) || wanted === 'flawed') return [{ flaw, variants: wanted }];
       const test = testOf({ target, pattern, flaw }, world, overrides);
-      const same = seen.find((other) => isSame(other, test));
+      const same = seen.find((other) => isSameTest(other, test));
       if (same === undefined) {
         seen.push(test);
         return [{ flaw, variants: wanted }];
@@ -56,12 +56,12 @@ export function createPlanner(world: WorldKind, overrides: Overrides, variants: 
 /** The test of a flaw's fixed variant. */
 export function testOf({ target, pattern, flaw }: NamedFlaw, world: WorldKind, overrides: Overrides): Test {
   const scenario = scenarioOf(flaw, world, overrides);
-  const settings = variantOf(target, flaw, scenario, 'fixed');
+  const settings = settingsOf(target, flaw, scenario, 'fixed');
   return { scenario, settings, target, name: `${pattern.id}, ${flaw.name}` };
 }
 
 /** Checkers are compared by identity, since functions cannot be compared otherwise. */
-export function isSame(test: Test, other: Test): boolean {
+export function isSameTest(test: Test, other: Test): boolean {
   const { checkers, ...scenario } = test.scenario;
   const { checkers: others, ...otherScenario } = other.scenario;
   return (

@@ -6,7 +6,7 @@
 import type { FixedRuns } from '../core/model/finding.ts';
 import type { FlawNames, NamedFlaw } from '../run/registry.ts';
 import type { Overrides } from '../run/run-config.ts';
-import { isSame, type Test, testOf } from './repeats.ts';
+import { isSameTest, type Test, testOf } from './repeats.ts';
 import { compact, sumFixedRuns } from './results/runs.ts';
 import type { Pool } from './workers/pool.ts';
 import type { Task, TaskResult } from './workers/task.ts';
@@ -33,7 +33,7 @@ export function sharingRuns(pool: Pool, flaws: readonly NamedFlaw[], overrides: 
     const test = testOf(named, 'sim', overrides);
     const names = { target: named.target.name, pattern: named.pattern.id, flaw: named.flaw.name };
     const member: Member = { names, cached: new Map() };
-    const group = groups.find((other) => isSame(other.test, test));
+    const group = groups.find((other) => isSameTest(other.test, test));
     if (group === undefined) groups.push({ test, members: [member], inProgress: new Set() });
     else group.members.push(member);
   }

@@ -4,7 +4,7 @@
  */
 
 import { rulesOf } from '../core/faults/fault-plan.ts';
-import { servedAgain } from '../core/measure/series.ts';
+import { recoveredAt } from '../core/measure/series.ts';
 import type { StabilityField, StabilityMap } from '../core/model/stability.ts';
 import type { FaultRule, Scenario } from '../core/model/target.ts';
 import type { History, Nanos } from '../core/model/types.ts';
@@ -72,7 +72,7 @@ export async function measureRecovery(
   });
   const [fault] = history.faults;
   const since = fault?.until ?? warmUp;
-  const after = servedAgain(history, since, share);
+  const after = recoveredAt(history, since, share);
   return {
     kind: 'stability',
     late: lateShare(history, (since + duration) / 2, duration),

@@ -19,8 +19,8 @@ import { type CrashPoint, crashMoments, diskOperations } from '../../harness/cor
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject, Nanos } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import { selectionOptions, selectNodes } from '../aim.ts';
 import { choiceOption, numberOption, patternOption } from '../options.ts';
+import { selectionOptions, selectNodes } from '../select-nodes.ts';
 
 export const crashPoint = defineNemesis({
   name: 'crash-point',

@@ -8,8 +8,8 @@ import type { Corruption, DiskFault } from '../../harness/core/faults/cluster.ts
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import { limitToMinority, selectionOptions, selectNodes } from '../aim.ts';
-import { durationOption, namesRead, numberOption, patternOption, shareOption } from '../options.ts';
+import { accessedOptions, durationOption, numberOption, patternOption, shareOption } from '../options.ts';
+import { limitToMinority, selectionOptions, selectNodes } from '../select-nodes.ts';
 
 const fileOption = (options: JsonObject): Pick<Corruption, 'file'> =>
   defined({ file: patternOption(options, 'file')?.source });
@@ -171,7 +171,7 @@ function diskFaultNemesis<const Name extends DiskFault['kind']>(
     name,
     about,
     needs: [name],
-    options: [...selectionOptions, ...namesRead(read)],
+    options: [...selectionOptions, ...accessedOptions(read)],
     async inject(context, options) {
       const fault = read(options);
       const nodes = await selectNodes(context, options);
@@ -192,7 +192,7 @@ function corruptionNemesis<const Name extends string>(
     name,
     about,
     needs: ['disk-rot'],
-    options: [...selectionOptions, 'unbounded', ...namesRead(read)],
+    options: [...selectionOptions, 'unbounded', ...accessedOptions(read)],
     async inject(context, options) {
       const corruption = read(options);
       const nodes = await selectNodes(context, options);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { milliseconds } from '../../harness/core/model/define.ts';
 import { runOnce } from '../../harness/run/run.ts';
-import { flawsOf, scenarioOf, variantOf } from '../../harness/run/run-config.ts';
+import { flawsOf, scenarioOf, settingsOf } from '../../harness/run/run-config.ts';
 import { nemeses, workloads } from '../../targets/catalogue.ts';
 import { consensus } from '../../targets/mechanisms/consensus/patterns.ts';
 
@@ -12,15 +12,15 @@ test.each([1, 2, 3, 4, 5])('a correct cluster survives repeated wipes of a minor
   const wipe = { nemesis: 'wipe', options: { target: 'all' }, lasts: milliseconds(200) };
   const again = { every: [milliseconds(300), milliseconds(900)], of: wipe } as const;
   const scenario = { ...scenarioOf(flaw, 'sim'), faults: [again] };
-  const variant = variantOf(consensus, flaw, scenario, 'fixed');
+  const settings = settingsOf(consensus, flaw, scenario, 'fixed');
   const registries = { workloads, nemeses };
   const { valid, faults, history } = await runOnce({
     target: consensus,
     pattern,
     flaw,
-    twin: 'fixed',
+    variant: 'fixed',
     scenario,
-    variant,
+    settings,
     seed,
     world: 'sim',
     registries,

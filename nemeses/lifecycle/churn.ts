@@ -10,8 +10,8 @@ import type { FaultContext } from '../../harness/core/faults/cluster.ts';
 import { formatDuration } from '../../harness/core/measure/format.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { Nanos, NodeId } from '../../harness/core/model/types.ts';
-import { candidates, endOf } from '../aim.ts';
 import { durationOption } from '../options.ts';
+import { awaitOnHeal, candidates } from '../select-nodes.ts';
 
 export const churn = defineNemesis({
   name: 'churn',
@@ -23,7 +23,7 @@ export const churn = defineNemesis({
     const down = durationOption(options, 'downMs', 200);
     const every = durationOption(options, 'everyMs', 500);
     context.record(nodes, `${nodes.join(' ')} restarted one at a time, down for ${formatDuration(down)} each`);
-    return endOf(restart(context, nodes, down, every));
+    return awaitOnHeal(restart(context, nodes, down, every));
   },
 });
 

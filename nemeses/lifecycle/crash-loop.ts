@@ -23,8 +23,8 @@ import { formatDuration } from '../../harness/core/measure/format.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject, Nanos, NodeId } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import { endOf, primaryOf, selectNodes } from '../aim.ts';
 import { choiceOption, durationOption, patternOption } from '../options.ts';
+import { awaitOnHeal, primaryOf, selectNodes } from '../select-nodes.ts';
 
 export const crashLoop = defineNemesis({
   name: 'crash-loop',
@@ -39,7 +39,7 @@ export const crashLoop = defineNemesis({
       nodes,
       `${nodes.join(' ')} crash at disk operations and restart within ${formatDuration(plan.down)}`,
     );
-    return endOf(crashRepeatedly(context, nodes, plan));
+    return awaitOnHeal(crashRepeatedly(context, nodes, plan));
   },
 });
 

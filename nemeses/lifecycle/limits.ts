@@ -2,8 +2,8 @@
 import type { Limit } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject } from '../../harness/core/model/types.ts';
-import { selectionOptions, selectNodes } from '../aim.ts';
-import { namesRead, numberOption, shareOption } from '../options.ts';
+import { accessedOptions, numberOption, shareOption } from '../options.ts';
+import { selectionOptions, selectNodes } from '../select-nodes.ts';
 
 /**
  * Throttles the CPU.
@@ -58,7 +58,7 @@ function limitNemesis<const Name extends Limit['kind']>(
     name,
     about,
     needs: [name],
-    options: [...selectionOptions, ...namesRead(read)],
+    options: [...selectionOptions, ...accessedOptions(read)],
     async inject(context, options) {
       const limit = read(options);
       // Here, `count` is the number of file descriptors, not of nodes.

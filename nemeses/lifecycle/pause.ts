@@ -7,7 +7,7 @@
  * - `role`: Only pick nodes with this role. Default: any role.
  * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
  */
-import { processNemesis } from '../aim.ts';
+import { processNemesis } from '../select-nodes.ts';
 
 export const pause = processNemesis({
   name: 'pause',

@@ -2,8 +2,15 @@
 import type { FaultContext } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { Nanos, NodeId } from '../../harness/core/model/types.ts';
-import { candidates, endOf, limitToMinority, processNemesis, selectionOptions, selectNodes } from '../aim.ts';
 import { durationOption } from '../options.ts';
+import {
+  awaitOnHeal,
+  candidates,
+  limitToMinority,
+  processNemesis,
+  selectionOptions,
+  selectNodes,
+} from '../select-nodes.ts';
 
 /**
  * Shuts processes down with SIGTERM, and restarts them when the fault ends.
@@ -60,7 +67,7 @@ export const rollingRestart = defineNemesis({
   async inject(context, options) {
     const nodes = candidates(context.cluster, options);
     context.record(nodes, `${nodes.join(' ')} restarted in turn`);
-    return endOf(roll(context, nodes, durationOption(options, 'downMs', 200)));
+    return awaitOnHeal(roll(context, nodes, durationOption(options, 'downMs', 200)));
   },
 });
 

@@ -13,8 +13,8 @@
 import type { ActiveFault, FaultContext } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { Nanos, NodeId } from '../../harness/core/model/types.ts';
-import { candidates, endOf } from '../aim.ts';
 import { choiceOption, durationOption, stringOption } from '../options.ts';
+import { awaitOnHeal, candidates } from '../select-nodes.ts';
 
 export const upgrade = defineNemesis({
   name: 'upgrade',
@@ -35,7 +35,7 @@ export const upgrade = defineNemesis({
       context.inflict(context.cluster.inject({ kind: 'upgrade', nodes: [node], image, isKept }));
     // Upgrade the first node before returning, to provide the fault's evidence.
     for (const node of nodes.slice(0, 1)) await move(node);
-    return endOf(roll(context, nodes, between, move));
+    return awaitOnHeal(roll(context, nodes, between, move));
   },
 });
 

@@ -17,8 +17,8 @@ import type { Herd } from '../../harness/core/faults/load.ts';
 import { formatDuration } from '../../harness/core/measure/format.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { Nanos, NodeId } from '../../harness/core/model/types.ts';
-import { endOf, selectionOptions, selectNodes, sleepUnlessOver } from '../aim.ts';
 import { choiceOption, durationOption, numberOption } from '../options.ts';
+import { awaitOnHeal, selectionOptions, selectNodes, sleepUnlessOver } from '../select-nodes.ts';
 
 export const thunderingHerd = defineNemesis({
   name: 'thundering-herd',
@@ -44,7 +44,7 @@ export const thunderingHerd = defineNemesis({
     );
     const herd = await load.gather(clients, within);
     await inflict(Promise.resolve(herd));
-    return endOf(releaseRepeatedly(context, herd, killed, every));
+    return awaitOnHeal(releaseRepeatedly(context, herd, killed, every));
   },
 });
 

@@ -3,7 +3,7 @@
 import { type Skew, skewText } from '../../harness/core/generators/skew.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject } from '../../harness/core/model/types.ts';
-import { namesRead, numberOption, shareOption } from '../options.ts';
+import { accessedOptions, numberOption, shareOption } from '../options.ts';
 
 /**
  * Sends most operations to one key.
@@ -34,7 +34,7 @@ function skewNemesis<const Name extends string>(name: Name, about: string, read:
     name,
     about,
     needs: ['key-skew'],
-    options: namesRead(read),
+    options: accessedOptions(read),
     async inject({ cluster, load, record, inflict }, options) {
       const skew = read(options);
       record(cluster.nodes, `keys drawn ${skewText(skew)}`);

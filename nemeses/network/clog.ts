@@ -2,8 +2,8 @@
 import type { ActiveFault, FaultContext } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { NodeId } from '../../harness/core/model/types.ts';
-import { candidates, endOf, selectionOptions, selectNodes } from '../aim.ts';
 import { durationOption } from '../options.ts';
+import { awaitOnHeal, candidates, selectionOptions, selectNodes } from '../select-nodes.ts';
 import { mute } from './grudge.ts';
 
 /**
@@ -50,7 +50,7 @@ export const swizzle = defineNemesis({
     const chosen = random.shuffle(all).slice(0, random.int(1, all.length));
     const order = random.shuffle(chosen);
     context.record(chosen, `clogged ${chosen.join(' ')}, then unclogged ${order.join(' ')}`);
-    return endOf(holdAndRelease(context, chosen, order, durationOption(options, 'everyMs', 100)));
+    return awaitOnHeal(holdAndRelease(context, chosen, order, durationOption(options, 'everyMs', 100)));
   },
 });
 

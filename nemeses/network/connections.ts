@@ -10,8 +10,8 @@
  * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
  */
 import { defineNemesis } from '../../harness/core/model/define.ts';
-import { selectionOptions, selectNodes } from '../aim.ts';
 import { numberOption } from '../options.ts';
+import { selectionOptions, selectNodes } from '../select-nodes.ts';
 
 export const connectionExhaustion = defineNemesis({
   name: 'connection-exhaustion',

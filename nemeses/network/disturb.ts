@@ -3,8 +3,8 @@ import type { Disturbance } from '../../harness/core/faults/cluster.ts';
 import { formatCount, formatDuration, percent } from '../../harness/core/measure/format.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject } from '../../harness/core/model/types.ts';
-import { selectionOptions, selectNodes } from '../aim.ts';
-import { durationOption, namesRead, numberOption, shareOption } from '../options.ts';
+import { accessedOptions, durationOption, numberOption, shareOption } from '../options.ts';
+import { selectionOptions, selectNodes } from '../select-nodes.ts';
 
 /**
  * Drops packets at random.
@@ -122,7 +122,7 @@ function disturbanceNemesis<const Name extends string>(kind: {
     name,
     about,
     needs: [kind.read({}).kind],
-    options: [...selectionOptions, ...namesRead(kind.read)],
+    options: [...selectionOptions, ...accessedOptions(kind.read)],
     async inject(context, options) {
       const disturbance = kind.read(options);
       const nodes = await selectNodes(context, options);

@@ -4,7 +4,7 @@ import type { Grudge } from '../../harness/core/faults/cluster.ts';
 import type { NodeId } from '../../harness/core/model/types.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
 import { drops, nodesOf } from '../inject.fixture.ts';
-import { apart, bridge, deaf, halves, majoritiesRing, mute } from './grudge.ts';
+import { bridge, deaf, halves, majoritiesRing, mute, separate } from './grudge.ts';
 
 const clusters = fc.tuple(fc.integer({ min: 1, max: 12 }).map(nodesOf), fc.integer().map(createRandom));
 const sees = (grudge: Grudge, nodes: readonly NodeId[], node: NodeId): NodeId[] =>
@@ -19,7 +19,7 @@ describe('shapes', () => {
         // Two nodes are split although neither is a majority.
         if (nodes.length === 2) expect(smaller.length).toBe(1);
         else expect(larger.length).toBeGreaterThan(nodes.length / 2);
-        const grudge = apart([larger, smaller]);
+        const grudge = separate([larger, smaller]);
         for (const a of larger) for (const b of smaller) expect(drops(grudge, a, b) && drops(grudge, b, a)).toBe(true);
         for (const a of larger) for (const b of larger) expect(drops(grudge, a, b)).toBe(false);
       }),

@@ -7,7 +7,7 @@ import type { NodeId } from '../../harness/core/model/types.ts';
 import type { Random } from '../../harness/core/util/random.ts';
 
 /** Drops all packets between different groups. */
-export function apart(groups: readonly (readonly NodeId[])[]): Grudge {
+export function separate(groups: readonly (readonly NodeId[])[]): Grudge {
   const all = groups.flat();
   return new Map(groups.flatMap((group) => group.map((node) => [node, all.filter((other) => !group.includes(other))])));
 }
@@ -41,7 +41,7 @@ export function bridge(
   const [middle, ...rest] = random.shuffle(nodes) as [NodeId, ...NodeId[]];
   const half = Math.ceil(rest.length / 2);
   const groups: [NodeId[], NodeId[]] = [rest.slice(0, half), rest.slice(half)];
-  return { grudge: apart(groups), middle, groups };
+  return { grudge: separate(groups), middle, groups };
 }
 
 /** The node can send, but receives nothing. */

@@ -14,9 +14,9 @@
 import type { FaultContext, Grudge } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject, NodeId } from '../../harness/core/model/types.ts';
-import { candidates, findPrimary, inOrder, replicasOf } from '../aim.ts';
 import { choiceOption, numberOption } from '../options.ts';
-import { apart, bridge, deaf, halves, majoritiesRing, mute } from './grudge.ts';
+import { candidates, findPrimary, inOrder, replicasOf } from '../select-nodes.ts';
+import { bridge, deaf, halves, majoritiesRing, mute, separate } from './grudge.ts';
 
 const shapes = ['halves', 'isolate-primary', 'isolate-random', 'majorities-ring', 'bridge', 'one-way'] as const;
 
@@ -108,7 +108,7 @@ function isolate(context: FaultContext, node: NodeId, nodes: readonly NodeId[], 
 const split = (nodes: readonly NodeId[], groups: readonly (readonly NodeId[])[]): Cut => ({
   nodes,
   what: groups.map((group) => braced(nodes, group)).join(' | '),
-  grudge: apart(groups),
+  grudge: separate(groups),
 });
 
 const braced = (nodes: readonly NodeId[], group: readonly NodeId[]): string => `{${inOrder(nodes, group).join(' ')}}`;

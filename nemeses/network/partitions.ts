@@ -11,8 +11,8 @@
 import type { ActiveFault, FaultContext } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { Nanos, NodeId } from '../../harness/core/model/types.ts';
-import { candidates, endOf, primaryOf, sleepUnlessOver } from '../aim.ts';
-import { apart } from './grudge.ts';
+import { awaitOnHeal, candidates, primaryOf, sleepUnlessOver } from '../select-nodes.ts';
+import { separate } from './grudge.ts';
 import { partition } from './partition.ts';
 
 const ms: Nanos = 1_000_000;
@@ -34,7 +34,7 @@ export const partitions = defineNemesis({
     }
     context.record(nodes, 'isolating each new leader');
     // Start the first partition before returning, to provide the fault's evidence.
-    return endOf(partitionRepeatedly(context, await startPartition(context, nodes, undefined, 0), nodes));
+    return awaitOnHeal(partitionRepeatedly(context, await startPartition(context, nodes, undefined, 0), nodes));
   },
 });
 
@@ -102,7 +102,7 @@ async function startPartition(
     return { faults, since: cluster.now() };
   }
   const others = random.shuffle(nodes.filter((node) => node !== leader));
-  const grudge = new Map(apart([[leader], others]));
+  const grudge = new Map(separate([[leader], others]));
   let slowdown: ActiveFault | undefined;
   if (election !== undefined && random.chance(0.7)) {
     const [rivalA, rivalB, ...voters] = others as [NodeId, NodeId, ...NodeId[]];

@@ -10,8 +10,8 @@
  */
 import { formatDuration } from '../../harness/core/measure/format.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
-import { endOf, selectionOptions, selectNodes } from '../aim.ts';
 import { durationOption } from '../options.ts';
+import { awaitOnHeal, selectionOptions, selectNodes } from '../select-nodes.ts';
 
 export const reset = defineNemesis({
   name: 'reset',
@@ -30,6 +30,6 @@ export const reset = defineNemesis({
         await cluster.sleep(every);
       }
     };
-    return endOf(loop());
+    return awaitOnHeal(loop());
   },
 });

@@ -18,8 +18,8 @@
  */
 import { formatDuration, percent } from '../../harness/core/measure/format.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
-import { selectionOptions, selectNodes } from '../aim.ts';
 import { choiceOption, durationOption, numberOption } from '../options.ts';
+import { selectionOptions, selectNodes } from '../select-nodes.ts';
 
 const modes = ['cut', 'deaf', 'slow', 'loss'] as const;
 

@@ -9,7 +9,7 @@ import { gzipSync } from 'node:zlib';
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { render } from 'preact-render-to-string';
-import type { JudgedClaim } from '../../harness/core/model/claims.ts';
+import type { EvaluatedClaim } from '../../harness/core/model/claims.ts';
 import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import type { MutationResult } from '../../harness/core/model/mutants.ts';
 import { findingPage } from '../model.ts';
@@ -69,7 +69,7 @@ export function renderIndex(
   });
 }
 
-export const renderClaims = (claims: readonly JudgedClaim[], version: string): string =>
+export const renderClaims = (claims: readonly EvaluatedClaim[], version: string): string =>
   document({
     title: 'Claims of “Mechanism Specifications”',
     kind: 'index',

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SuiteResult } from '../../harness/core/model/finding.ts';
-import { wordsOf } from '../../harness/core/util/errors.ts';
+import { errorMessage } from '../../harness/core/util/errors.ts';
 import { displayStatus, findingSentence, pageName, resultKey, totalsOf } from '../model.ts';
 import { readLive } from './live.ts';
 import type { Overview, StoredRun, Trend, TrendPoint } from './overview.ts';
@@ -68,7 +68,7 @@ function summarized(id: string, folder: string, read: ReadSuite): StoredRun {
   try {
     suite = read(folder);
   } catch (error) {
-    return { id, unreadable: wordsOf(error) };
+    return { id, unreadable: errorMessage(error) };
   }
   const { statuses, ...sums } = totalsOf(suite);
   return {

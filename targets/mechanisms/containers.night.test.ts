@@ -6,8 +6,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Flaw, Target } from '../../harness/core/model/target.ts';
 import { runOnce } from '../../harness/run/run.ts';
-import { isControl, scenarioOf, variantOf } from '../../harness/run/run-config.ts';
-import { isSame, testOf } from '../../harness/suite/repeats.ts';
+import { isControl, scenarioOf, settingsOf } from '../../harness/run/run-config.ts';
+import { isSameTest, testOf } from '../../harness/suite/repeats.ts';
 import { nemeses, targets, workloads } from '../catalogue.ts';
 
 const seeds = [1, 2, 3];
@@ -32,10 +32,10 @@ describe.each(flaws)('$name', (testCase) => {
   const { target, pattern, flaw } = testCase;
   // Flaws that share a scenario share a fixed variant, so run it only for the first of them.
   const isRepeat =
-    flaws.find((other) => isSame(testOf(other, 'docker', {}), testOf(testCase, 'docker', {}))) !== testCase;
+    flaws.find((other) => isSameTest(testOf(other, 'docker', {}), testOf(testCase, 'docker', {}))) !== testCase;
   const run = (variant: 'flawed' | 'fixed', seed: number) => {
     const scenario = scenarioOf(flaw, 'docker');
-    const settings = variantOf(target, flaw, scenario, variant);
+    const settings = settingsOf(target, flaw, scenario, variant);
     const registries = { workloads, nemeses };
     return runOnce({ target, pattern, flaw, variant, scenario, settings, seed, world: 'docker', registries });
   };

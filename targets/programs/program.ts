@@ -34,7 +34,10 @@ export function ownProgram(command: string, workload: string, nodeNames: readonl
   const pattern: FailurePattern = {
     id: `program/${workload}`,
     title: `${command} (${workload} workload)`,
-    card: { section: 'A run of your own program', symptoms: 'None expected: the workload must pass its checks.' },
+    card: {
+      section: 'the command line',
+      symptoms: `A failure means that the program violated a guarantee of the ${workload} workload.`,
+    },
     worlds: ['process'],
     flaws: [],
     controls: [control],
@@ -75,7 +78,7 @@ const programCrashes: Checker = {
 };
 
 /** The messages that a node receives after `init`. In `broadcast`, that is the topology. */
-export function greetingsOf(
+export function setupMessagesOf(
   workload: string,
   nodes: readonly NodeId[],
   topology: keyof typeof topologies = 'grid',

@@ -14,8 +14,8 @@ import { afterAll, describe, expect, it, vi } from 'vitest';
 import * as root from '../../api/index.ts';
 import * as inTest from '../../api/test.ts';
 import { loadConfig } from '../../cli/options/config.ts';
-import { settle, variableOf } from '../../cli/options/options.ts';
-import { typeIn } from '../../cli/testing/type.ts';
+import { resolveSettings, variableOf } from '../../cli/options/options.ts';
+import { runCli } from '../../cli/testing/run-cli.ts';
 import { targets } from '../../targets/catalogue.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
@@ -120,7 +120,7 @@ describe.each(['34a9c90', 'e7ee2eb'])('release %s', (commit) => {
 
   it('every command accepts its flags, with or without a value as before', async () => {
     const parse = vi.spyOn(Command.prototype, 'parseAsync');
-    await typeIn(folder, ['--version']);
+    await runCli(folder, ['--version']);
     const program = parse.mock.contexts[0] as Command;
     parse.mockRestore();
     const spellings = ({ short, long, required, optional, variadic }: Option): string[] =>
@@ -141,8 +141,8 @@ describe.each(['34a9c90', 'e7ee2eb'])('release %s', (commit) => {
     writeFileSync(file, `export default ${JSON.stringify({ ...definitions, ...Object.fromEntries(entries) })};`);
     const config: Readonly<Record<string, unknown>> = { ...(await loadConfig(file)) };
     for (const key of release.settings) {
-      const fromConfig = settle({}, {}, { [key]: config[key] });
-      const fromEnvironment = settle({}, { [variableOf(key)]: String(samples[key]) }, {});
+      const fromConfig = resolveSettings({}, {}, { [key]: config[key] });
+      const fromEnvironment = resolveSettings({}, { [variableOf(key)]: String(samples[key]) }, {});
       expect(Object.values(fromConfig.origins), key).toContain('config');
       expect(fromEnvironment.settings, key).toEqual(fromConfig.settings);
     }
@@ -156,7 +156,7 @@ describe.each(['34a9c90', 'e7ee2eb'])('release %s', (commit) => {
     const history = (variant: string): string => join(run, `lock-double-grant.no-fencing.${variant}.jsonl`);
 
     it('can be reported', async () => {
-      expect(await typeIn(folder, ['report', run])).toMatchObject({ code: 0, err: '' });
+      expect(await runCli(folder, ['report', run])).toMatchObject({ code: 0, err: '' });
       expect(readFileSync(join(run, 'lock-double-grant.html'), 'utf8')).toContain('no-fencing');
       expect(existsSync(join(run, 'index.html'))).toBe(true);
     });
@@ -166,11 +166,11 @@ describe.each(['34a9c90', 'e7ee2eb'])('release %s', (commit) => {
       ['shrunk', 1],
       ['fixed', 0],
     ])('keeps the verdict of its %s history', async (variant, code) => {
-      expect(await typeIn(folder, ['check', history(variant)])).toMatchObject({ code });
+      expect(await runCli(folder, ['check', history(variant)])).toMatchObject({ code });
     });
 
     it('can be replayed', async () => {
-      const { out } = await typeIn(folder, ['replay', history('fixed'), '--json']);
+      const { out } = await runCli(folder, ['replay', history('fixed'), '--json']);
       expect(JSON.parse(out)).toMatchObject({ valid: 'valid' });
     });
   });

@@ -34,7 +34,7 @@ export async function runRegister(register: ClientFactory, { stale = false } = {
     const swap = await once(register, world.connection(0, 'n1'), { action: 'cas', key: 'other', input: [1, 2] });
     const run = await runOnce({
       target,
-      variant: {},
+      settings: {},
       seed: 1,
       world: 'docker',
       createWorld,

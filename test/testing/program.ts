@@ -19,7 +19,7 @@ export interface Started {
   readonly child: ChildProcess;
   readonly ended: Promise<Ended>;
   /** Resolves when the text appears on stdout or stderr. Rejects if the program exits first. */
-  said(text: string): Promise<void>;
+  waitForOutput(text: string): Promise<void>;
 }
 
 /** Starts `pitchpole …words` in `folder`, without inheriting PITCHPOLE_, CI and colour variables. */
@@ -54,7 +54,7 @@ export function start(words: readonly string[], folder: string, variables: Recor
   return {
     child,
     ended,
-    said: (text) =>
+    waitForOutput: (text) =>
       new Promise((resolve, reject) => {
         const listen = (): void => {
           if (!out.includes(text) && !err.includes(text)) return;

@@ -1,13 +1,13 @@
 /** Provides the tutorials' base image. It is pulled if a registry is reachable, or else built from the host's Debian packages. */
 import { connectEngine } from '../../harness/docker/engine/engine.ts';
 import { targetImage } from '../../harness/docker/images/images.ts';
-import { foreignImage } from '../../harness/docker/images/pull.ts';
+import { requireExternalImage } from '../../harness/docker/images/pull.ts';
 
 export async function pythonImage(): Promise<void> {
   const making = { engine: connectEngine(), progress: undefined };
   const [repo, tag] = ['python', '3-slim'];
   try {
-    await foreignImage(`${repo}:${tag}`, making);
+    await requireExternalImage(`${repo}:${tag}`, making);
   } catch {
     const made = await targetImage({ name: 'python', packages: ['python3'] }, making);
     await making.engine.getImage(made).tag({ repo, tag });

@@ -18,20 +18,20 @@ export interface VariantRun {
   readonly target: Target;
   readonly pattern: FailurePattern;
   readonly flaw: Flaw;
-  readonly twin: 'flawed' | 'fixed';
-  readonly variant: VariantSettings;
+  readonly variant: 'flawed' | 'fixed';
+  readonly settings: VariantSettings;
 }
 
 /** Every variant that runs in the simulator. A library contributes only its first flaw, because its variants are similar. */
-export const twins: readonly VariantRun[] = Object.values(targets).flatMap((target) =>
+export const variantRuns: readonly VariantRun[] = Object.values(targets).flatMap((target) =>
   target.patterns
     .filter(({ worlds }) => worlds.includes('sim'))
     .flatMap((pattern) =>
       pattern.flaws.slice(0, target.kind === 'library' ? 1 : undefined).flatMap((flaw) => {
         const fixed = { ...target.reference, ...flaw.scenario.settings };
         return [
-          { target, pattern, flaw, twin: 'flawed' as const, variant: { ...fixed, ...flaw.switches } },
-          { target, pattern, flaw, twin: 'fixed' as const, variant: fixed },
+          { target, pattern, flaw, variant: 'flawed' as const, settings: { ...fixed, ...flaw.switches } },
+          { target, pattern, flaw, variant: 'fixed' as const, settings: fixed },
         ];
       }),
     ),
@@ -39,7 +39,7 @@ export const twins: readonly VariantRun[] = Object.values(targets).flatMap((targ
 
 /** Runs a variant and returns the history's lines along with the result. */
 export async function runVariant(
-  { target, pattern, flaw, twin, variant }: VariantRun,
+  { target, pattern, flaw, variant, settings }: VariantRun,
   seed: number,
   scenario: Scenario = flaw.scenario,
 ): Promise<{ lines: string[]; result: FullRunResult }> {
@@ -48,9 +48,9 @@ export async function runVariant(
     target,
     pattern,
     flaw,
-    variant: twin,
+    variant,
     scenario,
-    settings: variant,
+    settings,
     seed,
     world: 'sim',
     registries: { workloads, nemeses },

@@ -4,7 +4,7 @@ import { causal } from '../../checkers/consistency/causal.ts';
 import { linearizable } from '../../checkers/consistency/linearizable.ts';
 import { sessions } from '../../checkers/consistency/sessions.ts';
 import { staleness } from '../../checkers/consistency/staleness.ts';
-import { weaker } from '../../checkers/consistency/weak-consistency.ts';
+import { weakConsistency } from '../../checkers/consistency/weak-consistency.ts';
 import type { JsonObject } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { numberOption, refuse, stringOption } from './options.ts';
@@ -24,9 +24,9 @@ const model = 'cas-register';
 /** Strongest first. */
 const levels: Readonly<Record<string, () => Checker>> = {
   linearizable: () => linearizable({ model }),
-  sequential: () => weaker({ level: 'sequential', model }),
-  regular: () => weaker({ level: 'regular', model }),
-  safe: () => weaker({ level: 'safe', model }),
+  sequential: () => weakConsistency({ level: 'sequential', model }),
+  regular: () => weakConsistency({ level: 'regular', model }),
+  safe: () => weakConsistency({ level: 'safe', model }),
   /** Across all keys. */
   causal: () => causal(),
   /** The four session guarantees. */

@@ -3,7 +3,7 @@
  * nothing is missing or a round shows no progress, so that a queued item is not reported as lost.
  */
 import type { Generator } from '../../harness/core/generators/generator.ts';
-import { told } from '../../harness/core/generators/generators.ts';
+import { applyUpdate } from '../../harness/core/generators/generators.ts';
 import type { WorkloadPlan } from '../../harness/core/model/target.ts';
 import type { Nanos } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
@@ -37,7 +37,7 @@ export function finalRounds({ soFar }: WorkloadPlan, reads: () => Generator, che
       update(event) {
         const { invocation, completion } = event;
         const answer = completion.type === 'ok' ? [`${invocation.node} ${JSON.stringify(completion.output)}`] : [];
-        return round(told(reading, event), notBefore, before, [...answers, ...answer]);
+        return round(applyUpdate(reading, event), notBefore, before, [...answers, ...answer]);
       },
     };
   }

@@ -24,7 +24,7 @@ export interface Operator {
 }
 
 /** The description in `Cluster.can`. */
-export const membershipMeans = 'sends join and leave requests to the leader, if the target supports them';
+export const membershipMethod = 'sends join and leave requests to the leader, if the target supports them';
 
 type Move = 'join' | 'leave';
 

@@ -8,7 +8,7 @@
 import type { Invocation, Nanos, NodeId } from '../model/types.ts';
 import { type Duration, toNanos } from '../util/duration.ts';
 import type { Completed, Generator, GeneratorContext, Step } from './generator.ts';
-import { nothing, told, transform } from './generators.ts';
+import { applyUpdate, nothing, transform } from './generators.ts';
 
 /** Takes each operation from the generator that is ready first, breaking ties at random. Ends when all are done. */
 export function any(...parts: readonly Generator[]): Generator {
@@ -27,7 +27,7 @@ export function any(...parts: readonly Generator[]): Generator {
       const step = steps[chosen] as Exclude<Step, { kind: 'done' }>;
       return { ...step, next };
     },
-    update: (event) => any(...parts.map((part) => told(part, event))),
+    update: (event) => any(...parts.map((part) => applyUpdate(part, event))),
   };
 }
 
@@ -59,7 +59,8 @@ export function onThreads(admits: (thread: number) => boolean, generator: Genera
       const next = onThreads(admits, step.next);
       return step.kind === 'wait' ? { ...step, next } : { ...step, thread: threadOf(step, inside), next };
     },
-    update: (event) => onThreads(admits, admits(event.thread) ? told(generator, insideOf(event, admits)) : generator),
+    update: (event) =>
+      onThreads(admits, admits(event.thread) ? applyUpdate(generator, insideOf(event, admits)) : generator),
   };
 }
 
@@ -191,7 +192,7 @@ function inGroups(groups: Groups, working: readonly (Generator | undefined)[], k
       const group = Math.floor(event.thread / groups.size);
       const generator = working[group];
       if (generator === undefined) return this;
-      return inGroups(groups, working.with(group, told(generator, insideOf(event, admits(group)))), keys);
+      return inGroups(groups, working.with(group, applyUpdate(generator, insideOf(event, admits(group)))), keys);
     },
   };
 }

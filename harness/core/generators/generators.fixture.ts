@@ -5,7 +5,7 @@
 import type { Completion, Invocation, Nanos } from '../model/types.ts';
 import { createRandom } from '../util/random.ts';
 import type { Generator } from './generator.ts';
-import { told } from './generators.ts';
+import { applyUpdate } from './generators.ts';
 
 export const second: Nanos = 1_000_000_000;
 
@@ -70,7 +70,7 @@ export function drive(generator: Generator, options: DriveOptions = {}): { opera
       now = Math.max(now, until);
       busy.delete(thread);
       const completion = options.completion?.(invocation, thread) ?? { type: 'ok', output: null };
-      current = told(current, { invocation, completion, at: now, thread });
+      current = applyUpdate(current, { invocation, completion, at: now, thread });
       continue;
     }
     if (wake === Number.POSITIVE_INFINITY) return { operations };

@@ -55,7 +55,7 @@ function transforming(
       if (original === undefined) return this;
       const rest = new Map(originals);
       rest.delete(event.invocation);
-      return transforming(change, told(inner, { ...event, invocation: original }), rest);
+      return transforming(change, applyUpdate(inner, { ...event, invocation: original }), rest);
     },
   };
 }
@@ -81,7 +81,7 @@ function mixing(parts: readonly (readonly [number, Generator])[], drawn: number 
     },
     update: (event) =>
       mixing(
-        parts.map(([weight, generator]) => [weight, told(generator, event)] as const),
+        parts.map(([weight, generator]) => [weight, applyUpdate(generator, event)] as const),
         drawn,
       ),
   };
@@ -142,7 +142,7 @@ function paced(pace: Pace, inner: Generator, due?: Nanos, immediately = false): 
       return { kind: 'invoke', invocation, at, thread, due: arrived, next: paced(pace, step.next, following) };
     },
     update(event) {
-      const next = told(inner, event);
+      const next = applyUpdate(inner, event);
       return next === inner ? this : paced(pace, next, due, immediately);
     },
   };
@@ -159,7 +159,7 @@ export function limit(count: number, generator: Generator): Generator {
       if (step.kind === 'done') return step;
       return { ...step, next: limit(step.kind === 'invoke' ? count - 1 : count, step.next) };
     },
-    update: (event) => limit(count, told(generator, event)),
+    update: (event) => limit(count, applyUpdate(generator, event)),
   };
 }
 
@@ -168,7 +168,7 @@ export function timeLimit(duration: Duration, generator: Generator): Generator {
   const nanos = toNanos(duration, 'timeLimit');
   return {
     next: (context) => timeLimited(context.now + nanos, generator).next(context),
-    update: (event) => timeLimit(nanos, told(generator, event)),
+    update: (event) => timeLimit(nanos, applyUpdate(generator, event)),
   };
 }
 
@@ -184,7 +184,7 @@ function timeLimited(end: Nanos, generator: Generator): Generator {
       }
       return { ...step, until: Math.min(step.until ?? end, end), next: timeLimited(end, step.next) };
     },
-    update: (event) => timeLimited(end, told(generator, event)),
+    update: (event) => timeLimited(end, applyUpdate(generator, event)),
   };
 }
 
@@ -202,7 +202,7 @@ export function concat(...parts: readonly Generator[]): Generator {
     },
     update(event) {
       const [first, ...rest] = parts;
-      return first === undefined ? this : concat(told(first, event), ...rest);
+      return first === undefined ? this : concat(applyUpdate(first, event), ...rest);
     },
   };
 }
@@ -221,7 +221,7 @@ export function phases(...parts: readonly Generator[]): Generator {
     },
     update(event) {
       const [first, ...rest] = parts;
-      return first === undefined ? this : phases(told(first, event), ...rest);
+      return first === undefined ? this : phases(applyUpdate(first, event), ...rest);
     },
   };
 }
@@ -238,4 +238,5 @@ const sleepingUntil = (end: Nanos, now: Nanos): Step =>
     : { kind: 'wait', until: end, next: { next: (context) => sleepingUntil(end, context.now) } };
 
 /** Passes a completion to a generator, and returns the generator to continue with. */
-export const told = (generator: Generator, event: Completed): Generator => generator.update?.(event) ?? generator;
+export const applyUpdate = (generator: Generator, event: Completed): Generator =>
+  generator.update?.(event) ?? generator;

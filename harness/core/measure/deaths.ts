@@ -44,10 +44,10 @@ const causes: Partial<Readonly<Record<Capability, Cause>>> = {
 };
 
 /** The needs of a nemesis that can be fatal to its target nodes. They are recorded as `Fault.mayKill`. */
-export const deadlyAmong = (needs: readonly string[]): readonly string[] => needs.filter((need) => causeOf(need));
+export const fatalNeeds = (needs: readonly string[]): readonly string[] => needs.filter((need) => causeOf(need));
 
 /** Whether healing the fault removes the cause, so that a node that exited can run again. */
-export const isLifted = (mayKill: readonly string[]): boolean =>
+export const isReversible = (mayKill: readonly string[]): boolean =>
   mayKill.some((need) => causeOf(need)?.permanent === undefined);
 
 const causeOf = (need: string): Cause | undefined =>
@@ -57,7 +57,7 @@ const causeOf = (need: string): Cause | undefined =>
 const programmingError = /^(Type|Reference|Range)Error\b|^panic: runtime error\b|segmentation fault/i;
 
 /** How long after a heal a process may still exit because of an earlier error, including the time to notice the exit. */
-export const aftermath: Nanos = 1_000_000_000;
+export const exitGracePeriod: Nanos = 1_000_000_000;
 
 /** How long after the last heal a node may still exit because its dependencies are recovering. */
 const recoveryTime: Nanos = 10_000_000_000;
@@ -83,7 +83,7 @@ export function deathsOf({ events, faults }: Pick<History, 'events' | 'faults'>)
       if (fault.skipped !== undefined || !fault.nodes.includes(node) || at < fault.from) continue;
       for (const { output, permanent } of (fault.mayKill ?? []).flatMap((need) => causeOf(need) ?? [])) {
         const active = permanent === true || fault.until === undefined || at < fault.until;
-        const affected = active || at - lastAffectedAt(fault.until as Nanos, event, events) <= aftermath;
+        const affected = active || at - lastAffectedAt(fault.until as Nanos, event, events) <= exitGracePeriod;
         if (affected && output.test(lastOutput)) return { event, of: 'fault', fault };
         if (active) suspect ??= fault;
       }

@@ -3,8 +3,6 @@ import type { History, Nanos, Operation } from '../model/types.ts';
 import { responsivenessOf, succeeded } from './outcomes.ts';
 import { firstFaultAt, injectedFaults } from './phases.ts';
 
-export { succeeded as isServed };
-
 export interface Outage {
   readonly operations: readonly Operation[];
   readonly from: Nanos;

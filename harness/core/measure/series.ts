@@ -6,9 +6,6 @@ import { percentileOfSorted } from './latency.ts';
 import { type CompletionSummary, succeeded } from './outcomes.ts';
 import { type Interval, injectedFaults } from './phases.ts';
 
-export { percentile as quantile } from './latency.ts';
-export { type Interval as Stretch, isDisturbed } from './phases.ts';
-
 /** The parts of an operation that the series need. */
 export interface Outcome {
   readonly calledAt: Nanos;
@@ -115,7 +112,7 @@ export function metricsOf(history: History): Map<string, Map<string, [Nanos, num
 const second: Nanos = 1_000_000_000;
 
 /** The time from which at least `share` of the calls in every one-second window succeeded, if there is one. */
-export function servedAgain(
+export function recoveredAt(
   { operations }: { readonly operations: readonly (Outcome & Pick<Operation, 'phase'>)[] },
   since: Nanos,
   share = 0.9,

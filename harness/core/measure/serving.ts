@@ -34,7 +34,7 @@ export const serving = (options: ServingOptions = {}): Checker => ({
 });
 
 /** The share of the load's operations that succeeded, or undefined if there were none. */
-export function servedShare(history: Pick<History, 'operations'>): number | undefined {
+export function successShare(history: Pick<History, 'operations'>): number | undefined {
   const load = loadOperations(history);
   return load.length === 0 ? undefined : load.filter(succeeded).length / load.length;
 }

@@ -17,7 +17,7 @@ export interface ClaimVerdict {
   readonly finding?: string;
 }
 
-export interface JudgedClaim extends ClaimVerdict {
+export interface EvaluatedClaim extends ClaimVerdict {
   readonly id: string;
   /** The line number in the specification. */
   readonly line: number;

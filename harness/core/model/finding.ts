@@ -283,9 +283,3 @@ export const isMostlyInconclusive = ({ status, fixedTried, fixedUnknown, flawed 
 /** The result of a run: its worst verdict, and at best `unknown` if there are warnings such as a fault without effect. */
 export const validityOf = (verdicts: readonly Verdict[], warnings: readonly string[]): Validity =>
   worst([together(verdicts), ...(warnings.length > 0 ? (['unknown'] as const) : [])]);
-
-/** @deprecated Use `isMostlyInconclusive`. */
-export const isUnjudged = isMostlyInconclusive;
-
-/** @deprecated Use `validityOf`. */
-export const judge = validityOf;

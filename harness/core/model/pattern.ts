@@ -200,7 +200,7 @@ export interface FailurePattern {
   /** `target/slug`. */
   readonly id: string;
   readonly title: string;
-  readonly card: DocumentCard;
+  readonly card?: DocumentCard;
   /** Where the pattern comes from: a paper, an incident report, a URL. Default: the card's `section`. */
   readonly source?: string;
   readonly worlds: readonly WorldKind[];

@@ -33,7 +33,6 @@ export type {
   Resolution,
   Sabotage,
   Scenario,
-  ShownRuns,
   Signal,
   Span,
   Varied,

@@ -44,7 +44,7 @@ export type ErrorKind = 'timeout' | 'unreachable' | 'precondition' | 'unsupporte
 export type Completion =
   | { readonly type: 'ok'; readonly output: Json }
   | { readonly type: 'fail'; readonly error: string; readonly kind?: ErrorKind; readonly output?: Json }
-  | { readonly type: 'info'; readonly error: string; readonly kind?: ErrorKind };
+  | { readonly type: 'info'; readonly error: string; readonly kind?: ErrorKind; readonly output?: Json };
 
 /** A request that a generator produces and a client performs. */
 export interface Invocation {

@@ -26,7 +26,7 @@ export const exitCodes: Readonly<Record<ErrorCode, number>> = {
 };
 
 /** The exit code for an inconclusive result. */
-export const exitCodeOfUnknown = 2;
+export const inconclusiveExitCode = 2;
 
 /** An error that the user can fix. The CLI prints its message and hint without a stack trace, and exits according to `code`. */
 export class HarnessError extends Error {
@@ -47,11 +47,11 @@ export const isDiskFull = (error: unknown): boolean =>
   error instanceof Error && 'code' in error && (error.code === 'ENOSPC' || error.code === 'EDQUOT');
 
 /** The message of any thrown value. */
-export const wordsOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+export const errorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** The message of any thrown value, followed by its hint if it has one. */
-export const messageOf = (error: unknown): string =>
-  error instanceof HarnessError ? `${error.message} ${error.hint}` : wordsOf(error);
+export const messageWithHint = (error: unknown): string =>
+  error instanceof HarnessError ? `${error.message} ${error.hint}` : errorMessage(error);
 
 /**
  * Checks a condition that only a bug in pitchpole can violate.

@@ -6,7 +6,7 @@ const prefix = 'f-';
 export const storedName = (file: string): string => `${prefix}${encodeURIComponent(file)}`;
 
 /** The inverse of `storedName`. Returns undefined for any other file. */
-export function nodesName(stored: string): string | undefined {
+export function originalName(stored: string): string | undefined {
   try {
     return stored.startsWith(prefix) ? decodeURIComponent(stored.slice(prefix.length)) : undefined;
   } catch {

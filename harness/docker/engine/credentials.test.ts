@@ -2,7 +2,7 @@ import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Docker from 'dockerode';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { foreignImage } from '../images/pull.ts';
+import { requireExternalImage } from '../images/pull.ts';
 import { type MockEngine, mockEngine } from '../testing/mock-engine.ts';
 import { credentialsFor, registryOf } from './credentials.ts';
 
@@ -94,7 +94,7 @@ esac
 
 describe('a missing image', () => {
   const find = (image: string): Promise<string> =>
-    foreignImage(image, { engine: new Docker({ socketPath: mock.socketPath }) });
+    requireExternalImage(image, { engine: new Docker({ socketPath: mock.socketPath }) });
 
   test('is pulled with the credentials of its registry', async () => {
     writeConfig({ auths: { 'ghcr.io': { auth: base64('me:secret') } } });

@@ -31,7 +31,7 @@ interface Part {
 const graceSeconds = 60;
 
 /** Lists the resources of all runs on the engine. */
-export async function findLeavings(engine: Engine): Promise<RunResources[]> {
+export async function findRunResources(engine: Engine): Promise<RunResources[]> {
   const filters = { label: [runLabel] };
   const [containers, networks, volumes] = await Promise.all([
     engine.listContainers({ all: true, filters }),
@@ -83,7 +83,7 @@ export function stateOf(owner: string, parts: readonly Part[], nowSeconds = Date
  */
 export async function sweep(engine: Engine, limitMs?: number): Promise<RunResources[]> {
   const swept: RunResources[] = [];
-  for (const resources of await findLeavings(engine)) {
+  for (const resources of await findRunResources(engine)) {
     if (resources.state === 'dead') {
       const stuck = await removeResources(engine, resources, limitMs).then(() => undefined, reasonOf);
       swept.push(stuck === undefined ? resources : { ...resources, stuck });
@@ -96,7 +96,7 @@ export async function sweep(engine: Engine, limitMs?: number): Promise<RunResour
 
 /** Removes all resources of one run, regardless of its owner. */
 export async function removeAll(engine: Engine, run: string): Promise<void> {
-  const resources = (await findLeavings(engine)).find((other) => other.run === run);
+  const resources = (await findRunResources(engine)).find((other) => other.run === run);
   if (resources !== undefined) await removeResources(engine, resources);
 }
 

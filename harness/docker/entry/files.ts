@@ -18,7 +18,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import type { Disk } from '../../core/model/node.ts';
-import { nodesName, storedName } from '../../core/util/file-names.ts';
+import { originalName, storedName } from '../../core/util/file-names.ts';
 
 /** @param runHandler runs a completion callback as a handler of the node */
 export function createFiles(folder: string, runHandler: (handler: () => void) => void): Disk {
@@ -82,7 +82,7 @@ export function createFiles(folder: string, runHandler: (handler: () => void) =>
     remove: (file) => rmSync(path(file)),
     list: () =>
       readdirSync(folder)
-        .flatMap((name) => nodesName(name) ?? [])
+        .flatMap((name) => originalName(name) ?? [])
         .sort(),
     sync: (file, done) => requestSync(path(file), done),
     syncDirectory: (done) => requestSync(folder, done),

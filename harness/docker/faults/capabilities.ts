@@ -1,13 +1,13 @@
 /** Which faults a cluster supports and how, or why not, given the host, the run and the target. */
 import type { Capability } from '../../core/faults/cluster.ts';
-import { membershipMeans } from '../../core/faults/membership.ts';
+import { membershipMethod } from '../../core/faults/membership.ts';
 import { diskFaultKinds, diskFaults } from '../agent/disk/disk-faults.ts';
 import type { Abilities, Ability } from '../agent/protocol.ts';
 import { noCpuController } from '../engine/resources.ts';
 import type { ClusterParts } from './injector.ts';
 
 /** The faults that need dedicated disks. See `DockerOptions.powerCuttable`. */
-export const ownDiskNeeded: readonly Capability[] = [
+export const dedicatedDiskFaults: readonly Capability[] = [
   'power',
   'torn-write',
   ...diskFaultKinds.filter((kind) => diskFaults[kind].needs === 'disk'),
@@ -44,13 +44,13 @@ export function capabilitiesOf(parts: ClusterParts) {
     cannot.set('upgrade', `${target.name} has no image of its own to upgrade`);
   }
   if (target.membership === undefined) cannot.set('membership', `${target.name} has a fixed membership`);
-  else can.set('membership', membershipMeans);
+  else can.set('membership', membershipMethod);
   return { can, cannot };
 }
 
 /** Why this cluster does not support a fault that the host may support. */
 function whyUnsupported({ target, disks }: ClusterParts, name: Capability): string | undefined {
-  const needsDisk = ownDiskNeeded.includes(name);
+  const needsDisk = dedicatedDiskFaults.includes(name);
   if (needsDisk && !disks) return 'this run was started without dedicated disks';
   // The kernel refuses while a file is open for writing, and every real system keeps one open.
   if (name === 'disk-read-only' && target.system !== undefined) {

@@ -2,7 +2,7 @@
 import type { ActiveFault, Cluster, Inspection } from '../../core/faults/cluster.ts';
 import type { FaultTable } from '../../core/faults/faults.ts';
 import type { Evidence, NodeEvent, NodeId } from '../../core/model/types.ts';
-import { wordsOf } from '../../core/util/errors.ts';
+import { errorMessage } from '../../core/util/errors.ts';
 import { reasonOf } from '../engine/engine.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';
 import { createLifecycle } from '../nodes/lifecycle.ts';
@@ -60,7 +60,7 @@ export function processFaults(
       );
       await agent.ask({ do: 'adopt', nodes: Object.fromEntries(places) });
       return join([{ took: true, how: `${id}: recreated from ${image}` }, ...(await limits.reapply(id))]);
-    }).catch((error: unknown): Evidence => ({ took: false, how: `${id}: ${wordsOf(error)}` }));
+    }).catch((error: unknown): Evidence => ({ took: false, how: `${id}: ${errorMessage(error)}` }));
     return join([stopped, recreated, await revive(node, async () => [])]);
   };
 

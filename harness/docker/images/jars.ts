@@ -2,7 +2,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { HarnessError, wordsOf } from '../../core/util/errors.ts';
+import { errorMessage, HarnessError } from '../../core/util/errors.ts';
 
 export async function fetchJars(
   coordinates: readonly string[],
@@ -20,7 +20,7 @@ export async function fetchJars(
   } catch (cause) {
     const { code, stdout = '' } = cause as { readonly code?: string; readonly stdout?: string };
     if (code !== 'ENOENT') {
-      const message = `Maven could not fetch ${coordinates.join(', ')} (${/\[ERROR\] (.*)/.exec(stdout)?.[1] ?? wordsOf(cause)}).`;
+      const message = `Maven could not fetch ${coordinates.join(', ')} (${/\[ERROR\] (.*)/.exec(stdout)?.[1] ?? errorMessage(cause)}).`;
       throw new HarnessError({
         code: 'missing',
         message,

@@ -8,7 +8,7 @@ import { sweep } from '../engine/sweep.ts';
 import { type Helpers, helpersOf } from '../nodes/helpers.ts';
 import { completeMounts } from '../storage/mounts.ts';
 import { baseImage, recipesOf, targetImage } from './images.ts';
-import { foreignImage, type ImageOptions } from './pull.ts';
+import { type ImageOptions, requireExternalImage } from './pull.ts';
 
 export interface Preparation {
   /** The reference of the image that the fault agent runs on. */
@@ -53,7 +53,9 @@ export async function prepare(
     const recipe = recipesOf(system).find(({ name }) => name === setting.image);
     const reference =
       references.get(setting.image) ??
-      (await (recipe === undefined ? foreignImage(setting.image, images, setting) : targetImage(recipe, images)));
+      (await (recipe === undefined
+        ? requireExternalImage(setting.image, images, setting)
+        : targetImage(recipe, images)));
     references.set(setting.image, reference);
     const { Config } = await engine.getImage(reference).inspect();
     settings.set(id, completeMounts(id, setting, Object.keys(Config.Volumes ?? {})));
@@ -66,7 +68,7 @@ export async function prepare(
     base,
     // The nodes of a mechanism run on the base image.
     imageOf: (name) => references.get(name) ?? base,
-    requireImage: (reference) => foreignImage(reference, images),
+    requireImage: (reference) => requireExternalImage(reference, images),
     resources: await resourcesOf(engine),
     settings,
     helpers,

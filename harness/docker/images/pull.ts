@@ -22,7 +22,11 @@ const isOffline = ({ offline }: ImageOptions): boolean =>
  *
  * @throws HarnessError `missing`
  */
-export async function foreignImage(reference: string, options: ImageOptions, how: PullOptions = {}): Promise<string> {
+export async function requireExternalImage(
+  reference: string,
+  options: ImageOptions,
+  how: PullOptions = {},
+): Promise<string> {
   const failure = await pull(reference, options, how);
   if (failure === undefined) return reference;
   const registry = registryOf(reference);

@@ -4,7 +4,7 @@ import type { Agent } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { NodeId } from '../../core/model/types.ts';
 import type { WorldOptions } from '../../core/model/world.ts';
-import { HarnessError, wordsOf } from '../../core/util/errors.ts';
+import { errorMessage, HarnessError } from '../../core/util/errors.ts';
 import { ports } from '../entry/settings.ts';
 import type { ContainerNode } from './container-node.ts';
 import { requestNode } from './http.ts';
@@ -38,7 +38,7 @@ export async function untilAssembled(assembly: Assembly): Promise<string | undef
   while (performance.now() - began < assemblyTimeoutMs) {
     const attempt = system.assemble(addresses, variant).then(
       (proof) => ({ proof, reason: '`assemble` has not confirmed it' }),
-      (error: unknown) => ({ proof: undefined, reason: wordsOf(error) }),
+      (error: unknown) => ({ proof: undefined, reason: errorMessage(error) }),
     );
     const timeout = pause(
       responseTimeoutMs,

@@ -7,7 +7,7 @@
 import type { Agent } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { System } from '../../core/model/target.ts';
-import { type ErrorCode, HarnessError, wordsOf } from '../../core/util/errors.ts';
+import { type ErrorCode, errorMessage, HarnessError } from '../../core/util/errors.ts';
 import type { Listener } from '../agent/protocol.ts';
 import type { ContainerNode } from './container-node.ts';
 import { requestNode } from './http.ts';
@@ -114,7 +114,7 @@ async function isReady(node: Node, { target, http, mainPort, listeners }: Readin
   if (target.system.ready === undefined) return isHealthy(node, port, listeners);
   const check = target.system.ready(`127.0.0.1:${port}`).then(
     (ready) => (ready ? (true as const) : '`ready` returned false'),
-    (error: unknown) => `\`ready\` failed with “${wordsOf(error)}”`,
+    (error: unknown) => `\`ready\` failed with “${errorMessage(error)}”`,
   );
   return Promise.race([check, pause(checkTimeoutMs, '`ready` timed out', { ref: false })]);
 }

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { Mount, SystemContainer } from '../../core/model/container.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
-import { HarnessError, wordsOf } from '../../core/util/errors.ts';
+import { errorMessage, HarnessError } from '../../core/util/errors.ts';
 import { dataCandidates } from './data-folder.ts';
 
 export const defaultDataFolder = '/data';
@@ -74,7 +74,7 @@ export function kindOf(path: string): 'file' | 'folder' | 'special' | 'missing' 
   try {
     stats = statSync(path, { throwIfNoEntry: false });
   } catch (cause) {
-    const message = `\`${path}\` cannot be mounted (${wordsOf(cause)}).`;
+    const message = `\`${path}\` cannot be mounted (${errorMessage(cause)}).`;
     throw new HarnessError({ code: 'bad-usage', message, hint: 'Check the path and its parent folders.', cause });
   }
   if (stats === undefined) return 'missing';

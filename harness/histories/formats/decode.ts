@@ -10,7 +10,7 @@ import { isUtf8 } from 'node:buffer';
 import { HarnessError } from '../../core/util/errors.ts';
 
 /** Throws a HarnessError (`bad-input`) for an unsupported encoding. */
-export function decoded(bytes: Uint8Array, file: string): string {
+export function decodeText(bytes: Uint8Array, file: string): string {
   const text = fromUtf16(bytes, file) ?? (isUtf8(bytes) ? new TextDecoder().decode(bytes) : withStrayBytes(bytes));
   const rest = text.startsWith('\uFEFF') ? text.slice(1) : text;
   // Classic Mac OS and progress bars end lines with a bare CR. A comment would then swallow the next operation.

@@ -7,7 +7,7 @@
 import { gunzipSync, type InflateRaw } from 'node:zlib';
 import { HarnessError } from '../../core/util/errors.ts';
 import { isDbcopBinary } from './dbcop-binary.ts';
-import { decoded } from './decode.ts';
+import { decodeText } from './decode.ts';
 import { formatOf } from './detect.ts';
 import { withoutSurroundings } from './pasted.ts';
 
@@ -27,7 +27,7 @@ export function sourceOf(packed: Uint8Array, file: string, maxBytes = largest): 
   if (archive !== undefined) {
     throw refusal(`${file} is packed as ${archive.name}.`, archive.hint ?? 'Unpack it and pass the history inside.');
   }
-  const text = withoutSurroundings(decoded(bytes, file), file, formatOf);
+  const text = withoutSurroundings(decodeText(bytes, file), file, formatOf);
   return { kind: 'text', text };
 }
 

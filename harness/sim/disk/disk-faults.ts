@@ -67,9 +67,9 @@ export const syncDelayOf = (fault: DiskFault): Nanos => behaviourOf(fault).syncD
 export const syncFailureOf = (fault: DiskFault, random: Random): SyncFailure | undefined =>
   behaviourOf(fault).syncFailure?.(fault, random);
 
-export function diskFaults({ injureEach }: Injector): Pick<FaultTable, DiskFault['kind']> {
+export function diskFaults({ activateEach }: Injector): Pick<FaultTable, DiskFault['kind']> {
   const inject = ({ nodes, ...fault }: DiskFault & { readonly nodes: readonly string[] }) =>
-    injureEach(
+    activateEach(
       `damage ${JSON.stringify(fault)}`,
       nodes,
       ({ disk }) => {

@@ -8,7 +8,7 @@
 import { createRequire } from 'node:module';
 import { compileFunction } from 'node:vm';
 import type { Environment } from '../../core/model/node.ts';
-import { HarnessError, messageOf } from '../../core/util/errors.ts';
+import { HarnessError, messageWithHint } from '../../core/util/errors.ts';
 import { outside } from '../guard.ts';
 import { createLibraryScope } from './globals.ts';
 
@@ -67,7 +67,7 @@ function bundleSource(name: string, from: string): string {
   } catch (error) {
     throw new HarnessError({
       code: 'bad-usage',
-      message: `The library \`${name}\` cannot be bundled: ${messageOf(error).split('\n').slice(0, 2).join(' ')}`,
+      message: `The library \`${name}\` cannot be bundled: ${messageWithHint(error).split('\n').slice(0, 2).join(' ')}`,
       hint: 'Install it in the project that defines the node, and pass `import.meta.url` as the third argument.',
     });
   }

@@ -13,7 +13,7 @@ import type { Injector } from '../injector.ts';
 export type IdleConnections = Map<NodeId, number>;
 
 export const connectionFaults = (
-  { injureEach }: Injector,
+  { activateEach }: Injector,
   idleCounts: IdleConnections,
 ): Required<Pick<FaultTable, 'connections'>> => ({
   connections({ nodes, count }) {
@@ -23,7 +23,7 @@ export const connectionFaults = (
       else idleCounts.delete(id);
       return `${Math.min(held, mostConnections)} of ${mostConnections} connection slots held by idle connections`;
     };
-    return injureEach(
+    return activateEach(
       `occupy ${count}`,
       nodes,
       ({ id }) => ({ took: count > 0, how: change(id, count) }),

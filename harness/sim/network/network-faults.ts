@@ -2,12 +2,12 @@
 import type { ActiveFault, Grudge } from '../../core/faults/cluster.ts';
 import type { Disturbance, FaultOf, FaultTable } from '../../core/faults/faults.ts';
 import type { Evidence, NodeId } from '../../core/model/types.ts';
-import { type Injector, together } from '../injector.ts';
+import { combineEvidence, type Injector } from '../injector.ts';
 import { activateDisturbance, describeDisturbance } from './disturbances.ts';
 import type { SimNetwork } from './network.ts';
 
 /** A node as the network sees it. */
-export interface Wired {
+export interface NetworkNode {
   readonly id: NodeId;
   /** The position in the cluster's node list. */
   readonly index: number;
@@ -19,15 +19,15 @@ type DisturbanceKind = Disturbance['kind'];
 type NetworkFault = DisturbanceKind | 'cut' | 'hold' | 'reset';
 
 interface Link {
-  readonly from: Wired;
-  readonly to: Wired;
+  readonly from: NetworkNode;
+  readonly to: NetworkNode;
 }
 
 /** A single-node cluster has no links to cut. */
 const noLink: Evidence = { took: false, how: 'there are no links between nodes', nothingToDo: true };
 
-export function networkFaults<H extends Wired>(
-  { hostOf, hostsOf, injure, injureEach }: Injector<H>,
+export function networkFaults<H extends NetworkNode>(
+  { hostOf, hostsOf, activate, activateEach }: Injector<H>,
   network: SimNetwork,
 ): Required<Pick<FaultTable, NetworkFault>> {
   const linksOf = (grudge: Grudge): Link[] =>
@@ -39,10 +39,10 @@ export function networkFaults<H extends Wired>(
   const disturb = async ({ nodes, ...disturbance }: FaultOf<DisturbanceKind>): Promise<ActiveFault> => {
     const senders = hostsOf(nodes).map((host) => ({ host, active: activateDisturbance(disturbance) }));
     const action = describeDisturbance(disturbance);
-    return injure(
+    return activate(
       `disturb ${nodes.join(' ')} ${JSON.stringify(disturbance)}`,
       () =>
-        together(
+        combineEvidence(
           senders.map(({ host, active }): Evidence => {
             network.disturb(host.index, active);
             const all = network.disturbances(host.index);
@@ -51,7 +51,7 @@ export function networkFaults<H extends Wired>(
           }),
         ),
       () =>
-        together(
+        combineEvidence(
           senders.map(({ host, active }): Evidence => {
             network.undisturb(host.index, active);
             const { seen, affected } = active;
@@ -73,7 +73,7 @@ export function networkFaults<H extends Wired>(
       const links = linksOf(grudge);
       const isCut = ({ from, to }: Link): boolean => network.isCut(from.index, to.index);
       const state = (link: Link): string => `${link.from.id} ${isCut(link) ? '↛' : '→'} ${link.to.id}`;
-      return injure(
+      return activate(
         `cut ${formatLinks(links)}`,
         () => {
           for (const { from, to } of links) network.cut(from.index, to.index);
@@ -92,7 +92,7 @@ export function networkFaults<H extends Wired>(
     async hold({ grudge }) {
       const links = linksOf(grudge);
       const isHeld = ({ from, to }: Link): boolean => network.isHeld(from.index, to.index);
-      return injure(
+      return activate(
         `hold ${formatLinks(links)}`,
         () => {
           for (const { from, to } of links) network.hold(from.index, to.index);
@@ -109,7 +109,7 @@ export function networkFaults<H extends Wired>(
       );
     },
     reset: ({ nodes }) =>
-      injureEach(
+      activateEach(
         'reset',
         nodes,
         (host) => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { historyOf, info, ok } from '../../../checkers/lib/history.fixture.ts';
-import { servedAgain } from '../../core/measure/series.ts';
+import { recoveredAt } from '../../core/measure/series.ts';
 import { milliseconds } from '../../core/model/define.ts';
 import type { FailurePattern, Flaw } from '../../core/model/target.ts';
 import * as registered from '../../run/notebook.fixture.ts';
@@ -74,7 +74,7 @@ test('recovery starts when most calls of every second succeed', () => {
       make === ok ? ok('read', null, 1, at, at + 5) : info('read', null, at, at + 5),
     );
   const operations = [...calls(0, 1000, info), ...calls(1000, 3000, ok)];
-  expect(servedAgain(historyOf({ operations }), milliseconds(500))).toBeGreaterThan(milliseconds(800));
-  expect(servedAgain(historyOf({ operations }), milliseconds(500))).toBeLessThanOrEqual(milliseconds(1000));
-  expect(servedAgain(historyOf({ operations: [...operations, ...calls(3000, 3200, info)] }), 0)).toBeUndefined();
+  expect(recoveredAt(historyOf({ operations }), milliseconds(500))).toBeGreaterThan(milliseconds(800));
+  expect(recoveredAt(historyOf({ operations }), milliseconds(500))).toBeLessThanOrEqual(milliseconds(1000));
+  expect(recoveredAt(historyOf({ operations: [...operations, ...calls(3000, 3200, info)] }), 0)).toBeUndefined();
 });

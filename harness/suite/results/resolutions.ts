@@ -3,7 +3,7 @@
  * Neither affects the status.
  */
 
-import { servedAgain } from '../../core/measure/series.ts';
+import { recoveredAt } from '../../core/measure/series.ts';
 import type { ClaimFinding, FlawFinding, ResolvedRun, RunResult } from '../../core/model/finding.ts';
 import type { FailurePattern, Resolution } from '../../core/model/target.ts';
 import type { Nanos, ScheduledFault } from '../../core/model/types.ts';
@@ -11,7 +11,7 @@ import { defined } from '../../core/util/defined.ts';
 import type { Planned } from '../workers/task.ts';
 
 /** Plans a repeat of the buggy run in which the resolution is applied when the signal fires and stays until the end of the load. */
-export function appliedAt(
+export function planResolution(
   { resolution }: FailurePattern,
   flawed: RunResult | undefined,
 ): Required<Planned> | undefined {
@@ -40,7 +40,7 @@ function scheduleWith(
 }
 
 /** Evaluates the resolution and the claims on the runs that the report shows. */
-export function documented(
+export function evaluateSource(
   pattern: FailurePattern,
   { flawed, fixed, resolved }: Readonly<Record<'flawed' | 'fixed' | 'resolved', RunResult | undefined>>,
 ): Pick<FlawFinding, 'resolved' | 'claims'> {
@@ -55,8 +55,8 @@ function resolvedBy(
   const at = flawed?.signal?.at;
   if (run === undefined || at === undefined) return undefined;
   const recovery = (of: RunResult | undefined): Nanos | undefined => {
-    const recoveredAt = pattern.resolution?.recoveredAt ?? servedAgain;
-    const moment = of?.history === undefined ? undefined : recoveredAt(of.history, at);
+    const findRecovery = pattern.resolution?.recoveredAt ?? recoveredAt;
+    const moment = of?.history === undefined ? undefined : findRecovery(of.history, at);
     return moment === undefined ? undefined : moment - at;
   };
   return { run, at, ...defined({ took: recovery(run), without: recovery(flawed) }) };

@@ -9,9 +9,9 @@ import { join } from 'node:path';
 import type { RunResult } from '../../core/model/finding.ts';
 import type { WorldKind } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
-import { HarnessError, messageOf } from '../../core/util/errors.ts';
+import { HarnessError, messageWithHint } from '../../core/util/errors.ts';
 import { seedText } from '../../core/util/random.ts';
-import { historyName, keptLogs, logsName } from '../../histories/store.ts';
+import { historyName, listLogs, logsName } from '../../histories/store.ts';
 import type { Registries } from '../../run/registry.ts';
 import { runOnce, type WorldFactory } from '../../run/run.ts';
 import { isUsageError, runConfigOf, seedOf, type VariantName, variantLabel } from '../../run/run-config.ts';
@@ -45,7 +45,7 @@ export function createLiveRunner(options: LiveOptions): Runner {
       // No other flaw could be run either.
       if ((error instanceof HarnessError && error.code === 'missing') || isUsageError(error, overrides)) throw error;
       crash = {
-        crashed: `${runLabel(options, variant, plan.seed)}: ${messageOf(error)}`,
+        crashed: `${runLabel(options, variant, plan.seed)}: ${messageWithHint(error)}`,
         ...(plan.bred === undefined ? { crashedIn: { variant, seed: plan.seed } } : {}),
       };
       return undefined;
@@ -105,7 +105,7 @@ async function runLive(
       sink: history.sink,
       logs: join(store.folder, logsName(file)),
     });
-    return { ...run, file, ...keptLogs(store.folder, file, run.history.header.nodes) };
+    return { ...run, file, ...listLogs(store.folder, file, run.history.header.nodes) };
   } finally {
     history.close();
   }

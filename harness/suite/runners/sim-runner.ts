@@ -9,7 +9,7 @@
 import { join } from 'node:path';
 import type { FixedRuns, RunResult, Searched, ShrunkRun } from '../../core/model/finding.ts';
 import { defined } from '../../core/util/defined.ts';
-import { HarnessError, messageOf } from '../../core/util/errors.ts';
+import { HarnessError, messageWithHint } from '../../core/util/errors.ts';
 import { seedText } from '../../core/util/random.ts';
 import { historyName } from '../../histories/store.ts';
 import { isPlanned, scenarioOf, seedOf, type VariantName } from '../../run/run-config.ts';
@@ -93,7 +93,7 @@ async function attempt(session: Session, task: Task): Promise<TaskResult | undef
     recordCrash(session, result.seed, result.message, result.variant);
   } catch (error) {
     if (error instanceof HarnessError) throw error;
-    if (!session.options.signal.aborted) session.crash ??= { crashed: messageOf(error) };
+    if (!session.options.signal.aborted) session.crash ??= { crashed: messageWithHint(error) };
   }
   return undefined;
 }

@@ -3,7 +3,7 @@
 import type { Json, Nanos, ScheduledFault, Script, VariantSettings } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
 import { type FullRunResult, type RunConfig, runOnce } from '../../run/run.ts';
-import { variantOf } from '../../run/run-config.ts';
+import { settingsOf } from '../../run/run-config.ts';
 
 /** The configuration of the failing run. Its scenario provides the checkers and the settle time, but not the faults or the load. */
 export type ScriptSetup = Pick<
@@ -29,7 +29,7 @@ export function drawnSettings(
   settings: VariantSettings,
 ): readonly (readonly [name: string, usual: Json])[] {
   if (flaw === undefined) return [];
-  const usual = variantOf(target, flaw, scenario, variant);
+  const usual = settingsOf(target, flaw, scenario, variant);
   return Object.keys(scenario.varied?.settings ?? {}).flatMap((name) => {
     const value = usual[name];
     return value === undefined || value === settings[name] ? [] : [[name, value] as const];

@@ -5,7 +5,7 @@ import type { FailurePattern, Flaw } from '../../core/model/target.ts';
 import type { History } from '../../core/model/types.ts';
 import { nemeses, notebook, patterns, scenario, workloads } from '../../run/notebook.fixture.ts';
 import { type FullRunResult, runOnce } from '../../run/run.ts';
-import { variantOf } from '../../run/run-config.ts';
+import { settingsOf } from '../../run/run-config.ts';
 import { scriptOf } from '../../run/script.ts';
 import { minimize } from './minimize.ts';
 import { runScript } from './seeded-script.ts';
@@ -15,10 +15,10 @@ const registries = { workloads, nemeses };
 const pattern = patterns[0] as FailurePattern;
 const flaw = pattern.flaws[0] as Flaw;
 const base = { target: notebook, pattern, flaw, scenario, registries };
-const settingsOf = (variant: 'flawed' | 'fixed') => variantOf(notebook, flaw, scenario, variant);
+const settingsFor = (variant: 'flawed' | 'fixed') => settingsOf(notebook, flaw, scenario, variant);
 
 const runSeed = (seed: number, variant: 'flawed' | 'fixed'): Promise<FullRunResult> =>
-  runOnce({ ...base, settings: settingsOf(variant), seed, world: 'sim' });
+  runOnce({ ...base, settings: settingsFor(variant), seed, world: 'sim' });
 
 /** The first seed that loses a number. */
 async function failing(): Promise<FullRunResult> {
@@ -31,7 +31,7 @@ async function failing(): Promise<FullRunResult> {
 
 const optionsFor = (history: History): ShrinkConfig => ({
   ...base,
-  settings: settingsOf('flawed'),
+  settings: settingsFor('flawed'),
   history,
   anomaly: 'lost-write',
   limitMs: 60_000,
@@ -75,7 +75,7 @@ describe('shrink', () => {
 
   it('returns nothing for a run that does not fail', async () => {
     const { history } = await runSeed(1, 'fixed');
-    const options = { ...optionsFor(history), settings: settingsOf('fixed') };
+    const options = { ...optionsFor(history), settings: settingsFor('fixed') };
     expect(await shrink(options)).toBeUndefined();
   });
 
@@ -92,7 +92,7 @@ describe('scriptOf', () => {
     const { history } = await runSeed(3, 'fixed');
     const script = scriptOf(history, scenario.duration);
     const scripted = await runScript(
-      { ...base, settings: settingsOf('fixed') },
+      { ...base, settings: settingsFor('fixed') },
       { seed: 3, nodes: 3, schedule: history.header.schedule, script },
     );
     const invocations = ({ operations }: History) =>

@@ -10,7 +10,7 @@ import { createHash } from 'node:crypto';
 import type { History, Nanos } from '../../core/model/types.ts';
 import { assert } from '../../core/util/errors.ts';
 import type { FullRunResult } from '../../run/run.ts';
-import { variantOf } from '../../run/run-config.ts';
+import { settingsOf } from '../../run/run-config.ts';
 import { scriptOf } from '../../run/script.ts';
 import { runScript, type ScriptSetup, type SeededScript } from './seeded-script.ts';
 import {
@@ -85,7 +85,7 @@ async function failsWithoutFlaw(setup: ScriptSetup, seeded: SeededScript): Promi
   const { target, flaw, scenario, variant } = setup;
   if (flaw === undefined || variant !== 'flawed') return false;
   const others = Object.entries(seeded.settings ?? setup.settings).filter(([name]) => !(name in flaw.switches));
-  const settings = { ...variantOf(target, flaw, scenario, 'fixed'), ...Object.fromEntries(others) };
+  const settings = { ...settingsOf(target, flaw, scenario, 'fixed'), ...Object.fromEntries(others) };
   const { valid } = await runScript({ ...setup, variant: 'fixed' }, { ...seeded, settings });
   return valid === 'invalid';
 }

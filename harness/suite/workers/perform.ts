@@ -3,7 +3,7 @@
 import type { FixedRuns } from '../../core/model/finding.ts';
 import { isExpected } from '../../core/model/target.ts';
 import { defined } from '../../core/util/defined.ts';
-import { messageOf } from '../../core/util/errors.ts';
+import { messageWithHint } from '../../core/util/errors.ts';
 import { firstDifference } from '../../run/first-difference.ts';
 import { findFlaw, type NamedFlaw, type Registry } from '../../run/registry.ts';
 import { type FullRunResult, type RunConfig, runOnce } from '../../run/run.ts';
@@ -198,7 +198,7 @@ async function runVariant(
     });
     return schedule === undefined ? run : { ...run, bred: schedule };
   } catch (error) {
-    const crash = crashOf(variant, plan, messageOf(error));
+    const crash = crashOf(variant, plan, messageWithHint(error));
     return isUsageError(error, overrides) ? { ...crash, refused: { message: error.message, hint: error.hint } } : crash;
   }
 }

@@ -1,6 +1,6 @@
 /** The entry point of a worker thread: imports the registry and performs one task at a time. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { messageOf } from '../../core/util/errors.ts';
+import { messageWithHint } from '../../core/util/errors.ts';
 import type { Registry } from '../../run/registry.ts';
 import { perform } from './perform.ts';
 import type { Task, TaskResult } from './task.ts';
@@ -21,7 +21,7 @@ parentPort?.on('message', (task: Task) => {
     .then((loaded) => perform(task, loaded))
     .then(
       (result): WorkerAnswer => ({ result }),
-      (error: unknown): WorkerAnswer => ({ error: messageOf(error) }),
+      (error: unknown): WorkerAnswer => ({ error: messageWithHint(error) }),
     )
     .then((answer) => parentPort?.postMessage(answer));
 });

@@ -6,7 +6,7 @@ import { linesOf } from '../../../harness/core/history/history.ts';
 import type { Operation } from '../../../harness/core/model/types.ts';
 import type { FindingPage } from '../../model.ts';
 import type { RunPage } from '../../run-page.ts';
-import { answerText, durationText, momentText, requestText } from '../../text.ts';
+import { durationText, requestText, resultText, timestampText } from '../../text.ts';
 import { Page } from '../view/page.ts';
 import { type Actions, firstRun, firstState, type Slots, type ViewState } from '../view/state.ts';
 import { Plots } from './plots.ts';
@@ -206,8 +206,8 @@ function wholeOperation(operation: Operation, run: string): VNode {
   const end =
     returnedAt === undefined
       ? 'never returned'
-      : `returned ${momentText(returnedAt)}, took ${durationText(returnedAt - calledAt)}`;
-  return html`<p class="mono"><b>#${operation.index} ${requestText(operation, 200)}</b> ${answerText(operation, 200)}</p>
-    <p class="quiet">${`${run}, client ${operation.process} at ${operation.node}; called ${momentText(calledAt)}, ${end}`}</p>
+      : `returned ${timestampText(returnedAt)}, took ${durationText(returnedAt - calledAt)}`;
+  return html`<p class="mono"><b>#${operation.index} ${requestText(operation, 200)}</b> ${resultText(operation, 200)}</p>
+    <p class="quiet">${`${run}, client ${operation.process} at ${operation.node}; called ${timestampText(calledAt)}, ${end}`}</p>
     <details><summary>Raw</summary><pre tabindex="0">${JSON.stringify({ input: operation.input, [completion.type]: result, phase: operation.phase }, null, 1)}</pre></details>` as unknown as VNode;
 }

@@ -5,7 +5,7 @@ import { useMemo, useState } from 'preact/hooks';
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import type { Operation } from '../../../harness/core/model/types.ts';
 import type { RunPage } from '../../run-page.ts';
-import { answerText, requestText } from '../../text.ts';
+import { requestText, resultText } from '../../text.ts';
 import { operationCells, operationHeads, Table } from '../view/table.ts';
 
 const perPage = 100;
@@ -37,4 +37,4 @@ export function RawData({ run, select }: { run: RunPage; select: (index: number)
 }
 
 const lineOf = (operation: Operation): string =>
-  `#${operation.index} ${operation.node} client ${operation.process} ${requestText(operation, 200)} ${operation.completion.type} ${answerText(operation, 200)}`.toLowerCase();
+  `#${operation.index} ${operation.node} client ${operation.process} ${requestText(operation, 200)} ${operation.completion.type} ${resultText(operation, 200)}`.toLowerCase();

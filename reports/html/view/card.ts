@@ -4,7 +4,7 @@ import type { VNode } from 'preact';
 import type { Recovery } from '../../../harness/core/measure/series.ts';
 import type { FindingPage, FlawPage } from '../../model.ts';
 import { type RunPage, recoveriesIn } from '../../run-page.ts';
-import { durationText, faultText, momentText } from '../../text.ts';
+import { durationText, faultText, timestampText } from '../../text.ts';
 import { Table } from './table.ts';
 
 export function PatternCard({ page, flaw }: { page: FindingPage; flaw: FlawPage | undefined }): VNode {
@@ -58,7 +58,7 @@ function SignalLine({ flaw }: { flaw: FlawPage }): VNode {
       ? 'not run'
       : run.signal === undefined
         ? 'did not fire'
-        : `fired at ${momentText(run.signal.at)} (${run.signal.because})`;
+        : `fired at ${timestampText(run.signal.at)} (${run.signal.because})`;
   return html`<span><b>${flaw.signal?.name}</b> (${flaw.signal?.quote}). Buggy: ${describe(flaw.flawed)}. Fixed: ${describe(flaw.fixed)}.</span>` as VNode;
 }
 
@@ -93,8 +93,8 @@ export function RecoveryTable({ run }: { run: RunPage }): VNode | null {
     ${history.faults.map((fault) => {
       const recovered = recoveries.get(fault.id);
       const gap = recovered?.longestGap;
-      return html`<tr><td>${faultText(fault)}</td><td class="number">${momentText(fault.from)}</td>
-        <td class="number">${fault.until === undefined ? 'not healed' : momentText(fault.until)}</td>
+      return html`<tr><td>${faultText(fault)}</td><td class="number">${timestampText(fault.from)}</td>
+        <td class="number">${fault.until === undefined ? 'not healed' : timestampText(fault.until)}</td>
         <td class="number">${gap === undefined ? '–' : gap.to === undefined ? `${durationText(history.endedAt - gap.from)} (to the end)` : durationText(gap.to - gap.from)}</td>
         <td class="number">${recovered?.afterHeal === undefined ? '–' : durationText(recovered.afterHeal)}</td>
         <td>${[...fault.struck, ...fault.healed].map(({ took, how }) => html`<div>${took ? '✓' : '✕'} ${how}</div>`)}</td></tr>`;

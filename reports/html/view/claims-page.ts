@@ -1,12 +1,12 @@
 /** The errors found in the specification, then all claims with their evidence in their original order. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { claimStatuses, type JudgedClaim } from '../../../harness/core/model/claims.ts';
-import { claimWords, countExperiments, errorsOf, tallyText, withStatus } from '../../claims.ts';
+import { claimStatuses, type EvaluatedClaim } from '../../../harness/core/model/claims.ts';
+import { claimLabels, countExperiments, errorsOf, tallyText, withStatus } from '../../claims.ts';
 import { visible } from '../../text.ts';
 import { Table } from './table.ts';
 
-export function ClaimsPage({ claims, version }: { claims: readonly JudgedClaim[]; version: string }): VNode {
+export function ClaimsPage({ claims, version }: { claims: readonly EvaluatedClaim[]; version: string }): VNode {
   const required = claims.filter(({ isRequired }) => isRequired);
   const errors = errorsOf(claims);
   const chapters = [...new Set(claims.map(({ chapter }) => chapter))];
@@ -20,7 +20,7 @@ export function ClaimsPage({ claims, version }: { claims: readonly JudgedClaim[]
     <h2>All claims</h2>
     <${Table} label="What the verdicts mean" heads=${['verdict', 'claims', 'experiments', 'core claims', 'meaning']}>${claimStatuses.map(
       (status) => {
-        const { glyph, word, meaning } = claimWords[status];
+        const { glyph, word, meaning } = claimLabels[status];
         const group = withStatus(claims, status);
         return html`<tr><th scope="row" class=${`status ${status}`}>${glyph} ${word}</th>
           <td>${group.length}</td><td>${countExperiments(group)}</td><td>${withStatus(required, status).length}</td><td>${meaning}</td></tr>`;
@@ -43,11 +43,11 @@ const notes = [
   'Core claims are the failure patterns, detections, preventions, resolutions, guarantees and formulas, and the tables of recovery times, scaling limits, performance and selection. Each has an experiment or a specific reason for having none.',
 ];
 
-const errorItem = ([text, refuted]: readonly [string, readonly JudgedClaim[]]): VNode =>
+const errorItem = ([text, refuted]: readonly [string, readonly EvaluatedClaim[]]): VNode =>
   html`<li><p>${text} ${refuted.map(({ id, line }) => html`<a href=${`#${id}`}>Line ${line}</a>. `)}</p></li>` as VNode;
 
-function tile({ id, line, kind, claim, status, because, command, isRequired }: JudgedClaim): VNode {
-  const { glyph, word } = claimWords[status];
+function tile({ id, line, kind, claim, status, because, command, isRequired }: EvaluatedClaim): VNode {
+  const { glyph, word } = claimLabels[status];
   const words = [id, kind, claim, word, isRequired ? 'core' : ''].join(' ').toLowerCase();
   return html`<li class=${`tile ${status}`} id=${id} data-words=${words}>
     <span class=${`status ${status}`}><span aria-hidden="true">${glyph}</span> ${word}</span>

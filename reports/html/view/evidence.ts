@@ -8,7 +8,7 @@ import { binsOf } from '../../../harness/core/measure/series.ts';
 import { assembledNote } from '../../../harness/core/model/types.ts';
 import type { FlawPage } from '../../model.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
-import { durationText, momentText, plural, validityGlyphs } from '../../text.ts';
+import { durationText, plural, timestampText, validityGlyphs } from '../../text.ts';
 import { RecoveryTable } from './card.ts';
 import type { ViewProps } from './state.ts';
 import { Table } from './table.ts';
@@ -61,7 +61,7 @@ function RateTable({ run }: { run: RunPage }): VNode {
   const heads = ['from', 'to', 'ok', 'failed', 'unknown', 'median', '99th percentile', 'slowest'];
   return html`<${Table} label="Rates and latencies" heads=${heads}>${bins.map(
     ({ from, to, ok, fail, info, median, p99, slowest }) =>
-      html`<tr>${[momentText(from), momentText(to), ok, fail, info, time(median), time(p99), time(slowest)].map((text) => html`<td class="number">${text}</td>`)}</tr>`,
+      html`<tr>${[timestampText(from), timestampText(to), ok, fail, info, time(median), time(p99), time(slowest)].map((text) => html`<td class="number">${text}</td>`)}</tr>`,
   )}<//>` as VNode;
 }
 
@@ -75,7 +75,7 @@ function Checkers({ run }: { run: RunPage }): VNode {
       ${
         anomalies.length > 1
           ? html`<details><summary>${plural(anomalies.length, 'anomaly', 'anomalies')}</summary>
-        <ul>${anomalies.map((anomaly) => html`<li><b>${anomaly.name}</b>${anomaly.at === undefined ? '' : ` at ${momentText(anomaly.at)}`}: ${anomaly.because}</li>`)}</ul></details>`
+        <ul>${anomalies.map((anomaly) => html`<li><b>${anomaly.name}</b>${anomaly.at === undefined ? '' : ` at ${timestampText(anomaly.at)}`}: ${anomaly.because}</li>`)}</ul></details>`
           : null
       }
       ${details === undefined ? null : html`<details><summary>Details</summary><pre tabindex="0">${details}</pre></details>`}

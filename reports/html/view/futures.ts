@@ -3,7 +3,7 @@ import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { type FutureMoment, pointOfNoReturn } from '../../../harness/core/model/finding.ts';
 import { timeAxis } from '../../summary.ts';
-import { momentText } from '../../text.ts';
+import { timestampText } from '../../text.ts';
 import { frame, laneLabelWidth, momentLine, timeScale } from './picture.ts';
 import { Table } from './table.ts';
 
@@ -28,7 +28,7 @@ export function Futures({ futures, width }: { futures: readonly FutureMoment[]; 
     <p>${sentenceOf(futures, at)}</p>
     ${frame('Share of reruns that fail, by branch time', axis.width + 12, height + 24, names, picture)}
     <details><summary>Show as table</summary><${Table} label="Reruns that fail" heads=${['branch time', 'failed', 'reruns']}>
-      ${futures.map((moment) => html`<tr><td>${momentText(moment.at)}</td><td>${moment.failed}</td><td>${moment.of}</td></tr>`)}<//></details>
+      ${futures.map((moment) => html`<tr><td>${timestampText(moment.at)}</td><td>${moment.failed}</td><td>${moment.of}</td></tr>`)}<//></details>
   </section>` as VNode;
 }
 
@@ -37,5 +37,5 @@ function sentenceOf(futures: readonly FutureMoment[], at: number | undefined): s
   const baseline = first === undefined ? '' : ` When branching at the start, ${first.failed} of ${first.of} failed.`;
   const method = 'Each rerun keeps the faults and requests, and makes new random choices after its branch time.';
   if (at === undefined) return `The failure never became inevitable: even some late reruns pass. ${method}${baseline}`;
-  return `Inevitable from ${momentText(at)} on: nearly every rerun that branches later also fails. ${method}${baseline}`;
+  return `Inevitable from ${timestampText(at)} on: nearly every rerun that branches later also fails. ${method}${baseline}`;
 }

@@ -11,7 +11,7 @@ import type { Fault, History, Nanos } from '../../../harness/core/model/types.ts
 import type { FlawPage } from '../../model.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
 import { type Axis, timeAxis } from '../../summary.ts';
-import { durationText, momentText } from '../../text.ts';
+import { durationText, timestampText } from '../../text.ts';
 import { band, bandLabels, characterWidth, frame, hatch, laneLabelWidth, momentLine, timeScale } from './picture.ts';
 import { Table } from './table.ts';
 
@@ -94,7 +94,7 @@ export function Goodput({ flaw, position, width }: { flaw: FlawPage; position: n
       <span><svg width="26" height="14" aria-hidden="true"><path class="hatch-stroke" d="M2,13 l12,-12 M9,13 l12,-12 M16,13 l8,-8" /></svg> trigger</span></p>
     <details><summary>Show as table</summary><${Table} label="Goodput" heads=${['from', ...rows.flatMap(({ run }) => [`${run.name}: sent`, 'succeeded'])]}>
       ${rows[0]?.bins.map(
-        (_, bin) => html`<tr><td class="number">${momentText(bin * step)}</td>
+        (_, bin) => html`<tr><td class="number">${timestampText(bin * step)}</td>
         ${rows.map(({ bins }) => html`<td class="number">${bins[bin]?.sent ?? '–'}</td><td class="number">${bins[bin]?.succeeded ?? '–'}</td>`)}</tr>`,
       )}<//></details>
   </section>` as VNode;

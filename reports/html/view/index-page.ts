@@ -22,7 +22,7 @@ import {
   statusOf,
   totalsOf,
 } from '../../model.ts';
-import { mutantsPageName, scoreWords } from '../../mutants.ts';
+import { mutantsPageName, scoreText } from '../../mutants.ts';
 import {
   displayStatuses,
   needsAttention,
@@ -85,7 +85,7 @@ export function IndexPage({
         ? null
         : html`<section><h2>Mutation testing</h2><dl class="facts wide">${mutations.map(
             (result) =>
-              html`<div><dt><a href=${`./${mutantsPageName(result)}`}>${result.target}</a></dt><dd>${scoreWords(result)}</dd></div>`,
+              html`<div><dt><a href=${`./${mutantsPageName(result)}`}>${result.target}</a></dt><dd>${scoreText(result)}</dd></div>`,
           )}</dl></section>`
     }
     <section><h2>Legend</h2><dl class="facts wide">${present.map((status) => html`<div><dt>${statusGlyph(status)} ${statusLabel(status)}</dt><dd>${statusMeaning(status)}</dd></div>`)}</dl></section>

@@ -11,7 +11,7 @@ import type { VNode } from 'preact';
 import type { Fault, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import { type Focus, membershipText, rowsText, stepsText } from '../../gist.ts';
 import { type Axis, type NodeLane, orderAxis, type Span, timeAxis } from '../../summary.ts';
-import { answerText, faultText, momentText, requestText } from '../../text.ts';
+import { faultText, requestText, resultText, timestampText } from '../../text.ts';
 import {
   band,
   characterWidth,
@@ -73,7 +73,7 @@ function boxText(operation: Operation, level: Level, { wrong, focus, operations 
   const least = isWrong && operation.completion.type !== 'ok' ? 24 : 0; // keep errors long enough to be useful
   const rows = operation.input === null || (isWrong && wrong.size === 1) ? rowsText(operation, focus) : undefined;
   const gist = membershipText(operation, operations, focus) ?? rows;
-  return `#${operation.index} ${requestText(operation, request)} ${gist ?? answerText(operation, Math.max(answer, least))}`;
+  return `#${operation.index} ${requestText(operation, request)} ${gist ?? resultText(operation, Math.max(answer, least))}`;
 }
 
 const textWidth = (text: string): number => text.length * characterWidth + 14;
@@ -221,8 +221,8 @@ function box(operation: Operation, text: string, axis: Axis, y: number, props: L
   ];
   const [top, height] = [y + 7, processHeight - 14];
   return html`<a href=${`#${props.hrefOf(operation.index)}`} class=${classes.filter(Boolean).join(' ')}
-      aria-label=${`${wrong ? 'violation: ' : ''}operation ${operation.index}, client ${operation.process} at ${operation.node}: ${requestText(operation)} ${answerText(operation)}`}>
-    <title>#${operation.index} ${requestText(operation)} ${answerText(operation)} · ${momentText(operation.calledAt)}</title>
+      aria-label=${`${wrong ? 'violation: ' : ''}operation ${operation.index}, client ${operation.process} at ${operation.node}: ${requestText(operation)} ${resultText(operation)}`}>
+    <title>#${operation.index} ${requestText(operation)} ${resultText(operation)} · ${timestampText(operation.calledAt)}</title>
     <path d=${outline(operation, x, top, width, height)} class="shape" />
     ${fits ? html`<text x=${x + (wrong ? 20 : 7)} y=${top + 18}>${text}</text>` : null}
     ${wrong && width > 16 ? html`<path class="cross" d=${`M${x + 7},${top + 9} l9,10 m0,-10 l-9,10`} />` : null}

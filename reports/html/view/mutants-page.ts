@@ -10,7 +10,7 @@ import {
   scoreOf,
 } from '../../../harness/core/model/mutants.ts';
 import { seedText } from '../../../harness/core/util/random.ts';
-import { breakdownRows, categoryLabels, meaningOf, replayOf, scoreWords } from '../../mutants.ts';
+import { breakdownRows, categoryLabels, meaningOf, replayOf, scoreText } from '../../mutants.ts';
 import { durationText, plural } from '../../text.ts';
 import { Table } from './table.ts';
 
@@ -44,7 +44,7 @@ export function MutantsPage({ result, index }: { result: MutationResult; index: 
     <header class=${`verdict ${missed === 0 && !hasErrors ? 'pass' : 'inconclusive'}`}>
       <p class="crumb">${index === undefined ? `pitchpole ${pitchpole}` : html`<a href=${`./${index}`}>All patterns of this run</a>`}</p>
       <h1><span class="word">${percent === undefined ? 'No score' : `${Math.floor(percent)}%`}</span> <span class="name">Mutation score of ${target}</span></h1>
-      <p class="sentence">${scoreWords(result)}.</p>
+      <p class="sentence">${scoreText(result)}.</p>
       <p class="meaning">Small bugs were inserted into ${plural(files.length, 'file')}, one at a time. For each, the patterns ran until one failed.</p>
     </header>
     <section><h2>Breakdown</h2><${Table} label="Mutants by result" heads=${['result', 'mutants', 'share']}>

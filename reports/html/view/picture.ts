@@ -3,7 +3,7 @@ import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { Fault, Nanos } from '../../../harness/core/model/types.ts';
 import type { Axis, NodeLane } from '../../summary.ts';
-import { faultText, momentText } from '../../text.ts';
+import { faultText, timestampText } from '../../text.ts';
 
 /** The width of a character in the timelines' monospace font, in pixels. */
 export const characterWidth = 7.3;
@@ -30,9 +30,9 @@ export const momentLine = (x: number, from: number, to: number, kind: string): V
 export function band(fault: Fault, axis: Axis, top: number, bottom: number, end: Nanos, pattern: string): VNode {
   const x = axis.x(fault.from);
   const width = Math.max(3, axis.x(fault.until ?? end) - x);
-  const until = fault.until === undefined ? '' : ` to ${momentText(fault.until)}`;
+  const until = fault.until === undefined ? '' : ` to ${timestampText(fault.until)}`;
   return html`<g class=${`band${fault.struck.every(({ took }) => took) ? '' : ' without-effect'}`}>
-    <title>${`${faultText(fault)}, from ${momentText(fault.from)}${until}`}</title>
+    <title>${`${faultText(fault)}, from ${timestampText(fault.from)}${until}`}</title>
     <rect x=${x} y=${top} width=${width} height=${bottom - top} fill=${`url(#${pattern})`} />
     ${line(x, top, bottom, 'band-edge')}${line(x + width, top, bottom, 'band-edge')}</g>` as VNode;
 }
@@ -64,7 +64,7 @@ export function nodeLane(lane: NodeLane, axis: Axis, y: number, height: number):
     const labels = [span.label, span.label.replace(/^leader, term |^holds the lock, token /, 't')];
     const label = labels.find((text) => text.length * characterWidth + 8 <= width) ?? '';
     return html`<g class=${`span ${span.kind}`}>
-      <title>${`${lane.label}: ${span.label}, ${momentText(span.from)} to ${momentText(span.to)}`}</title>
+      <title>${`${lane.label}: ${span.label}, ${timestampText(span.from)} to ${timestampText(span.to)}`}</title>
       <rect x=${x} y=${y + 2} width=${width} height=${height - 4} rx="3" /><text x=${x + 5} y=${y + height / 2 + 4}>${label}</text></g>`;
   });
   // Thousands of overlapping markers would slow down the page, so draw only the last one at each x coordinate.
@@ -77,7 +77,7 @@ export function nodeLane(lane: NodeLane, axis: Axis, y: number, height: number):
     const space = Math.min(...taken.filter((other) => other > x)) - x;
     const words =
       isFree && markWidth(label) <= space ? html`<text x=${x + 7} y=${y + height / 2 + 2}>${text}</text>` : null;
-    return html`<g class="mark"><title>${momentText(at)} ${label}</title><path d=${`M${x},${y + 2} l4,5 l-4,5 l-4,-5 z`} />${words}</g>`;
+    return html`<g class="mark"><title>${timestampText(at)} ${label}</title><path d=${`M${x},${y + 2} l4,5 l-4,5 l-4,-5 z`} />${words}</g>`;
   });
   return html`<g>${spans}${marks}</g>` as VNode;
 }

@@ -14,7 +14,7 @@ import { focusOf, occurrences } from '../../gist.ts';
 import type { FlawPage } from '../../model.ts';
 import { operationsByIndex, type RunPage } from '../../run-page.ts';
 import { isAcknowledgement, nodeLanes } from '../../summary.ts';
-import { answerText, jsonText, momentText, plural, requestText, visible } from '../../text.ts';
+import { jsonText, plural, requestText, resultText, timestampText, visible } from '../../text.ts';
 import { Cycle } from './cycle.ts';
 import { Futures } from './futures.ts';
 import { Lanes, type Moment } from './lanes.ts';
@@ -213,7 +213,7 @@ export function CounterexampleSection({ run }: { run: RunPage }): VNode | null {
   return html`<section class="counterexample">
     <h3>${cycle !== undefined ? 'Cycle' : counterexample === undefined ? 'Evidence' : 'Counterexample'}: ${anomaly.name}</h3>
     <p>${anomaly.because}</p>
-    ${run.cause === undefined ? null : html`<p><strong>Cause:</strong> ${run.cause.because}${run.cause.at === undefined ? '' : ` (${run.cause.name}, ${momentText(run.cause.at)})`}</p>`}
+    ${run.cause === undefined ? null : html`<p><strong>Cause:</strong> ${run.cause.because}${run.cause.at === undefined ? '' : ` (${run.cause.name}, ${timestampText(run.cause.at)})`}</p>`}
     ${
       cycle !== undefined
         ? html`<${Cycle} steps=${cycle} line=${line} />`
@@ -229,8 +229,8 @@ type ByIndex = ReadonlyMap<number, Operation>;
 const operationLine = (byIndex: ByIndex, index: number): VNode => {
   const operation = byIndex.get(index);
   if (operation === undefined) return html`<span class="mono">#${index} (not included in this page)</span>` as VNode;
-  return html`<span><span class="mono">#${index} ${requestText(operation)} <b>${answerText(operation, 60)}</b></span>
-    <span class="quiet"> client ${operation.process} at ${operation.node}, ${momentText(operation.calledAt)} to ${operation.returnedAt === undefined ? '(open)' : momentText(operation.returnedAt)}</span></span>` as VNode;
+  return html`<span><span class="mono">#${index} ${requestText(operation)} <b>${resultText(operation, 60)}</b></span>
+    <span class="quiet"> client ${operation.process} at ${operation.node}, ${timestampText(operation.calledAt)} to ${operation.returnedAt === undefined ? '(open)' : timestampText(operation.returnedAt)}</span></span>` as VNode;
 };
 
 function EvidenceList({ anomaly, byIndex }: { anomaly: Anomaly; byIndex: ByIndex }): VNode | null {

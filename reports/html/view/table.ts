@@ -2,7 +2,7 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { Operation } from '../../../harness/core/model/types.ts';
-import { answerText, durationText, momentText, requestText } from '../../text.ts';
+import { durationText, requestText, resultText, timestampText } from '../../text.ts';
 
 export const Table = (props: {
   label: string;
@@ -21,5 +21,5 @@ export const operationHeads = ['#', 'client', 'node', 'operation', 'outcome', 'i
 export const operationCells = (
   operation: Operation,
 ): unknown => html`<td>${operation.process}</td><td>${operation.node}</td>
-  <td class="mono">${requestText(operation)}</td><td class="mono">${answerText(operation, 60)}</td><td class="number">${momentText(operation.calledAt)}</td>
+  <td class="mono">${requestText(operation)}</td><td class="mono">${resultText(operation, 60)}</td><td class="number">${timestampText(operation.calledAt)}</td>
   <td class="number">${operation.returnedAt === undefined ? 'open' : durationText(operation.returnedAt - operation.calledAt)}</td>`;

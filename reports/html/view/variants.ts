@@ -10,7 +10,7 @@ import type { History } from '../../../harness/core/model/types.ts';
 import type { FlawPage } from '../../model.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
 import { type Axis, nodeLanes, timeAxis } from '../../summary.ts';
-import { durationText, momentText } from '../../text.ts';
+import { durationText, timestampText } from '../../text.ts';
 import { band, bandLabels, frame, hatch, laneLabelWidth, momentLine, nodeLane, shorten, timeScale } from './picture.ts';
 import { momentsOf } from './summary.ts';
 import { Table } from './table.ts';
@@ -38,7 +38,7 @@ export function VariantTable({ flaw, width }: { flaw: FlawPage; width: number })
         ? runs.length < 2
           ? ''
           : 'The first divergence is unknown.'
-        : `First divergence at ${momentText(flaw.divergence.at)}: ${flaw.divergence.what}.`
+        : `First divergence at ${timestampText(flaw.divergence.at)}: ${flaw.divergence.what}.`
     } <span class="quiet">${flaw.tried}.</span></p>
     ${runs.length === 0 ? html`<p>The histories were not kept.</p>` : html`<${Picture} runs=${runs} endedAt=${endedAt} width=${width} divergence=${flaw.divergence?.at} />`}
   </div>` as VNode;

@@ -2,7 +2,7 @@
 
 import type { NodeFactory } from '../../../harness/core/model/node.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
-import { createShelf } from '../../mechanisms/cache/shelf.ts';
+import { createLruCache } from '../../mechanisms/cache/lru.ts';
 import { adjustable } from '../../mechanisms/parts/adjustable.ts';
 import { createCalls } from '../../mechanisms/parts/calls.ts';
 import { field, numberField } from '../../mechanisms/parts/fields.ts';
@@ -18,7 +18,7 @@ export type GatewayState = ReturnType<Balancer['inspect']> & {
 };
 
 const checkEvery = 200_000_000;
-const emptyShelf = () => createShelf({ capacity: 1000, weighsNewcomers: false });
+const emptyShelf = () => createLruCache({ capacity: 1000, weighsNewcomers: false });
 
 export const createGateway: NodeFactory = (environment, variant) => {
   const { clock, timers } = environment;

@@ -16,8 +16,6 @@ export const medianMs = (calls: readonly Operation[]): number => percentile(call
 export const shareOf = <Item>(all: readonly Item[], counts: (item: Item) => boolean): number =>
   all.filter(counts).length / all.length;
 
-export { percent };
-
 /** Returns the operations invoked in the interval, excluding the final reads. */
 export const callsBetween = (
   { operations }: History,

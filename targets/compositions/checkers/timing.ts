@@ -5,7 +5,7 @@
 import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { staleness } from '../../../checkers/consistency/staleness.ts';
 import { rates } from '../../../checkers/traffic/rates.ts';
-import { isDisturbed } from '../../../harness/core/measure/series.ts';
+import { isDisturbed } from '../../../harness/core/measure/phases.ts';
 import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { History, Operation } from '../../../harness/core/model/types.ts';

@@ -3,7 +3,7 @@
 import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { breaches } from '../../../checkers/lib/breaches.ts';
-import { isServed } from '../../../harness/core/measure/outages.ts';
+import { succeeded } from '../../../harness/core/measure/outcomes.ts';
 import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Claim } from '../../../harness/core/model/pattern.ts';
@@ -22,7 +22,7 @@ const minSpeedUp = 1.5;
 function speedUpOf(history: History): number | undefined {
   const { load, variant, story } = history.header;
   if (load === undefined || story !== undefined) return undefined;
-  const done = callsBetween(history, 0).filter((call) => isServed(call) && (call.returnedAt ?? 0) <= load.duration);
+  const done = callsBetween(history, 0).filter((call) => succeeded(call) && (call.returnedAt ?? 0) <= load.duration);
   return (done.length * milliseconds(numberField(variant, 'requestMs', 0))) / load.duration;
 }
 

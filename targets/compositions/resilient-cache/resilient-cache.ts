@@ -7,8 +7,8 @@ import type { Environment, Network, Node, NodeFactory } from '../../../harness/c
 import { readSettings } from '../../../harness/core/model/settings.ts';
 import type { Json, VariantSettings } from '../../../harness/core/model/types.ts';
 import { cacheNode } from '../../mechanisms/cache/cache.ts';
+import { createLruCache } from '../../mechanisms/cache/lru.ts';
 import { reference as cache } from '../../mechanisms/cache/settings.ts';
-import { createShelf } from '../../mechanisms/cache/shelf.ts';
 import { createBreaker } from '../../mechanisms/circuit-breaker/breaker.ts';
 import { settingsOf } from '../../mechanisms/circuit-breaker/settings.ts';
 import { field } from '../../mechanisms/parts/fields.ts';
@@ -41,7 +41,7 @@ export const resilientCacheNode: NodeFactory = (environment, variant) => {
   if (environment.roles[environment.self] !== 'front') return cacheNode(environment, variant);
   const { hasBreaker, fallsBack, timeoutMs } = readSettings(ownSettings, variant);
   const front = hasBreaker ? guardedFront(environment, variant, timeoutMs) : cacheNode(environment, variant);
-  const seen = createShelf({ capacity: cache.capacity, weighsNewcomers: false });
+  const seen = createLruCache({ capacity: cache.capacity, weighsNewcomers: false });
   return {
     ...front,
     onRequest(body, reply) {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Json } from '../../../harness/core/model/types.ts';
-import { solitary } from '../parts/solitary.fixture.ts';
+import { fakeEnvironment } from '../parts/environment.fixture.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
 import { batchNode } from './batch.ts';
 import { batch } from './patterns.ts';
@@ -9,7 +9,7 @@ provePatterns(batch, [1, 2]);
 
 /** Submits one item to a front end whose store responds to successive attempts with `outcomes`. */
 function submit(...outcomes: readonly string[]) {
-  const { environment, sent } = solitary<{ readonly id: number; readonly name: string }>();
+  const { environment, sent } = fakeEnvironment<{ readonly id: number; readonly name: string }>();
   const front = batchNode(environment, { batchItems: 1, attempts: 1 });
   const replies: Json[] = [];
   front.onRequest({ input: { id: 1 } }, (body) => replies.push(body));

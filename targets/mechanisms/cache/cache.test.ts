@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { measureClaims } from '../testing/claims.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
+import { createLruCache } from './lru.ts';
 import { cache } from './patterns.ts';
-import { createShelf } from './shelf.ts';
 
 provePatterns(cache, [3, 4]);
 
@@ -23,7 +23,7 @@ test('reports the hit rate per tier', async () => {
 });
 
 test('evicts an entry only for a key that is requested more often', () => {
-  const lru = createShelf({ capacity: 2, weighsNewcomers: true });
+  const lru = createLruCache({ capacity: 2, weighsNewcomers: true });
   const entry = { value: 1, since: 0, expires: 1 };
   for (const key of ['a', 'a', 'b', 'b', 'b']) lru.get(key);
   expect([lru.put('a', entry), lru.put('b', entry)]).toEqual([0, 0]);

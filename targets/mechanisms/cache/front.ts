@@ -4,8 +4,8 @@ import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { createCalls } from '../parts/calls.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { ownerOf } from '../parts/hash.ts';
+import { createLruCache } from './lru.ts';
 import type { Settings } from './settings.ts';
-import { createShelf } from './shelf.ts';
 
 /** A value, and where it was found. */
 interface Found {
@@ -34,7 +34,7 @@ export function createFront(environment: Environment, settings: Settings): Node 
   const calls = createCalls<Json | undefined>(environment);
   /** The readers waiting for each in-flight lookup. */
   const readers = new Map<string, Done[]>();
-  const edge = createShelf({ capacity: maxTrackedKeys, weighsNewcomers: true });
+  const edge = createLruCache({ capacity: maxTrackedKeys, weighsNewcomers: true });
   const popular = new Set<string>();
   let pauses = 0;
 

@@ -9,7 +9,7 @@ import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineSignal, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import { field } from '../parts/fields.ts';
 import { often, within } from '../parts/scenario.ts';
-import { above, portion } from '../parts/signals.ts';
+import { above, ratioAbove } from '../parts/signals.ts';
 import { cacheNode } from './cache.ts';
 import { hitRate } from './checkers/hit-rate.ts';
 import { ifQueriesAreFast, stampede } from './checkers/stampede.ts';
@@ -203,7 +203,7 @@ const staleData = definePattern({
   ],
 });
 
-const evictions = portion('eviction-rate', 'Most misses evict another entry', {
+const evictions = ratioAbove('eviction-rate', 'Most misses evict another entry', {
   metric: 'cache_evictions_total',
   of: 'cache_misses_total',
   limit: 0.8,

@@ -7,8 +7,8 @@ import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { createService } from '../parts/service.ts';
+import { createLruCache } from './lru.ts';
 import type { Settings } from './settings.ts';
-import { createShelf } from './shelf.ts';
 
 interface Lease {
   readonly id: number;
@@ -18,7 +18,7 @@ interface Lease {
 export function createServer(environment: Environment, settings: Settings): Node {
   const { clock, network, metrics, random, note } = environment;
   const service = createService(environment, { workers: settings.lookupWorkers });
-  const lru = createShelf(settings);
+  const lru = createLruCache(settings);
   const leases = new Map<string, Lease>();
   const locks = new Map<string, number>();
   let lastLease = random.int(1, 2 ** 30);

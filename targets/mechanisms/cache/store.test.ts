@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { solitary } from '../parts/solitary.fixture.ts';
+import { fakeEnvironment } from '../parts/environment.fixture.ts';
 import { settingsOf } from './settings.ts';
 import { createStore } from './store.ts';
 
 function start(files?: Map<string, Uint8Array>) {
-  const { environment, sync, wait, sent, files: kept } = solitary({ ...(files && { files }) });
+  const { environment, sync, wait, sent, files: kept } = fakeEnvironment({ ...(files && { files }) });
   const store = createStore(environment, settingsOf({}));
   store.start();
   sync();

@@ -7,7 +7,7 @@
  */
 import type { Client, ClientFactory, Connection } from '../../../harness/core/model/target.ts';
 import type { Invocation, Json } from '../../../harness/core/model/types.ts';
-import { followLeader, type Heard, sessionOf } from '../parts/clients.ts';
+import { followLeader, type LeaderResponse, sessionOf } from '../parts/clients.ts';
 import type { Answer, Request } from './messages.ts';
 import { type Settings, settingsOf } from './settings.ts';
 
@@ -31,7 +31,7 @@ function createClient(connection: Connection, settings: Settings, mapRead: (valu
       const request = begun === undefined || action === 'read' ? asked : { ...asked, begun };
       const { operationTimeout, attemptTimeout, retryPause } = settings;
       const harmless = action === 'read';
-      const hear = (body: Json): Heard => {
+      const hear = (body: Json): LeaderResponse => {
         const answer = body as Answer;
         if (answer.ok || answer.error !== 'expired-session') return interpret(answer, request);
         begun = answer.index;
@@ -64,7 +64,7 @@ function requestOf({ action, input, key = '' }: Invocation, session: string, seq
   }
 }
 
-function interpret(answer: Answer, { op }: Request): Heard {
+function interpret(answer: Answer, { op }: Request): LeaderResponse {
   if (answer.ok) {
     const failed = answer.value === false && op === 'cas';
     return {

@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { createRandom } from '../../../harness/core/util/random.ts';
-import { slowDisk } from '../parts/solitary.fixture.ts';
+import { slowDisk } from '../parts/environment.fixture.ts';
 import { consensusNode } from './consensus.ts';
 import type { Append } from './messages.ts';
 import { acknowledge, append, entry, nodes, replica, write } from './replica.fixture.ts';

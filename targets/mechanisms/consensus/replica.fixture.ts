@@ -1,6 +1,6 @@
 /** One replica with scripted peers: the test delivers its messages and inspects what it sends. */
 import type { Json, JsonObject, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
-import { solitary } from '../parts/solitary.fixture.ts';
+import { fakeEnvironment } from '../parts/environment.fixture.ts';
 import { consensusNode } from './consensus.ts';
 import type { Append, Command, Entry, Message } from './messages.ts';
 import { reference } from './settings.ts';
@@ -10,7 +10,7 @@ export const nodes: readonly NodeId[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
 type Sent<T> = Extract<Message, { readonly type: T }> & { readonly to: string };
 
 export function replica({ variant = {}, files }: { variant?: VariantSettings; files?: Map<string, Uint8Array> } = {}) {
-  const { environment, sent, sync, wait, files: kept } = solitary<Message>({ nodes, ...(files && { files }) });
+  const { environment, sent, sync, wait, files: kept } = fakeEnvironment<Message>({ nodes, ...(files && { files }) });
   const node = consensusNode(environment, { ...reference, ...variant });
   node.start();
   sync();

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { createRandom } from '../../../harness/core/util/random.ts';
+import { fakeEnvironment } from '../parts/environment.fixture.ts';
 import { field } from '../parts/fields.ts';
-import { solitary } from '../parts/solitary.fixture.ts';
 import { indexedTableNode } from './indexed-table.ts';
 
 type Files = Map<string, Uint8Array>;
 
 function openTable(files: Files) {
-  const { environment, sync } = solitary({ nodes: ['n1'], files, overwrites: true });
+  const { environment, sync } = fakeEnvironment({ nodes: ['n1'], files, overwrites: true });
   const node = indexedTableNode(environment, { checkpointEvery: 25 });
   sync();
   const request = (action: string, key: string, input: Json): Json => {

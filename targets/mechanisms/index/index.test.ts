@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { createRandom } from '../../../harness/core/util/random.ts';
-import { solitary } from '../parts/solitary.fixture.ts';
+import { fakeEnvironment } from '../parts/environment.fixture.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
 import { pageBytes, sealPage } from './page-format.ts';
 import { openPages } from './pages.ts';
@@ -50,7 +50,7 @@ test('a corrupt copy of the first page is repaired on open, so later corruption 
   const {
     environment: { disk },
     sync,
-  } = solitary({ overwrites: true });
+  } = fakeEnvironment({ overwrites: true });
   for (const copy of [0, 1]) disk.write('pages', copy * pageBytes, sealPage('first'));
   for (const copy of [1, 0, 1]) {
     disk.write('pages', copy * pageBytes + 100, Uint8Array.of(1));

@@ -1,7 +1,7 @@
 /** A `not-done` reply is a guarantee: no copy of that request has taken effect, or can take effect later. */
 import { describe, expect, test } from 'vitest';
 import type { Json } from '../../../harness/core/model/types.ts';
-import { solitary } from '../parts/solitary.fixture.ts';
+import { fakeEnvironment } from '../parts/environment.fixture.ts';
 import { lockNode } from './lock.ts';
 import type { Message } from './messages.ts';
 import { lock } from './patterns.ts';
@@ -9,7 +9,7 @@ import { lock } from './patterns.ts';
 /** Starts one node of the lock target, optionally on the files of an earlier process. */
 function start(self: string, files?: Map<string, Uint8Array>) {
   const nodes = [self, ...['l1', 'r1', 'h1'].filter((node) => node !== self)];
-  const fixture = solitary<Message>({ nodes, ...(files && { files }) });
+  const fixture = fakeEnvironment<Message>({ nodes, ...(files && { files }) });
   const node = lockNode({ ...fixture.environment, roles: lock.roles(3) }, lock.reference);
   node.start();
   fixture.sync();

@@ -1,7 +1,7 @@
 /** Runs each flaw of the lock in containers. */
 import { describe, expect, test } from 'vitest';
 import { runOnce } from '../../../harness/run/run.ts';
-import { scenarioOf, variantOf } from '../../../harness/run/run-config.ts';
+import { scenarioOf, settingsOf } from '../../../harness/run/run-config.ts';
 import { workloads } from '../../../workloads/index.ts';
 import { nemeses } from '../../catalogue.ts';
 import { lock } from './patterns.ts';
@@ -10,7 +10,7 @@ const [pattern] = lock.patterns;
 
 function run(flaw: (typeof pattern.flaws)[number], variant: 'flawed' | 'fixed') {
   const scenario = scenarioOf(flaw, 'docker');
-  const settings = variantOf(lock, flaw, scenario, variant);
+  const settings = settingsOf(lock, flaw, scenario, variant);
   const registries = { workloads, nemeses };
   return runOnce({
     target: lock,

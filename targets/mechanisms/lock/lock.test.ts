@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest';
 import type { FailurePattern } from '../../../harness/core/model/target.ts';
 import type { Fault, Json } from '../../../harness/core/model/types.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { flawsOf, scenarioOf, variantOf } from '../../../harness/run/run-config.ts';
+import { flawsOf, scenarioOf, settingsOf } from '../../../harness/run/run-config.ts';
 import { workloads } from '../../../workloads/index.ts';
 import { nemeses } from '../../catalogue.ts';
-import { solitary } from '../parts/solitary.fixture.ts';
+import { fakeEnvironment } from '../parts/environment.fixture.ts';
 import { lockNode } from './lock.ts';
 import type { Message } from './messages.ts';
 import { lock } from './patterns.ts';
@@ -19,7 +19,7 @@ function run(flawName: string, variant: 'flawed' | 'fixed', seed: number) {
   const flaw = pattern && flawsOf(pattern).find(({ name }) => name === flawName);
   if (pattern === undefined || flaw === undefined) throw new Error(`there is no flaw ${flawName}`);
   const scenario = scenarioOf(flaw, 'sim');
-  const settings = variantOf(lock, flaw, scenario, variant);
+  const settings = settingsOf(lock, flaw, scenario, variant);
   const registries = { workloads, nemeses };
   return runOnce({ target: lock, pattern, flaw, variant, scenario, settings, seed, world: 'sim', registries });
 }
@@ -78,7 +78,7 @@ interface Granted {
 }
 
 test("a holder's lease ends no later than the lock's, even if the lock stalls between clock reads", () => {
-  const { environment, sent, sync, wait } = solitary<Message>({ nodes: ['l1', 'r1', 'h1', 'h2'] });
+  const { environment, sent, sync, wait } = fakeEnvironment<Message>({ nodes: ['l1', 'r1', 'h1', 'h2'] });
   let stalledFor = 0;
   let pause = 12e6;
   const monotonic = (): number => environment.clock.monotonic() + stalledFor;

@@ -1,11 +1,11 @@
 /** The fencing tokens of a lock service. They are reserved durably before use, so that none is reused after a restart. */
 import type { Environment } from '../../../harness/core/model/node.ts';
 import type { Nanos } from '../../../harness/core/model/types.ts';
-import type { Journal, Opened } from '../parts/journal.ts';
+import type { Journal, OpenedJournal } from '../parts/journal.ts';
 
 /** Durable storage for a lock service's token counter. */
 export interface TokenStore {
-  open(ready: () => void): Opened;
+  open(ready: () => void): OpenedJournal;
   /**
    * Another service may take over at any time, and waits only the maximum TTL from then. So a lease is counted from
    * when its token was requested, and an unused token cannot be saved for later.

@@ -4,7 +4,7 @@
  */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { ClientFactory } from '../../../harness/core/model/target.ts';
-import { followLeader, type Heard, sessionOf } from '../parts/clients.ts';
+import { followLeader, type LeaderResponse, sessionOf } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 
 const options = {
@@ -13,7 +13,7 @@ const options = {
   retryPause: milliseconds(30),
   harmless: false,
   /** The only error response is "starting", so retry on any error. */
-  hear(body: Parameters<typeof field>[0]): Heard {
+  hear(body: Parameters<typeof field>[0]): LeaderResponse {
     const offset = field(body, 'offset');
     return offset === null ? { kind: 'busy' } : { kind: 'done', completion: { type: 'ok', output: offset } };
   },

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { historyOf, ok } from '../../../checkers/lib/history.fixture.ts';
-import { slowDisk } from '../parts/solitary.fixture.ts';
+import { slowDisk } from '../parts/environment.fixture.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
 import { commits } from './checkers/commits.ts';
 import { reference } from './log.ts';

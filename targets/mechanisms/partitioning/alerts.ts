@@ -1,7 +1,7 @@
 /** Alerts and remediations for the partitioning patterns. */
 import { defineSignal } from '../../../harness/core/model/define.ts';
 import type { Resolution, Signal } from '../../../harness/core/model/target.ts';
-import { answeredWithin, changeSettings, wellAgain } from '../parts/recovery.ts';
+import { answeredWithin, changeSettings, healthyAgain } from '../parts/recovery.ts';
 import { above } from '../parts/signals.ts';
 import { hottestOf } from './checkers/bystanders.ts';
 
@@ -37,7 +37,7 @@ export const isolateHotSlot: Resolution = {
     const hot = hottestOf(history);
     const isFast = answeredWithin(150);
     // Few keys share the hot shard, so the default share of 90% can be reached while they are all still slow.
-    return wellAgain((operation) => (operation.key === hot ? undefined : isFast(operation)), 0.98)(history, since);
+    return healthyAgain((operation) => (operation.key === hot ? undefined : isFast(operation)), 0.98)(history, since);
   },
 };
 
@@ -51,7 +51,7 @@ export const throttle: Resolution = {
   quote: 'Slow down the rebalancing',
   about: 'move one slot at a time',
   act: changeSettings({ concurrentMoves: 1 }),
-  recoveredAt: wellAgain(answeredWithin(200)),
+  recoveredAt: healthyAgain(answeredWithin(200)),
 };
 
 /** Time by which the fixed variant has colocated the keys of a query. */
@@ -76,7 +76,7 @@ export const colocateKeys: Resolution = {
   quote: 'Store data that is read together in one place',
   about: 'move keys that are queried together to one shard',
   act: changeSettings({ gathersKeys: true }),
-  recoveredAt: wellAgain((operation) =>
+  recoveredAt: healthyAgain((operation) =>
     operation.action === 'read' ? answeredWithin(queryLimitMs)(operation) : undefined,
   ),
 };

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { runOnce } from '../../../harness/run/run.ts';
 import { runConfigOf } from '../../../harness/run/run-config.ts';
-import { appliedAt, documented } from '../../../harness/suite/results/resolutions.ts';
+import { evaluateSource, planResolution } from '../../../harness/suite/results/resolutions.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
 import { mappings } from './claims.ts';
@@ -43,8 +43,8 @@ test('isolating the hot slot speeds up the other keys, which stay slow without i
   const found = { target: partitioning, pattern, flaw: pattern.flaws[0] };
   const config = { ...runConfigOf(found, 'flawed', 'sim'), seed: 1, registries: { workloads, nemeses } };
   const flawed = await runOnce(config);
-  const resolved = await runOnce({ ...config, schedule: appliedAt(pattern, flawed)?.bred ?? [] });
-  const { took, without } = documented(pattern, { flawed, fixed: undefined, resolved }).resolved ?? {};
+  const resolved = await runOnce({ ...config, schedule: planResolution(pattern, flawed)?.bred ?? [] });
+  const { took, without } = evaluateSource(pattern, { flawed, fixed: undefined, resolved }).resolved ?? {};
   expect(took).toBeLessThan(1.5e9);
   expect(without).toBeUndefined();
 });

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import type { Json } from '../../../harness/core/model/types.ts';
-import { solitary } from '../parts/solitary.fixture.ts';
+import { fakeEnvironment } from '../parts/environment.fixture.ts';
 import type { Message } from './messages.ts';
 import { settingsOf } from './settings.ts';
 import { createShard } from './shard.ts';
 
 /** Starts a shard process on `files`. It owns the only slot unless `owner` is another shard. Its journal opens at the first `run`. */
 function startShard(files = new Map<string, Uint8Array>(), owner = 's1') {
-  const { environment, sent, sync, wait } = solitary<Message>({ nodes: ['s1'], files });
+  const { environment, sent, sync, wait } = fakeEnvironment<Message>({ nodes: ['s1'], files });
   const shard = createShard(environment, settingsOf({ slots: 1 }), [owner]);
   shard.start();
   const run = (): void => {

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import { createCalls } from './calls.ts';
-import { solitary } from './solitary.fixture.ts';
+import { fakeEnvironment } from './environment.fixture.ts';
 
 const ms = 1_000_000;
 const request = (id: number) => ({ id });
 
 function setUp() {
-  const { environment, sent, wait, pending } = solitary<{ readonly id: number }>();
+  const { environment, sent, wait, pending } = fakeEnvironment<{ readonly id: number }>();
   return { calls: createCalls<string>(environment), sent, wait, pending };
 }
 

@@ -77,7 +77,7 @@ export const sessionOf = (connection: Connection): string =>
   `${connection.process}:${connection.random.int(0, 0x7fffffff)}`;
 
 /** How a client that is looking for the leader interprets a response. */
-export type Heard =
+export type LeaderResponse =
   | { readonly kind: 'done'; readonly completion: Completion }
   /** The request was not accepted. `leader` is the node to try next, or null if it is unknown. */
   | { readonly kind: 'elsewhere'; readonly leader: NodeId | null }
@@ -99,7 +99,7 @@ export interface FollowOptions {
   readonly retryPause: Nanos;
   /** Whether the operation has no side effects. If so, giving up yields `fail` instead of `info`. */
   readonly harmless: boolean;
-  hear(body: Json, from: NodeId): Heard;
+  hear(body: Json, from: NodeId): LeaderResponse;
 }
 
 /** Number of consecutive redirects that are followed without a backoff. */

@@ -11,13 +11,13 @@ export interface Journal {
   append(record: Json, durable: () => void): void;
 }
 
-export interface Opened {
+export interface OpenedJournal {
   readonly journal: Journal;
   /** The recovered records, in order. A torn tail is truncated, since it was never acknowledged. */
   readonly records: readonly Json[];
 }
 
-export function openJournal(disk: Disk, file: string, ready: () => void): Opened {
+export function openJournal(disk: Disk, file: string, ready: () => void): OpenedJournal {
   const bytes = disk.read(file) ?? new Uint8Array();
   const { records, length, chain: recoveredChain } = unframe(bytes, 0);
   let chain = recoveredChain;

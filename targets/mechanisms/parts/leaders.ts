@@ -7,7 +7,7 @@ import type { History, Nanos, Observation } from '../../../harness/core/model/ty
 import { numberField } from './fields.ts';
 
 /** Fires if several nodes claim leadership for longer than a deposed leader may need to step down. */
-export const leadersAtOnce = (quote: string): Signal =>
+export const multipleLeaders = (quote: string): Signal =>
   defineSignal({
     name: 'two leaders at once',
     quote,

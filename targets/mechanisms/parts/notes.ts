@@ -2,13 +2,13 @@
 import type { History, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import { field } from './fields.ts';
 
-export type Noted<Data> = Data & { readonly at: Nanos; readonly node: NodeId; readonly name: string };
+export type NodeNote<Data> = Data & { readonly at: Nanos; readonly node: NodeId; readonly name: string };
 
 /** Returns the notes with the given names. Each node's notes are in the order it recorded them. */
 export const notesOf = <Data>(
   { events }: Pick<History, 'events'>,
   ...names: readonly string[]
-): readonly Noted<Data>[] =>
+): readonly NodeNote<Data>[] =>
   events
     .filter(({ kind, name = '' }) => kind === 'note' && names.includes(name))
     .map(({ at, node, name = '', data }) => ({ at, node, name, ...(data as Data) }));

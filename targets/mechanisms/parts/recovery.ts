@@ -1,6 +1,6 @@
 /** Building blocks for resolutions: the operator's action, and recovery criteria stricter than "requests succeed". */
 
-import { servedAgain } from '../../../harness/core/measure/series.ts';
+import { recoveredAt } from '../../../harness/core/measure/series.ts';
 import type { Resolution } from '../../../harness/core/model/target.ts';
 import type { Completion, Operation, VariantSettings } from '../../../harness/core/model/types.ts';
 import { defined } from '../../../harness/core/util/defined.ts';
@@ -19,14 +19,14 @@ const unhealthy: Completion = { type: 'info', error: 'unhealthy' };
  *
  * @param isHealthy classifies an operation, or returns undefined to ignore it
  */
-export const wellAgain =
+export const healthyAgain =
   (isHealthy: (operation: Operation) => boolean | undefined, share = 0.9): NonNullable<Resolution['recoveredAt']> =>
   ({ operations }, since) => {
     const classified = operations.flatMap((operation): Operation[] => {
       const result = isHealthy(operation);
       return result === undefined ? [] : [{ ...operation, completion: result ? healthy : unhealthy }];
     });
-    return servedAgain({ operations: classified }, since, share);
+    return recoveredAt({ operations: classified }, since, share);
   };
 
 /** Matches operations that succeeded within the given time. */

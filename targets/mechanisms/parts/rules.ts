@@ -127,13 +127,18 @@ export const appendsOf = ({ disk }: Pick<NodeStep, 'disk'>): number =>
  * The interval in which a step read its clock. The exact instant is unknown, so rules permit an action if the time
  * `mayHavePassed`, and require it only if the time `hasPassed`.
  */
-export type Moment = Pick<NodeStep, 'from' | 'to'>;
-export const never: Moment = { from: Number.NEGATIVE_INFINITY, to: Number.NEGATIVE_INFINITY };
-export const mayHavePassed = (time: Nanos, since: Moment, now: Moment): boolean => now.to - since.from >= time;
-export const hasPassed = (time: Nanos, since: Moment, now: Moment): boolean => now.from - since.to > time;
+export type StepInterval = Pick<NodeStep, 'from' | 'to'>;
+export const never: StepInterval = { from: Number.NEGATIVE_INFINITY, to: Number.NEGATIVE_INFINITY };
+export const mayHavePassed = (time: Nanos, since: StepInterval, now: StepInterval): boolean =>
+  now.to - since.from >= time;
+export const hasPassed = (time: Nanos, since: StepInterval, now: StepInterval): boolean => now.from - since.to > time;
 
 /** A short, recurring fault with little recovery time in between. */
-export const again = (nemesis: string, options: FaultRule['options'] = {}, lasts = within(100, 500)): FaultRule => ({
+export const recurring = (
+  nemesis: string,
+  options: FaultRule['options'] = {},
+  lasts = within(100, 500),
+): FaultRule => ({
   nemesis,
   options,
   lasts,
@@ -142,8 +147,8 @@ export const again = (nemesis: string, options: FaultRule['options'] = {}, lasts
 });
 
 export const lateMessages: readonly FaultRule[] = [
-  again('duplicate', { target: 'all', share: 0.3 }, within(400, 900)),
-  again('reorder', { target: 'all', byMs: 400 }, within(300, 900)),
-  again('clog', { target: 'random' }),
-  again('disk-slow', { byMs: 120 }),
+  recurring('duplicate', { target: 'all', share: 0.3 }, within(400, 900)),
+  recurring('reorder', { target: 'all', byMs: 400 }, within(300, 900)),
+  recurring('clog', { target: 'random' }),
+  recurring('disk-slow', { byMs: 120 }),
 ];

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
+import { fakeEnvironment } from './environment.fixture.ts';
 import { createService } from './service.ts';
-import { solitary } from './solitary.fixture.ts';
 
 const ms = 1_000_000;
 
 test('runs jobs in order, at most `workers` at a time, each for its cost', () => {
-  const { environment, wait } = solitary();
+  const { environment, wait } = fakeEnvironment();
   const service = createService(environment, { workers: 2 });
   const done: string[] = [];
   for (const name of ['a', 'b', 'c']) expect(service.submit(10 * ms, () => done.push(name))).toBe(true);
@@ -19,7 +19,7 @@ test('runs jobs in order, at most `workers` at a time, each for its cost', () =>
 });
 
 test('rejects jobs while the queue is full', () => {
-  const { environment, wait } = solitary();
+  const { environment, wait } = fakeEnvironment();
   const service = createService(environment, { workers: 1, queue: 1 });
   let done = 0;
   const submit = (): boolean => service.submit(10 * ms, () => done++);
@@ -31,7 +31,7 @@ test('rejects jobs while the queue is full', () => {
 });
 
 test('drops stale jobs at no cost', () => {
-  const { environment, wait } = solitary();
+  const { environment, wait } = fakeEnvironment();
   const service = createService(environment, { workers: 1 });
   const done: string[] = [];
   service.submit(10 * ms, () => done.push('first'));

@@ -27,7 +27,7 @@ export const above = (name: string, quote: string, { metric, limit, what, fromMs
 });
 
 /** Fires if a node's counter grows by more than `limit` per second, measured over about one second. */
-export const faster = (name: string, quote: string, { metric, limit, what, fromMs = 0 }: Threshold): Signal => ({
+export const rateAbove = (name: string, quote: string, { metric, limit, what, fromMs = 0 }: Threshold): Signal => ({
   name,
   quote,
   fires(history) {
@@ -44,7 +44,7 @@ export const faster = (name: string, quote: string, { metric, limit, what, fromM
 const minEvents = 20;
 
 /** Fires if the ratio of the counter `metric` to the counter `of` exceeds `limit` (0 to 1) over about one second. */
-export const portion = (
+export const ratioAbove = (
   name: string,
   quote: string,
   { metric, of, limit, what }: Omit<Threshold, 'fromMs'> & { readonly of: string },

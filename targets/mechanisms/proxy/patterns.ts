@@ -12,7 +12,7 @@ import type { FaultRule } from '../../../harness/core/model/target.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import { askOnce, callCompletion } from '../parts/clients.ts';
 import { within } from '../parts/scenario.ts';
-import { above, faster, portion } from '../parts/signals.ts';
+import { above, rateAbove, ratioAbove } from '../parts/signals.ts';
 import { capacity } from './checkers/capacity.ts';
 import { deadBackends } from './checkers/dead-backends.ts';
 import { ejection } from './checkers/ejection.ts';
@@ -50,7 +50,7 @@ const failingBackends: FaultRule = {
 };
 
 const busyProxy = (quote: string) =>
-  faster('proxy-cpu', quote, { metric: 'proxy_busy_milliseconds_total', limit: 900, what: 'ms of work' });
+  rateAbove('proxy-cpu', quote, { metric: 'proxy_busy_milliseconds_total', limit: 900, what: 'ms of work' });
 
 const waitingAt = (metric: string, limit: number) =>
   above('waiting-requests', 'The proxy queues or rejects many requests', {
@@ -123,7 +123,7 @@ const healthFlapping = definePattern({
         faults: [failingBackends],
       },
       inDocker: { ...relaxed(), faults: [{ ...failingBackends, lasts: seconds(4) }], duration: seconds(9) },
-      signal: portion('refused-requests', 'The proxy rejects most requests', {
+      signal: ratioAbove('refused-requests', 'The proxy rejects most requests', {
         metric: 'proxy_shed_total',
         of: 'proxy_requests_total',
         limit: 0.5,
@@ -258,7 +258,7 @@ const overloadCascade = definePattern({
       expect: ['goodput-collapse', 'health-flapping'],
       scenario: overload,
       inDocker: overloadInDocker,
-      signal: portion('all-refused', 'The proxy queues or rejects many requests', {
+      signal: ratioAbove('all-refused', 'The proxy queues or rejects many requests', {
         metric: 'proxy_shed_total',
         of: 'proxy_requests_total',
         limit: 0.7,

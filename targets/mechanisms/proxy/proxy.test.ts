@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Json } from '../../../harness/core/model/types.ts';
-import { solitary } from '../parts/solitary.fixture.ts';
+import { fakeEnvironment } from '../parts/environment.fixture.ts';
 import { measureClaims } from '../testing/claims.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
 import { proxy } from './patterns.ts';
@@ -37,7 +37,7 @@ test.each([
   ['timeout', 'ok', 'ok'],
   ['error', 'error', 'error'],
 ])('a request whose attempts end in %s and %s has the outcome %s', (first, second, outcome) => {
-  const { environment, sent, wait } = solitary<{ readonly id: number }>();
+  const { environment, sent, wait } = fakeEnvironment<{ readonly id: number }>();
   const roles = { n1: 'proxy', n2: 'backend', n3: 'backend' };
   const node = proxyNode({ ...environment, roles }, { timeoutMs: 100, requestMs: 0, handshakeMs: 0 });
   const replies: Json[] = [];

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { solitary } from '../parts/solitary.fixture.ts';
+import { fakeEnvironment } from '../parts/environment.fixture.ts';
 import { rateLimitNode, reference } from './rate-limit.ts';
 
 test('a duplicate of a denied loan is denied again, although tokens have been refilled', () => {
-  const { environment, sent, wait } = solitary({ nodes: ['q1', 'l1'] });
+  const { environment, sent, wait } = fakeEnvironment({ nodes: ['q1', 'l1'] });
   const quota = rateLimitNode({ ...environment, roles: { q1: 'quota', l1: 'limiter' } }, reference);
   const borrow = (id: number, wanted: number) => {
     quota.onMessage('l1', { type: 'borrow', id, user: 'u', wanted });

@@ -4,7 +4,7 @@
  */
 import type { ClientFactory } from '../../../harness/core/model/target.ts';
 import type { Invocation, Json, NodeId } from '../../../harness/core/model/types.ts';
-import { followLeader, type Heard, sessionOf } from '../parts/clients.ts';
+import { followLeader, type LeaderResponse, sessionOf } from '../parts/clients.ts';
 import type { Answer, Request } from './messages.ts';
 import { settingsOf } from './settings.ts';
 
@@ -32,7 +32,7 @@ const clientOf =
           attemptTimeout: 2 * leaseMs * 1e6,
           retryPause: 20_000_000,
           harmless: isRead,
-          hear(body: Json, by: NodeId): Heard {
+          hear(body: Json, by: NodeId): LeaderResponse {
             const answer = body as Answer;
             if (answer.ok) newest = Math.max(newest, answer.position);
             else if ('primary' in answer) primary = answer.primary;
@@ -48,7 +48,7 @@ const clientOf =
     };
   };
 
-function interpret(answer: Answer, isBound: boolean, decode: (row: Json) => Json): Heard {
+function interpret(answer: Answer, isBound: boolean, decode: (row: Json) => Json): LeaderResponse {
   if (answer.ok) return { kind: 'done', completion: { type: 'ok', output: decode(answer.value) } };
   switch (answer.error) {
     case 'busy':

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { solitary } from '../parts/solitary.fixture.ts';
+import { fakeEnvironment } from '../parts/environment.fixture.ts';
 import { reference } from './retry.ts';
 import { createService } from './service.ts';
 
 /** Starts the dependency and delivers two copies of one call. */
 function deliverTwice(files?: Map<string, Uint8Array>) {
-  const fixture = solitary({ ...(files && { files }) });
+  const fixture = fakeEnvironment({ ...(files && { files }) });
   const service = createService(fixture.environment, reference);
   service.start();
   fixture.sync();

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { Json } from '../../../harness/core/model/types.ts';
-import { solitary } from '../parts/solitary.fixture.ts';
+import { fakeEnvironment } from '../parts/environment.fixture.ts';
 import { reference, shadowNode } from './shadow.ts';
 
 function start(files?: Map<string, Uint8Array>) {
-  const fixture = solitary({ ...(files && { files }) });
+  const fixture = fakeEnvironment({ ...(files && { files }) });
   const store = shadowNode(fixture.environment, reference);
   store.start();
   fixture.sync();

@@ -4,14 +4,14 @@
 import { describe, expect, test } from 'vitest';
 import type { Flaw, Target } from '../../../harness/core/model/target.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { flawsOf, scenarioOf, variantOf } from '../../../harness/run/run-config.ts';
+import { flawsOf, scenarioOf, settingsOf } from '../../../harness/run/run-config.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 
 export function provePatterns(target: Target, seeds: readonly number[]): void {
   const all = target.patterns.flatMap((pattern) => flawsOf(pattern).map((flaw) => ({ pattern, flaw })));
   const run = (flaw: Flaw, pattern: (typeof all)[number]['pattern'], variant: 'flawed' | 'fixed', seed: number) => {
     const scenario = scenarioOf(flaw, 'sim');
-    const settings = variantOf(target, flaw, scenario, variant);
+    const settings = settingsOf(target, flaw, scenario, variant);
     const registries = { workloads, nemeses };
     return runOnce({ target, pattern, flaw, variant, scenario, settings, seed, world: 'sim', registries });
   };

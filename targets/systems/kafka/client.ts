@@ -2,7 +2,7 @@
 import { milliseconds, promisedClient } from '../../../harness/core/model/define.ts';
 import type { ClientFactory, Connection } from '../../../harness/core/model/target.ts';
 import type { Completion, Invocation, Json, NodeId } from '../../../harness/core/model/types.ts';
-import { wordsOf } from '../../../harness/core/util/errors.ts';
+import { errorMessage } from '../../../harness/core/util/errors.ts';
 import { fetchJson } from '../parts/http.ts';
 import { createSessions } from '../parts/session-client.ts';
 import { type Broker, type Brokers, connect, protocol } from './connection.ts';
@@ -43,7 +43,7 @@ const clientOf =
       send: createProducer(brokers, variant, () => cluster.random.chance(abortedShare)),
     });
     const failed = (error: unknown): Promise<Completion> =>
-      new Promise((resolve) => cluster.after(backOff, () => resolve({ type: 'fail', error: wordsOf(error) })));
+      new Promise((resolve) => cluster.after(backOff, () => resolve({ type: 'fail', error: errorMessage(error) })));
     return promisedClient((invocation) => perform(invocation, invocation.node ?? cluster.node).catch(failed), end);
   };
 
@@ -99,7 +99,7 @@ export const logClient = clientOf(({ brokers, send, fetchOptionsOf }) => {
       for (const [key, next] of all) await commit(await coordinator(node, key), key, next);
       return ok(Object.fromEntries(all.map(([key, next]) => [key, next - 1])));
     } catch (error) {
-      return { type: 'info', error: wordsOf(error) };
+      return { type: 'info', error: errorMessage(error) };
     }
   };
   return async ({ action, input, key = '' }, node) => {

@@ -6,7 +6,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Completion, Json, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
-import { wordsOf } from '../../../harness/core/util/errors.ts';
+import { errorMessage } from '../../../harness/core/util/errors.ts';
 import { type Broker, type Brokers, isBrokerError, protocol } from './connection.ts';
 import { type ProduceOptions, produce } from './records.ts';
 import { coordinatorOf, leadership, partitionOf, topic } from './topic.ts';
@@ -46,7 +46,7 @@ function withRetries(brokers: Brokers, variant: VariantSettings): Send {
       } catch (error) {
         // Even NOT_LEADER_OR_FOLLOWER can follow an append, if the leader was deposed while waiting for its followers.
         if (!isBrokerError(error, 'NOT_ENOUGH_REPLICAS')) type = 'info';
-        if (retries <= 0) return { type, error: wordsOf(error) };
+        if (retries <= 0) return { type, error: errorMessage(error) };
       }
       await pause(backOffMs);
     }
@@ -85,7 +85,7 @@ function inTransactions(brokers: Brokers, aborts: () => boolean): Send {
         commits,
       );
     } catch (error) {
-      return { type: commits ? 'info' : 'fail', error: wordsOf(error) };
+      return { type: commits ? 'info' : 'fail', error: errorMessage(error) };
     }
     cachedProducer = { coordinator, identity };
     return commits ? { type: 'ok', output } : { type: 'fail', error: 'the transaction was aborted' };

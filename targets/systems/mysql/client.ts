@@ -1,7 +1,7 @@
 /** Clients for servers that speak the MySQL protocol: MySQL, MariaDB, Galera and Vitess. */
 
 import type { Json } from '../../../harness/core/model/types.ts';
-import { wordsOf } from '../../../harness/core/util/errors.ts';
+import { errorMessage } from '../../../harness/core/util/errors.ts';
 import { type ActionContext, casAction, clientsOf, Refusal } from '../parts/actions.ts';
 import { load, withTimeout } from '../parts/library.ts';
 import { withSession } from '../parts/session-client.ts';
@@ -41,7 +41,7 @@ async function connect(address: string) {
   connection.on('error', end);
   const query = async <T = Rows>(text: string, ...values: Json[]): Promise<T> => {
     const [result] = await withTimeout(connection.promise().query(text, values), timeoutMs).catch((error: unknown) => {
-      throw errorNumberOf(error) === readOnly ? new Refusal(wordsOf(error)) : error;
+      throw errorNumberOf(error) === readOnly ? new Refusal(errorMessage(error)) : error;
     });
     return result as T;
   };
@@ -81,7 +81,7 @@ export async function incrementCounter(
     // Galera also answers a commit with the deadlock error if the node loses its cluster connection during
     // certification. The other nodes may still apply that write set, and the client cannot tell the cases apart.
     const isRolledBack = errorNumberOf(error) === rowChanged || (errorNumberOf(error) === deadlock && !isCommitting);
-    throw isRolledBack ? new Refusal(wordsOf(error)) : error;
+    throw isRolledBack ? new Refusal(errorMessage(error)) : error;
   }
 }
 

@@ -5,7 +5,7 @@
 import { promisedClient } from '../../../harness/core/model/define.ts';
 import type { Client, Connection } from '../../../harness/core/model/target.ts';
 import type { Completion, Invocation, NodeId } from '../../../harness/core/model/types.ts';
-import { wordsOf } from '../../../harness/core/util/errors.ts';
+import { errorMessage } from '../../../harness/core/util/errors.ts';
 
 export interface Session {
   /** False once the connection is broken. */
@@ -35,7 +35,7 @@ export function sessionClient<S extends Session>(cluster: Connection, parts: Ses
     try {
       session = await sessionTo(node);
     } catch (error) {
-      return { type: 'fail', error: `not connected, so nothing was sent: ${wordsOf(error)}` };
+      return { type: 'fail', error: `not connected, so nothing was sent: ${errorMessage(error)}` };
     }
     try {
       return await perform(invocation, session, node);
@@ -85,5 +85,5 @@ export function classify(
   isRefusal: (error: unknown) => boolean,
 ): Completion {
   // A read has no side effects, so it is always safe to record it as failed.
-  return { type: action === 'read' || isRefusal(error) ? 'fail' : 'info', error: wordsOf(error) };
+  return { type: action === 'read' || isRefusal(error) ? 'fail' : 'info', error: errorMessage(error) };
 }

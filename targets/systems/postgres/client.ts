@@ -2,7 +2,7 @@
 
 import type { ClientFactory } from '../../../harness/core/model/target.ts';
 import type { Completion, Invocation, Json, VariantSettings } from '../../../harness/core/model/types.ts';
-import { wordsOf } from '../../../harness/core/util/errors.ts';
+import { errorMessage } from '../../../harness/core/util/errors.ts';
 import { sessionClient } from '../parts/session-client.ts';
 import { connect, type Database, isRefusal } from './connection.ts';
 
@@ -92,6 +92,6 @@ export const transactionClient = clientOf(async ({ input }, database, { isolatio
     // Nothing was committed. If the connection is closed instead of rolled back, the server rolls back by itself.
     if (isRefusal(error)) await database.query('rollback').catch(database.end);
     else database.end();
-    return { type: 'fail', error: wordsOf(error) };
+    return { type: 'fail', error: errorMessage(error) };
   }
 });

@@ -11,9 +11,9 @@
 import type { ActiveFault, FaultContext } from '../../../harness/core/faults/cluster.ts';
 import { defineNemesis, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
-import { findPrimary } from '../../../nemeses/aim.ts';
-import { apart } from '../../../nemeses/network/grudge.ts';
+import { separate } from '../../../nemeses/network/grudge.ts';
 import { choiceOption, numberOption } from '../../../nemeses/options.ts';
+import { findPrimary } from '../../../nemeses/select-nodes.ts';
 
 export const failover = defineNemesis({
   name: 'promote-standby',
@@ -32,7 +32,7 @@ export const failover = defineNemesis({
     const others = cluster.nodes.filter((node) => node !== primary);
     context.record([primary], `${primary} ${by === 'cut' ? 'isolated' : 'killed'}, and a standby promoted`);
     const cut = (): Promise<ActiveFault> =>
-      context.inflict(cluster.inject({ kind: 'cut', grudge: apart([[primary], others]) }));
+      context.inflict(cluster.inject({ kind: 'cut', grudge: separate([[primary], others]) }));
     const kill = (): Promise<ActiveFault> => context.inflict(cluster.inject({ kind: 'kill', nodes: [primary] }));
     const link = await cut();
     if (by === 'kill') await cluster.sleep(milliseconds(numberOption(options, 'lagMs', 1000)));

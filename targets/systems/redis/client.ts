@@ -2,7 +2,7 @@
 
 import type { ClientFactory } from '../../../harness/core/model/target.ts';
 import type { Completion, Invocation, NodeId } from '../../../harness/core/model/types.ts';
-import { wordsOf } from '../../../harness/core/util/errors.ts';
+import { errorMessage } from '../../../harness/core/util/errors.ts';
 import { sessionClient } from '../parts/session-client.ts';
 import { type Connection, connect } from './connection.ts';
 import { replicasAmong } from './server.ts';
@@ -41,7 +41,7 @@ async function waitForReplicas(send: Connection['send'], replicas: number, done:
       ? done
       : { type: 'info', error: `${count} of ${replicas} replicas acknowledged the write` };
   } catch (error) {
-    return { type: 'info', error: `WAIT failed: ${wordsOf(error)}` };
+    return { type: 'info', error: `WAIT failed: ${errorMessage(error)}` };
   }
 }
 

@@ -1,7 +1,7 @@
 /** Runs the `redis` target end to end in containers, through a power failure. */
 import { expect, test } from 'vitest';
 import { runOnce } from '../../../harness/run/run.ts';
-import { scenarioOf, variantOf } from '../../../harness/run/run-config.ts';
+import { scenarioOf, settingsOf } from '../../../harness/run/run-config.ts';
 import { workloads } from '../../../workloads/index.ts';
 import { nemeses } from '../../catalogue.ts';
 import { redis } from './patterns.ts';
@@ -11,7 +11,7 @@ const [flaw] = pattern.flaws;
 
 function run(variant: 'flawed' | 'fixed') {
   const scenario = scenarioOf(flaw, 'docker');
-  const settings = variantOf(redis, flaw, scenario, variant);
+  const settings = settingsOf(redis, flaw, scenario, variant);
   const registries = { workloads, nemeses };
   return runOnce({ target: redis, pattern, flaw, variant, scenario, settings, seed: 1, world: 'docker', registries });
 }

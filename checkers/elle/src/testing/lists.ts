@@ -3,7 +3,7 @@ import type { AppendOp, RegisterOp, Transaction } from '../types.ts';
 import { allows } from './definitions.ts';
 
 /** Whether a transaction read a later element after its own append. `allowsLists` does not cover this case. */
-export const isRestless = ({ ops }: Transaction<AppendOp>): boolean =>
+export const readsPastOwnAppend = ({ ops }: Transaction<AppendOp>): boolean =>
   ops.some(([f, key, list], at) => {
     const own = ops.slice(0, at).findLast(([verb, name]) => verb === 'append' && name === key);
     return f === 'r' && own !== undefined && list?.at(-1) !== own[2];

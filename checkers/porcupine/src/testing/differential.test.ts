@@ -1,7 +1,7 @@
 // A sample of the million histories that `npm run bench:differential` checks.
 import { describe, expect, it } from 'vitest';
-import { judgeLarge, judgeSmall, largeSubjects, smallSubjects } from './differential.ts';
-import { judgeShortcuts, lostHeavy } from './lost-heavy.ts';
+import { compareLarge, compareSmall, largeSubjects, smallSubjects } from './differential.ts';
+import { compareShortcuts, lostHeavy } from './lost-heavy.ts';
 
 const runs = Number(process.env.PORCUPINE_RUNS ?? 50);
 
@@ -10,7 +10,7 @@ describe('small histories, against brute force', () => {
     const seen = { valid: 0, invalid: 0 };
     for (let seed = 0; seed < runs; seed++) {
       const operations = subject.source.small(seed);
-      const { verdict, fault } = judgeSmall(subject, operations);
+      const { verdict, fault } = compareSmall(subject, operations);
       seen[verdict]++;
       expect(fault, `seed ${seed}: ${JSON.stringify(operations)}`).toBeUndefined();
     }
@@ -23,7 +23,7 @@ describe('larger histories, the fast path against the search', () => {
     let compared = 0;
     for (let seed = 0; seed < Math.ceil(runs / 5); seed++) {
       const operations = subject.source.large(seed);
-      const outcome = judgeLarge(subject, operations, 2_000);
+      const outcome = compareLarge(subject, operations, 2_000);
       if (outcome?.isCompared) compared++;
       expect(outcome?.fault, `seed ${seed}: ${JSON.stringify(operations)}`).toBeUndefined();
     }
@@ -35,7 +35,7 @@ it('registers with many lost operations, every search shortcut against brute for
   const seen = { valid: 0, invalid: 0, shortcuts: 0 };
   for (let seed = 0; seed < 10 * runs; seed++) {
     const history = lostHeavy(seed);
-    const { verdict, shortcuts, fault } = judgeShortcuts(history);
+    const { verdict, shortcuts, fault } = compareShortcuts(history);
     seen[verdict]++;
     seen.shortcuts += shortcuts;
     expect(fault, `seed ${seed}: ${JSON.stringify(history.operations)}`).toBeUndefined();

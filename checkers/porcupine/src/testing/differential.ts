@@ -53,7 +53,7 @@ export function largeSubjects(): readonly Subject[] {
 }
 
 /** Compares the search and `model.decide` with brute force, and verifies their evidence. */
-export function judgeSmall({ kind: { model } }: Subject, operations: readonly Operation[]): Outcome {
+export function compareSmall({ kind: { model } }: Subject, operations: readonly Operation[]): Outcome {
   const verdict = isLinearizable(model, operations) ? 'valid' : 'invalid';
   const decision = model.partition ? undefined : model.decide?.(operations);
   const end = (fault?: string): Outcome => ({ verdict, isDecided: decision !== undefined, isCompared: true, fault });
@@ -81,7 +81,7 @@ export function judgeSmall({ kind: { model } }: Subject, operations: readonly Op
 }
 
 /** Compares `model.decide` with the search. */
-export function judgeLarge(
+export function compareLarge(
   { kind: { model } }: Subject,
   operations: readonly Operation[],
   configurations = 20_000,

@@ -68,7 +68,7 @@ export interface LostHeavyOutcome {
   readonly fault: string | undefined;
 }
 
-export function judgeShortcuts({ model, operations }: LostHeavy): LostHeavyOutcome {
+export function compareShortcuts({ model, operations }: LostHeavy): LostHeavyOutcome {
   const expected = isLinearizable(model, operations);
   const faults: string[] = [];
   const compare = (method: string, actual: boolean | undefined): void => {

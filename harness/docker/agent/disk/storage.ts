@@ -24,7 +24,7 @@ import { execa } from 'execa';
 import type { Corruption } from '../../../core/faults/cluster.ts';
 import { formatCount } from '../../../core/measure/format.ts';
 import type { Evidence, NodeId } from '../../../core/model/types.ts';
-import { nodesName } from '../../../core/util/file-names.ts';
+import { originalName } from '../../../core/util/file-names.ts';
 import type { AgentContext } from '../context.ts';
 import { reason } from '../tool-errors.ts';
 import { canary, loopDevicesOf } from './power.ts';
@@ -127,7 +127,7 @@ function mountsBelow(dataPath: string): string[] {
 export async function damage(dataPath: string, corruption: Corruption): Promise<Evidence> {
   const relativeName = (file: string): string => file.slice(dataPath.length + 1);
   const pattern = new RegExp(corruption.file ?? '');
-  const matches = (name: string): boolean => pattern.test(name) || pattern.test(nodesName(basename(name)) ?? name);
+  const matches = (name: string): boolean => pattern.test(name) || pattern.test(originalName(basename(name)) ?? name);
   const byte = corruption.kind === 'bit-flip' ? corruption.byte : undefined;
   const files = filesIn(dataPath).filter(({ file, size }) => size > (byte ?? 0) && matches(relativeName(file)));
   const total = files.reduce((sum, { size }) => sum + size, 0);

@@ -1,6 +1,6 @@
 /** The network partition that starts the cascade. */
 import { defineNemesis } from '../../../../harness/core/model/define.ts';
-import { apart } from '../../../../nemeses/network/grudge.ts';
+import { separate } from '../../../../nemeses/network/grudge.ts';
 import { withRole } from '../../parts/host.ts';
 
 export const split = defineNemesis({
@@ -16,7 +16,7 @@ export const split = defineNemesis({
       return undefined;
     }
     record([first], `{${first}} | {${others.join(' ')}}`);
-    await inflict(cluster.inject({ kind: 'cut', grudge: apart([[first], others]) }));
+    await inflict(cluster.inject({ kind: 'cut', grudge: separate([[first], others]) }));
     return undefined;
   },
 });

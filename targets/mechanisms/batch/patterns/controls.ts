@@ -4,7 +4,7 @@ import { backlog } from '../../../../checkers/availability/backlog.ts';
 import { unlessTooBusy } from '../../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { type ServedOptions, served } from '../../../../checkers/availability/served.ts';
-import { inCalm } from '../../../../checkers/lib/calm.ts';
+import { faultFreeChecker } from '../../../../checkers/lib/fault-free.ts';
 import { deadline } from '../../../../checkers/traffic/deadline.ts';
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { seconds } from '../../../../harness/core/model/define.ts';
@@ -21,7 +21,7 @@ const hasExpectedOutcome = ({ input, completion }: Operation): boolean =>
 const availability = (options: ServedOptions) => served({ isWell: hasExpectedOutcome, recoveryMs: 200, ...options });
 
 /** Checks that items are batched. Needs a load of several items per batch window. */
-const batched = inCalm(
+const batched = faultFreeChecker(
   'together',
   {},
   {
@@ -33,7 +33,7 @@ const batched = inCalm(
         .map(({ at, node, metrics }) => ({
           from: at,
           to: at,
-          trouble: metrics.batch_size === 1 ? `${node} sent a batch of one item` : undefined,
+          problem: metrics.batch_size === 1 ? `${node} sent a batch of one item` : undefined,
         })),
   },
 );

@@ -5,7 +5,7 @@ import { readSettings } from '../../../../harness/core/model/settings.ts';
 import type { Claim, Resolution, Signal } from '../../../../harness/core/model/target.ts';
 import type { History, Operation } from '../../../../harness/core/model/types.ts';
 import { field, numberField } from '../../parts/fields.ts';
-import { changeSettings, wellAgain } from '../../parts/recovery.ts';
+import { changeSettings, healthyAgain } from '../../parts/recovery.ts';
 import { reference } from '../bulkhead.ts';
 
 /** Whether the call goes to a healthy service. A bulkhead cannot help calls to the hanging one. */
@@ -17,7 +17,7 @@ export const queueOrReject: Resolution = {
   about: 'each service gets its own pool with a short queue, and calls are rejected when it is full',
   act: changeSettings({ isPartitioned: true, isBounded: true, returnsPermits: true }, 'caller'),
   recoveredAt: (history, since) =>
-    wellAgain((call) => (isForHealthy(history, call) ? call.completion.type === 'ok' : undefined))(history, since),
+    healthyAgain((call) => (isForHealthy(history, call) ? call.completion.type === 'ok' : undefined))(history, since),
 };
 
 /** Fires on the symptoms of pool exhaustion that an operator can see, whatever the cause. */

@@ -4,7 +4,7 @@ import { percentile } from '../../../../harness/core/measure/latency.ts';
 import type { Claim, Resolution } from '../../../../harness/core/model/target.ts';
 import type { History, JsonObject, Nanos } from '../../../../harness/core/model/types.ts';
 import { field, numberField } from '../../parts/fields.ts';
-import { answeredWithin, changeSettings, wellAgain } from '../../parts/recovery.ts';
+import { answeredWithin, changeSettings, healthyAgain } from '../../parts/recovery.ts';
 import { loadsOf, readersOf, tierOf } from '../history.ts';
 import { reference } from '../settings.ts';
 
@@ -17,7 +17,7 @@ export const lockBasedRefresh: Resolution = {
   quote: 'Let only the holder of a lock reload a key',
   about: "frontends and caches switch to the specification's `get_with_lock`",
   act: changeSettings({ refresh: 'document' }),
-  recoveredAt: wellAgain(answeredWithin(reference.timeoutMs)),
+  recoveredAt: healthyAgain(answeredWithin(reference.timeoutMs)),
 };
 
 export const warming: Resolution = {
@@ -31,7 +31,7 @@ export const moreMemory: Resolution = {
   quote: 'Give the cache more memory',
   about: 'each cache node gets ten times the capacity',
   act: command('cache', { change: { capacity: 300 } }),
-  recoveredAt: wellAgain((operation) => {
+  recoveredAt: healthyAgain((operation) => {
     const tier = tierOf(operation);
     return tier === undefined ? undefined : tier !== 'store';
   }, 0.8),
@@ -41,7 +41,7 @@ export const nearCache: Resolution = {
   quote: 'Keep copies of hot values close to the readers',
   about: 'frontends cache responses for one second',
   act: command('front', { change: { edgeMs: 1000 } }),
-  recoveredAt: wellAgain(answeredWithin(100)),
+  recoveredAt: healthyAgain(answeredWithin(100)),
 };
 
 /** The time of the last read that returned a value overwritten more than a second earlier. */

@@ -1,7 +1,7 @@
 /** Rules for starting and winning elections (Raft paper 5.2; thesis 3.10 for transfers, 4.2.2 for removed members). */
 
 import type { NodeId } from '../../../../harness/core/model/types.ts';
-import { hasPassed, type Moment, mayHavePassed } from '../../parts/rules.ts';
+import { hasPassed, mayHavePassed, type StepInterval } from '../../parts/rules.ts';
 import { firstMembers } from '../settings.ts';
 import type { ReplicaState } from '../view.ts';
 import { findSent, isFromLeader, majorityOf, type RaftContext, type RaftStep, type Rule } from './step.ts';
@@ -12,7 +12,7 @@ interface Ballot {
   readonly granted: Set<NodeId>;
 }
 
-export function electionRule({ settings, nodes, demand }: RaftContext, ready: Moment): Rule {
+export function electionRule({ settings, nodes, demand }: RaftContext, ready: StepInterval): Rule {
   const initialMembers = firstMembers(nodes, settings.members);
   let timerResetAt = ready;
   /** How often the timer fired past the deadline without an election. It may do so once just to reschedule itself. */

@@ -1,7 +1,7 @@
 /** Reconstructs a leader's view of its followers from the messages of its term. */
 
 import type { NodeId } from '../../../../harness/core/model/types.ts';
-import { type Moment, never } from '../../parts/rules.ts';
+import { never, type StepInterval } from '../../parts/rules.ts';
 import type { AppendReply, InstallReply, Request } from '../messages.ts';
 import type { ReplicaState } from '../view.ts';
 import { endOfTerm, type RaftStep, termAt } from './step.ts';
@@ -12,11 +12,11 @@ export interface Follower {
   next: number;
   match: number;
   round: number;
-  heard: Moment;
+  heard: StepInterval;
   /** When the leader last sent it any message, a batch of entries, and an unacknowledged snapshot. */
-  contacted: Moment;
-  batch: Moment;
-  install: Moment;
+  contacted: StepInterval;
+  batch: StepInterval;
+  install: StepInterval;
   /** The last batch is unacknowledged. */
   isBusy: boolean;
 }

@@ -1,7 +1,7 @@
 /** Rules for membership changes (Raft thesis 4.1 and 4.2.1). */
 
 import type { Cause } from '../../../../harness/core/model/rules.ts';
-import { hasPassed, type Moment, mayHavePassed } from '../../parts/rules.ts';
+import { hasPassed, mayHavePassed, type StepInterval } from '../../parts/rules.ts';
 import type { Answer, Change, Request } from '../messages.ts';
 import type { LeaderState } from './followers.ts';
 import type { RaftContext, RaftStep, Rule } from './step.ts';
@@ -13,7 +13,7 @@ export function membershipRule({ settings, nodes, demand }: RaftContext, leader:
   const { electionTimeout } = settings;
   /** The change in progress. `goal` is the index that the learner must reach in the round that started at `began`. */
   let open:
-    | { readonly request: Cause; readonly change: Change; goal: number; began: Moment; rounds: number }
+    | { readonly request: Cause; readonly change: Change; goal: number; began: StepInterval; rounds: number }
     | undefined;
   return (step) => {
     const { cause, before, state } = step;

@@ -3,7 +3,7 @@
 import type { Cause } from '../../../../harness/core/model/rules.ts';
 import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { field } from '../../parts/fields.ts';
-import { hasPassed, type Moment, mayHavePassed } from '../../parts/rules.ts';
+import { hasPassed, mayHavePassed, type StepInterval } from '../../parts/rules.ts';
 import type { Answer, Command } from '../messages.ts';
 import type { LeaderState } from './followers.ts';
 import type { RaftContext, RaftStep, Rule } from './step.ts';
@@ -14,7 +14,7 @@ export function proposalRule({ settings, demand }: RaftContext, leader: LeaderSt
   /** For each session, the sequence number of the last command that this leader answered. */
   const answered = new Map<string, number>();
   /** `isSure`: the transfer cannot have timed out yet. */
-  let transfer: { readonly to: NodeId; readonly since: Moment; isNotified: boolean; isSure: boolean } | undefined;
+  let transfer: { readonly to: NodeId; readonly since: StepInterval; isNotified: boolean; isSure: boolean } | undefined;
   return (step) => {
     const { cause, state } = step;
     if (state.role !== 'leader') return;

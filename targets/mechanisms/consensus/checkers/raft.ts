@@ -5,7 +5,7 @@
  */
 
 import type { NodeStep } from '../../../../harness/core/model/rules.ts';
-import type { Moment } from '../../parts/rules.ts';
+import type { StepInterval } from '../../parts/rules.ts';
 import { protocolRules, stepOf } from '../../parts/rules.ts';
 import { settingsOf } from '../settings.ts';
 import type { ReplicaState } from '../view.ts';
@@ -32,7 +32,7 @@ export const raftRules = protocolRules(settingsOf, (context) => {
 
 function processRules(
   context: RaftContext,
-  started: Moment,
+  started: StepInterval,
   sharedRules: readonly Rule[],
 ): (nodeStep: NodeStep) => void {
   const disk = durabilityRule(context);

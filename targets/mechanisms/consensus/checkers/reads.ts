@@ -1,7 +1,7 @@
 /** Rules for when a leader may, and must, answer a read (Raft thesis 6.4). */
 
 import type { Cause } from '../../../../harness/core/model/rules.ts';
-import { hasPassed, type Moment, mayHavePassed, never } from '../../parts/rules.ts';
+import { hasPassed, mayHavePassed, never, type StepInterval } from '../../parts/rules.ts';
 import type { Request } from '../messages.ts';
 import type { LeaderState } from './followers.ts';
 import { majorityValue, type RaftContext, type RaftStep, type Rule } from './step.ts';
@@ -9,7 +9,7 @@ import { majorityValue, type RaftContext, type RaftStep, type Rule } from './ste
 export function readRule({ settings, demand }: RaftContext, leader: LeaderState): Rule {
   /** The round that each pending read waits for, oldest first. */
   const waiting = new Map<Cause, number>();
-  const heartbeats = new Map<number, Moment>();
+  const heartbeats = new Map<number, StepInterval>();
   let confirmed = 0;
   let lease = never;
   return (step) => {

@@ -1,11 +1,11 @@
 /** Terms and votes (Raft paper, figure 2; thesis 9.6 for the pre-vote, 6.4.1 for a lease). */
 
-import { hasPassed, type Moment, mayHavePassed, never } from '../../parts/rules.ts';
+import { hasPassed, mayHavePassed, never, type StepInterval } from '../../parts/rules.ts';
 import type { Vote } from '../messages.ts';
 import type { ReplicaState } from '../view.ts';
 import { findSent, isFromLeader, type RaftContext, type RaftStep, type Rule } from './step.ts';
 
-export function voteRule({ settings, demand }: RaftContext, started: Moment): Rule {
+export function voteRule({ settings, demand }: RaftContext, started: StepInterval): Rule {
   const { electionTimeout, leaseReads } = settings;
   let leaderHeard = leaseReads ? started : never;
   return (step) => {

@@ -13,9 +13,9 @@
 import type { FaultContext } from '../../../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../../../harness/core/model/define.ts';
 import type { JsonObject, NodeId } from '../../../../harness/core/model/types.ts';
-import { endOf, findPrimary } from '../../../../nemeses/aim.ts';
 import { deaf } from '../../../../nemeses/network/grudge.ts';
 import { durationOption } from '../../../../nemeses/options.ts';
+import { awaitOnHeal, findPrimary } from '../../../../nemeses/select-nodes.ts';
 
 export const deposeAndRestart = defineNemesis({
   name: 'depose-and-restart',
@@ -28,7 +28,7 @@ export const deposeAndRestart = defineNemesis({
     if (primary === undefined) return undefined;
     context.record(cluster.nodes, `${primary} receives nothing, then all nodes restart`);
     const cut = await context.inflict(cluster.inject({ kind: 'cut', grudge: deaf(primary, cluster.nodes) }));
-    return endOf(restartAfterElection(context, options, primary, () => cut.heal()));
+    return awaitOnHeal(restartAfterElection(context, options, primary, () => cut.heal()));
   },
 });
 

@@ -6,9 +6,9 @@
  * - `patienceMs`: how long to wait for a primary. Default: 2,000.
  */
 import { defineNemesis } from '../../../../harness/core/model/define.ts';
-import { findPrimary, membersOf } from '../../../../nemeses/aim.ts';
-import { ask } from '../../../../nemeses/membership.ts';
-import { apart } from '../../../../nemeses/network/grudge.ts';
+import { requestMove } from '../../../../nemeses/membership.ts';
+import { separate } from '../../../../nemeses/network/grudge.ts';
+import { findPrimary, membersOf } from '../../../../nemeses/select-nodes.ts';
 
 export const expelMajority = defineNemesis({
   name: 'expel-majority',
@@ -30,8 +30,8 @@ export const expelMajority = defineNemesis({
     const away = others.slice(minority - 1);
     const leaving = away.slice(minority - 1);
     record(members, `{${side.join(' ')}} | {${away.join(' ')}}, and ${leaving.join(' ')} asked to leave`);
-    const cut = await inflict(cluster.inject({ kind: 'cut', grudge: apart([side, away]) }));
-    const asked = Promise.all(leaving.map((node) => ask(context, node, 'leave')));
+    const cut = await inflict(cluster.inject({ kind: 'cut', grudge: separate([side, away]) }));
+    const asked = Promise.all(leaving.map((node) => requestMove(context, node, 'leave')));
     asked.catch(() => undefined);
     return async () => {
       // Heal first, because nodes cannot rejoin without a majority.

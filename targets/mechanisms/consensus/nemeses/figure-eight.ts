@@ -19,8 +19,8 @@
 import type { ActiveFault, Cluster, FaultContext, Grudge } from '../../../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../../../harness/core/model/define.ts';
 import type { JsonObject, NodeId } from '../../../../harness/core/model/types.ts';
-import { endOf, findPrimary } from '../../../../nemeses/aim.ts';
 import { durationOption } from '../../../../nemeses/options.ts';
+import { awaitOnHeal, findPrimary } from '../../../../nemeses/select-nodes.ts';
 
 export const figureEight = defineNemesis({
   name: 'figure-eight',
@@ -32,7 +32,7 @@ export const figureEight = defineNemesis({
     if (first === undefined) return undefined;
     context.record(context.cluster.nodes, `figure 8, ${first} leads first`);
     const driver = await createDriver(context, options, first);
-    return endOf(runUntilComplete(driver, first));
+    return awaitOnHeal(runUntilComplete(driver, first));
   },
 });
 

@@ -7,9 +7,9 @@
  * - `patienceMs`: how long to wait for a primary. Default: 2,000.
  */
 import { defineNemesis } from '../../../../harness/core/model/define.ts';
-import { findPrimary } from '../../../../nemeses/aim.ts';
-import { apart } from '../../../../nemeses/network/grudge.ts';
+import { separate } from '../../../../nemeses/network/grudge.ts';
 import { durationOption } from '../../../../nemeses/options.ts';
+import { findPrimary } from '../../../../nemeses/select-nodes.ts';
 
 export const isolateAndRestart = defineNemesis({
   name: 'isolate-and-restart',
@@ -23,7 +23,7 @@ export const isolateAndRestart = defineNemesis({
     if (primary === undefined) return undefined;
     const others = cluster.nodes.filter((node) => node !== primary);
     context.record(cluster.nodes, `{${primary}} | {${others.join(' ')}}, and the latter restarted`);
-    await context.inflict(cluster.inject({ kind: 'cut', grudge: apart([[primary], others]) }));
+    await context.inflict(cluster.inject({ kind: 'cut', grudge: separate([[primary], others]) }));
     const killed = await context.inflict(cluster.inject({ kind: 'kill', nodes: others }));
     await cluster.sleep(down);
     await killed.heal();

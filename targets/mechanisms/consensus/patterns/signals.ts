@@ -6,7 +6,7 @@ import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { defineSignal, milliseconds } from '../../../../harness/core/model/define.ts';
 import type { Signal } from '../../../../harness/core/model/target.ts';
 import type { History, Json, Nanos, NodeId, Observation } from '../../../../harness/core/model/types.ts';
-import { roundsOf, leadersAtOnce as twoLeaders } from '../../parts/leaders.ts';
+import { roundsOf, multipleLeaders as twoLeaders } from '../../parts/leaders.ts';
 import { logLimit } from './log-growth.ts';
 
 const splitBrainDetection = "The nodes' terms and roles show conflicting leaders";

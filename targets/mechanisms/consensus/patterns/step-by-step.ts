@@ -6,13 +6,13 @@ import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { invariants } from '../../../../checkers/coordination/invariants.ts';
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { Control, FaultRule, Scenario } from '../../../../harness/core/model/target.ts';
-import { again, lateMessages } from '../../parts/rules.ts';
+import { lateMessages, recurring } from '../../parts/rules.ts';
 import { raftRules } from '../checkers/raft.ts';
 import { common, commonInDocker, dockerTimeouts, within } from './scenario.ts';
 
 const newLeaders = [
-  again('partition', { shape: 'isolate-primary' }, within(200, 600)),
-  again('operator', { target: 'all', command: { handOver: true } }, within(50, 100)),
+  recurring('partition', { shape: 'isolate-primary' }, within(200, 600)),
+  recurring('operator', { target: 'all', command: { handOver: true } }, within(50, 100)),
 ];
 
 const stepByStep = (swarm: readonly FaultRule[], { settings, ...more }: Partial<Scenario>): Scenario => ({
@@ -45,14 +45,14 @@ const inDocker: Partial<Scenario> = {
   duration: seconds(8),
   settings: dockerTimeouts,
   varied: {},
-  faults: [{ ...again('partition', { shape: 'isolate-primary' }, within(1500, 2000)), gap: within(1000, 1500) }],
+  faults: [{ ...recurring('partition', { shape: 'isolate-primary' }, within(1500, 2000)), gap: within(1000, 1500) }],
 };
 
 export const lateMessagesControl: Control = {
   name: 'late-messages',
   about: 'leaders change and their messages arrive several terms late; every step must follow the Raft rules',
   inDocker,
-  scenario: stepByStep([...lateMessages, ...newLeaders, again('partition', { shape: 'random' })], {}),
+  scenario: stepByStep([...lateMessages, ...newLeaders, recurring('partition', { shape: 'random' })], {}),
 };
 
 export const changingMembersControl: Control = {
@@ -63,12 +63,12 @@ export const changingMembersControl: Control = {
     [
       ...lateMessages.slice(0, 2),
       ...newLeaders,
-      again('membership', {}, within(300, 2500)),
-      again('membership', { target: 'primary' }, within(300, 900)),
-      again('expel-majority', {}, within(400, 700)),
+      recurring('membership', {}, within(300, 2500)),
+      recurring('membership', { target: 'primary' }, within(300, 900)),
+      recurring('expel-majority', {}, within(400, 700)),
       // Longer than a leader waits for a learner.
-      again('clog', { target: 'n5' }, within(1500, 2500)),
-      again('kill', { target: 'random' }),
+      recurring('clog', { target: 'n5' }, within(1500, 2500)),
+      recurring('kill', { target: 'random' }),
     ],
     { settings: { members: 3 } },
   ),
@@ -82,10 +82,10 @@ export const restartsControl: Control = {
     [
       ...lateMessages,
       ...newLeaders,
-      again('crash-loop', { everyMs: 60 }, within(400, 1200)),
-      again('crash-loop', { file: 'snapshot', everyMs: 60 }, within(400, 1200)),
-      again('power', { target: 'random' }, within(10, 50)),
-      again('disk-error', { target: 'minority', share: 0.3 }, within(100, 200)),
+      recurring('crash-loop', { everyMs: 60 }, within(400, 1200)),
+      recurring('crash-loop', { file: 'snapshot', everyMs: 60 }, within(400, 1200)),
+      recurring('power', { target: 'random' }, within(10, 50)),
+      recurring('disk-error', { target: 'minority', share: 0.3 }, within(100, 200)),
     ],
     { nodes: 3, workload: 'append', varied: { settings: { snapshotThreshold: [8, 2, 1], snapshotTrailing: [2, 0] } } },
   ),

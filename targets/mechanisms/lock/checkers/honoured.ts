@@ -15,7 +15,7 @@
 
 import { longestStall } from '../../../../checkers/lib/stalls.ts';
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
-import { isDisturbed } from '../../../../harness/core/measure/series.ts';
+import { isDisturbed } from '../../../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos, NodeEvent, Operation } from '../../../../harness/core/model/types.ts';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';

@@ -3,7 +3,7 @@
  * requests for all other keys must complete in time. Requests that overlap a fault are ignored.
  */
 import { rates } from '../../../../checkers/traffic/rates.ts';
-import { isDisturbed } from '../../../../harness/core/measure/series.ts';
+import { isDisturbed } from '../../../../harness/core/measure/phases.ts';
 import type { History, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 

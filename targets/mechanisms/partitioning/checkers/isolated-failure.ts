@@ -4,7 +4,7 @@
  */
 
 import { rates, type Sample } from '../../../../checkers/traffic/rates.ts';
-import { isDisturbed } from '../../../../harness/core/measure/series.ts';
+import { isDisturbed } from '../../../../harness/core/measure/phases.ts';
 import type { History } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 

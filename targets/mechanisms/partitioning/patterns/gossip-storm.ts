@@ -2,7 +2,7 @@
 
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { breaches } from '../../../../checkers/lib/breaches.ts';
-import { inCalm } from '../../../../checkers/lib/calm.ts';
+import { faultFreeChecker } from '../../../../checkers/lib/fault-free.ts';
 import { increasesOf } from '../../../../harness/core/measure/series.ts';
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, milliseconds, seconds } from '../../../../harness/core/model/define.ts';
@@ -37,7 +37,7 @@ const boundedTraffic = breaches({
 const spreadMs = 2500;
 
 /** Checks that each node's count of dead members matches the number of killed nodes. */
-const accurateMembership = inCalm(
+const accurateMembership = faultFreeChecker(
   'members',
   { despite: ['kill'] },
   {
@@ -53,7 +53,7 @@ const accurateMembership = inCalm(
           {
             from: at,
             to: at,
-            trouble: reported === dead ? undefined : `${node} considered ${reported} nodes dead (actual: ${dead})`,
+            problem: reported === dead ? undefined : `${node} considered ${reported} nodes dead (actual: ${dead})`,
           },
         ];
       }),

@@ -4,7 +4,7 @@ import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { invariants } from '../../../../checkers/coordination/invariants.ts';
 import { seconds } from '../../../../harness/core/model/define.ts';
 import type { Control, Scenario } from '../../../../harness/core/model/target.ts';
-import { again, lateMessages } from '../../parts/rules.ts';
+import { lateMessages, recurring } from '../../parts/rules.ts';
 import { often, usual, within } from '../../parts/scenario.ts';
 import { partitioningRules } from '../checkers/rules.ts';
 
@@ -20,13 +20,13 @@ const protocolControl = (
     settle: seconds(2),
     settings: { slots: 12, virtualNodes: 8, copyMs: 5, resizeEveryMs: 500, ...settings },
     faults: [
-      again('disk-slow', { role: 'placement', byMs: 120 }),
+      recurring('disk-slow', { role: 'placement', byMs: 120 }),
       {
         keep: 0.6,
         swarm: [
           ...lateMessages,
-          again('power', { target: 'random' }, within(10, 900)),
-          again('kill', { role: 'placement' }, within(10, 400)),
+          recurring('power', { target: 'random' }, within(10, 900)),
+          recurring('kill', { role: 'placement' }, within(10, 400)),
         ],
       },
     ],

@@ -7,7 +7,7 @@ import { longestStall } from '../../../../checkers/lib/stalls.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos, NodeId } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
-import { type Noted, notesOf } from '../../parts/notes.ts';
+import { type NodeNote, notesOf } from '../../parts/notes.ts';
 import { settingsOf } from '../settings.ts';
 
 /** Allows for late timers and requests in flight. */
@@ -31,7 +31,7 @@ export const ejection = (): Checker =>
     },
   });
 
-function casesOf(backend: NodeId, notes: readonly Noted<unknown>[], history: History): readonly Case[] {
+function casesOf(backend: NodeId, notes: readonly NodeNote<unknown>[], history: History): readonly Case[] {
   const { maxFails, failTimeoutMs } = settingsOf(history.header.variant);
   const [duration, slack] = [milliseconds(failTimeoutMs), milliseconds(slackMs) + 2 * longestStall(history)];
   let failures: Nanos[] = [];

@@ -2,7 +2,7 @@
 
 import { breaches } from '../../../../checkers/lib/breaches.ts';
 import { rates } from '../../../../checkers/traffic/rates.ts';
-import { isDisturbed } from '../../../../harness/core/measure/series.ts';
+import { isDisturbed } from '../../../../harness/core/measure/phases.ts';
 import { seconds } from '../../../../harness/core/model/define.ts';
 import type { NodeId } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';

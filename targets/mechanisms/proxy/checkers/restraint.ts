@@ -7,7 +7,7 @@ import { breaches, type Case } from '../../../../checkers/lib/breaches.ts';
 import type { History, NodeId, Observation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { field, numberField } from '../../parts/fields.ts';
-import { type Noted, notesOf, settingsHoldUntil } from '../../parts/notes.ts';
+import { type NodeNote, notesOf, settingsHoldUntil } from '../../parts/notes.ts';
 import { maxQueued, maxSavedRetries, retryShare } from '../proxy.ts';
 import { settingsOf } from '../settings.ts';
 
@@ -24,7 +24,7 @@ export const restraint = (): Checker =>
     },
   });
 
-function breachOf({ node, from, to, outcome, attempt }: Noted<Retry>): string | undefined {
+function breachOf({ node, from, to, outcome, attempt }: NodeNote<Retry>): string | undefined {
   if (outcome === 'ok') return `${node} retried a request that had succeeded on ${from}.`;
   if (attempt !== 1) return `${node} retried a request more than once.`;
   return from === to ? `${node} retried a request on ${from}, where it had just failed.` : undefined;

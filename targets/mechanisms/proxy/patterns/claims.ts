@@ -2,7 +2,7 @@
 
 import { formatDuration, percent } from '../../../../harness/core/measure/format.ts';
 import { percentile } from '../../../../harness/core/measure/latency.ts';
-import { servedAgain } from '../../../../harness/core/measure/series.ts';
+import { recoveredAt } from '../../../../harness/core/measure/series.ts';
 import type { Claim, Resolution } from '../../../../harness/core/model/target.ts';
 import type { History, JsonObject, Nanos, NodeId } from '../../../../harness/core/model/types.ts';
 import { field, numberField } from '../../parts/fields.ts';
@@ -18,7 +18,7 @@ export const longerIntervals: Resolution = {
   ...change('Check backends less often', 'backends are checked once a second', { checkEveryMs: 1000 }),
   /** The time from which requests succeed and no backend changes state twice within a second. */
   recoveredAt(history, since) {
-    const served = servedAgain(history, since);
+    const served = recoveredAt(history, since);
     const changes = changesOf(history);
     const isQuick = ({ at, backend }: Change, place: number): boolean =>
       changes.slice(0, place).some((before) => before.backend === backend && at - before.at < 1e9);

@@ -2,7 +2,7 @@
 
 import { backlog } from '../../../../checkers/availability/backlog.ts';
 import { crashes } from '../../../../checkers/availability/crashes.ts';
-import { inCalm } from '../../../../checkers/lib/calm.ts';
+import { faultFreeChecker } from '../../../../checkers/lib/fault-free.ts';
 import { defineFlaw, definePattern, defineSignal, seconds } from '../../../../harness/core/model/define.ts';
 import type { Resolution, Scenario } from '../../../../harness/core/model/target.ts';
 import type { History, Nanos, VariantSettings } from '../../../../harness/core/model/types.ts';
@@ -111,7 +111,7 @@ const missedWrites = (nodes: number, settings: VariantSettings): Scenario => ({
 });
 
 /** Checks that the replicas converge after the writes stop. */
-const converged = inCalm(
+const converged = faultFreeChecker(
   'same-sums',
   { recoveryMs: 2000 },
   {
@@ -121,7 +121,7 @@ const converged = inCalm(
       [...divergences(history)].map(({ at, nodeNames }) => ({
         from: at,
         to: at,
-        trouble: nodeNames && `${nodeNames} had different data`,
+        problem: nodeNames && `${nodeNames} had different data`,
       })),
   },
 );

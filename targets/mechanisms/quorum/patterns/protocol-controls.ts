@@ -6,7 +6,7 @@ import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { invariants } from '../../../../checkers/coordination/invariants.ts';
 import { seconds } from '../../../../harness/core/model/define.ts';
 import type { Control, Scenario } from '../../../../harness/core/model/target.ts';
-import { again, lateMessages } from '../../parts/rules.ts';
+import { lateMessages, recurring } from '../../parts/rules.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { quorumRules } from '../checkers/rules.ts';
 import { dockerTimeouts } from './scenario.ts';
@@ -31,9 +31,9 @@ export const protocolControl = (
         keep: 0.7,
         swarm: [
           ...lateMessages,
-          again('partition', { shape: 'random' }, within(300, 700)),
-          again('power', { target: 'random' }, within(10, 50)),
-          again('wipe', {}, within(10, 50)),
+          recurring('partition', { shape: 'random' }, within(300, 700)),
+          recurring('power', { target: 'random' }, within(10, 50)),
+          recurring('wipe', {}, within(10, 50)),
         ],
       },
     ],

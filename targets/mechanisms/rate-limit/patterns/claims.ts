@@ -1,7 +1,7 @@
 /** The specification's recommended resolution and claim for rate limiting. */
 import { percent } from '../../../../harness/core/measure/format.ts';
 import type { Claim, Resolution } from '../../../../harness/core/model/target.ts';
-import { wellAgain } from '../../parts/recovery.ts';
+import { healthyAgain } from '../../parts/recovery.ts';
 
 const isBursty = (user: string | undefined): boolean => user === 'eager';
 
@@ -9,7 +9,7 @@ export const quotaRefresh: Resolution = {
   quote: "Reset every user's quota",
   about: 'all limits are reset',
   act: { nemesis: 'operator', options: { command: { refresh: true } } },
-  recoveredAt: wellAgain(({ key, completion }) => (isBursty(key) ? undefined : completion.type === 'ok')),
+  recoveredAt: healthyAgain(({ key, completion }) => (isBursty(key) ? undefined : completion.type === 'ok')),
 };
 
 export const fairSharing: Claim = {

@@ -2,7 +2,7 @@
 
 import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { field } from '../../parts/fields.ts';
-import { allSent, hasPassed, type Moment, mayHavePassed, never, timerOf } from '../../parts/rules.ts';
+import { allSent, hasPassed, mayHavePassed, never, type StepInterval, timerOf } from '../../parts/rules.ts';
 import type { Ship, Shipped } from '../messages.ts';
 import type { NodeState } from '../replication.ts';
 import { responseRules } from './responses.ts';
@@ -13,8 +13,8 @@ import { hasWon } from './step.ts';
 interface ReplicaView {
   has: number;
   sent: number;
-  lastAck: Moment;
-  reads: Moment;
+  lastAck: StepInterval;
+  reads: StepInterval;
   life?: number;
   said: Ship['heard'];
 }
@@ -50,7 +50,7 @@ export function primaryRules(context: Context): Rule {
 function leadershipRules(context: Context, replicas: ReadonlyMap<NodeId, ReplicaView>, first: number): Rule {
   const { demand, settings, majority, lease } = context;
   const all = [...replicas.values()];
-  const hasLease = (passed: typeof hasPassed, now: Moment): boolean =>
+  const hasLease = (passed: typeof hasPassed, now: StepInterval): boolean =>
     all.filter(({ lastAck }) => !passed(0.95 * lease, lastAck, now)).length + 1 >= majority;
   const checkResponses = responseRules(context, first);
 

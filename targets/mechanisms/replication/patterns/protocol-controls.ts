@@ -6,7 +6,7 @@ import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { invariants } from '../../../../checkers/coordination/invariants.ts';
 import { seconds } from '../../../../harness/core/model/define.ts';
 import type { Control } from '../../../../harness/core/model/target.ts';
-import { again, lateMessages } from '../../parts/rules.ts';
+import { lateMessages, recurring } from '../../parts/rules.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { replicationRules } from '../checkers/rules.ts';
 import { common, commonInDocker } from './scenario.ts';
@@ -29,10 +29,10 @@ export const protocolControl = (nodes: number): Control => ({
         keep: 0.7,
         swarm: [
           ...lateMessages,
-          again('partition', { shape: 'isolate-primary' }, within(200, 600)),
-          again('power', { target: 'random' }, within(10, 50)),
-          again('wipe', {}, within(10, 50)),
-          again('operator', { command: { follow: true } }, within(10, 50)),
+          recurring('partition', { shape: 'isolate-primary' }, within(200, 600)),
+          recurring('power', { target: 'random' }, within(10, 50)),
+          recurring('wipe', {}, within(10, 50)),
+          recurring('operator', { command: { follow: true } }, within(10, 50)),
         ],
       },
     ],

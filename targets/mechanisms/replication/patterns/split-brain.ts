@@ -2,7 +2,7 @@
 import { defineFlaw, definePattern } from '../../../../harness/core/model/define.ts';
 import type { Claim, Resolution, Scenario } from '../../../../harness/core/model/target.ts';
 import { numberField } from '../../parts/fields.ts';
-import { leadersAtOnce } from '../../parts/leaders.ts';
+import { multipleLeaders } from '../../parts/leaders.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { reference } from '../settings.ts';
 import { protocolControl } from './protocol-controls.ts';
@@ -77,7 +77,7 @@ export const splitBrain = definePattern({
       expect: ['two-primaries', 'lost-write'],
       scenario,
       inDocker,
-      signal: leadersAtOnce('More than one node accepts writes'),
+      signal: multipleLeaders('More than one node accepts writes'),
     }),
     defineFlaw({
       name: 'failover-by-timeout',
@@ -86,7 +86,7 @@ export const splitBrain = definePattern({
       expect: ['split-brain', 'two-primaries', 'lost-write'],
       scenario,
       inDocker,
-      signal: leadersAtOnce('More than one node accepts writes'),
+      signal: multipleLeaders('More than one node accepts writes'),
     }),
   ],
   controls: [3, 5].map(protocolControl),

@@ -7,7 +7,7 @@ import { milliseconds } from '../../../../harness/core/model/define.ts';
 import { readSettings } from '../../../../harness/core/model/settings.ts';
 import type { Nanos } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
-import { type Noted, notesOf } from '../../parts/notes.ts';
+import { type NodeNote, notesOf } from '../../parts/notes.ts';
 import { reference } from '../retry.ts';
 
 /** `left` is the time until the call's deadline, by the caller's own clock. */
@@ -31,7 +31,7 @@ export const retryLimits = (): Checker =>
     what: 'pauses and retries',
     cases(history) {
       const { maxAttempts, layers, attemptTimeoutMs } = readSettings(reference, history.header.variant);
-      const breachOf = (event: Noted<Pause | Retry>): string | undefined => {
+      const breachOf = (event: NodeNote<Pause | Retry>): string | undefined => {
         if (event.left <= 0) return `${event.node} continued a call ${formatDuration(-event.left)} after its deadline.`;
         if (event.name === 'pause') return undefined;
         if (event.attempts > maxAttempts ** layers)

@@ -1,10 +1,11 @@
 /** The specification's recommended resolution and claims for shadow traffic, and the signals. */
 import { percentile } from '../../../../harness/core/measure/latency.ts';
-import { increasesOf, type Stretch } from '../../../../harness/core/measure/series.ts';
+import type { Interval } from '../../../../harness/core/measure/phases.ts';
+import { increasesOf } from '../../../../harness/core/measure/series.ts';
 import type { Claim, Resolution } from '../../../../harness/core/model/target.ts';
 import type { History } from '../../../../harness/core/model/types.ts';
-import { answeredWithin, changeSettings, wellAgain } from '../../parts/recovery.ts';
-import { above, portion } from '../../parts/signals.ts';
+import { answeredWithin, changeSettings, healthyAgain } from '../../parts/recovery.ts';
+import { above, ratioAbove } from '../../parts/signals.ts';
 
 const quotes = {
   risk: 'Mirroring affects production',
@@ -24,7 +25,7 @@ export const foreignWrites = above('foreign-writes', quotes.risk, {
   what: 'shadow writes reached production',
 });
 
-export const everythingDiffers = portion('everything-differs', quotes.divergence, {
+export const everythingDiffers = ratioAbove('everything-differs', quotes.divergence, {
   metric: 'shadow_divergences_total',
   of: 'shadow_compared_total',
   limit: 0.7,
@@ -41,10 +42,10 @@ export const switchedOff: Resolution = {
   quote: 'Stop mirroring traffic',
   about: 'mirroring is disabled',
   act: changeSettings({ copiedShare: 0 }, 'mirror'),
-  recoveredAt: wellAgain(answeredWithin(200)),
+  recoveredAt: healthyAgain(answeredWithin(200)),
 };
 
-const faultIntervals = ({ faults, endedAt }: History): readonly Stretch[] =>
+const faultIntervals = ({ faults, endedAt }: History): readonly Interval[] =>
   faults.filter(({ skipped }) => skipped === undefined).map(({ from, until = endedAt }) => ({ from, to: until }));
 
 export const noRisk: Claim = {

@@ -1,8 +1,8 @@
 /** The former names of run options. They are translated here, and no other code has to know them. */
-import type { Script, VariantSettings, WorldKind } from '../core/model/types.ts';
-import { defined } from '../core/util/defined.ts';
-import type { RunConfig } from './run.ts';
-import type { VariantName } from './run-config.ts';
+import type { Script, VariantSettings, WorldKind } from '../harness/core/model/types.ts';
+import { defined } from '../harness/core/util/defined.ts';
+import type { RunConfig } from '../harness/run/run.ts';
+import type { VariantName } from '../harness/run/run-config.ts';
 
 type Renamed = 'variant' | 'settings' | 'script' | 'sourceWorld';
 

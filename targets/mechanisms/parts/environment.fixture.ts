@@ -40,7 +40,7 @@ export function slowDisk(files = new Map<string, Uint8Array>(), { overwrites = f
   return { disk, sync, files };
 }
 
-export function solitary<Message = Json>({
+export function fakeEnvironment<Message = Json>({
   nodes = ['n1', 'n2', 'n3'],
   files,
   overwrites,

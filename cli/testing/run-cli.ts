@@ -1,7 +1,7 @@
 import { runProgram } from '../program.ts';
 
 /** Runs a command line in this process, with `folder` as the working directory, and captures its output. */
-export async function typeIn(folder: string, words: readonly string[], variables: Record<string, string> = {}) {
+export async function runCli(folder: string, words: readonly string[], variables: Record<string, string> = {}) {
   const output = { out: '', err: '' };
   const screen = (stream: 'out' | 'err') => ({
     write(text: string) {

@@ -173,7 +173,7 @@ export function processNemesis(fault: {
 }
 
 /** A `Heal` that waits for a background loop. If the loop fails, healing rejects, instead of an unhandled rejection. */
-export function endOf(loop: Promise<void>): Heal {
+export function awaitOnHeal(loop: Promise<void>): Heal {
   loop.catch(() => undefined);
   return () => loop;
 }

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { type Engine, runLabel } from '../engine/engine.ts';
 
-export async function leavingsOf(engine: Engine, run: string): Promise<string[]> {
+export async function leftoversOf(engine: Engine, run: string): Promise<string[]> {
   const filters = { label: [`${runLabel}=${run}`] };
   const [containers, networks, volumes] = await Promise.all([
     engine.listContainers({ all: true, filters }),

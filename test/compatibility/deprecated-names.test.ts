@@ -19,12 +19,12 @@ import {
   type Variant,
   type Weather,
   weather,
-} from '../api/index.ts';
-import { settle } from '../cli/options/options.ts';
-import { typeIn } from '../cli/testing/type.ts';
-import { notebook, workloads } from '../harness/run/notebook.fixture.ts';
-import { quiet, run } from '../harness/run/run.fixture.ts';
-import { presets } from '../nemeses/presets.ts';
+} from '../../api/index.ts';
+import { resolveSettings } from '../../cli/options/options.ts';
+import { runCli } from '../../cli/testing/run-cli.ts';
+import { notebook, workloads } from '../../harness/run/notebook.fixture.ts';
+import { quiet, run } from '../../harness/run/run.fixture.ts';
+import { presets } from '../../nemeses/presets.ts';
 
 const plan: Weather = weather.every([seconds(0.1), seconds(0.2)], weather.fault('mine', seconds(0.1)));
 
@@ -100,11 +100,11 @@ it('`DiskSpoil` and `Rot` describe disk faults', () => {
 
 it('the deprecated keys, variables and flags set their successors', async () => {
   const config: Config = defineConfig({ weather: 'gale', breed: true });
-  expect(settle({}, {}, { ...config }).settings).toMatchObject({ faultPlan: presets.gale, guided: true });
+  expect(resolveSettings({}, {}, { ...config }).settings).toMatchObject({ faultPlan: presets.gale, guided: true });
   const environment = { PITCHPOLE_WEATHER: 'breeze', PITCHPOLE_BREED: 'true' };
-  expect(settle({}, environment, {}).settings).toMatchObject({ faultPlan: presets.breeze, guided: true });
+  expect(resolveSettings({}, environment, {}).settings).toMatchObject({ faultPlan: presets.breeze, guided: true });
 
-  const { code, out } = await typeIn(import.meta.dirname, ['run', '--weather', 'gale', '--breed', '--show-config']);
+  const { code, out } = await runCli(import.meta.dirname, ['run', '--weather', 'gale', '--breed', '--show-config']);
   expect(code).toBe(0);
   expect(out).toMatch(/^guided +true +flag$/m);
   expect(out).toMatch(/^faultPlan .* flag$/m);

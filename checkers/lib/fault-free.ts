@@ -25,7 +25,7 @@ export interface FaultFreeOptions {
 export interface Sample extends Interval {
   readonly operation?: number;
   /** A clause that describes what is wrong, or undefined if the sample is good. */
-  readonly trouble: string | undefined;
+  readonly problem: string | undefined;
 }
 
 export interface Requirement {
@@ -38,7 +38,11 @@ export interface Requirement {
 const sliceLength: Nanos = 200_000_000;
 const minBadSlices = 5;
 
-export const inCalm = (name: string, options: FaultFreeOptions, ...requirements: readonly Requirement[]): Checker =>
+export const faultFreeChecker = (
+  name: string,
+  options: FaultFreeOptions,
+  ...requirements: readonly Requirement[]
+): Checker =>
   onlyAsPlanned({
     name,
     check(history) {
@@ -97,11 +101,11 @@ function slicesOf(samples: readonly Sample[]): Sample[][] {
 function persistentProblem(slices: readonly Sample[][], { anomaly, tolerated }: Requirement): Anomaly[] {
   let streak: Sample[] = [];
   for (const samples of slices) {
-    const bad = samples.filter(({ trouble }) => trouble !== undefined);
+    const bad = samples.filter(({ problem }) => problem !== undefined);
     streak = bad.length > tolerated * samples.length ? [...streak, ...bad.slice(0, 1)] : [];
     const [first] = streak;
     if (first === undefined || streak.length < minBadSlices) continue;
-    const because = `At ${formatDuration(first.from)}, ${first.trouble}. This persisted while no fault was active.`;
+    const because = `At ${formatDuration(first.from)}, ${first.problem}. This persisted while no fault was active.`;
     return [{ name: anomaly, because, operations: streak.flatMap(({ operation }) => operation ?? []), at: first.from }];
   }
   return [];

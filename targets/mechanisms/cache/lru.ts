@@ -12,12 +12,12 @@ export interface Entry {
   readonly expires: number;
 }
 
-export interface ShelfOptions {
+export interface LruCacheOptions {
   readonly capacity: number;
   readonly weighsNewcomers: boolean;
 }
 
-export interface Shelf {
+export interface LruCache {
   get(key: string): Entry | undefined;
   /** Returns the number of evicted entries. */
   put(key: string, entry: Entry): number;
@@ -26,7 +26,7 @@ export interface Shelf {
 }
 
 /** @param options read on every call, so they can change at run time */
-export function createShelf(options: ShelfOptions): Shelf {
+export function createLruCache(options: LruCacheOptions): LruCache {
   // In order of last use.
   const entries = new Map<string, Entry>();
   const frequency = createSketch();
