@@ -53,7 +53,9 @@ test.each([
   expect(verdictOf(run)?.summary).toMatch(/^n\d, n\d, n\d made progress [\d.]+ ms into the liveness phase$/);
   const [gone] = run.history.faults.filter((fault) => fault.nemesis === 'quorum-core');
   expect(gone?.nodes.length).toBe(2);
-  expect(gone?.what).toMatch(/^n\d is (down|cut off), n\d is (down|cut off) for good; n\d, n\d, n\d must serve$/);
+  expect(gone?.what).toMatch(
+    /^n\d is (down|cut off), n\d is (down|cut off) permanently; n\d, n\d, n\d must make progress$/,
+  );
   expect((gone?.until ?? 0) - (gone?.from ?? 0)).toBe(liveness.within);
   // The active fault is healed immediately, and the quorum-core fault at the end.
   const active = run.history.faults.find((fault) => fault.nemesis === nemesis);

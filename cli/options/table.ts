@@ -64,7 +64,7 @@ const loadAndFaults = inGroup('Load and faults', {
   nodes: optional({
     flags: '--nodes <count>',
     also: { flags: '--node-count <count>', read: read.wholeNumber(1, read.maxNodes) },
-    about: 'Start this many nodes. For a program (--bin), a list such as n1,n2,n3 also names them',
+    about: 'Start this many nodes. For a Maelstrom program, a list such as n1,n2,n3 also names them',
     read: read.nodeCount,
     fallbackText: 'set by the target',
   }),

@@ -72,8 +72,8 @@ type HealthCheckInput = {
   [Name in keyof HealthCheck]: NonNullable<HealthCheck[Name]> extends number ? Duration : HealthCheck[Name];
 };
 
-/** A `SystemContainer` whose health check durations may be text. */
-export type ContainerInput = Replace<SystemContainer, { healthCheck: HealthCheckInput }>;
+/** A `SystemContainer` whose durations may be text. */
+export type ContainerInput = Replace<SystemContainer, { healthCheck: HealthCheckInput; stopTimeout: Duration }>;
 
 export interface Containers {
   container: (...args: Parameters<System['container']>) => ContainerInput;
@@ -155,10 +155,10 @@ export const resolvePattern = (pattern: PatternInput): FailurePattern =>
 export const resolveTarget = (target: TargetInput): Target =>
   update(target, { patterns: each(resolvePattern), system: resolveContainers });
 
-/** Wraps `container` and `helpers`, so that the health checks that they return have numeric durations. */
+/** Wraps `container` and `helpers`, so that the containers that they return have numeric durations. */
 export function resolveContainers(system: Pick<Containers, 'container'> & Partial<Containers>): System {
   const resolve = (container: ContainerInput): SystemContainer =>
-    update(container, { healthCheck: resolveHealthCheck });
+    update(container, { healthCheck: resolveHealthCheck, stopTimeout: toNanos });
   const wrappers: Partial<System> = { container: (...args) => resolve(system.container(...args)) };
   if (system.helpers !== undefined) wrappers.helpers = (...args) => mapValues(system.helpers?.(...args) ?? {}, resolve);
   return copyWith(system, wrappers);

@@ -9,14 +9,15 @@
  */
 import type { Client, ClientFactory, Connection, Reply } from '../../../harness/core/model/target.ts';
 import type { Completion, Invocation, Json, Nanos, NodeId } from '../../../harness/core/model/types.ts';
+import { type Duration, toNanos } from '../../../harness/core/util/duration.ts';
 import { field } from './fields.ts';
 
 export interface AskOnceOptions {
   /** Builds the request body. Default: the operation's action, input and key. */
   request?(invocation: Invocation, session: string): Json;
   completion(body: Json, invocation: Invocation): Completion;
-  /** Request timeout in nanoseconds. Set it above the node's own timeout, so the node gives up first. Default: 2 s. */
-  readonly patience?: Nanos;
+  /** Request timeout. Set it above the node's own timeout, so the node gives up first. Default: 2 s. */
+  readonly patience?: Duration;
 }
 
 /** Creates a client that sends each operation once, to the node it is bound to, and waits for the response. */
@@ -24,10 +25,11 @@ export const askOnce =
   ({ request = defaultRequest, completion, patience = 2_000_000_000 }: AskOnceOptions): ClientFactory =>
   (connection): Client => {
     const session = sessionOf(connection);
+    const timeout = toNanos(patience, 'patience');
     return {
       invoke(invocation, done) {
         const body = request(invocation, session);
-        connection.request(invocation.node ?? connection.node, body, patience, (reply) =>
+        connection.request(invocation.node ?? connection.node, body, timeout, (reply) =>
           done(reply.kind === 'answer' ? completion(reply.body, invocation) : unanswered(reply)),
         );
       },
@@ -91,12 +93,12 @@ export type LeaderResponse =
   | { readonly kind: 'over'; readonly because: string };
 
 export interface FollowOptions {
-  /** Timeout for the whole operation, in nanoseconds. */
-  readonly operationTimeout: Nanos;
-  /** Timeout for one attempt at one node, in nanoseconds. */
-  readonly attemptTimeout: Nanos;
-  /** Mean backoff in nanoseconds before a retry without a leader hint. It is jittered and doubles up to 150 ms. */
-  readonly retryPause: Nanos;
+  /** Timeout for the whole operation. */
+  readonly operationTimeout: Duration;
+  /** Timeout for one attempt at one node. */
+  readonly attemptTimeout: Duration;
+  /** Mean backoff before a retry without a leader hint. It is jittered and doubles up to 150 ms. */
+  readonly retryPause: Duration;
   /** Whether the operation has no side effects. If so, giving up yields `fail` instead of `info`. */
   readonly harmless: boolean;
   hear(body: Json, from: NodeId): LeaderResponse;
@@ -117,9 +119,13 @@ export function followLeader(
   connection: Connection,
   request: Json,
   first: NodeId,
-  { operationTimeout, attemptTimeout, retryPause, harmless, hear }: FollowOptions,
+  options: FollowOptions,
   done: (completion: Completion) => void,
 ): void {
+  const { harmless, hear } = options;
+  const operationTimeout = toNanos(options.operationTimeout, 'operationTimeout');
+  const attemptTimeout = toNanos(options.attemptTimeout, 'attemptTimeout');
+  const retryPause = toNanos(options.retryPause, 'retryPause');
   const deadline = connection.now() + operationTimeout;
   let body = request;
   let uncertain: string | undefined;

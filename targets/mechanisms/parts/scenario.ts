@@ -1,8 +1,10 @@
 /** Shorthands for writing scenarios. */
 
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import { resolveSpan, type SpanInput } from '../../../harness/core/model/inputs.ts';
 import type { FaultRule, Range } from '../../../harness/core/model/target.ts';
 import { defined } from '../../../harness/core/util/defined.ts';
+import { type DurationText, toMillis } from '../../../harness/core/util/duration.ts';
 
 /** A short run under light load, for patterns with targeted faults. */
 export const usual = {
@@ -13,17 +15,24 @@ export const usual = {
   observeEvery: milliseconds(250),
 } as const;
 
-/** A range from `min` to `max` milliseconds. Example: `within(500, 1000)`. */
-export const within = (min: number, max: number): Range => [milliseconds(min), milliseconds(max)];
+/** A range of durations, as text or in milliseconds. Example: `within('500ms', '1s')`. */
+export const within = (min: number | DurationText, max: number | DurationText): Range => [
+  milliseconds(toMillis(min, 'min')),
+  milliseconds(toMillis(max, 'max')),
+];
 
 /**
  * A short, recurring fault with time to recover in between. Default duration: 200 to 900 ms. Example: `often('kill')`.
  */
-export const often = (nemesis: string, options: FaultRule['options'] = {}, lasts = within(200, 900)): FaultRule => ({
+export const often = (
+  nemesis: string,
+  options: FaultRule['options'] = {},
+  lasts: SpanInput = within(200, 900),
+): FaultRule => ({
   nemesis,
   options,
   first: within(300, 2500),
-  lasts,
+  lasts: resolveSpan(lasts, 'lasts'),
   gap: within(800, 2500),
 });
 

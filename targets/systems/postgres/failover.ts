@@ -24,7 +24,7 @@ export const failover = defineNemesis({
     const { cluster } = context;
     const by = choiceOption(options, 'by', ['cut', 'kill'], 'cut');
     if (cluster.world !== 'docker') {
-      context.skip('promoting a standby requires the docker world');
+      context.skip('cannot promote here: a standby exists only in the docker world');
       return undefined;
     }
     const primary = await findPrimary(context, options);
