@@ -163,6 +163,19 @@ const output = inGroup('Output', {
     read: read.word,
     fallbackText: 'a new subfolder of --out',
   }),
+  keep: row({
+    flags: '--keep <count>',
+    about: 'Keep this many runs in --out, or `all`. Older runs are deleted, unless they failed',
+    read: read.countOrAll,
+    fallback: 5 as number | 'all',
+  }),
+  histories: row({
+    flags: '--histories <which>',
+    about: 'With `all`, store every history of the report uncompressed. With `auto`, large simulator suites store less',
+    read: read.choice('auto', 'all'),
+    fallback: 'auto' as 'auto' | 'all',
+  }),
+  verbose: toggle('--verbose', 'Print a line for every pattern, and the checks that were skipped'),
   failOn: optional({
     flags: '--fail-on <status>',
     about: 'With `unknown`, exit with code 2 if any result is inconclusive',

@@ -15,6 +15,12 @@ export const wholeNumber =
     throw badValue(text, name, `a whole number from ${min} to ${max.toLocaleString('en-US')}`);
   };
 
+export const countOrAll: Reader<number | 'all'> = (text, name) => {
+  if (text === 'all') return text;
+  if (/^\d+$/.test(text) && Number(text) >= 1) return Number(text);
+  throw badValue(text, name, 'a whole number of at least 1, or `all`');
+};
+
 export const maxNodes = 99;
 
 /** A number of nodes, or Maelstrom's list of node names. Targets name their own nodes, so only the length is used. */

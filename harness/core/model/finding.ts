@@ -50,8 +50,12 @@ export interface RunResult {
   readonly milliseconds: number;
   /** Kept only for the runs that the report shows. */
   readonly history?: History;
-  /** The stored history, relative to the run's folder. */
+  /** The stored history as uncompressed JSON lines, relative to the run's folder. */
   readonly file?: string;
+  /** Set instead of `file` if the history is stored with gzip. */
+  readonly compressedFile?: string;
+  /** Set instead of `file` if the history was omitted. It names a small file from which this version regenerates it. */
+  readonly omittedFile?: string;
   /** The log file of each node, next to the history. */
   readonly logs?: Readonly<Record<NodeId, string>>;
   /** The fault schedule, if it was not drawn from the seed, as in a guided search (`harness/suite/search/corpus.ts`). */
