@@ -117,14 +117,6 @@ export {
 export type { Duration, DurationText } from '../harness/core/util/duration.ts';
 export { HarnessError } from '../harness/core/util/errors.ts';
 export type { Random } from '../harness/core/util/random.ts';
-export {
-  type HttpActions,
-  type HttpClient,
-  type HttpOperation,
-  type HttpOptions,
-  type HttpRequests,
-  httpClient,
-} from '../harness/http-client.ts';
 export type {
   /** Options of `clientProgram`. */
   ClientProgramOptions,
@@ -133,10 +125,18 @@ export type {
   /** Options of `runOnce`. */
   RunConfig,
 } from '../harness/run/run.ts';
+export {
+  type HttpActions,
+  type HttpClient,
+  type HttpOperation,
+  type HttpOptions,
+  type HttpRequests,
+  httpClient,
+} from '../harness/service/http-client.ts';
 export type {
   /** The description of a service for `defineService`. */
   Service,
-} from '../harness/service.ts';
+} from '../harness/service/service.ts';
 export { nemeses, workloads } from '../targets/built-ins.ts';
 export { type Config, type ConfigInput, defineConfig } from './config.ts';
 // Deprecated names.

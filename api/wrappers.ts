@@ -14,7 +14,7 @@ import { defined } from '../harness/core/util/defined.ts';
 import { resolveMillis, type WithDurationText } from '../harness/core/util/duration.ts';
 import { type ClientProgramOptions, clientProgram as createClientProgram } from '../harness/process/client-program.ts';
 import { type FullRunResult, type RunConfig, runOnce as run } from '../harness/run/run.ts';
-import { defineService as createService, type Service } from '../harness/service.ts';
+import { defineService as createService, type Service } from '../harness/service/service.ts';
 import { checkers as builtInCheckers } from '../targets/built-ins.ts';
 import { type RunOptions, withCurrentNames } from './run-options.ts';
 

@@ -17,7 +17,7 @@ const layers = [
   { files: ['harness/process'], folders: ['core', 'sim'], packages: ['node:*'] },
   { files: ['harness/histories'], folders: ['core'], packages: ['node:*', 'zod'] },
   { files: ['harness/compose'], folders: ['core', 'docker'] },
-  { files: ['harness/*.ts'], folders: ['core'] },
+  { files: ['harness/service', 'harness/*.ts'], folders: ['core'] },
   { files: ['harness/run'], folders: ['core', 'sim', 'docker'] },
   { files: ['harness/suite', 'harness/mutate'], folders: ['core', 'sim', 'run', 'suite', 'histories'] },
   { files: ['checkers'], folders: ['core'], packages: ['pitchpole/*-ts'], seeded: true },
@@ -38,7 +38,18 @@ const layers = [
   { files: ['targets/systems'], folders: ['core', ...parts, 'mechanisms'] },
 ];
 
-const harnessFolders = ['core', 'sim', 'docker', 'compose', 'process', 'histories', 'run', 'suite', 'mutate'];
+const harnessFolders = [
+  'core',
+  'sim',
+  'docker',
+  'compose',
+  'service',
+  'process',
+  'histories',
+  'run',
+  'suite',
+  'mutate',
+];
 const catalogueFolders = ['targets', 'mechanisms', 'compositions', 'libraries', 'programs', 'systems', 'claims'];
 const allFolders = [...harnessFolders, ...parts, 'reports', ...catalogueFolders, 'cli', 'api'];
 

@@ -19,7 +19,7 @@ import type { HistoryHeader } from '../core/model/types.ts';
 import { connectEngine, runLabel } from '../docker/engine/engine.ts';
 import { baseImage } from '../docker/images/images.ts';
 import { createDockerWorld } from '../docker/world.ts';
-import { defineService } from '../service.ts';
+import { defineService } from '../service/service.ts';
 import { type ComposeOptions, composeFile } from './compose-file.ts';
 
 const engine = connectEngine();

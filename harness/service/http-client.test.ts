@@ -1,8 +1,8 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Connection } from './core/model/target.ts';
-import type { Completion } from './core/model/types.ts';
+import type { Connection } from '../core/model/target.ts';
+import type { Completion } from '../core/model/types.ts';
 import { type HttpActions, type HttpOptions, httpClient } from './http-client.ts';
 
 const stored = new Map<string, string>();

@@ -4,10 +4,10 @@
  * A wrong `ok` or `fail` leads to a wrong verdict, so the outcome depends on every request that the action sent, not only
  * on the last response. Anything uncertain is `info`.
  */
-import { promisedClient } from './core/model/define.ts';
-import type { ClientFactory } from './core/model/target.ts';
-import type { Completion, Invocation, Json } from './core/model/types.ts';
-import { type DurationText, toMillis } from './core/util/duration.ts';
+import { promisedClient } from '../core/model/define.ts';
+import type { ClientFactory } from '../core/model/target.ts';
+import type { Completion, Invocation, Json } from '../core/model/types.ts';
+import { type DurationText, toMillis } from '../core/util/duration.ts';
 
 /** Requests to the client's node. Each one throws unless the status is 2xx. */
 export interface HttpRequests {

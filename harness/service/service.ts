@@ -2,13 +2,13 @@
  * Builds a target for the user's own service from its containers and clients. The service has no known bug to reproduce, so each
  * combination of workload and fault becomes a pattern that it must pass.
  */
-import { milliseconds, seconds } from './core/model/define.ts';
-import type { ClientFactory, FailurePattern, FaultPlan, Scenario, System, Target } from './core/model/target.ts';
-import type { NodeId, VariantSettings } from './core/model/types.ts';
-import type { Checker } from './core/model/verdict.ts';
-import { defined } from './core/util/defined.ts';
-import { HarnessError } from './core/util/errors.ts';
+import type { ClientFactory, FaultPlan, Scenario, System, Target } from '../core/model/target.ts';
+import type { NodeId, VariantSettings } from '../core/model/types.ts';
+import type { Checker } from '../core/model/verdict.ts';
+import { defined } from '../core/util/defined.ts';
+import { HarnessError } from '../core/util/errors.ts';
 import type { HttpClient } from './http-client.ts';
+import { patternsOf } from './patterns.ts';
 
 export interface Service extends Pick<System, 'container' | 'helpers' | 'image' | 'inspect' | 'ready'> {
   readonly name: string;
@@ -34,8 +34,6 @@ export interface Service extends Pick<System, 'container' | 'helpers' | 'image' 
   /** Settings that are passed to `container` and to the clients. */
   readonly reference?: VariantSettings;
 }
-
-const load = { concurrency: 6, rate: 100, duration: seconds(10), settle: seconds(1), observeEvery: milliseconds(250) };
 
 /**
  * Defines a target for a service that runs in containers.
@@ -74,7 +72,6 @@ export function defineService(service: Service): Target {
       hint: `List one or more of ${declared.join(', ')} in \`clientNodes\`, or leave it out.`,
     });
   }
-  const hasSeveralWorkloads = Object.keys(clients).length > 1;
   return {
     name,
     kind: 'system',
@@ -89,10 +86,9 @@ export function defineService(service: Service): Target {
     },
     ...(clientNodes === undefined ? {} : { clientRole: 'node' }),
     system: { container, ...defined({ helpers, image, inspect, ready }) },
-    patterns: Object.keys(clients).flatMap((workload) =>
-      Object.entries(faultsOf(service, all.length)).map(([fault, plans]) =>
-        patternOf(service, workload, hasSeveralWorkloads ? `${workload}-${fault}` : fault, plans),
-      ),
+    patterns: patternsOf(
+      service,
+      Object.fromEntries(declared.map((name) => [name, orElse(() => expand([name]), [name])])),
     ),
   };
 }
@@ -108,56 +104,6 @@ function orElse<T>(attempt: () => T, fallback: T): T {
 }
 
 const numbered = (count: number): readonly NodeId[] => Array.from({ length: count }, (_, index) => `n${index + 1}`);
-
-/** Injects the fault repeatedly, with gaps in which the service must recover. */
-const repeated = (nemesis: string): FaultPlan => ({
-  nemesis,
-  first: [seconds(1), seconds(2)],
-  lasts: [seconds(1), seconds(2)],
-  gap: [seconds(3), seconds(4)],
-});
-
-function faultsOf({ faults }: Service, nodes: number): Readonly<Record<string, readonly FaultPlan[]>> {
-  const chosen = faults ?? ['kill', 'pause', ...(nodes > 1 ? ['partition'] : [])];
-  const byName = isList(chosen)
-    ? chosen.map((fault) => [fault, fault === 'none' || fault === 'calm' ? [] : [fault]] as const)
-    : Object.entries(chosen);
-  return Object.fromEntries(
-    byName.map(([name, plans]) => [name, plans.map((plan) => (typeof plan === 'string' ? repeated(plan) : plan))]),
-  );
-}
-
-const isList = (faults: NonNullable<Service['faults']>): faults is readonly string[] => Array.isArray(faults);
-
-function patternOf(
-  { name, clients, checkers = [], scenario }: Service,
-  workload: string,
-  test: string,
-  faults: readonly FaultPlan[],
-): FailurePattern {
-  const client = clients[workload] as ClientFactory & Partial<HttpClient>;
-  const workloadOptions = {
-    ...(client.actions?.includes('cas') === false ? { casShare: 0 } : {}),
-    ...scenario?.workloadOptions,
-  };
-  return {
-    id: `${name}/${test}`,
-    title: faults.length === 0 ? `${name} without faults` : `${name} under ${test}`,
-    card: {
-      section: 'your config file',
-      symptoms: `A failure means that ${name} violated a guarantee of the ${workload} workload.`,
-    },
-    worlds: ['docker'],
-    flaws: [],
-    controls: [
-      {
-        name: test,
-        about: faults.length === 0 ? 'The workload without faults' : `The workload under ${test}`,
-        scenario: { ...load, workload, faults, checkers, ...scenario, workloadOptions },
-      },
-    ],
-  };
-}
 
 const isHealthyAt =
   (path: string) =>
