@@ -210,3 +210,25 @@ test('refuses unknown options, and options for unknown services', () => {
   expect(() => composeFile(file, { profile: 'x' } as ComposeOptions)).toThrow('no option `profile`');
   expect(() => containers('services: { a: { image: a } }', { ports: { b: [1] } })).toThrow('has no service `b`');
 });
+
+test('`describe` gives the nodes, published ports and image of each service that has containers', () => {
+  const { describe } = read(
+    `
+services:
+  api:
+    image: shop:1
+    scale: 2
+    ports: ["8080:80", "53:53/udp"]
+    depends_on: { migrate: { condition: service_completed_successfully } }
+  db: { build: ., expose: [5432] }
+  migrate: { image: shop:1 }
+  off: { image: shop:1, scale: 0 }
+`,
+    { ports: { db: [5432] } },
+  );
+  expect(describe()).toEqual({
+    api: { nodes: ['api-1', 'api-2'], isJob: false, publishedPorts: [80], image: 'shop:1' },
+    db: { nodes: ['db'], isJob: false, publishedPorts: [], image: 'shop-db' },
+    migrate: { nodes: ['migrate'], isJob: true, publishedPorts: [], image: 'shop:1' },
+  });
+});

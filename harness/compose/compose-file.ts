@@ -3,7 +3,7 @@ import type { System } from '../core/model/target.ts';
 import type { NodeId } from '../core/model/types.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import { hostPath } from '../docker/storage/mounts.ts';
-import { type Deployment, deploymentOf } from './containers.ts';
+import { type ComposeService, type Deployment, deploymentOf } from './containers.ts';
 import { resolveProject } from './resolve/index.ts';
 import { projectSchema, unsupportedKeys } from './schema.ts';
 
@@ -27,6 +27,8 @@ export interface ComposeSystem extends Required<Pick<System, 'container' | 'help
   services(): readonly string[];
   /** The nodes of a service: `['api-1', 'api-2']` if it has replicas, otherwise the name itself. */
   replicas(service: string): readonly NodeId[];
+  /** The nodes, published ports and image of each service that has at least one container, by service name. */
+  describe(): Readonly<Record<string, ComposeService>>;
 }
 
 const optionNames: readonly string[] = ['profiles', 'envFiles', 'ports', 'dataFolders', 'maxCopyBytes'];
@@ -60,14 +62,17 @@ export function composeFile(files: Path | readonly Path[], options: ComposeOptio
   const replicas = (name: string): readonly NodeId[] => {
     const { containers, services } = deployment();
     if (Object.hasOwn(containers, name)) return [name];
-    const nodes = Object.hasOwn(services, name) ? services[name] : undefined;
+    const nodes = Object.hasOwn(services, name) ? services[name]?.nodes : undefined;
     if (nodes?.length === 0) throw refusal(paths, `sets \`replicas: 0\` for \`${name}\``, 'Remove it from `nodes`.');
     if (nodes !== undefined) return nodes;
     const hint = `Use one of ${Object.keys(services).join(', ')}. A service with \`profiles\` needs the option of that name.`;
     throw refusal(paths, `has no service \`${name}\``, hint);
   };
+  const describe = () =>
+    Object.fromEntries(Object.entries(deployment().services).filter(([, { nodes }]) => nodes.length > 0));
   return {
-    services: () => Object.entries(deployment().services).flatMap(([name, nodes]) => (nodes.length > 0 ? [name] : [])),
+    services: () => Object.keys(describe()),
+    describe,
     replicas,
     container(node) {
       const nodes = replicas(node);

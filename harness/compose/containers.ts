@@ -1,14 +1,26 @@
 /** Turns the services of a Compose project into containers, one for each replica. */
 import type { HealthCheck, RestartPolicy, SystemContainer } from '../core/model/container.ts';
+import type { NodeId } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { type MountContext, storageOf } from './mounts.ts';
 import type { Project, Service } from './schema.ts';
 
+/** A service of a Compose project. */
+export interface ComposeService {
+  /** Its containers: `['api-1', 'api-2']` if it has replicas, otherwise the service's name. */
+  readonly nodes: readonly NodeId[];
+  /** It runs once and exits, like a migration: another service waits for it with `service_completed_successfully`. */
+  readonly isJob: boolean;
+  /** The container's side of each TCP port under `ports`. Those under `expose` do not count. */
+  readonly publishedPorts: readonly number[];
+  /** The image, or the name that `docker compose build` gives it. */
+  readonly image: string;
+}
+
 export interface Deployment {
   /** By node name: `db` for a service with one container, `api-1` and `api-2` for replicas. */
   readonly containers: Readonly<Record<string, SystemContainer>>;
-  /** The node names of each service. */
-  readonly services: Readonly<Record<string, readonly string[]>>;
+  readonly services: Readonly<Record<string, ComposeService>>;
 }
 
 export interface DeploymentOptions extends Pick<MountContext, 'variables' | 'maxCopyBytes' | 'refuse'> {
@@ -22,13 +34,13 @@ const maxPorts = 256;
 export function deploymentOf(project: Project, options: DeploymentOptions): Deployment {
   const { refuse } = options;
   const entries = Object.entries(project.services);
-  const services = Object.fromEntries(entries.map(([name, service]) => [name, nodeNames(name, service)]));
-  const serviceOf = new Map(entries.flatMap(([name, service]) => (services[name] ?? []).map((id) => [id, service])));
+  const services = Object.fromEntries(entries.map(([name, service]) => [name, describe(name, service, project)]));
+  const serviceOf = new Map(entries.flatMap(([name, service]) => nodeNames(name, service).map((id) => [id, service])));
   const context = { ...options, project, containers: serviceOf };
   refuseAmbiguousNames(project, refuse);
 
   const containers = entries.flatMap(([name, service]) =>
-    (services[name] ?? []).map((id, index) => {
+    nodeNames(name, service).map((id, index) => {
       if (id !== name && id in project.services)
         refuse(`\`services.${id}\`, which has the name of a replica of ${name}`);
       const ports = [...new Set([...(options.ports[name] ?? []), ...portsOf(service)])];
@@ -36,8 +48,7 @@ export function deploymentOf(project: Project, options: DeploymentOptions): Depl
       const containerName = service.container_name ?? `${project.name}-${name}-${index + 1}`;
       const aliases = [name, containerName, service.hostname ?? name, ...aliasesOf(name, project)];
       const container: SystemContainer = {
-        // The name that `docker compose build` gives it.
-        image: service.image ?? `${project.name}-${name}`,
+        image: imageOf(name, service, project),
         ports,
         aliases: [...new Set(aliases)].filter((alias) => alias !== id),
         dockerDefaults: true,
@@ -51,6 +62,15 @@ export function deploymentOf(project: Project, options: DeploymentOptions): Depl
   );
   return { containers: Object.fromEntries(containers), services };
 }
+
+const describe = (name: string, service: Service, project: Project): ComposeService => ({
+  nodes: nodeNames(name, service),
+  isJob: isJob(name, project),
+  publishedPorts: publishedPortsOf(service),
+  image: imageOf(name, service, project),
+});
+
+const imageOf = (name: string, { image }: Service, project: Project): string => image ?? `${project.name}-${name}`;
 
 function nodeNames(name: string, { deploy, scale }: Service): string[] {
   const count = deploy?.replicas ?? scale ?? 1;
@@ -114,19 +134,22 @@ function restartPolicyOf({ restart = 'no', deploy }: Service): RestartPolicy | u
 }
 
 /** Clients use TCP, so UDP ports are not published. Containers reach each other on any port. */
-function portsOf({ ports = [], expose }: Service): number[] {
-  const published = ports.filter(({ protocol = 'tcp' }) => protocol === 'tcp').map(({ target }) => target);
-  const exposed = (expose ?? []).flatMap((entry) => {
+const publishedPortsOf = ({ ports = [] }: Service): number[] => [
+  ...new Set(ports.filter(({ protocol = 'tcp' }) => protocol === 'tcp').map(({ target }) => target)),
+];
+
+function portsOf(service: Service): number[] {
+  const exposed = (service.expose ?? []).flatMap((entry) => {
     const [, first, last = first] = /^(\d+)(?:-(\d+))?(?:\/tcp)?$/i.exec(entry) ?? [];
     return Array.from({ length: Number(last) - Number(first) + 1 }, (_, index) => Number(first) + index);
   });
-  return [...published, ...exposed];
+  return [...publishedPortsOf(service), ...exposed];
 }
 
 /** A dependency without containers is an optional one whose profile is off, or a service with no replicas. */
 function dependenciesOf(service: Service, services: Deployment['services']): Partial<SystemContainer> {
   const dependencies = Object.entries(service.depends_on ?? {}).flatMap(([name, { condition }]) =>
-    (services[name] ?? []).map((id) => [id, condition] as const),
+    (services[name]?.nodes ?? []).map((id) => [id, condition] as const),
   );
   const conditions = dependencies
     .filter(([, condition]) => condition !== 'service_completed_successfully')
