@@ -88,6 +88,8 @@ export interface Evidence {
   readonly how: string;
   /** There was nothing to act on, such as no file to damage. The fault is then skipped rather than failed. */
   readonly nothingToDo?: true;
+  /** For a network fault: how many of the system's own packets or connections it acted on. Absent if they were not counted. */
+  readonly affected?: number;
 }
 
 /** One fault, from injection to heal. */
