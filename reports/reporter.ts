@@ -19,11 +19,16 @@ export interface SuiteStart {
   readonly baseSeed: number;
   readonly seeds: number;
   readonly patterns: readonly string[];
+  /** The target of each pattern. If given, the terminal summarizes the patterns that pass in one line per target. */
+  readonly targets?: Readonly<Record<string, string>>;
   /** The shard being run, if the suite is split across machines. */
   readonly shard?: Shard;
   /** The command that resumes the suite after an interruption, if it can be resumed. */
   readonly resume?: string;
 }
+
+export const targetsOf = (patterns: readonly Pick<Finding, 'pattern' | 'target'>[]): Record<string, string> =>
+  Object.fromEntries(patterns.map(({ pattern, target }) => [pattern.id, target]));
 
 export interface SuiteProgress {
   readonly pattern: string;

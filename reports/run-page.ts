@@ -7,7 +7,7 @@
 import { type Outcome, recoveriesOf } from '../harness/core/measure/series.ts';
 import type { FlawFinding, RunResult } from '../harness/core/model/finding.ts';
 import type { Flaw } from '../harness/core/model/target.ts';
-import type { History, Nanos, NodeId, Operation, WorldKind } from '../harness/core/model/types.ts';
+import type { History, Nanos, NodeId, Observation, Operation, WorldKind } from '../harness/core/model/types.ts';
 import type { Anomaly, Validity } from '../harness/core/model/verdict.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { seedText } from '../harness/core/util/random.ts';
@@ -16,6 +16,8 @@ import { hasVariants, type Shown, sentence, visible } from './text.ts';
 
 export const historyCap = 10_000;
 const observationCap = 5_000;
+/** The limits for a run on an abridged page. */
+const abridgedCaps = { operations: 300, observations: 200 };
 
 export interface RunPage {
   readonly variant: Shown;
@@ -37,7 +39,10 @@ export interface RunPage {
   readonly signal?: { readonly at: Nanos; readonly because: string };
   readonly inconclusiveReasons: readonly string[];
   readonly replay: string;
+  /** The stored history, which may be compressed. */
   readonly file?: string;
+  /** The history was not stored, because the replay command regenerates it. */
+  readonly omitted?: true;
   /** Paths of the log files, by node. */
   readonly logs?: Readonly<Record<string, string>>;
   readonly hash?: string;
@@ -77,7 +82,8 @@ export function runPage(
     ...defined({ signal: result.signal }),
     inconclusiveReasons: result.doubts.map(visible),
     replay,
-    ...defined({ file: result.file, logs: result.logs, hash: result.hash }),
+    ...defined({ file: result.file ?? result.compressedFile, logs: result.logs, hash: result.hash }),
+    ...(result.omittedFile === undefined ? {} : { omitted: true }),
     ...(history === undefined || summary === undefined ? {} : { history: capped(history, summary, anomaly), summary }),
     ...(history === undefined || history.operations.length <= historyCap
       ? {}
@@ -85,7 +91,7 @@ export function runPage(
     totals: {
       operations: history?.operations.length ?? result.operations,
       observations: history?.observations.length ?? 0,
-      messages: history?.messages.length ?? 0,
+      messages: result.omittedFile === undefined ? (history?.messages.length ?? 0) : 0,
     },
   };
 }
@@ -97,32 +103,55 @@ function nameOf(shown: Shown, flaw: Flaw, world: WorldKind): string {
   return shown === 'flawed' ? 'buggy run' : 'fixed run';
 }
 
+/** Drops what the pictures of a run do not need: most operations away from the evidence, and most samples of the nodes. */
+export function abridged(run: RunPage): RunPage {
+  const { history, summary, anomaly } = run;
+  if (history === undefined || summary === undefined) return run;
+  const kept = capped(history, summary, anomaly, abridgedCaps);
+  const observations = kept.observations.map((observation) => ({ ...observation, state: null }));
+  const isWhole = kept.operations.length === run.totals.operations;
+  const outcomes = run.outcomes ?? (isWhole ? undefined : history.operations.map(outcomeOf));
+  return { ...run, history: { ...kept, observations }, ...defined({ outcomes }) };
+}
+
 /** Keeps the operations around the evidence and those that the excerpt, counterexample or cycle refers to. */
-function capped(history: History, summary: Summary, anomaly: Anomaly | undefined): History {
-  const observations = thinned(history.observations);
+function capped(
+  history: History,
+  summary: Summary,
+  anomaly: Anomaly | undefined,
+  caps = { operations: historyCap, observations: observationCap },
+): History {
+  const observations = thinned(history.observations, caps.observations);
   const { operations } = history;
-  if (operations.length <= historyCap) return { ...history, observations, messages: [] };
+  const cap = caps.operations;
+  if (operations.length <= cap) return { ...history, observations, messages: [] };
   const middle = summary.operations[Math.floor(summary.operations.length / 2)] ?? 0;
-  const first = Math.max(0, Math.min(operations.length - historyCap, middle - Math.floor(historyCap / 2)));
+  const first = Math.max(0, Math.min(summary.totals.operations - cap, middle - Math.floor(cap / 2)));
   const named = new Set([
     ...summary.operations,
     ...(anomaly?.counterexample?.stations.slice(-200).map(({ operation }) => operation) ?? []),
     ...(anomaly?.cycle?.map(({ from }) => from) ?? []),
   ]);
-  const kept = operations.filter(({ index }) => (index >= first && index < first + historyCap) || named.has(index));
+  const kept = operations.filter(({ index }) => (index >= first && index < first + cap) || named.has(index));
   return { ...history, operations: kept, observations, messages: [] };
 }
 
-/** Keeps every Nth observation of each node, so that the samples still cover the whole run. */
-function thinned(observations: History['observations']): History['observations'] {
-  const every = Math.ceil(observations.length / observationCap);
+/** Keeps every Nth observation of each node, so that the samples still cover the whole run, and those around a change of leader. */
+function thinned(observations: History['observations'], cap: number): History['observations'] {
+  const every = Math.ceil(observations.length / cap);
   if (every <= 1) return observations;
-  const seen = new Map<NodeId, number>();
-  return observations.filter(({ node }) => {
-    const position = seen.get(node) ?? 0;
-    seen.set(node, position + 1);
-    return position % every === 0;
-  });
+  const latest = new Map<NodeId, { readonly position: number; readonly observation: Observation }>();
+  const kept = new Set<Observation>();
+  for (const observation of observations) {
+    const before = latest.get(observation.node);
+    const position = before === undefined ? 0 : before.position + 1;
+    latest.set(observation.node, { position, observation });
+    if (position % every === 0) kept.add(observation);
+    if (before !== undefined && before.observation.leads?.term !== observation.leads?.term) {
+      kept.add(before.observation).add(observation);
+    }
+  }
+  return observations.filter((observation) => kept.has(observation));
 }
 
 function outcomeOf({ calledAt, returnedAt, completion: { type } }: Operation): Outcome {

@@ -54,8 +54,10 @@ export const outcomeGlyphs: Readonly<Record<Outcome, string>> = {
 
 export const statusGlyph = (status: DisplayStatus): string => outcomeGlyphs[outcomeOf(status)];
 
-/** The CSS class of a status: `pass`, `fail` … */
-export const statusClass = (status: DisplayStatus): string => outcomeOf(status).toLowerCase();
+/** The CSS class of an outcome: `pass`, `fail` … */
+export const outcomeClass = (outcome: Outcome): string => outcome.toLowerCase();
+
+export const statusClass = (status: DisplayStatus): string => outcomeClass(outcomeOf(status));
 
 export const needsAttention = (status: DisplayStatus): boolean => !['PASS', 'SKIPPED'].includes(outcomeOf(status));
 

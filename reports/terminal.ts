@@ -1,5 +1,5 @@
 /**
- * The terminal reporter. It prints the base seed, a line per finished pattern, the details of each failure, the totals, and the
+ * The terminal reporter. It prints the base seed, a line per finished target or pattern, the details of each failure, the totals, and the
  * path of the report.
  *
  * Progress goes to a second stream, so that results can be piped to a file. If that stream is not a TTY, a periodic heartbeat
@@ -34,6 +34,7 @@ import type { Reporter, Screen, SuiteProgress, SuiteStart } from './reporter.ts'
 import {
   displayStatuses,
   needsAttention,
+  outcomeGlyphs,
   outcomeOf,
   outcomesText,
   statusGlyph,
@@ -46,17 +47,21 @@ export interface TerminalOptions {
   readonly screen: Screen;
   /** Receives progress: the live display or the heartbeat. */
   readonly progressScreen: Screen;
-  /** Print only a line per pattern and the totals. */
+  /** Explain a failure only at the end. */
   readonly brief?: boolean;
+  /** Print a line for every pattern, and the checks that were skipped. */
+  readonly verbose?: boolean;
 }
 
 const heartbeatMs = 15_000;
 const redrawMs = 100;
 
-export function createTerminalReporter({ screen, progressScreen, brief = false }: TerminalOptions): Reporter {
+export function createTerminalReporter(options: TerminalOptions): Reporter {
+  const { screen, progressScreen, brief = false, verbose = false } = options;
   const chalk = new Chalk({ level: screen.colors });
   const running = new Map<string, SuiteProgress>();
   let width = 0;
+  let nameWidth = 0;
   let patterns = 0;
   let finished = 0;
   let drawn = 0;
@@ -64,6 +69,8 @@ export function createTerminalReporter({ screen, progressScreen, brief = false }
   let lastDrawnAt = 0;
   let pace = '';
   let resume: string | undefined;
+  /** The patterns of each target that has no line yet. Undefined if every pattern gets a line. */
+  let targets: Map<string, { readonly expected: number; readonly findings: Finding[] }> | undefined;
 
   const print = (line: string): void => screen.write(`${line}\n`);
   const erase = (): void => {
@@ -79,10 +86,33 @@ export function createTerminalReporter({ screen, progressScreen, brief = false }
     drawn = block.length;
   };
 
+  const printTarget = (name: string): void => {
+    const line = targetLine(name, targets?.get(name)?.findings ?? [], nameWidth, chalk);
+    if (line !== undefined) print(line);
+    targets?.delete(name);
+  };
+  const printPattern = (finding: Finding): void => {
+    print(findingLine(finding, nameWidth, chalk));
+    const sabotages = sabotagesIn(finding);
+    for (const { flaw, status, because } of sabotages) {
+      print(`     ${statusGlyph(status)} ${flaw.name}: ${visible(because)}`);
+    }
+    const isExplained = brief || sabotages.length > 0 || statusOf(finding) === 'reproduced';
+    if (!isExplained) print(`     ${findingSentence(finding)}`);
+    if (finding.accepted !== undefined) print(`     ${acceptedText(finding.accepted)}`);
+    for (const line of [...(verbose ? skippedChecks(finding) : []), ...measures(finding)]) print(`     ${line}`);
+  };
+
   return {
     start(suite) {
       resume = suite.resume;
+      if (!verbose && suite.targets !== undefined) {
+        const names = Object.values(suite.targets);
+        const countOf = (name: string): number => names.filter((other) => other === name).length;
+        targets = new Map(names.map((name) => [name, { expected: countOf(name), findings: [] }]));
+      }
       width = Math.max(...suite.patterns.map((id) => id.length));
+      nameWidth = targets === undefined ? width : Math.max(...[...targets.keys()].map((name) => name.length));
       patterns = suite.patterns.length;
       startedAt = screen.now();
       lastDrawnAt = startedAt;
@@ -104,27 +134,21 @@ export function createTerminalReporter({ screen, progressScreen, brief = false }
       running.delete(finding.pattern.id);
       finished++;
       erase();
-      print(findingLine(finding, width, chalk));
-      const sabotages = sabotagesIn(finding);
-      for (const { flaw, status, because } of sabotages) {
-        print(`     ${statusGlyph(status)} ${flaw.name}: ${visible(because)}`);
-      }
-      const isExplained = brief || sabotages.length > 0 || statusOf(finding) === 'reproduced';
-      if (!isExplained) print(`     ${findingSentence(finding)}`);
-      if (finding.accepted !== undefined) print(`     ${acceptedText(finding.accepted)}`);
-      for (const line of [...skippedChecks(finding), ...measures(finding)]) print(`     ${line}`);
+      const target = targets?.get(finding.target);
+      if (target === undefined || !(hasPassed(finding) || finding.skipped !== undefined)) printPattern(finding);
+      if (target !== undefined && target.findings.push(finding) === target.expected) printTarget(finding.target);
     },
     end(suite, paths) {
       erase();
-      const bad = suite.findings.filter(
-        (finding) => finding.accepted === undefined && needsAttention(displayStatus(finding)),
-      );
+      // These targets have patterns that were skipped or left to other shards.
+      for (const name of [...(targets?.keys() ?? [])]) printTarget(name);
+      const bad = suite.findings.filter((finding) => !finding.accepted && needsAttention(displayStatus(finding)));
       for (const finding of bad) for (const line of failureDetails(finding, paths, chalk)) print(line);
       print('');
       if (suite.interrupted) print(chalk.yellow('interrupted: these are the results so far'));
       for (const sentence of suite.missing ?? []) print(chalk.red(`missing: ${sentence}`));
       print(totalsLine(suite));
-      for (const line of (suite.coverage ?? []).map(coverageLine)) print(line);
+      if (verbose) for (const line of (suite.coverage ?? []).map(coverageLine)) print(line);
       if (suite.interrupted && resume !== undefined) print(`resume  ${resume}`);
       const report = paths.at(-1);
       if (report !== undefined) print(`report  ${report}`);
@@ -161,8 +185,40 @@ export function paceText({ all }: Pick<SuiteProgress, 'all'>, elapsed: number): 
 const sabotagesIn = ({ flaws }: Finding): readonly FlawFinding[] =>
   flaws.filter(({ flaw }) => flaw.sabotage !== undefined);
 
-const colors = { PASS: 'green', FAIL: 'red', INCONCLUSIVE: 'yellow', ERROR: 'magenta', SKIPPED: 'dim' } as const;
+const colors = {
+  PASS: 'green',
+  FAIL: 'red',
+  INCONCLUSIVE: 'yellow',
+  KNOWN: 'yellow',
+  ERROR: 'magenta',
+  SKIPPED: 'dim',
+} as const;
 const labelWidth = Math.max(...displayStatuses.map((status) => statusLabel(status).length));
+
+const hasPassed = (finding: Finding): boolean => outcomeOf(displayStatus(finding)) === 'PASS';
+
+/** Sums up the patterns of a target that passed. The others have their own lines. */
+function targetLine(
+  name: string,
+  findings: readonly Finding[],
+  width: number,
+  chalk: ChalkInstance,
+): string | undefined {
+  const tested = findings.filter(({ skipped }) => skipped === undefined).length;
+  const passed = findings.filter(hasPassed);
+  if (passed.length === 0) return undefined;
+  const flaws = passed.flatMap((finding) => finding.flaws);
+  const reproduced = flaws.filter(({ flawedTried }) => flawedTried > 0).length;
+  const runs = flaws.reduce((sum, { flawedTried, fixedTried }) => sum + flawedTried + fixedTried, 0);
+  const least = reproduced === 0 ? minSuccessRateText(flaws) : undefined;
+  const details = [
+    `${passed.length === tested ? '' : `${passed.length} of `}${plural(tested, 'pattern')}`,
+    ...(reproduced === 0 ? [] : [`${plural(reproduced, 'flaw')} reproduced`]),
+    plural(runs, 'run'),
+    ...(least === undefined ? [] : [`${least} of operations succeeded`]),
+  ];
+  return ` ${chalk.green(outcomeGlyphs.PASS)} ${name.padEnd(width)}  ${chalk.green('PASS')}  ${details.join(' · ')}`;
+}
 
 function findingLine(finding: Finding, width: number, chalk: ChalkInstance): string {
   const status = displayStatus(finding);

@@ -4,22 +4,18 @@
  */
 import { copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import {
-  type Finding,
-  type FlawFinding,
-  type RunResult,
-  type SuiteResult,
-  shardText,
-} from '../../harness/core/model/finding.ts';
+import { type Finding, type RunResult, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import { createRunId, readSuite } from '../../harness/histories/store.ts';
+import { createRunId, mapRuns, readSuite } from '../../harness/histories/store.ts';
 import { mergeShards } from '../../harness/suite/results/merge.ts';
 import { readProgress } from '../../harness/suite/results/progress.ts';
+import { targetsOf } from '../../reports/reporter.ts';
 import type { Context } from '../context.ts';
 import { openProject } from '../lookup.ts';
 import { resolveSettings } from '../options/options.ts';
 import { createReporters, writeReportFiles } from '../output/reporting.ts';
-import { exitCodeOfSuite } from '../running/outcome.ts';
+import { exitCodeOfSuite, isAcceptable } from '../running/outcome.ts';
+import { withOmitted } from '../running/regenerate.ts';
 import { openStore } from '../running/results.ts';
 
 interface Flags {
@@ -59,16 +55,27 @@ export async function merge(context: Context, folders: readonly string[], flags:
     if (existsSync(path)) copyFileSync(path, join(store.folder, name));
     return name;
   };
-  store.saveResult(withFiles({ ...merged, id: store.id }, copyToStore, store.folder));
-  const suite = readSuite(store.folder);
+  const parts = [...newest.values()].flatMap(({ suite }) => suite.findings);
+  const findings = merged.findings.map((finding) => withAcceptance(finding, parts));
+  store.saveResult(withFiles({ ...merged, findings, id: store.id }, copyToStore, store.folder));
+  const { suite } = await withOmitted(context, readSuite(store.folder), store.folder, flags.config);
   const paths = await writeReportFiles(suite, store.folder, settings, context.variables);
   for (const reporter of createReporters(settings, context)) {
-    const { version, world, baseSeed, seeds, findings } = suite;
-    reporter.start({ version, world, baseSeed, seeds, patterns: findings.map(({ pattern }) => pattern.id) });
-    for (const finding of findings) reporter.finding(finding);
+    const { version, world, baseSeed, seeds } = suite;
+    const patterns = suite.findings.map(({ pattern }) => pattern.id);
+    const targets = patterns.length > 1 ? { targets: targetsOf(suite.findings) } : {};
+    reporter.start({ version, world, baseSeed, seeds, patterns, ...targets });
+    for (const finding of suite.findings) reporter.finding(finding);
     reporter.end(suite, paths);
   }
   return exitCodeOfSuite(suite, settings);
+}
+
+/** A failure is a known one if it was in every shard that saw it. */
+function withAcceptance({ accepted: _, ...finding }: Finding, parts: readonly Finding[]): Finding {
+  const own = parts.filter(({ pattern }) => pattern.id === finding.pattern.id);
+  const accepted = own.every(isAcceptable) ? own.find((part) => part.accepted !== undefined)?.accepted : undefined;
+  return accepted === undefined || isAcceptable(finding) ? finding : { ...finding, accepted };
 }
 
 const isDone = (folder: string): boolean => existsSync(join(folder, 'result.json'));
@@ -110,22 +117,15 @@ function unfinishedOf(runs: readonly string[]): ReadonlyMap<number, string> {
  */
 function withFiles(suite: SuiteResult, pathOf: (file: string) => string, folder?: string): SuiteResult {
   const run = (result: RunResult): RunResult => {
-    const file = result.file === undefined ? undefined : pathOf(result.file);
+    const form = (['file', 'compressedFile', 'omittedFile'] as const).find((field) => result[field] !== undefined);
+    const file = form && pathOf(result[form] as string);
     const logs = Object.entries(result.logs ?? {}).map(([node, log]) => [node, pathOf(log)]);
     return {
       ...result,
-      ...(file === undefined ? {} : { file }),
+      ...(form && { [form]: file }),
       ...(logs.length === 0 ? {} : { logs: Object.fromEntries(logs) }),
       ...(result.toldBy === undefined || folder === undefined ? {} : { toldBy: join(folder, file ?? '') }),
     };
   };
-  const flaw = ({ flawed, fixed, shrunk, resolved, ...rest }: FlawFinding): FlawFinding => ({
-    ...rest,
-    ...(flawed === undefined ? {} : { flawed: run(flawed) }),
-    ...(fixed === undefined ? {} : { fixed: run(fixed) }),
-    ...(shrunk === undefined ? {} : { shrunk: { ...shrunk, run: run(shrunk.run) } }),
-    ...(resolved === undefined ? {} : { resolved: { ...resolved, run: run(resolved.run) } }),
-  });
-  const findings = suite.findings.map((finding): Finding => ({ ...finding, flaws: finding.flaws.map(flaw) }));
-  return { ...suite, findings };
+  return { ...suite, findings: suite.findings.map((finding) => mapRuns(finding, run)) };
 }

@@ -1,12 +1,16 @@
 /** `pitchpole report`: regenerates the reports of a stored run and prints the path. */
 import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { HarnessError } from '../../harness/core/util/errors.ts';
+import { addToManifest } from '../../harness/histories/retention.ts';
 import { latestRun, readSuite } from '../../harness/histories/store.ts';
+import { appName } from '../../reports/html/assets.ts';
+import { pageName } from '../../reports/model.ts';
 import type { Context } from '../context.ts';
 import { openProject } from '../lookup.ts';
 import { resolveSettings } from '../options/options.ts';
 import { writeReportFiles } from '../output/reporting.ts';
+import { withOmitted } from '../running/regenerate.ts';
 
 interface Flags {
   readonly out?: string;
@@ -18,8 +22,11 @@ export async function report(context: Context, run: string | undefined, { out, c
   const { settings } = resolveSettings({ out }, context.variables, { ...project.config });
   const root = resolve(context.folder, settings.out);
   const folder = run === undefined ? newest(root, settings.out) : folderOf(run, root, context.folder);
-  const suite = readSuite(folder);
-  const paths = await writeReportFiles(suite, folder, { reporter: ['junit', 'html'], json: false });
+  const { suite, incomplete } = await withOmitted(context, readSuite(folder), folder, config);
+  // The original page shows histories that a new one would lack.
+  const keptPages = incomplete.map(pageName).filter((name) => existsSync(join(folder, name)));
+  const paths = await writeReportFiles(suite, folder, { reporter: ['junit', 'html'], json: false, keptPages });
+  addToManifest(folder, [...paths.map((path) => basename(path)), appName]);
   context.stdout.write(`${paths.at(-1)}\n`);
   return 0;
 }

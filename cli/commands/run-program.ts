@@ -24,7 +24,7 @@ import { suggestion } from '../options/values.ts';
 import { followLogs } from '../output/follow-logs.ts';
 import { createReporters, writeReportFiles } from '../output/reporting.ts';
 import { exitCodeOfSuite } from '../running/outcome.ts';
-import { openStore } from '../running/results.ts';
+import { applyRetention, openStore } from '../running/results.ts';
 import { runChosen } from '../running/run-suite.ts';
 import { exitCodeOfRun, suiteOfOne } from '../running/suite-of-one.ts';
 
@@ -40,7 +40,7 @@ export async function runProgram(
   const { seed = randomInt(2 ** 32), seeds = 1 } = settings;
   let worst = 0;
   for (let index = 0; index < seeds; index++) {
-    const code = await runSeed(context, settings, project, { ...program, seed: seedOf(seed, index) });
+    const code = await runSeed(context, settings, project, { ...program, seed: seedOf(seed, index), baseSeed: seed });
     // As in Maelstrom, stop at the first failure, so that its results are the latest.
     if (code !== 0 && code !== 2) return code;
     worst = Math.max(worst, code);
@@ -89,7 +89,7 @@ async function runSeed(
   context: Context,
   settings: Settings,
   { registry, configFile }: Project,
-  { bin, workload, nodeNames, seed }: Program & { readonly seed: number },
+  { bin, workload, nodeNames, seed, baseSeed }: Program & { readonly seed: number; readonly baseSeed: number },
 ): Promise<number> {
   const command = commandOf(bin, context.folder);
   const { target, pattern, control } = ownProgram(bin, workload, nodeNames);
@@ -155,7 +155,11 @@ async function runSeed(
       reporter.end(suite, paths);
     }
     if (interrupted) return exitCodes.interrupted;
-    return exitCodeOfRun(run, 'fixed', flaw);
+    const code = exitCodeOfRun(run, 'fixed', flaw);
+    // All seeds of one command count as one run.
+    const group = { name: `program ${baseSeed}`, part: String(seed) };
+    applyRetention(store, settings, { passed: code === 0, reports: paths, group });
+    return code;
   } finally {
     follower?.stop();
     history.close();

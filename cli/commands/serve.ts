@@ -1,17 +1,20 @@
 /** `pitchpole serve`: serves past and current runs to a browser until Ctrl-C, and prints the address. */
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import { resolve } from 'node:path';
+import { relative, resolve } from 'node:path';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { readSuite } from '../../harness/histories/store.ts';
+import { findResultsFolders } from '../../reports/server/folders.ts';
 import { createRunServer } from '../../reports/server/server.ts';
 import type { Context } from '../context.ts';
 import { openProject } from '../lookup.ts';
 import { resolveSettings } from '../options/options.ts';
 import * as read from '../options/values.ts';
+import { withoutOtherShards } from '../output/reporting.ts';
 
 interface Flags {
   readonly out?: string;
+  readonly results?: string;
   readonly config?: string;
   readonly host?: string;
   readonly port?: string;
@@ -20,14 +23,20 @@ interface Flags {
 const loopback = '127.0.0.1';
 const defaultPort = '4747';
 
-export async function serve(context: Context, { out, config, host = loopback, port }: Flags): Promise<number> {
+export async function serve(context: Context, flags: Flags): Promise<number> {
+  const { out, results, config, host = loopback, port } = flags;
   const number = read.wholeNumber(0, 65_535)(port ?? defaultPort, '--port');
   const project = await openProject(context.folder, config, []);
-  const { settings } = resolveSettings({ out }, context.variables, { ...project.config });
+  const { settings } = resolveSettings({ out, results }, context.variables, { ...project.config });
+  const named = settings.results === undefined ? [] : [resolve(context.folder, settings.results)];
+  // Whoever names the folders to serve does not expect others.
+  const searched = (): string[] => ((out ?? results) === undefined ? findResultsFolders(context.folder) : []);
   const isPublic = ![loopback, 'localhost', '::1'].includes(host);
   const server = createRunServer({
     root: resolve(context.folder, settings.out),
-    readSuite: (folder) => readSuite(folder, 'findings'),
+    others: () =>
+      [...new Set([...named, ...searched()])].map((folder) => ({ folder, name: relative(context.folder, folder) })),
+    readSuite: (folder) => withoutOtherShards(readSuite(folder, 'findings')),
     // Remote users may reach this machine under any host name.
     host: isPublic ? '*' : host,
   });

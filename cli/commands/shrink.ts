@@ -28,6 +28,7 @@ import { writeReportFiles } from '../output/reporting.ts';
 import { overwrite } from '../output/screen.ts';
 import { type ShrinkSummary, shrinkText } from '../running/shrink-text.ts';
 import { suiteOfOne } from '../running/suite-of-one.ts';
+import { storedHistory } from '../stored-history.ts';
 
 interface Flags {
   readonly flaw?: string;
@@ -54,7 +55,7 @@ export async function shrink(context: Context, what: string, flags: Flags): Prom
   const project = await openProject(context.folder, flags.config);
   const { out } = resolveSettings({ out: flags.out }, context.variables, { ...project.config }).settings;
   const limitMs = read.duration(flags.limit ?? '10s', '--limit') / 1e6;
-  const path = resolve(context.folder, what);
+  const path = resolve(context.folder, await storedHistory(context, what, flags.config));
   const { config, run } = await (existsSync(path) ? fromFile(project, path) : fromPattern(project, what, flags));
   const { target, pattern, flaw, variant } = config;
   const anomaly = anomalyOf(run, flaw);

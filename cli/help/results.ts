@@ -28,6 +28,10 @@ export const resultCommands: Commands = {
     options: [
       config,
       ...runsFolder,
+      ...setting('results', {
+        about: 'Also list the run in this folder',
+        fallbackText: 'all results folders below the working folder, unless --out is given',
+      }),
       option('--port <port>', 'Listen on this port. Use 0 for any free port (default: 4747)'),
       option('--host <address>', 'Bind to this address. Use 0.0.0.0 to allow remote access (default: 127.0.0.1)'),
     ],

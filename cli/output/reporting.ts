@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import type { FindingStatus, SuiteResult } from '../../harness/core/model/finding.ts';
 import { readMutations } from '../../harness/histories/mutations.ts';
 import { latestRun, readSuite } from '../../harness/histories/store.ts';
+import { doneByOthers } from '../../harness/suite/shard.ts';
 import { annotations, markdownSummary } from '../../reports/github.ts';
 import { findingReplay, findingSentence, pageName, resultKey, statusOf } from '../../reports/model.ts';
 import type { Reporter } from '../../reports/reporter.ts';
@@ -11,7 +12,22 @@ import { createTerminalReporter } from '../../reports/terminal.ts';
 import type { Context, Variables } from '../context.ts';
 import type { ReporterName, Settings } from '../options/options.ts';
 
-type Choice = Pick<Settings, 'reporter' | 'json'>;
+interface Choice extends Pick<Settings, 'reporter' | 'json'> {
+  readonly verbose?: boolean;
+  /** The names of existing pages that must not be replaced. */
+  readonly keptPages?: readonly string[];
+}
+
+/** A shard's result lists every pattern, because `merge` needs them. Its reports show only the patterns that it had a part in. */
+export const withoutOtherShards = (suite: SuiteResult): SuiteResult =>
+  suite.shard === undefined
+    ? suite
+    : { ...suite, findings: suite.findings.filter(({ skipped }) => skipped !== doneByOthers) };
+
+const forShard = (reporter: Reporter): Reporter => ({
+  ...reporter,
+  end: (suite, paths) => reporter.end(withoutOtherShards(suite), paths),
+});
 
 /** The terminal reporter is the default. With `--json`, stdout contains only JSON. */
 export function createReporters(choice: Choice, { stdout, stderr, variables }: Context): Reporter[] {
@@ -20,25 +36,25 @@ export function createReporters(choice: Choice, { stdout, stderr, variables }: C
   const wantsText = names.has('line') || names.has('list');
   // With both, the text goes to stderr so that the JSON can be piped.
   const screen = json ? stderr : stdout;
+  const terminal = { screen, progressScreen: stderr, brief: names.has('line'), verbose: choice.verbose ?? false };
   return [
     ...(json ? [createJsonReporter(stdout.write)] : []),
     ...(names.has('github') || isOnGithub(choice, variables)
       ? [createGithubReporter(stderr.write, variables.GITHUB_WORKSPACE)]
       : []),
-    ...(wantsText || !json
-      ? [createTerminalReporter({ screen, progressScreen: stderr, brief: names.has('line') })]
-      : []),
+    ...(wantsText || !json ? [forShard(createTerminalReporter(terminal))] : []),
   ];
 }
 
 /** @returns the paths of the written files, with the HTML index last */
 export async function writeReportFiles(
-  suite: SuiteResult,
+  result: SuiteResult,
   folder: string,
   choice: Choice,
   variables: Variables = {},
 ): Promise<string[]> {
   const names = namesOf(choice);
+  const suite = withoutOtherShards(result);
   const paths: string[] = [];
   if (names.has('github') || isOnGithub(choice, variables)) {
     paths.push(join(folder, 'summary.md'));
@@ -56,7 +72,7 @@ export async function writeReportFiles(
     const { writePages } = await import('../../reports/html/write.ts');
     const root = dirname(folder);
     const targets = [...new Set(suite.findings.map(({ target }) => target))];
-    paths.push(...writePages(suite, folder, previousTo(suite, root), readMutations(root, targets)));
+    paths.push(...writePages(suite, folder, previousTo(suite, root), readMutations(root, targets), choice.keptPages));
   }
   return paths;
 }

@@ -1,9 +1,10 @@
-/** Chooses the results folder of a run, and finds the previous run's result. */
+/** Chooses the results folder of a run, deletes old runs, and finds the previous run's result. */
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import type { SuiteResult } from '../../harness/core/model/finding.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
+import { prune, type RunGroup, writeManifest } from '../../harness/histories/retention.ts';
 import { createStore, latestRun, type RunStore, readSuite, type StoreOptions } from '../../harness/histories/store.ts';
 import type { Settings } from '../options/options.ts';
 
@@ -17,6 +18,25 @@ export function openStore(
 ): RunStore {
   const explicit = results === undefined ? undefined : emptied(resolve(folder, results));
   return createStore(resolve(folder, out), id, { ...options, ...defined({ folder: explicit }) });
+}
+
+interface FinishedRun {
+  readonly passed: boolean;
+  /** The paths of the report files. */
+  readonly reports: readonly string[];
+  readonly group?: RunGroup | undefined;
+}
+
+/** Applies `--keep` after a run. A folder that was named with `--results` is the user's, and so is the folder around it. */
+export function applyRetention(
+  store: RunStore,
+  { results, keep }: Pick<Settings, 'results' | 'keep'>,
+  { passed, reports, group }: FinishedRun,
+): void {
+  if (results !== undefined) return;
+  const files = [...store.files(), ...reports.map((path) => basename(path))];
+  store.write(() => writeManifest(store.folder, { passed, group }, files));
+  if (keep !== 'all') prune(dirname(store.folder), keep);
 }
 
 /** The most recent result, without its histories. */

@@ -1,16 +1,19 @@
 /** Runs a suite for the command line: opens the results folder, notifies the reporters and writes the reports. */
 import { createHash, randomInt } from 'node:crypto';
 import { rmSync } from 'node:fs';
-import { type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
+import { type Shard, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { configFlags, shellWord } from '../../harness/core/util/shell.ts';
+import { createCompactStore } from '../../harness/histories/compact.ts';
+import type { RunGroup } from '../../harness/histories/retention.ts';
 import { createRunId } from '../../harness/histories/store.ts';
 import type { WorldFactory } from '../../harness/run/run.ts';
 import type { Overrides } from '../../harness/run/run-config.ts';
 import { sabotaged } from '../../harness/run/sabotage.ts';
 import { runSuite } from '../../harness/suite/suite.ts';
-import type { Reporter } from '../../reports/reporter.ts';
+import { appName } from '../../reports/html/assets.ts';
+import { type Reporter, type SuiteStart, targetsOf } from '../../reports/reporter.ts';
 import { createLiveFile } from '../../reports/server/live.ts';
 import type { Context } from '../context.ts';
 import { allPatterns, type Project, type SelectedPattern } from '../lookup.ts';
@@ -20,8 +23,8 @@ import { createReporters, writeReportFiles } from '../output/reporting.ts';
 import { imageFlags } from './against.ts';
 import type { Clusters } from './clusters.ts';
 import { describeMachine } from './machine.ts';
-import { acceptance, isAcceptable } from './outcome.ts';
-import { openStore } from './results.ts';
+import { acceptance, exitCodeOfSuite, isAcceptable } from './outcome.ts';
+import { applyRetention, openStore } from './results.ts';
 import type { Stopped } from './resume.ts';
 
 /**
@@ -29,6 +32,9 @@ import type { Stopped } from './resume.ts';
  * many more as it needs.
  */
 const quickSeeds = 8;
+
+/** A simulator suite with more patterns than this stores less, unless `--histories all` is given. */
+const largeSuite = 20;
 
 export interface SuiteRequest {
   readonly settings: Settings;
@@ -72,13 +78,15 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
     stop.abort();
   };
   const store = openStore(context.folder, settings, id, { full, resumes: stopped !== undefined });
+  const isLarge = world === 'sim' && chosen.length > largeSuite && settings.histories === 'auto';
+  const compact = isLarge ? createCompactStore(store, version) : undefined;
   const live = createLiveFile(store.folder, store.write);
   const reporters = [...createReporters(settings, context), live.reporter];
   const notify = (what: (reporter: Reporter) => void): void => reporters.forEach(what);
   const patterns = chosen.map(({ pattern }) => pattern.id);
   const resume = ['npx pitchpole run --resume', shellWord(store.folder), ...configFlags(project.configFile)].join(' ');
   const start = { version, world, baseSeed, seeds, patterns, ...(world === 'sim' ? { resume } : {}) };
-  notify((reporter) => reporter.start({ ...start, ...defined({ shard }) }));
+  notify((reporter) => reporter.start({ ...start, ...defined({ shard, targets: summarized(request) }) }));
 
   const overrides = overridesOf(settings);
   const interrupt = (): void => stop.abort();
@@ -91,7 +99,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
       baseSeed,
       seeds,
       variants: variant,
-      store,
+      store: compact?.store ?? store,
       version,
       overrides,
       guided,
@@ -108,6 +116,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
       environment: { ...describeMachine(version, commandOf(request, overrides)), ...clusters?.environment },
       progress: (progress) => notify((reporter) => reporter.progress(progress)),
       finding(finding) {
+        compact?.write(finding);
         const accepted = known.accept(finding);
         notify((reporter) => reporter.finding(accepted));
         if (settings.bail && !isAcceptable(accepted)) stop.abort();
@@ -115,7 +124,8 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
     });
     const flags = changesOf(request, overrides);
     const replayInfo = { ...(flags.length === 0 ? {} : { flags }), ...defined({ config: project.configFile }) };
-    const findings = suite.findings.map((finding) => ({ ...known.accept(finding), ...replayInfo }));
+    const stored = compact === undefined ? suite.findings : suite.findings.map(compact.withFiles);
+    const findings = stored.map((finding) => ({ ...known.accept(finding), ...replayInfo }));
     // Stopping for `--bail` is not an interruption.
     const result = { ...suite, findings, interrupted: context.signal.aborted || isFull };
     store.release();
@@ -124,6 +134,15 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
     notify((reporter) => reporter.end(result, paths));
     for (const remark of known.remarks(findings)) context.stderr.write(`${remark}\n`);
     if (isFull) throw diskFullError(store.folder);
+    // A resumed run may be in a folder that was named with `--results`.
+    if (stopped === undefined) {
+      const passed = exitCodeOfSuite(result, settings) === 0;
+      applyRetention(store, settings, {
+        passed,
+        reports: [...paths, appName],
+        group: groupOf(settings, baseSeed, shard),
+      });
+    }
     return { result, paths };
   } catch (error) {
     // Nothing was run, so `--resume` must not find this folder.
@@ -135,6 +154,24 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
     store.release();
     context.signal.removeEventListener('abort', interrupt);
   }
+}
+
+/** Up to this many tests of the user's own targets are listed one by one. */
+const fewTests = 12;
+
+/** The target of each pattern, if the terminal should print a line per target instead of one per pattern. */
+function summarized({ chosen, filters, project, settings }: SuiteRequest): SuiteStart['targets'] {
+  const own = (project.config.targets ?? []).map(({ name }) => name);
+  const areNamed = chosen.every(({ pattern }) => filters.includes(pattern.id));
+  const areFewOwn = chosen.length <= fewTests && chosen.every(({ target }) => own.includes(target.name));
+  if (chosen.length === 1 || areNamed || areFewOwn || settings.sabotage) return undefined;
+  return targetsOf(chosen.map(({ target, pattern }) => ({ target: target.name, pattern })));
+}
+
+/** The shards of a suite count as one run for `--keep`, and so do the two suites of `--against`. */
+function groupOf({ against, image = '' }: Settings, baseSeed: number, shard: Shard | undefined): RunGroup | undefined {
+  if (shard === undefined && against === undefined) return undefined;
+  return { name: `${baseSeed} ${shard?.of} ${against}`, part: `${shard?.index} ${image}` };
 }
 
 /** The command line, for the report. */

@@ -17,14 +17,22 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { z } from 'zod';
-import type { Finding, RunResult, SuiteResult } from '../core/model/finding.ts';
+import type { Finding, FlawFinding, RunResult, SuiteResult } from '../core/model/finding.ts';
 import type { FailurePattern, Flaw } from '../core/model/target.ts';
 import type { NodeId } from '../core/model/types.ts';
 import { HarnessError, isDiskFull } from '../core/util/errors.ts';
-import { createHistoryFile, type HistoryFile, readHistory, writeHistory } from './history-file.ts';
+import {
+  createHistoryFile,
+  type HistoryFile,
+  parseHistory,
+  type ReadHistory,
+  readHistory as readUncompressed,
+  writeHistory,
+} from './history-file.ts';
 
-export { parseHistory, readHistory } from './history-file.ts';
+export { parseHistory };
 
 export interface RunStore {
   /** The requested ID, with a numeric suffix if another run already has it. */
@@ -34,6 +42,9 @@ export interface RunStore {
   /** Opens a history for appending during the run. `name` is relative to the folder. */
   openHistory(name: string): HistoryFile;
   saveHistory(name: string, lines: Iterable<string>): void;
+  saveFile(name: string, content: string | Uint8Array): void;
+  /** The names of the files that were written through this store, including the logs of its histories. */
+  files(): string[];
   /** Writes `result.json`. Histories are separate files. */
   saveResult(result: SuiteResult): void;
   /** Runs a write. If the disk is full, releases the space reserved for the report and skips all later writes. */
@@ -71,16 +82,28 @@ export function createStore(root: string, wanted: string, options: StoreOptions 
       full();
     }
   };
+  const written = new Set([resultName]);
+  const pathOf = (name: string): string => {
+    written.add(name);
+    return join(folder, name);
+  };
   return {
     id,
     folder,
     write,
     release,
     openHistory(name) {
-      const { sink, close } = createHistoryFile(join(folder, name));
+      const { sink, close } = createHistoryFile(pathOf(name));
       return { sink: (line) => write(() => sink(line)), close };
     },
-    saveHistory: (name, lines) => write(() => writeHistory(join(folder, name), lines)),
+    saveHistory: (name, lines) => write(() => writeHistory(pathOf(name), lines)),
+    saveFile: (name, content) => write(() => writeFileSync(pathOf(name), content)),
+    files() {
+      const prefixes = [...written].map((name) => `${logsName(name)}.`);
+      const isLog = (name: string): boolean =>
+        name.endsWith('.log') && prefixes.some((prefix) => name.startsWith(prefix));
+      return readdirSync(folder).filter((name) => written.has(name) || isLog(name));
+    },
     saveResult(result) {
       const file = join(folder, resultName);
       // The rename is atomic, so a reader never sees a partial file.
@@ -180,7 +203,24 @@ export function latestRun(root: string, before?: string): string | undefined {
 }
 
 /**
- * Reads a saved suite, including its histories unless `wanted` is `findings`.
+ * Reads one of pitchpole's histories. It is compressed if its name ends in `.gz`.
+ *
+ * @throws HarnessError (`bad-input`) if the file cannot be read or is not a history.
+ */
+export function readHistory(file: string): ReadHistory {
+  if (!file.endsWith('.gz')) return readUncompressed(file);
+  let text: string;
+  try {
+    text = gunzipSync(readFileSync(file)).toString();
+  } catch (cause) {
+    const message = `\`${file}\` cannot be read: ${(cause as Error).message}.`;
+    throw new HarnessError({ code: 'bad-input', message, hint: 'Pass the path of a history.', cause });
+  }
+  return parseHistory(text, file);
+}
+
+/**
+ * Reads a saved suite, including its histories unless `wanted` is `findings`. Omitted histories are not regenerated.
  *
  * @throws HarnessError (`bad-input`) if the folder has no valid result.
  */
@@ -226,27 +266,28 @@ const resultName = 'result.json';
 
 const withoutHistories = (key: string, value: unknown): unknown => (key === 'history' ? undefined : value);
 
-function revive(finding: Finding, folder: string): Finding {
-  return {
-    ...finding,
-    pattern: revivePattern(finding.pattern),
-    flaws: finding.flaws.map((found) => ({
-      ...found,
-      flaw: reviveFlaw(found.flaw),
-      ...(found.flawed === undefined ? {} : { flawed: withHistory(found.flawed, folder) }),
-      ...(found.shrunk === undefined
-        ? {}
-        : { shrunk: { ...found.shrunk, run: withHistory(found.shrunk.run, folder) } }),
-      ...(found.fixed === undefined ? {} : { fixed: withHistory(found.fixed, folder) }),
-      ...(found.resolved === undefined
-        ? {}
-        : { resolved: { ...found.resolved, run: withHistory(found.resolved.run, folder) } }),
-    })),
-  };
+/** Replaces each run of a finding that can have a stored history. */
+export function mapRuns(finding: Finding, map: (run: RunResult, flaw: FlawFinding) => RunResult): Finding {
+  const flaws = finding.flaws.map((flaw): FlawFinding => {
+    const { flawed, shrunk, fixed, resolved } = flaw;
+    return {
+      ...flaw,
+      ...(fixed && { fixed: map(fixed, flaw) }),
+      ...(shrunk && { shrunk: { ...shrunk, run: map(shrunk.run, flaw) } }),
+      ...(flawed && { flawed: map(flawed, flaw) }),
+      ...(resolved && { resolved: { ...resolved, run: map(resolved.run, flaw) } }),
+    };
+  });
+  return { ...finding, flaws };
 }
 
-const withHistory = (run: RunResult, folder: string): RunResult =>
-  run.file === undefined ? run : { ...run, history: readHistory(join(folder, run.file)).history };
+function revive(finding: Finding, folder: string): Finding {
+  const flaws = finding.flaws.map((found) => ({ ...found, flaw: reviveFlaw(found.flaw) }));
+  return mapRuns({ ...finding, pattern: revivePattern(finding.pattern), flaws }, (run) => {
+    const file = run.file ?? run.compressedFile;
+    return file === undefined ? run : { ...run, history: readHistory(join(folder, file)).history };
+  });
+}
 
 /** Drops the claims, whose functions were not stored. Their results are already in the finding. */
 const revivePattern = ({ claims: _, ...pattern }: FailurePattern): FailurePattern => ({
@@ -266,6 +307,8 @@ const run = z.looseObject({
   valid: z.enum(['valid', 'unknown', 'invalid']),
   verdicts: z.array(z.looseObject({ checker: z.string(), summary: z.string() })),
   file: z.string().optional(),
+  compressedFile: z.string().optional(),
+  omittedFile: z.string().optional(),
 });
 const flaw = z.looseObject({ name: z.string(), about: z.string() });
 const suiteSchema = z.looseObject({

@@ -14,6 +14,9 @@ export interface Assets {
   readonly style: string;
 }
 
+/** The file with the script that the abridged pages of a run share. */
+export const appName = 'pitchpole-report.js';
+
 let loaded: Assets | undefined;
 
 export function assets(): Assets {

@@ -2,7 +2,7 @@
  * Renders self-contained HTML pages: markup that is readable without JavaScript, the app, and its data.
  *
  * Text from the system under test is never concatenated into markup. The renderer escapes it, the data is base64, and the
- * content security policy allows only the inlined script and style.
+ * content security policy allows only the page's own script and style.
  */
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
@@ -12,9 +12,11 @@ import { render } from 'preact-render-to-string';
 import type { EvaluatedClaim } from '../../harness/core/model/claims.ts';
 import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import type { MutationResult } from '../../harness/core/model/mutants.ts';
-import { findingPage } from '../model.ts';
+import { defined } from '../../harness/core/util/defined.ts';
+import { type FlawPage, findingPage } from '../model.ts';
+import { abridged } from '../run-page.ts';
 import { statusGlyph, statusLabel } from '../status.ts';
-import { assets } from './assets.ts';
+import { appName, assets } from './assets.ts';
 import { pack } from './columnar.ts';
 import { Chain } from './view/chain.ts';
 import { ClaimsPage } from './view/claims-page.ts';
@@ -24,9 +26,14 @@ import { MutantsPage } from './view/mutants-page.ts';
 import { Page } from './view/page.ts';
 import { firstState, noActions } from './view/state.ts';
 
-/** The report of one finding, as one HTML file. */
-export function renderFinding(finding: Finding, suite: SuiteResult): string {
-  const page = findingPage(finding, suite);
+/**
+ * The report of one finding, as one HTML file.
+ *
+ * @param isAbridged leaves out most operations, and loads the script from `appName`. Without that file, the page is still readable.
+ */
+export function renderFinding(finding: Finding, suite: SuiteResult, isAbridged = false): string {
+  const whole = findingPage(finding, suite);
+  const page = isAbridged ? { ...whole, flaws: whole.flaws.map(abridgedFlaw) } : whole;
   const body = html`<main class="static"><${Head} page=${page} /><${Chain} finding=${finding} />
     <div id="page"><${Page} page=${page} state=${firstState(page)} actions=${noActions} slots=${{}} /></div>
     <${Foot} page=${page} /></main>` as VNode;
@@ -35,8 +42,18 @@ export function renderFinding(finding: Finding, suite: SuiteResult): string {
     kind: 'finding',
     body: render(body),
     data: gzipSync(pack(page)).toString('base64'),
+    sharesScript: isAbridged,
   });
 }
+
+const abridgedFlaw = ({ flawed, fixed, shrunk, ...flaw }: FlawPage): FlawPage => ({
+  ...flaw,
+  ...defined({
+    flawed: flawed && abridged(flawed),
+    fixed: fixed && abridged(fixed),
+    shrunk: shrunk && abridged(shrunk),
+  }),
+});
 
 /** The mutation report of a target. @param index the index page of the suite, if it is part of one */
 export function renderMutants(result: MutationResult, index?: string): string {
@@ -84,6 +101,8 @@ export interface Parts {
   readonly kind: 'finding' | 'index' | 'runs';
   readonly body: string;
   readonly data: string;
+  /** Loads the script from `appName` instead of inlining it. */
+  readonly sharesScript?: boolean;
 }
 
 /** Builds the HTML file. Only the run list may make requests, and only to its own server. */
@@ -91,10 +110,12 @@ export function document(parts: Parts): string {
   const { script: app, runs, style } = assets();
   const isServed = parts.kind === 'runs';
   const script = isServed ? runs : app;
+  // Browsers do not check the hash of a script in a local file. Text in the body cannot contain the body's own hash.
+  const nonce = parts.sharesScript ? createHash('sha256').update(parts.body).digest('hex') : undefined;
   const policy = [
     "default-src 'none'",
     ...(isServed ? ["connect-src 'self'"] : []),
-    `script-src ${hashOf(script)}`,
+    `script-src ${nonce === undefined ? hashOf(script) : `'nonce-${nonce}'`}`,
     `style-src ${hashOf(style)}`,
     "base-uri 'none'",
     `form-action ${isServed ? "'self'" : "'none'"}`,
@@ -115,7 +136,7 @@ ${title}
 <body>
 ${parts.body}
 <template id="data">${parts.data}</template>
-<script>${script}</script>
+${nonce === undefined ? `<script>${script}</script>` : `<script nonce="${nonce}" src="./${appName}"></script>`}
 </body>
 </html>
 `;

@@ -1,6 +1,6 @@
-/** Summarizes the runs in a folder. A summary is cached until the run's result changes. */
+/** Summarizes the runs in the runs folder and in other results folders. A summary is cached until the run's result changes. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { SuiteResult } from '../../harness/core/model/finding.ts';
 import { errorMessage } from '../../harness/core/util/errors.ts';
 import { displayStatus, findingSentence, pageName, resultKey, totalsOf } from '../model.ts';
@@ -16,33 +16,53 @@ export interface Archive {
   overview(): Overview;
   /** By id. */
   run(id: string): StoredRun | undefined;
+  /** The folder of a run that is outside the runs folder. */
+  otherFolder(id: string): string | undefined;
 }
 
+/** Results folders outside the runs folder, with the names under which they are shown. */
+export type OtherFolders = () => readonly { readonly name: string; readonly folder: string }[];
+
 /** @param read throws if a folder has no readable result */
-export function createArchive(root: string, read: ReadSuite): Archive {
+export function createArchive(root: string, read: ReadSuite, others: OtherFolders = () => []): Archive {
   const known = new Map<string, { readonly changed: string; readonly run: StoredRun }>();
 
-  const runOf = (id: string): StoredRun | undefined => {
-    const saved = statSync(join(root, id, 'result.json'), { throwIfNoEntry: false })?.mtimeMs;
+  const runIn = (folder: string, idOf: (suite?: SuiteResult) => string): StoredRun | undefined => {
+    const saved = statSync(join(folder, 'result.json'), { throwIfNoEntry: false })?.mtimeMs;
     if (saved === undefined) return undefined;
     // The report is written after the result.
-    const changed = `${saved} ${existsSync(join(root, id, 'index.html'))}`;
-    const before = known.get(id);
+    const changed = `${saved} ${existsSync(join(folder, 'index.html'))}`;
+    const before = known.get(folder);
     if (before?.changed === changed) return before.run;
-    const run = summarized(id, join(root, id), read);
-    known.set(id, { changed, run });
+    const run = summarized(idOf, folder, read);
+    known.set(folder, { changed, run });
     return run;
   };
+  const runOf = (id: string): StoredRun | undefined => runIn(join(root, id), () => id);
+  const outside = () => others().filter(({ folder }) => dirname(folder) !== root);
+  /** Their ids begin with that of the suite, so that they sort by time. Other programs write a `result.json` too. */
+  const finishedIn = (folders: ReturnType<OtherFolders>) =>
+    folders.flatMap(({ name, folder }) => {
+      const run = runIn(folder, (suite) => `${suite?.id}@${name}`);
+      return run?.summary === undefined ? [] : [{ run: { ...run, folder: name }, folder }];
+    });
+  const other = (id: string) => (id.includes('@') ? finishedIn(outside()).find(({ run }) => run.id === id) : undefined);
 
   return {
-    run: (id) => (idsBelow(root).includes(id) ? runOf(id) : undefined),
+    run: (id) => (idsBelow(root).includes(id) ? runOf(id) : other(id)?.run),
+    otherFolder: (id) => other(id)?.folder,
     overview() {
       const ids = idsBelow(root);
-      const runs = ids.slice(0, maxRuns).flatMap((id) => runOf(id) ?? []);
+      const folders = outside();
+      const runs = [
+        ...ids.slice(0, maxRuns).flatMap((id) => runOf(id) ?? []),
+        ...finishedIn(folders).map(({ run }) => run),
+      ].sort((a, b) => (a.id < b.id ? 1 : -1));
+      const all = [...ids.map((name) => ({ name, folder: join(root, name) })), ...folders];
       return {
         root,
-        live: ids.flatMap((id) => {
-          const live = readLive(join(root, id));
+        live: all.flatMap(({ name: id, folder }) => {
+          const live = readLive(folder);
           return live === undefined ? [] : [{ id, ...live }];
         }),
         runs: runs.map(withoutResults),
@@ -63,16 +83,16 @@ function idsBelow(root: string): string[] {
     .reverse();
 }
 
-function summarized(id: string, folder: string, read: ReadSuite): StoredRun {
+function summarized(idOf: (suite?: SuiteResult) => string, folder: string, read: ReadSuite): StoredRun {
   let suite: SuiteResult;
   try {
     suite = read(folder);
   } catch (error) {
-    return { id, unreadable: errorMessage(error) };
+    return { id: idOf(), unreadable: errorMessage(error) };
   }
   const { statuses, ...sums } = totalsOf(suite);
   return {
-    id,
+    id: idOf(suite),
     summary: {
       ...sums,
       world: suite.world,

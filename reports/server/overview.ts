@@ -41,6 +41,8 @@ export interface RunSummary {
 
 export interface StoredRun<Summary = RunSummary> {
   readonly id: string;
+  /** Set if the run is outside the runs folder. */
+  readonly folder?: string;
   readonly summary?: Summary;
   /** Why the result could not be read. */
   readonly unreadable?: string;

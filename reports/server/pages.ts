@@ -7,6 +7,7 @@ import {
   countOutcomes,
   type DisplayStatus,
   needsAttention,
+  outcomeClass,
   outcomeGlyphs,
   statusClass,
   statusGlyph,
@@ -74,7 +75,7 @@ function Runs({ runs }: Pick<Overview, 'runs'>): VNode {
   ];
   return html`<section><h2>Finished runs</h2>
     <form action="./compare">
-      <${Table} label="Finished runs" heads=${heads}>${runs.map(({ id, summary, unreadable }, position) => {
+      <${Table} label="Finished runs" heads=${heads}>${runs.map(({ id, folder, summary, unreadable }, position) => {
         if (summary === undefined)
           return html`<tr key=${id}><td></td><td></td><td>${id}</td><td colspan="7">${unreadable}</td></tr>`;
         const { statuses, seeds, runs: count, operations, faults, unknowns, milliseconds } = summary;
@@ -82,8 +83,8 @@ function Runs({ runs }: Pick<Overview, 'runs'>): VNode {
           html`<td><input type="radio" name=${name} value=${id} defaultChecked=${chosen} aria-label=${`${name}: ${id}`} /></td>` as VNode;
         const sums = [seeds, count, operations, faults, unknowns].map(formatCount);
         return html`<tr key=${id}>${choose('before', position === 1)}${choose('after', position === 0)}
-          <td>${summary.hasPage ? html`<a href=${reportOf(id, 'index.html')}>${dateOf(id)}</a>` : dateOf(id)}<div class="quiet">${summary.command}</div></td>
-          <td>${countOutcomes(statuses).map(([outcome, number]) => html`<div class=${`status ${outcome.toLowerCase()}`}>${outcomeGlyphs[outcome]} ${formatCount(number)} ${outcome}</div>`)}${summary.interrupted ? html`<div class="quiet">interrupted</div>` : null}</td>
+          <td>${summary.hasPage ? html`<a href=${reportOf(id, 'index.html')}>${dateOf(id)}</a>` : dateOf(id)}<div class="quiet">${summary.command}${folder === undefined ? '' : ` (in ${folder})`}</div></td>
+          <td>${countOutcomes(statuses).map(([outcome, number]) => html`<div class=${`status ${outcomeClass(outcome)}`}>${outcomeGlyphs[outcome]} ${formatCount(number)} ${outcome}</div>`)}${summary.interrupted ? html`<div class="quiet">interrupted</div>` : null}</td>
           ${[...sums, durationText(milliseconds * 1e6)].map((text) => html`<td class="number">${text}</td>`)}</tr>`;
       })}<//>
       ${runs.length < 2 ? null : html`<button>Compare selected runs</button>`}

@@ -1,19 +1,21 @@
 /**
- * A read-only HTTP server for past and current runs. It serves nothing outside the runs folder, even through a symbolic link,
+ * A read-only HTTP server for past and current runs. It serves nothing outside their folders, even through a symbolic link,
  * and rejects unknown host names.
  */
 import { createReadStream } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { extname, isAbsolute, join, relative } from 'node:path';
+import { basename, extname, isAbsolute, join, relative } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { type Archive, createArchive, type ReadSuite } from './archive.ts';
+import { appName } from '../html/assets.ts';
+import { type Archive, createArchive, type OtherFolders, type ReadSuite } from './archive.ts';
 import type { Compared } from './pages.ts';
 import { renderComparison, renderRuns } from './render.ts';
 
 export interface ServerOptions {
   /** The folder of runs. */
   readonly root: string;
+  readonly others?: OtherFolders;
   readonly readSuite: ReadSuite;
   /** A host name to accept in addition to loopback, or `*` for any. */
   readonly host?: string;
@@ -33,10 +35,17 @@ const notFound = errorReply(404, 'Not found.');
 const noIcon: Reply = { status: 204, type: 'image/x-icon', text: '' };
 
 /** Other files are served as plain text, because the system under test may control their content. */
-const types: Readonly<Record<string, string>> = { '.html': 'text/html', '.json': 'application/json' };
+const types: Readonly<Record<string, string>> = {
+  '.html': 'text/html',
+  '.json': 'application/json',
+  '.gz': 'application/gzip',
+};
 
-export function createRunServer({ root, readSuite, host }: ServerOptions): Server {
-  const archive = createArchive(root, readSuite);
+const typeOf = (path: string): string =>
+  basename(path) === appName ? 'text/javascript' : (types[extname(path)] ?? 'text/plain');
+
+export function createRunServer({ root, others, readSuite, host }: ServerOptions): Server {
+  const archive = createArchive(root, readSuite, others);
   return createServer((request, response) => {
     respond(request, response, { root, archive, host }).catch(() => {
       // The file is missing or was removed while being read, or the client disconnected.
@@ -70,9 +79,12 @@ async function respond(
   if (pathname === '/compare') return send(response, comparison(archive, searchParams), method);
   if (pathname === '/favicon.ico') return send(response, noIcon, method);
   if (!pathname.startsWith('/runs/')) return send(response, notFound, method);
-  const file = await fileBelow(root, pathname.slice('/runs/'.length));
+  const path = pathname.slice('/runs/'.length);
+  const [id = '', ...rest] = path.split('/');
+  const other = archive.otherFolder(decodeURIComponent(id));
+  const file = await (other === undefined ? fileBelow(root, path) : fileBelow(other, rest.join('/')));
   if (file === undefined) return send(response, notFound, method);
-  response.writeHead(200, headersOf(types[extname(file.path)] ?? 'text/plain', file.size));
+  response.writeHead(200, headersOf(typeOf(file.path), file.size));
   if (method === 'HEAD') response.end();
   else await pipeline(createReadStream(file.path, { end: Math.max(0, file.size - 1) }), response);
 }

@@ -1,0 +1,108 @@
+/**
+ * Stores less of a large simulator suite. A history is stored in one of three forms, and the run's result names it in the field
+ * for that form, so that `file` is always a complete, uncompressed history.
+ *
+ * Of a pattern that passed, the run that its page opens with is compressed, unless it is long. The others are omitted: a small
+ * file holds what is needed to regenerate them. Of any other pattern, nothing is omitted.
+ */
+import { readFileSync } from 'node:fs';
+import { gzipSync } from 'node:zlib';
+import { z } from 'zod';
+import type { Finding, FlawFinding, RunResult } from '../core/model/finding.ts';
+import type { HistoryHeader } from '../core/model/types.ts';
+import { HarnessError } from '../core/util/errors.ts';
+import { parseHistory } from './history-file.ts';
+import { mapRuns, type RunStore } from './store.ts';
+
+/** The field of a run that names each form, and what the form appends to the history's name. */
+export const suffixes = { file: '', compressedFile: '.gz', omittedFile: '.omitted' } as const;
+type Form = keyof typeof suffixes;
+
+/** Scripts read the histories of failures, so these stay uncompressed until they add up to this many characters. */
+const uncompressedBudget = 10_000_000;
+
+/** A history with more characters than this takes about 100 kB even when compressed. */
+const longHistory = 600_000;
+
+export interface CompactStore {
+  /** Holds saved histories in memory until `write` is called. */
+  readonly store: RunStore;
+  /** Writes the histories of a finished pattern. */
+  write(finding: Finding): void;
+  /** Returns the finding with the names of the files that were written for it. */
+  withFiles(finding: Finding): Finding;
+}
+
+export function createCompactStore(store: RunStore, version: string, budget = uncompressedBudget): CompactStore {
+  const pending = new Map<string, readonly string[]>();
+  const forms = new Map<string, Form>();
+  let left = budget;
+  const formOf = (run: RunResult, flaw: FlawFinding, finding: Finding, lines: readonly string[]): Form => {
+    const size = lines.reduce((sum, line) => sum + line.length + 1, 0);
+    if (finding.status === 'reproduced') {
+      // A shrunk run is mostly its header, so omitting it would save little.
+      const isKept = flaw.shrunk === undefined ? run === flaw.flawed && size < longHistory : run === flaw.shrunk.run;
+      return isKept || run.hash === undefined ? 'compressedFile' : 'omittedFile';
+    }
+    if (size > left) return 'compressedFile';
+    left -= size;
+    return 'file';
+  };
+  return {
+    store: { ...store, saveHistory: (name, lines) => void pending.set(name, [...lines]) },
+    write(finding) {
+      mapRuns(finding, (run, flaw) => {
+        const lines = run.file === undefined ? undefined : pending.get(run.file);
+        if (run.file === undefined || lines === undefined) return run;
+        const form = formOf(run, flaw, finding, lines);
+        store.saveFile(`${run.file}${suffixes[form]}`, contentOf(form, run, lines, version));
+        pending.delete(run.file);
+        forms.set(run.file, form);
+        return run;
+      });
+    },
+    withFiles: (finding) =>
+      mapRuns(finding, (run) => {
+        const { file = '', toldBy, ...rest } = run;
+        const form = forms.get(file);
+        if (form === undefined) return run;
+        const suffix = suffixes[form];
+        return { ...rest, [form]: `${file}${suffix}`, ...(toldBy === undefined ? {} : { toldBy: toldBy + suffix }) };
+      }),
+  };
+}
+
+function contentOf(form: Form, { hash }: RunResult, lines: readonly string[], version: string): string | Uint8Array {
+  if (form === 'omittedFile') return `${JSON.stringify({ omitted: notice, version, hash, header: lines[0] })}\n`;
+  const text = `${lines.join('\n')}\n`;
+  // The fastest level takes a third of the time of the default one, for files that are a quarter larger.
+  return form === 'file' ? text : gzipSync(text, { level: 1 });
+}
+
+const notice = 'This history was omitted. Pass this file to `pitchpole check`, `convert` or `replay` to regenerate it.';
+
+/** What is left of an omitted history. */
+export interface Omitted {
+  /** The version of pitchpole that can regenerate it. */
+  readonly version: string;
+  /** The simulator's fingerprint, which the regenerated run must have too. */
+  readonly hash: string;
+  readonly header: HistoryHeader;
+}
+
+const omittedSchema = z.object({ version: z.string(), hash: z.string(), header: z.string() });
+
+/** @throws HarnessError (`bad-input`) if the file is missing or damaged. */
+export function readOmitted(file: string): Omitted {
+  try {
+    const { version, hash, header } = omittedSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
+    return { version, hash, header: parseHistory(`${header}\n`, file).history.header };
+  } catch (cause) {
+    throw new HarnessError({
+      code: 'bad-input',
+      message: `\`${file}\` stands for an omitted history, but is missing or damaged.`,
+      hint: 'Replay the run with the command in its report.',
+      cause,
+    });
+  }
+}
