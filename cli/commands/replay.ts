@@ -42,6 +42,7 @@ import { writeReportFiles } from '../output/reporting.ts';
 import type { Registry } from '../registry.ts';
 import { imageFlags, onImage } from '../running/against.ts';
 import { exitCodeOfRun, suiteOfOne } from '../running/suite-of-one.ts';
+import { storedHistory } from '../stored-history.ts';
 
 interface Flags {
   readonly flaw?: string;
@@ -54,7 +55,7 @@ interface Flags {
 
 export async function replay(context: Context, what: string, flags: Flags): Promise<number> {
   const project = await openProject(context.folder, flags.config);
-  const path = resolve(context.folder, what);
+  const path = resolve(context.folder, await storedHistory(context, what, flags.config));
   const stored = existsSync(path) ? readHistory(path).history : undefined;
   const { settings, origins } = resolveSettings({ ...flags, seed: undefined, variant: undefined }, context.variables, {
     ...project.config,

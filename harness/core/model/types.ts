@@ -211,8 +211,27 @@ export interface Changes {
 /** The settings of an implementation. A flaw changes some of them and leaves the rest equal. */
 export type VariantSettings = JsonObject;
 
+/** An image that a run used. */
+export interface UsedImage {
+  /** As written in the config or on the command line, such as `shop:1.4`. */
+  readonly name: string;
+  /** The engine's ID, such as `sha256:3f9a…`. It identifies the content even after the tag has moved. */
+  readonly id: string;
+  /** The nodes and helpers that started from it. Empty if only an upgrade used it. */
+  readonly containers: readonly NodeId[];
+}
+
+/** What a real system was started from, apart from the project's files. Absent in older histories and results. */
+export interface Provenance {
+  readonly images?: readonly UsedImage[];
+  /** The environment variables that the Compose files or the config file read, except secrets. */
+  readonly variables?: Readonly<Record<string, string>>;
+  /** The names of the variables that hold secrets. Their values are never recorded. */
+  readonly secrets?: readonly string[];
+}
+
 /** Describes the run. It has no date or run id, because the same seed must produce the same bytes. */
-export interface HistoryHeader {
+export interface HistoryHeader extends Provenance {
   /** Version of the file format. */
   readonly pitchpole: 1;
   readonly target: string;
@@ -233,8 +252,16 @@ export interface HistoryHeader {
   /** The model for the linearizability checker, such as `cas-register`, if the workload has one. */
   readonly model?: string;
   readonly schedule: readonly ScheduledFault[];
-  /** The planned load: its duration, and its rate in operations per second. Absent in older histories. */
-  readonly load?: { readonly duration: Nanos; readonly rate: number };
+  /** The planned load. Absent in older histories. With `recoverWithin`, the load lasts longer and faults start later than planned. */
+  readonly load?: {
+    readonly duration: Nanos;
+    /** Operations per second. */
+    readonly rate: number;
+    /** See `Scenario.recoverWithin`. */
+    readonly recoverWithin?: Nanos;
+    /** See `Scenario.failover`. */
+    readonly failover?: true;
+  };
   /** The script, if the operations were scripted rather than generated. */
   readonly story?: Script;
   /** The user's overrides of the scenario, which a replay needs. The faults are in `schedule`. */
