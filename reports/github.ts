@@ -1,7 +1,7 @@
 /** GitHub Actions output: an annotation per failure and a Markdown job summary. Only failures are described in full. */
 import type { Finding, SuiteResult } from '../harness/core/model/finding.ts';
 import { seedText } from '../harness/core/util/random.ts';
-import { displayStatus, findingReplay, findingSentence, totalsOf } from './model.ts';
+import { displayStatus, findingExplanation, findingReplay, totalsOf } from './model.ts';
 import { type Outcome, outcomeOf, outcomesText, statusGlyph, statusLabel } from './status.ts';
 import { durationText, plural } from './text.ts';
 
@@ -24,16 +24,16 @@ export function annotations(suite: SuiteResult, workspace?: string): string {
     const level = levelOf(finding);
     if (level === undefined) return [];
     const title = `${finding.pattern.id} ${statusLabel(displayStatus(finding))}`;
-    return [`::${level} title=${inProperty(title)}::${inData(textOf(finding, workspace).join('\n'))}\n`];
+    return [`::${level} title=${inProperty(title)}::${inData(textOf(finding, suite, workspace).join('\n'))}\n`];
   });
   const missing = (suite.missing ?? []).map((sentence) => `::error title=Missing::${inData(sentence)}\n`);
   return [...missing, ...lines].join('');
 }
 
-function textOf(finding: Finding, workspace: string | undefined): string[] {
+function textOf(finding: Finding, suite: SuiteResult, workspace: string | undefined): string[] {
   const replay = findingReplay(finding);
   const portable = workspace ? replay?.replaceAll(`${workspace}/`, '') : replay;
-  return [findingSentence(finding), portable].filter((line) => line !== undefined);
+  return [findingExplanation(finding, suite), portable].filter((line) => line !== undefined);
 }
 
 /** Escapes the characters that delimit a workflow command. */
@@ -59,7 +59,7 @@ export function markdownSummary(suite: SuiteResult, workspace?: string): string 
     ...(suite.missing ?? []).map((sentence) => `**${escaped(sentence)}**`),
     ...(suite.interrupted ? ['Interrupted. These are the results so far.'] : []),
     ...bad.map((finding) => {
-      const [sentence = '', replay] = textOf(finding, workspace);
+      const [sentence = '', replay] = textOf(finding, suite, workspace);
       return [
         `### ${statusGlyph(displayStatus(finding))} ${escaped(finding.pattern.id)}: ${statusLabel(displayStatus(finding))}`,
         escaped(sentence),

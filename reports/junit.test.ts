@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { fixtureFinding, fixtureSuite } from './fixtures.ts';
 import { junitText } from './junit.ts';
-import { findingSentence } from './model.ts';
+import { findingExplanation } from './model.ts';
 import { statusLabel } from './status.ts';
 
 const plain = (text: string): string =>
@@ -34,7 +34,7 @@ describe('JUnit', () => {
     const xml = junitText(fixtureSuite([finding]));
     const [, message, content] = new RegExp(`<${name} message="([^"]+)"[^>]*>([^<]+)</${name}>`).exec(xml) ?? [];
     const [sentence, replay] = content?.split('\n') ?? [];
-    expect(plain(sentence ?? '')).toBe(`${statusLabel(status)}: ${findingSentence(finding)}`);
+    expect(plain(sentence ?? '')).toBe(`${statusLabel(status)}: ${findingExplanation(finding, { findings: [] })}`);
     expect(message).toBe(content?.replaceAll('\n', '&#10;').replaceAll('"', '&quot;'));
     if (status === 'regressed') expect(replay).toContain('npx pitchpole replay');
   });

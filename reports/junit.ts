@@ -6,13 +6,12 @@
  */
 import { stripVTControlCharacters } from 'node:util';
 import type { SuiteResult } from '../harness/core/model/finding.ts';
-import { displayStatus, findingReplay, findingSentence } from './model.ts';
+import { displayStatus, findingExplanation, findingReplay } from './model.ts';
 import { type Outcome, outcomeOf, statusLabel } from './status.ts';
 
 type Tag = 'failure' | 'error' | 'skipped';
 
-const tags: Readonly<Record<Outcome, Tag | undefined>> = {
-  PASS: undefined,
+const tags: Readonly<Partial<Record<Outcome, Tag>>> = {
   FAIL: 'failure',
   ERROR: 'error',
   INCONCLUSIVE: 'skipped',
@@ -23,7 +22,7 @@ export function junitText(suite: SuiteResult): string {
   const cases = suite.findings.map((finding) => {
     const status = displayStatus(finding);
     const until = finding.accepted && `Accepted until ${finding.accepted.until}.`;
-    const lines = [until, `${statusLabel(status)}: ${findingSentence(finding)}`, findingReplay(finding)];
+    const lines = [until, `${statusLabel(status)}: ${findingExplanation(finding, suite)}`, findingReplay(finding)];
     return {
       target: finding.target,
       name: finding.pattern.id,

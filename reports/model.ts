@@ -15,10 +15,12 @@ import {
 import type { StabilityMap } from '../harness/core/model/stability.ts';
 import type { DocumentCard } from '../harness/core/model/target.ts';
 import type { Nanos, WorldKind } from '../harness/core/model/types.ts';
-import { abstentionsOf, type CycleStep, measuresOf } from '../harness/core/model/verdict.ts';
+import { type Anomaly, abstentionsOf, type CycleStep, measuresOf } from '../harness/core/model/verdict.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { configFlags, shellWord } from '../harness/core/util/shell.ts';
+import { blameOf, earliestFirst } from './blame.ts';
+import { type Breakdown, breakdownOf } from './breakdown.ts';
 import { type Divergence, divergenceOf } from './divergence.ts';
 import { anomalyOf, type RunPage, runPage } from './run-page.ts';
 import { type DisplayStatus, displayStatuses } from './status.ts';
@@ -63,6 +65,8 @@ export interface FlawPage {
   readonly claims: readonly ClaimFinding[];
   readonly flawed?: RunPage;
   readonly fixed?: RunPage;
+  /** Each variant's outcomes by node and by action, over all of its operations. */
+  readonly breakdowns: Readonly<Partial<Record<VariantName, Breakdown>>>;
   /** The minimized failing run. It is shown first. */
   readonly shrunk?: RunPage;
   /** The size of the original run, and when the failure became inevitable. */
@@ -80,6 +84,8 @@ export interface FindingPage {
   readonly world: WorldKind;
   readonly status: DisplayStatus;
   readonly sentence: string;
+  /** Whether the failure happens without faults, or else which fault coincided with it. */
+  readonly blame?: string;
   readonly replay?: string;
   readonly facts: readonly (readonly [name: string, value: string])[];
   readonly card?: DocumentCard;
@@ -136,6 +142,9 @@ const shownVariant = ({ status, flawed, decisiveRun }: FlawFinding): VariantName
 
 const shownRun = (flaw: FlawFinding): RunResult | undefined => flaw[shownVariant(flaw)];
 
+const firstAnomaly = (run: RunResult | undefined, flaw: FlawFinding): Anomaly | undefined =>
+  run && anomalyOf(earliestFirst(run), flaw);
+
 /** The anomaly that decided the status, or else the reason for the status. */
 export function flawSentence(flaw: FlawFinding): string {
   if (ranFixedOnly(flaw) && flaw.status === 'reproduced') {
@@ -145,12 +154,26 @@ export function flawSentence(flaw: FlawFinding): string {
   const hasAnomaly = flaw.status === 'reproduced' || flaw.status === 'regressed';
   // The anomaly of the shrunk run is easier to follow.
   const simplest = flaw.status === 'reproduced' ? (flaw.shrunk?.run ?? shownRun(flaw)) : shownRun(flaw);
-  return sentence((hasAnomaly ? anomalyOf(simplest, flaw)?.because : undefined) ?? flaw.because);
+  return sentence((hasAnomaly ? firstAnomaly(simplest, flaw)?.because : undefined) ?? flaw.because);
 }
 
 /** The dependency cycle that made the fixed variant fail, if any. */
 export const regressedCycle = (flaw: FlawFinding): readonly CycleStep[] =>
-  (flaw.status === 'regressed' ? anomalyOf(shownRun(flaw), flaw)?.cycle : undefined) ?? [];
+  (flaw.status === 'regressed' ? firstAnomaly(shownRun(flaw), flaw)?.cycle : undefined) ?? [];
+
+/** For an unexpected failure: whether it happens without faults, or else which fault coincided with it. */
+export function findingBlame(finding: Finding, { findings }: Pick<SuiteResult, 'findings'>): string | undefined {
+  const flaw = decisiveFlaw(finding);
+  const run = flaw?.status === 'regressed' ? shownRun(flaw) : undefined;
+  const anomaly = flaw && firstAnomaly(run, flaw);
+  if (run === undefined || anomaly === undefined) return undefined;
+  const peers = findings.filter(({ target, world }) => target === finding.target && world === finding.world);
+  return blameOf(anomaly, run, peers);
+}
+
+/** What happened, followed by the part that faults had in it. */
+export const findingExplanation = (finding: Finding, suite: Pick<SuiteResult, 'findings'>): string =>
+  [findingSentence(finding), findingBlame(finding, suite)].filter((part) => part !== undefined).join(' ');
 
 /** One sentence for the whole finding. */
 export function findingSentence(finding: Finding): string {
@@ -216,7 +239,7 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
     world: finding.world,
     status: displayStatus(finding),
     sentence: findingSentence(finding),
-    ...defined({ replay }),
+    ...defined({ replay, blame: findingBlame(finding, suite) }),
     facts: [
       ['world', finding.world === 'sim' ? 'simulator (virtual time)' : finding.world],
       ...(sample === undefined ? [] : [['nodes', sample.header.nodes.join(' ')] as const]),
@@ -248,7 +271,7 @@ function flawPage(flaw: FlawFinding, finding: Finding, suite: SuiteResult): Flaw
     const result = flaw[variant];
     return result === undefined
       ? undefined
-      : runPage(result, variant, flaw, flawReplay(finding, flaw, variant) ?? '', like);
+      : runPage(earliestFirst(result), variant, flaw, flawReplay(finding, flaw, variant) ?? '', like);
   };
   const first = run(primary);
   const second = run(primary === 'fixed' ? 'flawed' : 'fixed', first?.summary);
@@ -282,6 +305,10 @@ function flawPage(flaw: FlawFinding, finding: Finding, suite: SuiteResult): Flaw
     ...defined({ resolution: resolutionOf(flaw, finding) }),
     claims: flaw.claims ?? [],
     ...defined({ flawed, fixed }),
+    breakdowns: defined({
+      flawed: flaw.flawed?.history && breakdownOf(flaw.flawed.history),
+      fixed: flaw.fixed?.history && breakdownOf(flaw.fixed.history),
+    }),
     ...shrunkOf(flaw, finding, suite.id),
     primary,
     ...defined({ divergence, stability: flaw.stability }),
@@ -305,7 +332,7 @@ function shrunkOf(flaw: FlawFinding, finding: Finding, run: string): Pick<FlawPa
     small.file === undefined
       ? (flawReplay(finding, flaw, 'flawed') ?? '')
       : storedReplay(small.toldBy ?? `.pitchpole/runs/${run}/${small.file}`, finding);
-  return { shrunk: runPage(small, 'shrunk', flaw, replay, undefined), shrinkage };
+  return { shrunk: runPage(earliestFirst(small), 'shrunk', flaw, replay, undefined), shrinkage };
 }
 
 function cellsOf(flaw: FlawFinding, finding: Finding, suite: SuiteResult): Cell[] {

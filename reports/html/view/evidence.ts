@@ -9,6 +9,7 @@ import { assembledNote } from '../../../harness/core/model/types.ts';
 import type { FlawPage } from '../../model.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
 import { durationText, plural, timestampText, validityGlyphs } from '../../text.ts';
+import { BreakdownTables } from './breakdown.ts';
 import { RecoveryTable } from './card.ts';
 import type { ViewProps } from './state.ts';
 import { Table } from './table.ts';
@@ -21,13 +22,14 @@ export function EvidenceSections(props: ViewProps & { flaw: FlawPage; several: b
   const runs = [flaw.flawed, flaw.fixed].filter((candidate) => candidate !== undefined);
   const of = several ? html`<span class="of"> ${flaw.name}</span>` : null;
   const rates = useMemo(() => run && html`<${RateSentence} run=${run} />`, [run]);
+  const breakdown = run && run.variant !== 'shrunk' && flaw.breakdowns[run.variant];
   return html`<div>
+    ${breakdown && html`<section><h2>Outcomes by node and by action${of}</h2>${rates}<${BreakdownTables} breakdown=${breakdown} /></section>`}
     <section><h2>${runs.length > 1 ? 'Run comparison' : 'Full run'}${of}</h2><${VariantTable} flaw=${flaw} width=${state.width} /></section>
     ${
       run?.history === undefined
         ? null
         : html`<section><h2>Latency, rate and recovery${of}</h2>
-      ${rates}
       ${slots.Plots === undefined ? null : html`<${slots.Plots} key=${`${flaw.name}-${run.variant}`} run=${run} width=${state.width} />`}
       <details><summary>Show as table</summary><${RateTable} run=${run} /></details>
       <${RecoveryTable} run=${run} /></section>`

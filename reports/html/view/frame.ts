@@ -14,7 +14,9 @@ export function Head({ page }: { page: FindingPage }): VNode {
     <h1><span class="word"><span aria-hidden="true">${statusGlyph(page.status)}</span> ${statusLabel(page.status)}</span>
       <span class="name">${page.title}</span> <span class="id">${page.id}</span></h1>
     <p class="sentence">${page.status === 'reproduced' ? html`<span class="quiet">Expected failure · </span>` : null}${page.sentence}</p>
-    ${page.status === 'held' ? null : html`<p class="meaning">${statusMeaning(page.status)}</p>`}
+    ${page.blame === undefined ? null : html`<p class="meaning">${page.blame}</p>`}
+    ${page.flaws.map((flaw) => html`<${NeverServed} flaw=${flaw} />`)}
+    ${page.status === 'held' || page.status === 'broken' ? null : html`<p class="meaning">${statusMeaning(page.status)}</p>`}
     ${
       page.replay === undefined
         ? null
@@ -27,6 +29,14 @@ export function Head({ page }: { page: FindingPage }): VNode {
       <dl class="facts">${page.facts.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
     </div>
   </header>` as VNode;
+}
+
+/** A buggy variant may well have such a node, so only a run that is meant to be healthy gets the warning. */
+function NeverServed({ flaw }: { flaw: FlawPage }): VNode | null {
+  const nodes = flaw.hasBuggyVariant ? [] : (flaw.breakdowns.fixed?.nodes ?? []);
+  const names = nodes.filter(({ neverSucceeded }) => neverSucceeded).map(({ name }) => name);
+  if (names.length === 0) return null;
+  return html`<p class="meaning"><strong>${names.join(', ')} never served a request during the load.</strong> See the outcomes by node below.</p>` as VNode;
 }
 
 /** Links to the node logs of the decisive run. The other run's logs are under "Raw data". */

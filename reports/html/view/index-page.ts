@@ -14,8 +14,8 @@ import type { MutationResult } from '../../../harness/core/model/mutants.ts';
 import { seedText } from '../../../harness/core/util/random.ts';
 import {
   displayStatus,
+  findingExplanation,
   findingReplay,
-  findingSentence,
   flawStatus,
   pageName,
   resultKey,
@@ -77,7 +77,7 @@ export function IndexPage({
     <p class="filter needs-js"><label>Filter <input type="search" id="filter" placeholder="name, fail …" /></label> <span id="filter-count" role="status"></span></p>
     ${mechanisms.map(
       (mechanism) => html`<section class="mechanism"><h2>${mechanism}</h2><ul class="tiles">
-      ${suite.findings.filter((finding) => mechanismOf(finding) === mechanism).map((finding) => tile(finding, previous))}</ul></section>`,
+      ${suite.findings.filter((finding) => mechanismOf(finding) === mechanism).map((finding) => tile(finding, suite, previous))}</ul></section>`,
     )}
     ${(suite.coverage ?? []).map(coverageSection)}
     ${
@@ -135,7 +135,7 @@ function coverageSection({ target, marks }: Coverage): VNode {
 
 const mechanismOf = (finding: Finding): string => finding.pattern.id.split('/')[0] ?? finding.target;
 
-function tile(finding: Finding, previous: PreviousStatuses | undefined): VNode {
+function tile(finding: Finding, suite: SuiteResult, previous: PreviousStatuses | undefined): VNode {
   const status = displayStatus(finding);
   const change = changeOf(finding, previous);
   const replay = needsAttention(status) ? findingReplay(finding) : undefined;
@@ -147,7 +147,7 @@ function tile(finding: Finding, previous: PreviousStatuses | undefined): VNode {
       ${change === undefined ? null : html`<span class="change">${change}</span>`}</p>
     <h3><a href=${`./${pageName(finding)}`}>${finding.pattern.title}</a></h3>
     <p class="id">${finding.pattern.id}${finding.world === 'sim' ? '' : ` · ${finding.world}`}</p>
-    <p>${findingSentence(finding)}</p>
+    <p>${findingExplanation(finding, suite)}</p>
     <ul class="plain flaws">${finding.flaws.map((flaw) => {
       const status = flawStatus(flaw, finding);
       return html`<li><span class=${`status ${statusClass(status)}`}><span aria-hidden="true">${statusGlyph(status)}</span><span class="sr"> ${statusLabel(status)}</span></span>

@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest';
+import { fail, historyOf, info, ok } from '../checkers/lib/history.fixture.ts';
+import type { FlawFinding, RunResult } from '../harness/core/model/finding.ts';
+import { breakdownOf } from './breakdown.ts';
+import { fixtureFinding, fixtureSuite } from './fixtures.ts';
+import { renderFinding } from './html/render.ts';
+
+const history = historyOf({
+  header: { nodes: ['n1', 'n2', 'n3', 'db'] },
+  operations: [
+    ok('write', 1, null, 0, 2),
+    ok('read', null, 1, 3, 9),
+    info('write', 2, 10, 20),
+    fail('write', 3, 21, 22, { node: 'n2' }, 'HTTP 500: order 17 failed'),
+    fail('write', 4, 23, 24, { node: 'n2' }, 'HTTP 503: order 18 failed'),
+    fail('write', 5, 25, 26, { node: 'n2' }, 'HTTP 503: order 19 failed'),
+    fail('cas', [7, 8], 27, 28, { node: 'n3' }, 'precondition'),
+    ok('read', null, 1, 30, 31, { node: 'n2', phase: 'final' }),
+  ],
+});
+
+it('counts outcomes, latencies and errors by node and by action', () => {
+  const { nodes, actions, idle } = breakdownOf(history);
+  expect(nodes).toMatchObject([
+    { name: 'n1', ok: 2, fail: 0, info: 1, neverSucceeded: false, latencies: [2e6, 6e6] },
+    { name: 'n2', ok: 0, fail: 3, info: 0, neverSucceeded: true, latencies: [] },
+    { name: 'n3', ok: 0, fail: 1, neverSucceeded: false },
+  ]);
+  expect(nodes[1]?.errors).toEqual([
+    { text: 'HTTP 503: order 18 failed (or similar)', count: 2 },
+    { text: 'HTTP 500: order 17 failed', count: 1 },
+  ]);
+  expect(actions.map(({ name, ok }) => `${name}: ${ok}`)).toEqual(['cas: 0', 'read: 1', 'write: 1', 'read (final): 1']);
+  expect(idle).toEqual(['db']);
+});
+
+it('points out a node that never served on the page of a passing test', () => {
+  const base = fixtureFinding({ operations: 20 });
+  const { flawed: _, ...found } = base.flaws[0] as FlawFinding;
+  const flaw = { ...found, flaw: { ...found.flaw, expect: [] }, fixed: { ...(found.fixed as RunResult), history } };
+  const finding = { ...base, flaws: [flaw] };
+  const page = renderFinding(finding, fixtureSuite([finding]));
+  expect(page).toContain('<strong>n2 never served a request during the load.</strong>');
+  expect(page).toContain('<tr class="wrong"><td>n2: ✕ never served</td>');
+});

@@ -1,0 +1,84 @@
+/** Counts a run's outcomes by node and by action, with the latency and the most common errors of each. */
+import { latencyOf, percentileOfSorted } from '../harness/core/measure/latency.ts';
+import { succeeded } from '../harness/core/measure/outcomes.ts';
+import { type History, type Nanos, type NodeId, type Operation, unknownNode } from '../harness/core/model/types.ts';
+import { visible } from './text.ts';
+
+export interface Tally {
+  readonly name: string;
+  readonly ok: number;
+  readonly fail: number;
+  readonly info: number;
+  /** No operation succeeded. A correct refusal, such as a failed compare-and-set, is a success. */
+  readonly neverSucceeded: boolean;
+  /** The median and p99 latency of the `ok` operations. Empty if there were none. */
+  readonly latencies: readonly Nanos[];
+  /** Most common first. */
+  readonly errors: readonly { readonly text: string; readonly count: number }[];
+}
+
+export interface Breakdown {
+  /** Counts only the load, so that a node that came up in time for the final reads does not look healthy. */
+  readonly nodes: readonly Tally[];
+  /** Final reads have their own rows. */
+  readonly actions: readonly Tally[];
+  /** The nodes that received none of the load, such as a database behind an API. */
+  readonly idle: readonly NodeId[];
+}
+
+const maxErrors = 3;
+const maxErrorLength = 100;
+
+export function breakdownOf({ operations, header }: History): Breakdown {
+  const load = operations.filter(({ phase }) => phase !== 'final');
+  const final = operations.filter(({ phase }) => phase === 'final');
+  const nodes = talliesOf(load, ({ node }) => node).filter(({ name }) => name !== unknownNode);
+  return {
+    nodes,
+    actions: [...talliesOf(load, ({ action }) => action), ...talliesOf(final, ({ action }) => `${action} (final)`)],
+    idle: nodes.length === 0 ? [] : header.nodes.filter((node) => !nodes.some(({ name }) => name === node)),
+  };
+}
+
+function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]> {
+  const groups = new Map<string, T[]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
+  }
+  return groups;
+}
+
+function talliesOf(operations: readonly Operation[], nameOf: (operation: Operation) => string): Tally[] {
+  const tallies = [...groupBy(operations, nameOf)].map(([name, group]) => {
+    const byType = groupBy(group, ({ completion }) => completion.type);
+    const latencies = Float64Array.from(byType.get('ok') ?? [], latencyOf).sort();
+    return {
+      name: visible(name),
+      ok: latencies.length,
+      fail: byType.get('fail')?.length ?? 0,
+      info: byType.get('info')?.length ?? 0,
+      neverSucceeded: !group.some(succeeded),
+      latencies: [0.5, 0.99].flatMap((share) => percentileOfSorted(latencies, share) ?? []),
+      errors: commonErrors(group),
+    };
+  });
+  return tallies.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+}
+
+/** Errors that differ only in numbers, such as IDs and ports, count as one. HTTP status codes stay apart. */
+function commonErrors(operations: readonly Operation[]): Tally['errors'] {
+  const errors = operations.flatMap(({ completion }) => (completion.type === 'ok' ? [] : completion.error));
+  const kindOf = (error: string): string =>
+    error.slice(0, 2 * maxErrorLength).replace(/(HTTP \d{3})|[\da-f-]{16,}|\d+/g, (_, status = '#') => status);
+  return [...groupBy(errors, kindOf).values()]
+    .sort((a, b) => b.length - a.length)
+    .slice(0, maxErrors)
+    .map((similar) => {
+      const [first = ''] = similar;
+      const text = visible(first.length > maxErrorLength ? `${first.slice(0, maxErrorLength - 1)}…` : first);
+      return { text: similar.every((error) => error === first) ? text : `${text} (or similar)`, count: similar.length };
+    });
+}
