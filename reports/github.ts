@@ -11,8 +11,7 @@ const levels: Readonly<Partial<Record<Outcome, 'error' | 'warning'>>> = {
   INCONCLUSIVE: 'warning',
 };
 
-const levelOf = (finding: Finding) =>
-  finding.accepted === undefined ? levels[outcomeOf(displayStatus(finding))] : undefined;
+const levelOf = (finding: Finding) => levels[outcomeOf(displayStatus(finding))];
 
 /**
  * Workflow commands, which the runner reads from the job's output.

@@ -15,6 +15,7 @@ const tags: Readonly<Partial<Record<Outcome, Tag>>> = {
   FAIL: 'failure',
   ERROR: 'error',
   INCONCLUSIVE: 'skipped',
+  KNOWN: 'skipped',
   SKIPPED: 'skipped',
 };
 
@@ -27,7 +28,7 @@ export function junitText(suite: SuiteResult): string {
       target: finding.target,
       name: finding.pattern.id,
       seconds: finding.milliseconds / 1000,
-      tag: finding.accepted === undefined ? tags[outcomeOf(status)] : 'skipped',
+      tag: tags[outcomeOf(status)],
       type: outcomeOf(status),
       text: lines.filter((line) => line !== undefined).join('\n'),
     };

@@ -97,7 +97,10 @@ export interface FindingPage {
   readonly index: string;
 }
 
-export function displayStatus(finding: Finding): DisplayStatus {
+export const displayStatus = (finding: Finding): DisplayStatus =>
+  finding.accepted === undefined ? worstFlawStatus(finding) : 'known';
+
+function worstFlawStatus(finding: Finding): DisplayStatus {
   if (finding.skipped !== undefined) return 'skipped';
   // A kind of sabotage that does not apply to the workload does not count.
   const applicable = finding.flaws.filter(({ status, flawed }) => status !== 'unknown' || flawed?.sabotaged !== 0);
@@ -132,7 +135,7 @@ export const statusOf = (finding: Finding): FindingStatus | 'skipped' =>
 
 /** The flaw that decides the finding: the worst one. */
 export function decisiveFlaw(finding: Finding): FlawFinding | undefined {
-  const status = displayStatus(finding);
+  const status = worstFlawStatus(finding);
   return finding.flaws.find((flaw) => flawStatus(flaw, finding) === status) ?? finding.flaws[0];
 }
 
@@ -322,16 +325,17 @@ function resolutionOf({ resolved }: FlawFinding, { pattern }: Finding): FlawPage
   const recovery = (time: Nanos | undefined): string =>
     time === undefined ? 'did not recover in this run' : `recovered after ${durationText(time)}`;
   const outcome = `${resolution.about} at ${timestampText(at)}, when the signal fired. The system ${recovery(took)}; without the resolution it ${recovery(without)}`;
-  return { quote: resolution.quote, outcome, ...defined({ file: run.file }) };
+  return { quote: resolution.quote, outcome, ...defined({ file: run.file ?? run.compressedFile }) };
 }
 
 function shrunkOf(flaw: FlawFinding, finding: Finding, run: string): Pick<FlawPage, 'shrunk' | 'shrinkage'> {
   if (flaw.shrunk === undefined || (shownVariant(flaw) === 'fixed' && flaw.flawed !== undefined)) return {};
   const { run: small, ...shrinkage } = flaw.shrunk;
+  const file = small.file ?? small.compressedFile;
   const replay =
-    small.file === undefined
+    file === undefined
       ? (flawReplay(finding, flaw, 'flawed') ?? '')
-      : storedReplay(small.toldBy ?? `.pitchpole/runs/${run}/${small.file}`, finding);
+      : storedReplay(small.toldBy ?? `.pitchpole/runs/${run}/${file}`, finding);
   return { shrunk: runPage(earliestFirst(small), 'shrunk', flaw, replay, undefined), shrinkage };
 }
 

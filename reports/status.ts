@@ -1,15 +1,23 @@
-/** How a finding's status is shown: one of five outcomes, with a short reason. */
+/** How a finding's status is shown: an outcome, with a short reason. */
 import type { FindingStatus } from '../harness/core/model/finding.ts';
 
 /** From worst to best. */
-export const outcomes = ['ERROR', 'FAIL', 'INCONCLUSIVE', 'PASS', 'SKIPPED'] as const;
+export const outcomes = ['ERROR', 'FAIL', 'INCONCLUSIVE', 'KNOWN', 'PASS', 'SKIPPED'] as const;
 export type Outcome = (typeof outcomes)[number];
 
 /**
  * A finding's status, refined by what was run. A test without a buggy variant has `held` or is `broken`, sabotage is `noticed`
- * or `not-noticed`, and a `false-alarm` is a signal that fired in a passing run.
+ * or `not-noticed`, and a `false-alarm` is a signal that fired in a passing run. A `known` failure is listed in `knownFailures`.
  */
-export type DisplayStatus = FindingStatus | 'skipped' | 'held' | 'broken' | 'noticed' | 'not-noticed' | 'false-alarm';
+export type DisplayStatus =
+  | FindingStatus
+  | 'skipped'
+  | 'held'
+  | 'broken'
+  | 'noticed'
+  | 'not-noticed'
+  | 'false-alarm'
+  | 'known';
 
 const statuses: Readonly<Record<DisplayStatus, readonly [outcome: Outcome, reason: string, meaning: string]>> = {
   crashed: ['ERROR', 'aborted', 'A run aborted with an unexpected error.'],
@@ -27,6 +35,7 @@ const statuses: Readonly<Record<DisplayStatus, readonly [outcome: Outcome, reaso
     'A system with this bug would pass the test. A checker is missing, or the workload never exercises this path.',
   ],
   unknown: ['INCONCLUSIVE', 'lacks evidence', 'There is not enough evidence to pass or fail.'],
+  known: ['KNOWN', 'accepted failure', 'The test failed, and `knownFailures` in the config file accepts that for now.'],
   reproduced: ['PASS', 'reproduced', 'The buggy variant failed as expected, so this test detects the flaw.'],
   noticed: ['PASS', 'sabotage caught', 'The checkers detected the wrong client results.'],
   held: ['PASS', 'no violation', 'No violation was found.'],
@@ -48,18 +57,21 @@ export const outcomeGlyphs: Readonly<Record<Outcome, string>> = {
   ERROR: '!',
   FAIL: '✕',
   INCONCLUSIVE: '?',
+  KNOWN: '~',
   PASS: '✓',
   SKIPPED: '–',
 };
 
 export const statusGlyph = (status: DisplayStatus): string => outcomeGlyphs[outcomeOf(status)];
 
-/** The CSS class of an outcome: `pass`, `fail` … */
-export const outcomeClass = (outcome: Outcome): string => outcome.toLowerCase();
+/** The CSS class of an outcome: `pass`, `fail` … A known failure has the warning colour. */
+export const outcomeClass = (outcome: Outcome): string =>
+  outcome === 'KNOWN' ? 'inconclusive' : outcome.toLowerCase();
 
 export const statusClass = (status: DisplayStatus): string => outcomeClass(outcomeOf(status));
 
-export const needsAttention = (status: DisplayStatus): boolean => !['PASS', 'SKIPPED'].includes(outcomeOf(status));
+export const needsAttention = (status: DisplayStatus): boolean =>
+  !['KNOWN', 'PASS', 'SKIPPED'].includes(outcomeOf(status));
 
 /** Adds up counts of statuses by outcome, worst first. Outcomes that do not occur are left out. */
 export function countOutcomes(counts: Iterable<readonly [DisplayStatus, number]>): (readonly [Outcome, number])[] {
