@@ -4,15 +4,35 @@
  * The primary is found by asking the nodes at injection time. If none claims to be the primary within the timeout, the
  * fault is skipped.
  */
-import type { Cluster, DefinedNemesis, FaultContext, Heal } from '../harness/core/faults/cluster.ts';
+import type { Cluster, DefinedNemesis, FaultContext, Heal, Topology } from '../harness/core/faults/cluster.ts';
+import { replicasOf, withServices } from '../harness/core/faults/topology.ts';
 import { defineNemesis } from '../harness/core/model/define.ts';
 import type { JsonObject, Nanos, NodeId } from '../harness/core/model/types.ts';
-import { choiceOption, durationOption, numberOption, stringOption } from './options.ts';
+import { choiceOption, durationOption, numberOption, refuse, stringOption } from './options.ts';
 
 /** The names of the options that `selectNodes` reads. */
 export const selectionOptions = ['target', 'count', 'spare', 'role', 'patienceMs'] as const;
 
 const targets = ['random', 'primary', 'others', 'minority', 'majority', 'all'] as const;
+
+/** @throws HarnessError if the option is set, but not to one of the keywords, a node or a service */
+export function validateNode(
+  options: JsonObject,
+  option: string,
+  { roles, helpers = [] }: Topology,
+  keywords: readonly string[] = [],
+): void {
+  const value = options[option];
+  const choices = [...keywords, ...withServices(Object.keys(roles))];
+  if (value === undefined || choices.some((choice) => choice === value)) return;
+  const isHelper = withServices(helpers).some((name) => name === value);
+  const helper = isHelper ? 'It is a helper: list it in `nodes`, or break a link to it with `between`. ' : '';
+  refuse(option, value, `${helper}Give one of ${choices.join(', ')}.`);
+}
+
+/** The `validate` of a nemesis that uses `selectNodes`. */
+export const validateTarget = (options: JsonObject, topology: Topology): void =>
+  validateNode(options, 'target', topology, targets);
 
 /**
  * Selects nodes according to the options below. If no node qualifies, skips the fault and returns `undefined`. `others`
@@ -26,6 +46,7 @@ const targets = ['random', 'primary', 'others', 'minority', 'majority', 'all'] a
  */
 export async function selectNodes(context: FaultContext, options: JsonObject): Promise<readonly NodeId[] | undefined> {
   const { random } = context;
+  validateTarget(options, context.cluster);
   const named = context.cluster.nodes.find((node) => node === options.target);
   if (named !== undefined) return [named];
   const replicas = replicasOf(options.target, context.cluster.nodes);
@@ -105,10 +126,12 @@ export async function limitToMinority(
 /** The current members, excluding spares and nodes that have left. Majorities are based on these. */
 export const membersOf = ({ administration, nodes }: Cluster): readonly NodeId[] => administration?.members() ?? nodes;
 
-/** All nodes, filtered by the `role` option. */
+/** All nodes, filtered by the `role` option, which may also name a service with replicas. */
 export function candidates(cluster: Cluster, options: JsonObject): readonly NodeId[] {
   const role = stringOption(options, 'role', undefined);
-  return role === undefined ? cluster.nodes : cluster.nodes.filter((node) => cluster.roles[node] === role);
+  if (role === undefined) return cluster.nodes;
+  const withRole = cluster.nodes.filter((node) => cluster.roles[node] === role);
+  return withRole.length > 0 ? withRole : replicasOf(role, cluster.nodes);
 }
 
 /** Waits for a primary (see `primaryOf`). Skips the fault if there is none within `patienceMs`. */
@@ -162,6 +185,7 @@ export function processNemesis(fault: {
     about: fault.about,
     needs: [fault.kind],
     options: selectionOptions,
+    validate: validateTarget,
     async inject(context, options) {
       const nodes = await selectNodes(context, options);
       if (nodes === undefined) return undefined;
@@ -183,7 +207,3 @@ export async function sleepUnlessOver({ cluster, over }: FaultContext, duration:
   const end = cluster.now() + duration;
   while (!over() && cluster.now() < end) await cluster.sleep(Math.min(step, end - cluster.now()));
 }
-
-/** The replicas of a Compose service, which are named `api-1`, `api-2` and so on. */
-export const replicasOf = (service: unknown, nodes: readonly NodeId[]): NodeId[] =>
-  typeof service === 'string' ? nodes.filter((node) => /^(.*)-\d+$/.exec(node)?.[1] === service) : [];

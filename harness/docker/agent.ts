@@ -27,8 +27,8 @@ if (run === '' || !label.endsWith(`=${run}`)) throw new Error('the agent was sta
 const call = socketCaller('/var/run/docker.sock');
 const faults = createFaults({ run, call, journal: openJournal('/journal/leases.jsonl') });
 
-// Requests that change packet filters run one at a time, as do requests on processes and disks. Heartbeats are not
-// queued.
+// Requests that change packet filters run one at a time, as do requests on processes and disks. Heartbeats and packet
+// counts are not queued.
 const packets = createLane();
 const machines = createLane();
 let lastMessageAt = performance.now();
@@ -45,7 +45,8 @@ else {
       const work = (): Promise<void> => handle(id, request);
       const urgent = request.do !== 'inject';
       const lane = faults.laneOf(request);
-      if (lane === 'both') void packets.add(() => machines.add(work, urgent), urgent);
+      if (lane === 'none') void work();
+      else if (lane === 'both') void packets.add(() => machines.add(work, urgent), urgent);
       else void (lane === 'packets' ? packets : machines).add(work, urgent);
     })
     .on('close', () => void abandon('the controller closed the connection'));
@@ -79,6 +80,11 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
     case 'adopt':
       await faults.adopt(request.nodes);
       return {};
+    case 'watch':
+      await faults.watch(request.helpers);
+      return {};
+    case 'links':
+      return { links: await faults.links() };
     case 'inject':
       return { evidence: await faults.inject(request.lease, request.fault) };
     case 'heal':
@@ -90,7 +96,7 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
     case 'corrupt':
       return { evidence: await faults.corrupt(request.node, request.folder, request.corruption) };
     case 'reset':
-      return { evidence: await faults.reset(request.nodes) };
+      return { evidence: await faults.reset(request.nodes, request.peers) };
     case 'connections':
       return { connections: await faults.connections(request.node, request.port) };
     case 'listeners':

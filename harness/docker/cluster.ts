@@ -12,6 +12,7 @@ import type { Cluster } from '../core/faults/cluster.ts';
 import { methodsOf } from '../core/faults/cluster-methods.ts';
 import { type FaultTable, injectFrom } from '../core/faults/faults.ts';
 import { createAdministration } from '../core/faults/membership.ts';
+import { countingTraffic } from '../core/faults/traffic.ts';
 import type { Reply, System } from '../core/model/target.ts';
 import type { Evidence, Json, JsonObject, Nanos, NodeId } from '../core/model/types.ts';
 import { errorMessage } from '../core/util/errors.ts';
@@ -42,6 +43,12 @@ async function sendControl({ control }: System, port: number | undefined, comman
     (error: unknown): Reply => ({ kind: 'lost', reason: errorMessage(error) }),
   );
   return Promise.race([reply, timeout]);
+}
+
+/** Starts counting the packets between containers, so call it just before the load begins. */
+export async function watchLinks({ agent, helpers }: Pick<ClusterParts, 'agent' | 'helpers'>): Promise<void> {
+  const places = helpers.map(({ id, container, address }) => [id, { container: container.id, address }] as const);
+  await agent.ask({ do: 'watch', helpers: Object.fromEntries(places) });
 }
 
 export function createCluster(parts: ClusterParts): Cluster {
@@ -83,7 +90,7 @@ export function createCluster(parts: ClusterParts): Cluster {
   const { faults, restart, tearWrite } = processFaults(parts, injector, inspect, active, limits);
   const table: FaultTable = {
     ...faults,
-    ...networkFaults(injector, agent, active),
+    ...networkFaults(parts, injector, active),
     ...machineFaults(parts, injector, limits),
     ...connectionFaults(parts, injector),
     async control({ node: id, command: payload, undo }) {
@@ -98,12 +105,18 @@ export function createCluster(parts: ClusterParts): Cluster {
       });
     },
   };
-  const inject = onNodesWithData(injectFrom(table, cannot), injector);
+  const links: Cluster['links'] = async () => (await agent.ask({ do: 'links' }).finally(acted)).links;
+  const inject = countingTraffic({ nodes: ids, links, inject: onNodesWithData(injectFrom(table, cannot), injector) });
 
   return {
     world: 'docker',
     nodes: ids,
     roles,
+    ...(target.system === undefined
+      ? {}
+      : { images: Object.fromEntries(ids.map((id) => [id, nodeOf(id).setting.image])) }),
+    helpers: parts.helpers.map(({ id }) => id),
+    links,
     can,
     cannot,
     now,

@@ -12,7 +12,7 @@ import type { World, WorldOptions } from '../core/model/world.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import { createRandom } from '../core/util/random.ts';
 import type { AgentLink } from './agent-link.ts';
-import { createCluster } from './cluster.ts';
+import { createCluster, watchLinks } from './cluster.ts';
 import {
   connectEngine,
   type Engine,
@@ -105,6 +105,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     const mainPort = (id: NodeId): number | undefined => byId.get(id)?.setting.ports[0];
     const proof = await untilAssembled({ ...options, nodes, mainPort });
     await untilLinked({ ...options, nodes }, http);
+    await watchLinks(started);
     clock.begin();
     for (const { id: node } of nodes) recorder.event({ at: 0, node, kind: 'started' });
     if (proof !== undefined && nodes[0] !== undefined) {
@@ -124,6 +125,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
       abilities: started.abilities,
       isBehind: prepared.isBehind,
       nodes: byId,
+      helpers: started.helpers,
       resources: prepared.resources,
       portOf: mainPort,
       folderOf: (id) => byId.get(id)?.setting.dataFolder ?? '',

@@ -9,7 +9,7 @@ import type { Evidence, Nanos, NodeId } from '../core/model/types.ts';
 import { assert } from '../core/util/errors.ts';
 import { diskFaultKinds } from '../sim/disk/disk-faults.ts';
 import { combineEvidence, type Injector } from '../sim/injector.ts';
-import { type NetworkNode, networkFaults } from '../sim/network/network-faults.ts';
+import { type NetworkNode, networkFaults, trafficOf } from '../sim/network/network-faults.ts';
 import { type Machine, stateOf } from './machine.ts';
 import type { Router } from './router.ts';
 import { serviceNames } from './services.ts';
@@ -138,6 +138,7 @@ export function createCluster({ roles, machines, router, now, sleep, leader, onC
     ...methodsOf(inject),
     services: { names: serviceNames, inject: injectFrom(serviceFaults, unsupportedCapabilities) },
     hub: leader,
+    links: async () => trafficOf(router.network, nodes),
     // No fault in this world makes a process exit on its own, so there is never one to restart.
     restart: async () => undefined,
     trap: unsupported,

@@ -17,7 +17,7 @@ import { diskFaults, diskMeans } from './disk/disk-faults.ts';
 import { eventCode } from './fingerprint.ts';
 import { type ClusterParts, createInjector, type Injector } from './injector.ts';
 import { connectionFaults } from './network/idle-connections.ts';
-import { networkFaults } from './network/network-faults.ts';
+import { networkFaults, trafficOf } from './network/network-faults.ts';
 import { processFaults } from './process-faults.ts';
 import { copyJson } from './seal.ts';
 
@@ -79,6 +79,10 @@ export function createCluster(parts: ClusterParts): Cluster {
     },
     inject,
     ...methodsOf(inject),
+    async links() {
+      acted();
+      return trafficOf(network, nodes);
+    },
     restart,
     trap,
     tearWrite: (node) => tearWrite(cluster, node),

@@ -3,12 +3,15 @@ import type { ActiveFault, FaultContext } from '../../harness/core/faults/cluste
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { NodeId } from '../../harness/core/model/types.ts';
 import { durationOption } from '../options.ts';
-import { awaitOnHeal, candidates, selectionOptions, selectNodes } from '../select-nodes.ts';
+import { awaitOnHeal, candidates, selectionOptions, selectNodes, validateTarget } from '../select-nodes.ts';
+import { linkOptions, selectLink, validateLink } from './between.ts';
 import { mute } from './grudge.ts';
 
 /**
  * Queues everything that the selected nodes send to other nodes until the fault ends.
  *
+ * - `between`: Aims the fault at one link, such as `['api', 'db']`. Each name is a node, a service, a role or a helper. `'next'` takes each link that carries traffic in turn. Default: no single link.
+ * - `direction`: With `between`: `requests` (packets from the first name to the second), `replies` or `both`. Default: `both`.
  * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
  * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
  * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
@@ -19,9 +22,19 @@ export const clog = defineNemesis({
   name: 'clog',
   about: 'queues the packets that nodes send, then delivers them in a burst',
   needs: ['hold'],
-  options: selectionOptions,
+  options: [...linkOptions, ...selectionOptions],
+  validate(options, topology) {
+    validateLink(options, topology);
+    validateTarget(options, topology);
+  },
   async inject(context, options) {
     const { cluster } = context;
+    if (options.between !== undefined) {
+      const link = await selectLink(context, 'clog', options);
+      link?.record('packets queued');
+      await link?.inflict({ kind: 'hold', grudge: link.grudge });
+      return undefined;
+    }
     if (skipSingleNode(context)) return undefined;
     const nodes = await selectNodes(context, options);
     if (nodes === undefined) return undefined;

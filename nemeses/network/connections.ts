@@ -11,13 +11,14 @@
  */
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import { numberOption } from '../options.ts';
-import { selectionOptions, selectNodes } from '../select-nodes.ts';
+import { selectionOptions, selectNodes, validateTarget } from '../select-nodes.ts';
 
 export const connectionExhaustion = defineNemesis({
   name: 'connection-exhaustion',
   about: 'exhausts the connection limit of nodes with idle connections',
   needs: ['connections'],
   options: [...selectionOptions, 'connections'],
+  validate: validateTarget,
   async inject(context, options) {
     const count = numberOption(options, 'connections', 300, 1);
     const nodes = await selectNodes(context, options);

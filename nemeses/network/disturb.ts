@@ -1,15 +1,18 @@
-/** Faults in the packets that the selected nodes send to other nodes. Client traffic is not affected. */
+/** Faults in the packets that the selected nodes send to other nodes, or in those on one link. Client traffic is not affected. */
 import type { Disturbance } from '../../harness/core/faults/cluster.ts';
 import { formatCount, formatDuration, percent } from '../../harness/core/measure/format.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject } from '../../harness/core/model/types.ts';
 import { accessedOptions, durationOption, numberOption, shareOption } from '../options.ts';
-import { selectionOptions, selectNodes } from '../select-nodes.ts';
+import { selectionOptions, selectNodes, validateTarget } from '../select-nodes.ts';
+import { linkOptions, selectLink, validateLink } from './between.ts';
 
 /**
  * Drops packets at random.
  *
  * - `share`: Fraction of packets to drop, from 0 to 1. Default: 0.2.
+ * - `between`: Aims the fault at one link, such as `['api', 'db']`. Each name is a node, a service, a role or a helper. `'next'` takes each link that carries traffic in turn. Default: no single link.
+ * - `direction`: With `between`: `requests` (packets from the first name to the second), `replies` or `both`. Default: `both`.
  * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
  * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
  * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
@@ -26,6 +29,8 @@ export const loss = disturbanceNemesis({
  * Duplicates packets at random.
  *
  * - `share`: Fraction of packets to deliver twice, from 0 to 1. Default: 0.2.
+ * - `between`: Aims the fault at one link, such as `['api', 'db']`. Each name is a node, a service, a role or a helper. `'next'` takes each link that carries traffic in turn. Default: no single link.
+ * - `direction`: With `between`: `requests` (packets from the first name to the second), `replies` or `both`. Default: `both`.
  * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
  * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
  * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
@@ -43,6 +48,8 @@ export const duplicate = disturbanceNemesis({
  *
  * - `share`: Fraction of packets to delay, from 0 to 1. Default: 0.3.
  * - `byMs`: The delay, in milliseconds. Default: 50.
+ * - `between`: Aims the fault at one link, such as `['api', 'db']`. Each name is a node, a service, a role or a helper. `'next'` takes each link that carries traffic in turn. Default: no single link.
+ * - `direction`: With `between`: `requests` (packets from the first name to the second), `replies` or `both`. Default: `both`.
  * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
  * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
  * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
@@ -63,6 +70,8 @@ export const reorder = disturbanceNemesis({
  * Limits each selected node's outgoing bandwidth.
  *
  * - `bytesPerSecond`: The limit, in bytes per second. Default: 20,000.
+ * - `between`: Aims the fault at one link, such as `['api', 'db']`. Each name is a node, a service, a role or a helper. `'next'` takes each link that carries traffic in turn. Default: no single link.
+ * - `direction`: With `between`: `requests` (packets from the first name to the second), `replies` or `both`. Default: `both`.
  * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
  * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
  * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
@@ -79,6 +88,8 @@ export const bandwidth = disturbanceNemesis({
  * Changes a value inside random messages.
  *
  * - `share`: Fraction of messages to corrupt, from 0 to 1. Default: 0.05.
+ * - `between`: Aims the fault at one link, such as `['api', 'db']`. Each name is a node, a service, a role or a helper. `'next'` takes each link that carries traffic in turn. Default: no single link.
+ * - `direction`: With `between`: `requests` (packets from the first name to the second), `replies` or `both`. Default: `both`.
  * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
  * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
  * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
@@ -96,6 +107,8 @@ export const corrupt = disturbanceNemesis({
  *
  * - `meanMs`: Mean added latency, in milliseconds. Default: 100.
  * - `jitterMs`: Maximum deviation from the mean, in milliseconds. Default: 50.
+ * - `between`: Aims the fault at one link, such as `['api', 'db']`. Each name is a node, a service, a role or a helper. `'next'` takes each link that carries traffic in turn. Default: no single link.
+ * - `direction`: With `between`: `requests` (packets from the first name to the second), `replies` or `both`. Default: `both`.
  * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
  * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
  * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
@@ -122,9 +135,20 @@ function disturbanceNemesis<const Name extends string>(kind: {
     name,
     about,
     needs: [kind.read({}).kind],
-    options: [...selectionOptions, ...accessedOptions(kind.read)],
+    options: [...linkOptions, ...selectionOptions, ...accessedOptions(kind.read)],
+    validate(options, topology) {
+      kind.read(options);
+      validateLink(options, topology);
+      validateTarget(options, topology);
+    },
     async inject(context, options) {
       const disturbance = kind.read(options);
+      if (options.between !== undefined) {
+        const link = await selectLink(context, name, options);
+        link?.record(describe(disturbance));
+        for (const flow of link?.flows ?? []) await link?.inflict({ ...disturbance, ...flow });
+        return undefined;
+      }
       const nodes = await selectNodes(context, options);
       if (nodes === undefined) return undefined;
       context.record(nodes, `${nodes.join(' ')}: ${describe(disturbance)}`);

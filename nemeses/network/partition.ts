@@ -1,21 +1,27 @@
 /**
- * Partitions the network between nodes. Clients can still reach every node, which is what makes a deposed primary
- * dangerous.
+ * Partitions the network between nodes, or cuts one link. Clients can still reach every node, which is what makes a
+ * deposed primary dangerous.
  *
+ * - `between`: Aims the fault at one link, such as `['api', 'db']`. Each name is a node, a service, a role or a helper. `'next'` takes each link that carries traffic in turn. Default: no single link.
  * - `shape`: `halves`, `isolate-primary`, `isolate-random`, `majorities-ring`, `bridge`, `one-way` or `random`. Default: `halves`.
  * - `companions`: For `isolate-*`, the number of other nodes on the isolated side. Default: 0.
  * - `spare`: For `isolate-random`, `primary` excludes the primary from the pick. Default: `nobody`.
  * - `node`: For `isolate-random`, the node to isolate, or a service whose replicas are the candidates. Default: a random node.
  * - `of`: For `one-way`, the affected node: `primary` or `random`. Default: `random`.
- * - `direction`: For `one-way`, `deaf` drops incoming packets and `mute` outgoing ones. Default: `either`.
- * - `role`: Only partition nodes with this role. Default: any role.
+ * - `direction`: For `one-way`, `deaf` drops incoming packets and `mute` outgoing ones. With `between`, `requests` drops only the packets from the first name to the second, and `replies` only the others. Default: `either` for `one-way`, `both` with `between`.
+ * - `role`: Only partition nodes with this role, or the replicas of this service. Default: any role.
  * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ *
+ * @example
+ * { nemesis: 'partition', first: '1s', lasts: '2s', options: { between: ['api', 'db'], direction: 'replies' } }
  */
 import type { FaultContext, Grudge } from '../../harness/core/faults/cluster.ts';
+import { replicasOf } from '../../harness/core/faults/topology.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject, NodeId } from '../../harness/core/model/types.ts';
 import { choiceOption, numberOption } from '../options.ts';
-import { candidates, findPrimary, inOrder, replicasOf } from '../select-nodes.ts';
+import { candidates, findPrimary, inOrder, validateNode } from '../select-nodes.ts';
+import { readBetween, selectLink, validateLink } from './between.ts';
 import { bridge, deaf, halves, majoritiesRing, mute, separate } from './grudge.ts';
 
 const shapes = ['halves', 'isolate-primary', 'isolate-random', 'majorities-ring', 'bridge', 'one-way'] as const;
@@ -29,10 +35,21 @@ interface Cut {
 
 export const partition = defineNemesis({
   name: 'partition',
-  about: 'partitions the network: into halves, around one node, as a ring or bridge, or one-way',
+  about: 'partitions the network: into halves, around one node, as a ring or bridge, one-way, or on one link',
   needs: ['cut'],
-  options: ['shape', 'companions', 'spare', 'node', 'of', 'direction', 'role', 'patienceMs'],
+  options: ['between', 'shape', 'companions', 'spare', 'node', 'of', 'direction', 'role', 'patienceMs'],
+  validate(options, topology) {
+    if (readBetween(options, topology) !== undefined) return;
+    validateNode(options, 'node', topology);
+    if (options.direction === 'requests' || options.direction === 'replies') validateLink(options, topology);
+  },
   async inject(context, options) {
+    if (options.between !== undefined) {
+      const link = await selectLink(context, 'partition', options);
+      link?.record('cut');
+      await link?.inflict({ kind: 'cut', grudge: link.grudge });
+      return undefined;
+    }
     const wanted = choiceOption(options, 'shape', [...shapes, 'random'], 'halves');
     const nodes = candidates(context.cluster, options);
     if (nodes.length < 2) return skipped(context, `a partition needs at least 2 nodes (found ${nodes.length})`);

@@ -6,7 +6,7 @@
  * the remaining nodes, so that both run for the same term without knowing of each other. If no leader can be found, it
  * uses random shapes of `partition`, alternating between short and long ones.
  *
- * - `role`: Only partition nodes with this role. Default: any role.
+ * - `role`: Only partition nodes with this role, or the replicas of this service. Default: any role.
  */
 import type { ActiveFault, FaultContext } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';

@@ -82,6 +82,23 @@ export interface Administration {
   move(node: NodeId, move: 'join' | 'leave', givenUp: () => boolean): Promise<ActiveFault>;
 }
 
+/** The system's own traffic from one node or helper to another, since the load began. */
+export interface LinkTraffic {
+  /** The sender. */
+  readonly from: NodeId;
+  /** The receiver. */
+  readonly to: NodeId;
+  /** Packets that carry data or open a connection, even if a fault dropped them. TCP keepalives are not counted. */
+  readonly packets: number;
+  /** How many of them were TCP. Absent in the simulator, where each message is one packet. */
+  readonly tcpPackets?: number;
+  /** Whether `from` has been seen to open a connection to `to`. */
+  readonly isCaller?: boolean;
+}
+
+/** The nodes and helpers of a run, which are known before it starts. */
+export type Topology = Pick<Cluster, 'roles' | 'helpers'>;
+
 /** The running system under test, as a nemesis sees it. */
 export interface Cluster extends ClusterMethods {
   /** Where the nodes run: `sim`, `docker` or `process`. */
@@ -90,6 +107,10 @@ export interface Cluster extends ClusterMethods {
   readonly nodes: readonly NodeId[];
   /** The role of each node, from `Target.roles`. */
   readonly roles: Readonly<Record<NodeId, string>>;
+  /** The image that each node started from. Only present for a real system. */
+  readonly images?: Readonly<Record<NodeId, string>>;
+  /** The helper containers. Only network faults that name them affect them. */
+  readonly helpers?: readonly NodeId[];
   /** The faults that this cluster supports, each with a description of how it is injected. */
   readonly can: ReadonlyMap<Capability, string>;
   /** The faults that this cluster does not support, each with the reason. */
@@ -108,6 +129,8 @@ export interface Cluster extends ClusterMethods {
    * @example await context.inflict(cluster.inject({ kind: 'kill', nodes: ['n1'] }));
    */
   inject(fault: FaultSpec): Promise<ActiveFault>;
+  /** Counts the packets on each link that has carried any. Resolves to `undefined` if the host cannot count them. */
+  links?(): Promise<readonly LinkTraffic[] | undefined>;
   /**
    * Infers the leader from traffic: the node that sent or received nearly all messages. Only present if nodes do not
    * report leadership themselves.
@@ -152,6 +175,8 @@ export interface FaultContext {
   skip(reason: string): void;
   /** True once the fault's duration has elapsed or the run is interrupted. Loops must check it. */
   over(): boolean;
+  /** True once the load has ended or the run is interrupted. A heal that waits for more work must check it. */
+  isLoadOver?(): boolean;
 }
 
 /** Heals whatever the nemesis injected that is still active. */
@@ -173,6 +198,8 @@ export interface NemesisFacts {
   readonly about: string;
   /** The accepted option names. Any other option is rejected before the run. Default: accept all. */
   readonly options?: readonly string[];
+  /** Checks a fault's options before the nodes start. Throws a `HarnessError` if, for example, they name an unknown node. */
+  validate?(options: JsonObject, topology: Topology): void;
 }
 
 /** A named fault injector. `strike` is a deprecated alias of `inject`. */

@@ -63,6 +63,11 @@ interface OnNodes {
   readonly nodes: readonly NodeId[];
 }
 
+interface ToPeers {
+  /** Only affect the traffic to these nodes or helpers. Default: all other nodes, and for `reset` also clients and helpers. */
+  readonly peers?: readonly NodeId[];
+}
+
 /** A fault that affects a whole process. */
 type ProcessFault =
   /** SIGKILL. Written data is kept. Healing restarts the process. */
@@ -76,7 +81,7 @@ type ProcessFault =
   /** SIGSTOP. Healing sends SIGCONT. */
   | { readonly kind: 'pause' }
   /** Resets connections to clients and peers, losing data in flight. There is nothing to heal. */
-  | { readonly kind: 'reset' }
+  | ({ readonly kind: 'reset' } & ToPeers)
   /** Kills the process and corrupts a file. Healing restarts the process on the corrupted data. */
   | { readonly kind: 'disk-rot'; readonly corruption: Corruption }
   /** Opens `count` idle client connections to each node. Healing closes them. */
@@ -86,7 +91,7 @@ type ProcessFault =
 
 /** The argument of `Cluster.inject`. */
 export type FaultSpec =
-  | (OnNodes & (ProcessFault | Disturbance | DiskFault | Limit))
+  | (OnNodes & (ProcessFault | (Disturbance & ToPeers) | DiskFault | Limit))
   /** Drops packets between nodes. Clients are not affected. */
   | { readonly kind: 'cut'; readonly grudge: Grudge }
   /** Queues packets between nodes instead of dropping them. Healing delivers them in order. */

@@ -91,8 +91,7 @@ const probeDuplication = (): Promise<Ability> =>
 
 const probeQueue = (): Promise<Ability> =>
   attemptWith(queueDaemon, async () => {
-    const handling = { mean: 0, jitter: 0, share: 0, by: 0, rate: 0, held: [] };
-    const daemon = await startQueue(['unshare', '-n'], handling);
+    const daemon = await startQueue(['unshare', '-n'], []);
     await daemon.stop();
     await filter('-A', 'OUTPUT', '-j', 'NFQUEUE', '--queue-num', String(queueNumber), '--queue-bypass');
   });

@@ -18,7 +18,10 @@ export interface AgentContext {
   readonly run: string;
   readonly call: EngineCall;
   nodes(): Readonly<Record<NodeId, NodeLocation>>;
+  /** The nodes and the helpers. */
+  containers(): Readonly<Record<NodeId, NodeLocation>>;
   adopt(nodes: Readonly<Record<NodeId, NodeLocation>>): void;
+  adoptHelpers(helpers: Readonly<Record<NodeId, NodeLocation>>): void;
   locationOf(node: NodeId): NodeLocation;
   /** The main process of the node's container, or undefined if it is not running. */
   pidOf(node: NodeId): Promise<number | undefined>;
@@ -32,8 +35,9 @@ export interface AgentContext {
 
 export function createAgentContext(run: string, call: EngineCall, journal: Journal): AgentContext {
   let nodes: Readonly<Record<NodeId, NodeLocation>> = {};
+  let helpers: Readonly<Record<NodeId, NodeLocation>> = {};
   const locationOf = (node: NodeId): NodeLocation => {
-    const place = nodes[node];
+    const place = nodes[node] ?? helpers[node];
     if (place === undefined) throw new Error(`there is no node ${node}`);
     return place;
   };
@@ -49,6 +53,10 @@ export function createAgentContext(run: string, call: EngineCall, journal: Journ
     nodes: () => nodes,
     adopt(places) {
       nodes = places;
+    },
+    containers: () => ({ ...nodes, ...helpers }),
+    adoptHelpers(places) {
+      helpers = places;
     },
     locationOf,
     pidOf,

@@ -14,25 +14,27 @@ import type { Journal } from './journal.ts';
 import { createLimits } from './limits.ts';
 import { countConnections, findListeners } from './network/connections.ts';
 import { breakConnections } from './network/reset.ts';
-import { createTraffic } from './network/traffic.ts';
+import { createTraffic, type Traffic } from './network/traffic.ts';
 import { createProcessControl, type ProcessControl } from './process-control.ts';
 import { unlessGone } from './processes.ts';
 import type { AgentRequest, Fault, Lease, Listener, NodeLocation } from './protocol.ts';
 import type { EngineCall } from './removal.ts';
 import { reason } from './tool-errors.ts';
 
-type LaneName = 'packets' | 'machines' | 'both';
+type LaneName = 'packets' | 'machines' | 'both' | 'none';
 
 export interface Faults extends PowerFaults {
   /** The queue in which a request must wait, so that it does not overlap with conflicting requests. */
   laneOf(request: AgentRequest): LaneName;
   adopt(nodes: Readonly<Record<NodeId, NodeLocation>>): Promise<void>;
+  watch(helpers: Readonly<Record<NodeId, NodeLocation>>): Promise<void>;
+  links: Traffic['links'];
   inject(lease: number, fault: Fault): Promise<Evidence>;
   heal(lease: number): Promise<Evidence>;
   kill(node: NodeId): Promise<Evidence>;
   wipe(node: NodeId, folder: string): Promise<Evidence>;
   corrupt(node: NodeId, folder: string, corruption: Corruption): Promise<Evidence>;
-  reset(nodes: readonly NodeId[]): Promise<Evidence>;
+  reset(nodes: readonly NodeId[], peers: readonly NodeId[] | undefined): Promise<Evidence>;
   connections(node: NodeId, port: number): Promise<number>;
   listeners(node: NodeId): Promise<readonly Listener[]>;
   disk(node: NodeId, megabytes: number, files?: number): Promise<string>;
@@ -104,6 +106,11 @@ export function createFaults({ run, call, journal }: { run: string; call: Engine
       context.adopt(places);
       await traffic.adopt();
     },
+    async watch(helpers) {
+      context.adoptHelpers(helpers);
+      await traffic.watch();
+    },
+    links: traffic.links,
     laneOf: (request) => laneOf(request, journal),
     async inject(id, fault) {
       const lease = fault.kind === 'drift' ? { ...fault, since: clocks.now() } : fault;
@@ -115,7 +122,7 @@ export function createFaults({ run, call, journal }: { run: string; call: Engine
     wipe: (node, folder) => killAndEdit(context, processes, node, folder, empty),
     corrupt: (node, folder, corruption) =>
       killAndEdit(context, processes, node, folder, (path) => damage(path, corruption)),
-    reset: (nodes) => resetConnections(context, nodes),
+    reset: (nodes, peers) => resetConnections(context, nodes, peers),
     async connections(node, port) {
       const pid = await pidOf(node);
       return pid === undefined ? 0 : countConnections(pid, port);
@@ -159,8 +166,11 @@ function laneOf(request: AgentRequest, journal: Journal): LaneName {
   switch (request.do) {
     case 'restarted':
     case 'adopt':
+    case 'watch':
     case 'finish':
       return 'both';
+    case 'links':
+      return 'none';
     case 'reset':
       return 'packets';
     case 'inject':
@@ -194,12 +204,19 @@ async function killAndEdit(
   }
 }
 
-async function resetConnections({ running }: AgentContext, nodes: readonly NodeId[]): Promise<Evidence> {
+async function resetConnections(
+  { running, locationOf }: AgentContext,
+  nodes: readonly NodeId[],
+  peers: readonly NodeId[] | undefined,
+): Promise<Evidence> {
+  let affected = 0;
   const parts = await Promise.all(
     (await running(nodes)).map(async ({ id, pid }) => {
-      const reset = await unlessGone(pid, () => breakConnections(['nsenter', '-t', String(pid), '-n']));
+      const addresses = peers?.filter((peer) => peer !== id).map((peer) => locationOf(peer).address);
+      const reset = await unlessGone(pid, () => breakConnections(['nsenter', '-t', String(pid), '-n'], addresses));
       if (reset === undefined) return { took: true, how: `${id} has exited, which closed its connections` };
       const { broken, proven } = reset;
+      affected += broken;
       return {
         took: proven,
         how: `${id}: ${broken} connections were reset, ${proven ? 'as was the test connection' : 'but the test connection survived'}`,
@@ -207,5 +224,5 @@ async function resetConnections({ running }: AgentContext, nodes: readonly NodeI
     }),
   );
   if (parts.length === 0) return { took: true, how: `${nodes.join(' ')}: not running, so there are no connections` };
-  return { took: parts.every(({ took }) => took), how: parts.map(({ how }) => how).join(', ') };
+  return { took: parts.every(({ took }) => took), affected, how: parts.map(({ how }) => how).join(', ') };
 }

@@ -2,7 +2,7 @@
  * The protocol between the controller and the fault agent: one JSON object per line over the agent's stdin and stdout.
  * Every request except the heartbeat gets a reply with the same id.
  */
-import type { Capability, Corruption, DiskFault, Disturbance } from '../../core/faults/cluster.ts';
+import type { Capability, Corruption, DiskFault, Disturbance, LinkTraffic } from '../../core/faults/cluster.ts';
 import type { Evidence, Nanos, NodeId } from '../../core/model/types.ts';
 
 /** If the controller is silent for this long, the agent considers it dead and removes the run. */
@@ -22,7 +22,13 @@ export type Fault =
   | { readonly kind: 'cut'; readonly drops: readonly Drop[] }
   /** Packets on these links are held, and released in order when the fault is healed. */
   | { readonly kind: 'hold'; readonly drops: readonly Drop[] }
-  | { readonly kind: 'disturb'; readonly nodes: readonly NodeId[]; readonly disturbance: Disturbance }
+  /** Applies to the packets that `nodes` send to `peers`. */
+  | {
+      readonly kind: 'disturb';
+      readonly nodes: readonly NodeId[];
+      readonly peers: readonly NodeId[];
+      readonly disturbance: Disturbance;
+    }
   | { readonly kind: 'pause'; readonly nodes: readonly NodeId[] }
   /** `watched`: the node cannot be asked for its time, so the agent traces whether it reads the skewed clock. */
   | { readonly kind: 'clock'; readonly node: NodeId; readonly offset: Nanos; readonly watched: boolean }
@@ -50,6 +56,10 @@ export type AgentRequest =
   | { readonly do: 'examine' }
   /** Replaces the set of nodes. */
   | { readonly do: 'adopt'; readonly nodes: Readonly<Record<NodeId, NodeLocation>> }
+  /** Adds the helpers, and starts counting the packets between all containers. */
+  | { readonly do: 'watch'; readonly helpers: Readonly<Record<NodeId, NodeLocation>> }
+  /** Returns the packet counts since `watch`. */
+  | { readonly do: 'links' }
   /** Injects a fault, which also applies to processes that start later. Returns evidence. */
   | { readonly do: 'inject'; readonly lease: number; readonly fault: Fault }
   /** Heals the fault of a lease. Returns evidence. */
@@ -64,8 +74,8 @@ export type AgentRequest =
   | { readonly do: 'connections'; readonly node: NodeId; readonly port: number }
   /** Lists the node's listening ports. */
   | { readonly do: 'listeners'; readonly node: NodeId }
-  /** Resets all of the nodes' TCP connections. */
-  | { readonly do: 'reset'; readonly nodes: readonly NodeId[] }
+  /** Resets the nodes' TCP connections to `peers`. Default: all connections. */
+  | { readonly do: 'reset'; readonly nodes: readonly NodeId[]; readonly peers?: readonly NodeId[] | undefined }
   /** Creates a disk that supports power cuts. Returns its device path. */
   | { readonly do: 'disk'; readonly node: NodeId; readonly megabytes: number; readonly files?: number }
   /** Shuts down the file system without flushing, then kills the node. */
@@ -111,6 +121,7 @@ export interface AgentReply {
   readonly device?: string;
   readonly connections?: number;
   readonly listeners?: readonly Listener[];
+  readonly links?: readonly LinkTraffic[] | undefined;
   /** The number of resources that `finish` removed. */
   readonly removed?: number;
   readonly error?: string;

@@ -18,6 +18,7 @@ export interface ClusterParts {
   readonly variant: VariantSettings;
   readonly roles: Readonly<Record<NodeId, string>>;
   readonly nodes: ReadonlyMap<NodeId, ContainerNode>;
+  readonly helpers: readonly ContainerNode[];
   readonly agent: AgentLink;
   readonly abilities: Abilities;
   readonly resources: EngineResources;

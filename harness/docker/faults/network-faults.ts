@@ -1,21 +1,20 @@
 /** Network faults between containers. The fault agent injects all of them. */
 import type { Grudge } from '../../core/faults/cluster.ts';
-import type { Disturbance, FaultTable } from '../../core/faults/faults.ts';
+import type { Disturbance, FaultOf, FaultTable } from '../../core/faults/faults.ts';
 import type { Evidence, NodeId } from '../../core/model/types.ts';
 import type { Drop } from '../agent/protocol.ts';
-import type { AgentLink } from '../agent-link.ts';
-import type { Injector } from './injector.ts';
+import type { ClusterParts, Injector } from './injector.ts';
 
 type NetworkFault = 'cut' | 'hold' | 'reset' | Disturbance['kind'];
 
 /** @param active counts the active cuts, during which nodes must be started one at a time */
 export function networkFaults(
+  { agent, nodes: allNodes }: Pick<ClusterParts, 'agent' | 'nodes'>,
   { activeFault, lease, leased }: Injector,
-  agent: AgentLink,
   active: { cuts: number },
 ): Pick<FaultTable, NetworkFault> {
-  const disturb = ({ nodes, ...disturbance }: Disturbance & { readonly nodes: readonly NodeId[] }) =>
-    leased({ kind: 'disturb', nodes: unique(nodes), disturbance });
+  const disturb = ({ nodes, peers = [...allNodes.keys()], ...disturbance }: FaultOf<Disturbance['kind']>) =>
+    leased({ kind: 'disturb', nodes: unique(nodes), peers: unique(peers), disturbance });
   return {
     slow: disturb,
     loss: disturb,
@@ -36,8 +35,8 @@ export function networkFaults(
       const drops = dropsOf(grudge);
       return drops.length === 0 ? activeFault(noLink, async () => noLink) : leased({ kind: 'hold', drops });
     },
-    async reset({ nodes }) {
-      const evidence = await agent.prove({ do: 'reset', nodes: unique(nodes) });
+    async reset({ nodes, peers }) {
+      const evidence = await agent.prove({ do: 'reset', nodes: unique(nodes), peers });
       return activeFault(evidence, async () => ({
         took: true,
         how: 'nothing to heal: new connections are unaffected',

@@ -11,6 +11,8 @@ import { copyJson } from '../seal.ts';
 /** One disturbance on one sender. */
 export interface ActiveDisturbance {
   readonly disturbance: Disturbance;
+  /** The positions of the receivers that it applies to. Default: all. */
+  readonly peers: readonly number[] | undefined;
   /** The number of packets sent while it was active. */
   seen: number;
   affected: number;
@@ -26,8 +28,9 @@ export interface Fate {
   readonly body?: Json;
 }
 
-export const activateDisturbance = (disturbance: Disturbance): ActiveDisturbance => ({
+export const activateDisturbance = (disturbance: Disturbance, peers?: readonly number[]): ActiveDisturbance => ({
   disturbance,
+  peers,
   seen: 0,
   affected: 0,
   freeAt: 0,

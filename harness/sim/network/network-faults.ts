@@ -1,5 +1,5 @@
 /** Faults of the network between nodes. */
-import type { ActiveFault, Grudge } from '../../core/faults/cluster.ts';
+import type { ActiveFault, Grudge, LinkTraffic } from '../../core/faults/cluster.ts';
 import type { Disturbance, FaultOf, FaultTable } from '../../core/faults/faults.ts';
 import type { Evidence, NodeId } from '../../core/model/types.ts';
 import { combineEvidence, type Injector } from '../injector.ts';
@@ -26,6 +26,12 @@ interface Link {
 /** A single-node cluster has no links to cut. */
 const noLink: Evidence = { took: false, how: 'there are no links between nodes', nothingToDo: true };
 
+/** @param nodes in the order of their positions in the network */
+export const trafficOf = (network: SimNetwork, nodes: readonly NodeId[]): LinkTraffic[] =>
+  nodes
+    .flatMap((from, sender) => nodes.map((to, receiver) => ({ from, to, packets: network.sent(sender, receiver) })))
+    .filter(({ packets }) => packets > 0);
+
 export function networkFaults<H extends NetworkNode>(
   { hostOf, hostsOf, activate, activateEach }: Injector<H>,
   network: SimNetwork,
@@ -36,18 +42,26 @@ export function networkFaults<H extends NetworkNode>(
     );
   const formatLinks = (links: readonly Link[]): string => links.map(({ from, to }) => `${from.id}>${to.id}`).join(' ');
 
-  const disturb = async ({ nodes, ...disturbance }: FaultOf<DisturbanceKind>): Promise<ActiveFault> => {
-    const senders = hostsOf(nodes).map((host) => ({ host, active: activateDisturbance(disturbance) }));
+  const positionsOf = (peers: readonly NodeId[] | undefined) => peers?.map((peer) => hostOf(peer).index);
+  const toPeers = (peers: readonly NodeId[] | undefined): string =>
+    peers === undefined ? '' : ` to ${peers.join(' ')}`;
+
+  const disturb = async ({ nodes, peers, ...disturbance }: FaultOf<DisturbanceKind>): Promise<ActiveFault> => {
+    const receivers = positionsOf(peers);
+    const senders = hostsOf(nodes).map((host) => ({ host, active: activateDisturbance(disturbance, receivers) }));
     const action = describeDisturbance(disturbance);
     return activate(
-      `disturb ${nodes.join(' ')} ${JSON.stringify(disturbance)}`,
+      `disturb ${nodes.join(' ')}${toPeers(peers)} ${JSON.stringify(disturbance)}`,
       () =>
         combineEvidence(
           senders.map(({ host, active }): Evidence => {
             network.disturb(host.index, active);
             const all = network.disturbances(host.index);
             const others = all.length === 1 ? '' : ` (${all.length} overlapping faults)`;
-            return { took: all.includes(active), how: `the network ${action} messages from ${host.id}${others}` };
+            return {
+              took: all.includes(active),
+              how: `the network ${action} messages from ${host.id}${toPeers(peers)}${others}`,
+            };
           }),
         ),
       () =>
@@ -61,6 +75,16 @@ export function networkFaults<H extends NetworkNode>(
         ),
     );
   };
+
+  const resetLinks = (nodes: readonly NodeId[], peers: readonly NodeId[]): Promise<ActiveFault> =>
+    activate(
+      `reset ${nodes.join(' ')}${toPeers(peers)}`,
+      () => {
+        const affected = hostsOf(nodes).reduce((sum, { index }) => sum + network.reset(index, positionsOf(peers)), 0);
+        return { took: true, affected, how: `${affected} messages in flight lost` };
+      },
+      () => ({ took: true, how: 'accepting new connections' }),
+    );
 
   return {
     slow: disturb,
@@ -108,16 +132,18 @@ export function networkFaults<H extends NetworkNode>(
         },
       );
     },
-    reset: ({ nodes }) =>
-      activateEach(
-        'reset',
-        nodes,
-        (host) => {
-          const clients = host.resetClients();
-          const lost = network.reset(host.index);
-          return { took: true, how: `${clients} clients disconnected, ${lost} messages in flight lost` };
-        },
-        () => ({ took: true, how: 'accepting new connections' }),
-      ),
+    reset: ({ nodes, peers }) =>
+      peers !== undefined
+        ? resetLinks(nodes, peers)
+        : activateEach(
+            'reset',
+            nodes,
+            (host) => {
+              const clients = host.resetClients();
+              const lost = network.reset(host.index);
+              return { took: true, how: `${clients} clients disconnected, ${lost} messages in flight lost` };
+            },
+            () => ({ took: true, how: 'accepting new connections' }),
+          ),
   };
 }

@@ -39,8 +39,10 @@ export interface SimNetwork {
   /** Returns the number of packets released, which is 0 while other holds remain. */
   release(from: number, to: number): number;
   isHeld(from: number, to: number): boolean;
-  /** Drops all packets in flight to or from a node, like a connection reset, and returns their number. */
-  reset(node: number): number;
+  /** Drops the packets in flight between a node and its peers (default: all), like a connection reset, and returns their number. */
+  reset(node: number, peers?: readonly number[]): number;
+  /** The number of packets that were sent on the link, including lost ones. */
+  sent(from: number, to: number): number;
   /** Disturbances on the same sender are cumulative. */
   disturb(from: number, by: ActiveDisturbance): void;
   undisturb(from: number, by: ActiveDisturbance): void;
@@ -72,6 +74,7 @@ export function createNetwork(
   const active: ActiveDisturbance[][] = Array.from({ length: count }, () => []);
   /** Per link: the number of packets in flight, and the time of the last reset. */
   const inFlight = new Uint32Array(count * count);
+  const sentCounts = new Uint32Array(count * count);
   const resetAt = new Float64Array(count * count).fill(-1);
   const latest = reordering ? undefined : new Float64Array(count * count);
 
@@ -111,11 +114,13 @@ export function createNetwork(
         return;
       }
       const link = packet.from * count + packet.to;
+      sentCounts[link] = (sentCounts[link] as number) + 1;
       if (loss > 0 && random.unit() < loss) {
         events.lose(packet, 'loss');
         return;
       }
-      const disturbed = active[packet.from] as ActiveDisturbance[];
+      const all = active[packet.from] as ActiveDisturbance[];
+      const disturbed = all.length === 0 ? all : all.filter(({ peers }) => peers?.includes(packet.to) ?? true);
       if (disturbed.length > 0) {
         const { delays, body } = fateOf(disturbed, packet.body, scheduler.now, random);
         if (delays.length === 0) events.lose(packet, 'loss');
@@ -148,10 +153,11 @@ export function createNetwork(
       return waiting.length;
     },
     isHeld: (from, to) => (holds[from * count + to] as number) > 0,
-    reset(node) {
+    sent: (from, to) => sentCounts[from * count + to] as number,
+    reset(node, peers) {
       let lost = 0;
       for (let other = 0; other < count; other++) {
-        if (other === node) continue;
+        if (other === node || peers?.includes(other) === false) continue;
         for (const link of [node * count + other, other * count + node]) {
           lost += inFlight[link] as number;
           resetAt[link] = scheduler.now;

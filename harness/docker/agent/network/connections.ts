@@ -37,6 +37,23 @@ export function listenersIn(table: string): Listener[] {
     });
 }
 
+/** The IPv4 addresses that have, or recently had, a connection to one of the node's listening ports. */
+export const findCallers = (pid: number): string[] =>
+  ['tcp', 'tcp6'].flatMap((table) => callersIn(readTable(`/proc/${pid}/net/${table}`)));
+
+export function callersIn(table: string): string[] {
+  const ports = new Set(listenersIn(table).map(({ port }) => port));
+  return table
+    .split('\n')
+    .slice(1)
+    .map((line) => line.trim().split(/\s+/))
+    .flatMap(([, local = '', remote = '', state]) => {
+      if (state === '0A' || !ports.has(Number.parseInt(local.slice(-4), 16))) return [];
+      // In `tcp6`, the last word of a mapped address is the IPv4 address.
+      return [Buffer.from(remote.slice(-13, -5), 'hex').reverse().join('.')];
+    });
+}
+
 /** A host without IPv6 has no `tcp6` table. */
 function readTable(path: string): string {
   try {

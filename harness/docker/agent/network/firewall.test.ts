@@ -49,7 +49,7 @@ describe('firewall rules', () => {
   });
 
   test('of a slow node queue its outgoing packets after the cuts, and bypass a missing daemon', () => {
-    const lines = rulesFor('n1', drops, nodes, 'ab12', { loss: 0, queued: true, twice: undefined }).split('\n');
+    const lines = rulesFor('n1', drops, nodes, 'ab12', () => ({ loss: 0, queued: true, twice: undefined })).split('\n');
     const queue = lines.filter((line) => line.includes('NFQUEUE'));
     expect(queue).toEqual([
       '-A PP-ab12-OUT -d 198.19.1.12 -j NFQUEUE --queue-num 7 --queue-bypass',
@@ -60,7 +60,7 @@ describe('firewall rules', () => {
   });
 
   test('of loss and duplicates apply to packets for other nodes, and do not duplicate a duplicate', () => {
-    const lines = rulesFor('n1', [], nodes, 'ab12', { loss: 0.25, queued: false, twice: 0.5 }).split('\n');
+    const lines = rulesFor('n1', [], nodes, 'ab12', () => ({ loss: 0.25, queued: false, twice: 0.5 })).split('\n');
     const drop = '-m statistic --mode random --probability 0.250000000 -j DROP';
     expect(lines.filter((line) => line.includes('DROP'))).toEqual([
       `-A PP-ab12-OUT -d 198.19.1.12 ${drop}`,

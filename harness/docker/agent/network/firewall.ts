@@ -26,15 +26,13 @@ export function union(grudges: Iterable<readonly Drop[]>): Drop[] {
   return [...seen.values()];
 }
 
-/** What happens to the packets that a node sends to other nodes. */
+/** What happens to the packets that a node sends to one other container. */
 export interface Outgoing {
   /** The share of packets to drop. */
   readonly loss: number;
   /** Whether packets pass through the daemon in `queue.ts` while it is running. */
   readonly queued: boolean;
-  /**
-   * The share of packets to duplicate. Undefined if duplication was never used, which leaves the mangle table alone.
-   */
+  /** The share of packets to duplicate. Undefined if duplication was never used, which leaves the mangle table alone. */
   readonly twice: number | undefined;
 }
 
@@ -51,7 +49,7 @@ export function rulesFor(
   drops: readonly Drop[],
   nodes: Readonly<Record<NodeId, NodeLocation>>,
   run: string,
-  { loss, queued, twice }: Outgoing = untouched,
+  outgoingTo: (peer: NodeId) => Outgoing = () => untouched,
 ): string {
   const { into, out, twice: doubled } = chains(run);
   const address = (id: NodeId): string => {
@@ -59,19 +57,20 @@ export function rulesFor(
     if (place === undefined) throw new Error(`there is no node ${id}`);
     return place.address;
   };
-  const others = Object.keys(nodes).filter((id) => id !== node);
+  const others = Object.keys(nodes).flatMap((id) => (id === node ? [] : [{ id, ...outgoingTo(id) }]));
   const lines = ['*filter', `:${into} - [0:0]`, `:${out} - [0:0]`];
   for (const [from, to] of drops) {
     if (to === node) lines.push(`-A ${into} -s ${address(from)} -j DROP`);
     if (from === node) lines.push(`-A ${out} -d ${address(to)} ! -p udp -j DROP`);
   }
-  for (const id of loss > 0 ? others : []) lines.push(`-A ${out} -d ${address(id)} ${chance(loss)} -j DROP`);
-  for (const id of queued ? others : []) {
-    lines.push(`-A ${out} -d ${address(id)} -j NFQUEUE --queue-num ${queueNumber} --queue-bypass`);
+  for (const { id, loss, queued } of others) {
+    if (loss > 0) lines.push(`-A ${out} -d ${address(id)} ${chance(loss)} -j DROP`);
+    if (queued) lines.push(`-A ${out} -d ${address(id)} -j NFQUEUE --queue-num ${queueNumber} --queue-bypass`);
   }
-  if (twice !== undefined) {
+  if (others.some(({ twice }) => twice !== undefined)) {
     lines.push('COMMIT', '*mangle', `:${doubled} - [0:0]`);
-    for (const id of twice > 0 ? others : []) {
+    for (const { id, twice = 0 } of others) {
+      if (twice === 0) continue;
       const to = `-A ${doubled} -d ${address(id)}`;
       lines.push(
         `${to} -m mark --mark ${mark} -j RETURN`,

@@ -6,19 +6,19 @@ import type { Link } from './probe.ts';
 
 /**
  * Checks that cut links are closed and all others are open.
- * @param isLossy whether another fault drops some of the node's packets, in which case missing packets prove nothing
+ * @param isLossy whether another fault drops some of the link's packets, in which case missing packets prove nothing
  */
 export function verifyLinks(
   links: readonly Link[],
   dropped: (from: NodeId, to: NodeId) => boolean,
-  isLossy: (from: NodeId) => boolean = () => false,
+  isLossy: (from: NodeId, to: NodeId) => boolean = () => false,
 ): Evidence {
   const closed = links.filter(({ from, to }) => dropped(from, to));
   const open = links.filter(({ from, to }) => !dropped(from, to));
   const leaking = closed.filter(({ datagrams, connected }) => datagrams > 0 || connected);
   const dead = open.filter(
     ({ from, to, datagrams, connected }) =>
-      !isLossy(from) && (datagrams === 0 || (!connected && !dropped(to, from) && !isLossy(to))),
+      !isLossy(from, to) && (datagrams === 0 || (!connected && !dropped(to, from) && !isLossy(to, from))),
   );
   const count = (chosen: readonly Link[]): string =>
     `${total(chosen, 'datagrams')} of ${total(chosen, 'sent')} datagrams and ${chosen.filter((link) => link.connected).length} TCP handshakes`;
@@ -95,13 +95,13 @@ export function verifyHealed(
 const total = (links: readonly Link[], field: 'datagrams' | 'sent' | 'twice' | 'late'): number =>
   links.reduce((sum, link) => sum + link[field], 0);
 
-/** Checks that the packets of each slowed node take at least the minimum delay. */
+/** Checks that the packets on each slowed link take at least the minimum delay. */
 export function verifyDelays(
   links: readonly Link[],
-  slowest: (from: NodeId) => { readonly atLeastMs: number } | undefined,
+  slowest: (from: NodeId, to: NodeId) => { readonly atLeastMs: number } | undefined,
 ): Evidence {
   const arrived = links.filter((link): link is Link & { latencyMs: number } => link.latencyMs !== undefined);
-  const unexpected = arrived.filter(({ from, latencyMs }) => latencyMs < (slowest(from)?.atLeastMs ?? 0));
+  const unexpected = arrived.filter(({ from, to, latencyMs }) => latencyMs < (slowest(from, to)?.atLeastMs ?? 0));
   const senders = [...new Set(arrived.map(({ from }) => from))];
   const times = senders.map((sender) => {
     const own = arrived.filter(({ from }) => from === sender).map(({ latencyMs }) => latencyMs);

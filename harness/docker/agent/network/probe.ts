@@ -26,6 +26,9 @@ export interface Link {
   readonly connected: boolean;
 }
 
+/** The destination port of all probe packets, which keeps them out of the traffic counters. */
+export const probePort = 7499;
+
 const setns: Partial<Record<string, number>> = { x64: 308, arm64: 268 };
 
 /** What to send over each link, and how long to wait. */
@@ -76,7 +79,7 @@ export async function probe(
 // expectation for each receiver. A refused connection counts as connected, because a packet came back.
 const script = String.raw`
 use strict; use Socket; use Fcntl; use Time::HiRes qw(time); use Errno qw(EINPROGRESS ECONNREFUSED);
-my $port = 7499;
+my $port = ${probePort};
 my ($setns, $grace, $limit, $copies, $bytes) = split ' ', <STDIN>;
 my (@nodes, @expected);
 while (<STDIN>) { chomp; /\./ ? push(@nodes, [split ' ']) : push(@expected, [split ' ']) }

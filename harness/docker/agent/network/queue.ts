@@ -7,19 +7,26 @@
 import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 
-/** How the daemon treats packets. Times are in seconds. */
-export interface QueuePolicy {
+/** How the daemon treats the packets to one address. Times are in seconds. */
+interface Destination {
+  readonly address: string;
   /** Each packet is delayed by mean ± jitter (uniform). Order is preserved, because TCP treats reordering as loss. */
   readonly mean: number;
   readonly jitter: number;
   /** This share of packets is delayed by an extra `by`, which reorders them. */
   readonly share: number;
   readonly by: number;
-  /** Bytes per second, or 0 for no limit. Packets that would wait more than 1 s are dropped, as by a full buffer. */
+  /**
+   * Bytes per second, or 0 for no limit. Destinations with the same limit share it. Packets that would wait more than 1 s are
+   * dropped, as by a full buffer.
+   */
   readonly rate: number;
-  /** Packets to these addresses are held until the address is removed from the list. */
-  readonly held: readonly string[];
+  /** Packets are held until this is false. */
+  readonly isHeld: boolean;
 }
+
+/** Packets to other addresses pass at once. */
+export type QueuePolicy = readonly Destination[];
 
 /** Queue numbers are per network namespace. */
 export const queueNumber = 7;
@@ -51,9 +58,18 @@ export async function startQueue(namespace: readonly string[], policy: QueuePoli
       pending.push(resolve);
       void exited.then((why) => reject(new Error(why)));
     });
-  const handle = ({ mean, jitter, share, by, rate, held }: QueuePolicy): Promise<number> => {
+  const handle = (destinations: QueuePolicy): Promise<number> => {
     const response = nextResponse();
-    daemon.stdin.write(`${[mean, jitter, share, by, rate, ...held].join(' ')}\n`);
+    const fields = destinations.flatMap(({ address, isHeld, mean, jitter, share, by, rate }) => [
+      address,
+      Number(isHeld),
+      mean,
+      jitter,
+      share,
+      by,
+      rate,
+    ]);
+    daemon.stdin.write(`${fields.join(' ')}\n`);
     return response;
   };
   await handle(policy);
@@ -88,22 +104,23 @@ configure(attribute(1, pack('CCn', 1, 0, 2)));                              # bi
 configure(attribute(2, pack('NC', 20, 2)) . attribute(3, pack('N', 2 * $most)) # copy the IP header; queue length
   . attribute(5, pack('N', 1)) . attribute(4, pack('N', 1)));               # fail open
 $| = 1;
-my ($mean, $jitter, $share, $by, $rate, %held, %waiting, @timed, $last, $busy); my $count = 0;
+my (%policy, %waiting, @timed, %last, %busy); my $count = 0;
 sub verdict { message(1, 1, attribute(2, pack('NN', $_[1], $_[0]))) }       # 1 accepts, 0 drops
 sub take { my ($id, $to, $bytes, $now) = @_;
-  if ($held{$to}) { return verdict($id, 0) if $count >= $most; $count++; push @{$waiting{$to}}, $id; return }
-  my $due = $now;
-  if ($rate) { $busy = $now unless defined $busy && $busy > $now;
-    return verdict($id, 0) if $busy - $now > 1;
-    $due = $busy += $bytes / $rate }
+  my ($held, $mean, $jitter, $share, $by, $rate) = @{$policy{$to} // return verdict($id, 1)};
+  if ($held) { return verdict($id, 0) if $count >= $most; $count++; push @{$waiting{$to}}, $id; return }
+  my $due = $now; my $delay = "$mean $jitter $rate";
+  if ($rate) { $busy{$rate} = $now unless ($busy{$rate} // 0) > $now;
+    return verdict($id, 0) if $busy{$rate} - $now > 1;
+    $due = $busy{$rate} += $bytes / $rate }
   $due += $mean + $jitter * (2 * rand() - 1);
   if ($share && rand() < $share) { $due += $by }
-  else { $due = $last if defined $last && $due < $last; $last = $due }
+  else { $due = $last{$delay} if $due < ($last{$delay} // 0); $last{$delay} = $due }
   my $at = @timed; $at-- while $at && $timed[$at - 1][0] > $due;
   splice @timed, $at, 0, [$due, $id] }
-sub handle { my @addresses; ($mean, $jitter, $share, $by, $rate, @addresses) = split ' ', $_[0];
-  %held = map { $_ => 1 } @addresses; $last = undef; my $gone = 0;
-  for my $to (grep { !$held{$_} } keys %waiting) { for my $id (@{delete $waiting{$to}}) { verdict($id, 1); $gone++ } }
+sub handle { my @fields = split ' ', $_[0]; %policy = (); %last = (); my $gone = 0;
+  while (my ($to, @rest) = splice @fields, 0, 7) { $policy{$to} = \@rest }
+  for my $to (grep { !($policy{$_} && $policy{$_}[0]) } keys %waiting) { for my $id (@{delete $waiting{$to}}) { verdict($id, 1); $gone++ } }
   $count -= $gone; print "$gone\n" }
 my $wanted = ''; vec($wanted, fileno($s), 1) = 1; vec($wanted, fileno(STDIN), 1) = 1; my $orders = '';
 while (1) {

@@ -1,19 +1,31 @@
 /**
- * Resets all of a node's established TCP connections in the kernel, including idle ones. Listening sockets stay open.
+ * Resets a node's established TCP connections in the kernel, including idle ones. Listening sockets stay open.
  *
  * As verification, a test connection over the node's loopback interface must be reset too.
  */
 import { execa } from 'execa';
 
-/** Returns the number of connections that were reset, and whether the test connection was. */
-export async function breakConnections(namespace: readonly string[]): Promise<{ broken: number; proven: boolean }> {
+/**
+ * Returns the number of connections that were reset, and whether the test connection was.
+ * @param addresses only reset the connections to these. Default: all.
+ */
+export async function breakConnections(
+  namespace: readonly string[],
+  addresses?: readonly string[],
+): Promise<{ broken: number; proven: boolean }> {
   const [program = 'nsenter', ...args] = namespace;
-  const { stdout } = await execa(program, [...args, 'perl', '-e', script]);
+  const { stdout } = await execa(program, [
+    ...args,
+    'perl',
+    '-e',
+    script,
+    ...(addresses === undefined ? [] : ['only', ...addresses]),
+  ]);
   const [broken = 0, proven = 0] = stdout.split(' ').map(Number);
-  return { broken: Math.max(0, broken - 2), proven: proven === 1 };
+  return { broken, proven: proven === 1 };
 }
 
-// `ss -K` uses INET_DIAG_DESTROY and lists the destroyed sockets, including both ends of the test connection.
+// `ss -K` uses INET_DIAG_DESTROY and lists the destroyed sockets, including one or both ends of the test connection.
 const script = String.raw`
 use strict; use Socket;
 socket(my $listener, PF_INET, SOCK_STREAM, 0) or die "socket: $!\n";
@@ -22,7 +34,8 @@ my ($port) = sockaddr_in(getsockname($listener));
 socket(my $here, PF_INET, SOCK_STREAM, 0) or die "socket: $!\n";
 connect($here, sockaddr_in($port, INADDR_LOOPBACK)) or die "connect: $!\n";
 accept(my $there, $listener) or die "accept: $!\n";
-my @gone = grep { /:/ } qx(ss -H -n -K -t state established 2>/dev/null);
+my $filter = shift(@ARGV) ? join(' or ', "src 127.0.0.1:$port", "dst 127.0.0.1:$port", map { "dst $_" } @ARGV) : '';
+my @gone = grep { /:/ && !/127\.0\.0\.1:$port\b/ } qx(ss -H -n -K -t state established $filter 2>/dev/null);
 my $wanted = ''; vec($wanted, fileno($here), 1) = 1;
 my $broken = 0;
 if (select($wanted, undef, undef, 1) > 0) { my $got = sysread($here, my $byte, 1); $broken = 1 unless $got }

@@ -7,6 +7,7 @@ import type { Disturbance } from '../../../core/faults/cluster.ts';
 import type { Evidence, NodeId } from '../../../core/model/types.ts';
 import type { AgentContext, RunningNode } from '../context.ts';
 import { isDying, isGone, stateOf } from '../processes.ts';
+import type { Fault } from '../protocol.ts';
 import { verifyDelays, verifyDisturbance, verifyHealed, verifyLinks } from './link-checks.ts';
 import { type Link, type ProbeOptions, probe } from './probe.ts';
 import type { TrafficTotals } from './traffic-totals.ts';
@@ -14,11 +15,13 @@ import type { TrafficTotals } from './traffic-totals.ts';
 export interface TrafficChecks {
   /** Checks that the right links are closed and open. */
   links(touched: readonly NodeId[]): Promise<Evidence>;
-  delays(): Promise<Evidence>;
-  disturbance(affected: readonly NodeId[], disturbance: Disturbance): Promise<Evidence>;
+  delays(fault: DisturbFault): Promise<Evidence>;
+  disturbance(fault: DisturbFault): Promise<Evidence>;
   /** Checks that only the remaining active faults affect packets. */
-  healed(): Promise<Evidence>;
+  healed(fault: DisturbFault): Promise<Evidence>;
 }
+
+type DisturbFault = Extract<Fault, { kind: 'disturb' }>;
 
 /** The size of a datagram's IP and UDP headers. */
 const headerBytes = 28;
@@ -31,9 +34,13 @@ export function createTrafficChecks(
 ): TrafficChecks {
   const { running } = context;
 
-  /** Probes the running nodes. If one exits during the probe, retries without it. */
-  const probeRunning = async (options: Partial<ProbeOptions> = {}, retries = 3): Promise<ProbeResult> => {
-    const found = await running(Object.keys(context.nodes()));
+  /** Probes the running nodes, and the helpers among `touched`. If one exits during the probe, retries without it. */
+  const probeRunning = async (
+    touched: readonly NodeId[],
+    options: Partial<ProbeOptions> = {},
+    retries = 3,
+  ): Promise<ProbeResult> => {
+    const found = await running([...new Set([...Object.keys(context.nodes()), ...touched])]);
     // Skip nodes that have just started and have no rules yet, and nodes that have exited but that the engine still
     // reports as running.
     const nodes = found.filter(({ id, pid }) => hasRules(id, pid) && !isGone(stateOf(pid)));
@@ -44,70 +51,74 @@ export function createTrafficChecks(
       const died = await Promise.all(nodes.map(({ pid }) => isDying(pid)));
       if (retries === 0 || !died.includes(true)) throw error;
     }
-    return probeRunning(options, retries - 1);
+    return probeRunning(touched, options, retries - 1);
   };
 
   const probeNodes = async (nodes: readonly RunningNode[], options: Partial<ProbeOptions>): Promise<ProbeResult> => {
     const closed = new Set([...totals.drops(), ...totals.holds()].map((drop) => drop.join(' ')));
     const isClosed = (from: NodeId, to: NodeId): boolean => closed.has(`${from} ${to}`);
-    const totalsByNode = new Map(nodes.map(({ id }) => [id, totals.of(id)]));
-    const isLossy = (from: NodeId): boolean => {
-      const sum = totalsByNode.get(from);
-      return sum !== undefined && (sum.loss > 0 || sum.rate > 0);
+    const isLossy = (from: NodeId, to: NodeId): boolean => {
+      const { loss, rate } = totals.of(from, to);
+      return loss > 0 || rate > 0;
     };
-    const latest = Math.max(0, ...[...totalsByNode.values()].map(({ mean, jitter, by }) => mean + jitter + by)) * 1000;
-    const isThrottled = [...totalsByNode.values()].some(({ rate }) => rate > 0);
+    const sums = nodes.flatMap((from) => nodes.flatMap((to) => (from === to ? [] : [totals.of(from.id, to.id)])));
+    const latest = Math.max(0, ...sums.map(({ mean, jitter, by }) => mean + jitter + by)) * 1000;
+    const isThrottled = sums.some(({ rate }) => rate > 0);
     // A duplicate passes through its sender's delay a second time.
-    const hasDuplicates = [...totalsByNode.values()].some(({ twice }) => twice > 0);
-    const grace = [...totalsByNode.keys()].some(isLossy)
-      ? 100 + latest + (isThrottled ? 1200 : 0)
-      : hasDuplicates
-        ? 25 + latest
-        : 25;
+    const hasDuplicates = sums.some(({ twice }) => twice > 0);
+    const grace =
+      isThrottled || sums.some(({ loss }) => loss > 0)
+        ? 100 + latest + (isThrottled ? 1200 : 0)
+        : hasDuplicates
+          ? 25 + latest
+          : 25;
     const links = await probe(
       nodes,
-      (from, to) => (isClosed(from, to) || isLossy(from) ? 0 : isClosed(to, from) || isLossy(to) ? 1 : 2),
+      (from, to) => (isClosed(from, to) || isLossy(from, to) ? 0 : isClosed(to, from) || isLossy(to, from) ? 1 : 2),
       { graceMs: grace, limitMs: 1500 + 2 * latest + grace, ...options },
     );
     return { links, running: nodes.map(({ id }) => id), isClosed, isLossy };
   };
 
   const checkLinks = async (touched: readonly NodeId[]): Promise<Evidence> => {
-    const { links, running, isClosed, isLossy } = await probeRunning();
+    const { links, running, isClosed, isLossy } = await probeRunning(touched);
     if (running.length < 2) return tooFewNodes(running);
     const { took, how } = verifyLinks(links, isClosed, isLossy);
     const down = touched.filter((id) => !running.includes(id));
     return { took, how: down.length === 0 ? how : `${how}; not running, so not probed: ${down.join(' ')}` };
   };
 
-  const checkDelays = async (): Promise<Evidence> => {
-    const { links, running } = await probeRunning();
+  const checkDelays = async (fault: DisturbFault): Promise<Evidence> => {
+    const { links, running } = await probeRunning([...fault.nodes, ...fault.peers]);
     if (running.length < 2) return tooFewNodes(running);
+    // A sender's other links would hide the delay on these.
+    const shown = links.filter(({ from, to }) => !fault.nodes.includes(from) || fault.peers.includes(to));
     // All links may be cut.
-    if (links.every(({ latencyMs }) => latencyMs === undefined)) return blocked;
-    return verifyDelays(links, (from) => {
-      const { mean, jitter } = totals.of(from);
+    if (shown.every(({ latencyMs }) => latencyMs === undefined)) return blocked;
+    return verifyDelays(shown, (from, to) => {
+      const { mean, jitter } = totals.of(from, to);
       return mean === 0 ? undefined : { atLeastMs: (mean - jitter) * 1000 };
     });
   };
 
-  const checkDisturbance = async (affected: readonly NodeId[], disturbance: Disturbance): Promise<Evidence> => {
+  const checkDisturbance = async ({ nodes, peers, disturbance }: DisturbFault): Promise<Evidence> => {
     // Packets that another fault drops cannot show this one, and a duplicate has to get through twice.
-    const survivalRate =
-      disturbance.kind === 'loss' ? 1 : Math.min(...affected.map((id) => (1 - totals.of(id).loss) ** 2));
-    const options = probeOptionsFor(disturbance, Object.keys(context.nodes()).length - 1, survivalRate);
-    const { links, running, isClosed } = await probeRunning(options);
-    const open = links.filter(({ from, to }) => !isClosed(from, to));
-    const senders = affected.filter((id) => open.some(({ from }) => from === id));
+    const losses = nodes.flatMap((from) => peers.map((to) => totals.of(from, to).loss));
+    const survivalRate = disturbance.kind === 'loss' ? 1 : (1 - Math.max(0, ...losses)) ** 2;
+    const receivers = peers.length - (nodes.some((id) => peers.includes(id)) ? 1 : 0);
+    const options = probeOptionsFor(disturbance, receivers, survivalRate);
+    const { links, running, isClosed } = await probeRunning([...nodes, ...peers], options);
+    const open = links.filter(({ from, to }) => peers.includes(to) && !isClosed(from, to));
+    const senders = nodes.filter((id) => open.some(({ from }) => from === id));
     if (senders.length === 0 || survivalRate < 0.02) return running.length < 2 ? tooFewNodes(running) : blocked;
     return verifyDisturbance(open, senders, disturbance, options.bytes + headerBytes);
   };
 
-  const checkHealed = async (): Promise<Evidence> => {
-    const { links, running, isClosed } = await probeRunning({ copies: 20 });
+  const checkHealed = async ({ nodes, peers }: DisturbFault): Promise<Evidence> => {
+    const { links, running, isClosed } = await probeRunning([...nodes, ...peers], { copies: 20 });
     if (running.length < 2) return tooFewNodes(running);
     return verifyHealed(links, (from, to) => {
-      const { loss, rate, twice, share } = totals.of(from);
+      const { loss, rate, twice, share } = totals.of(from, to);
       return { lost: loss > 0 || rate > 0 || isClosed(from, to), twice: twice > 0, late: share > 0 };
     });
   };
@@ -119,7 +130,7 @@ interface ProbeResult {
   readonly links: readonly Link[];
   readonly running: readonly NodeId[];
   isClosed(from: NodeId, to: NodeId): boolean;
-  isLossy(from: NodeId): boolean;
+  isLossy(from: NodeId, to: NodeId): boolean;
 }
 
 /** Chooses enough datagrams that the fault almost certainly affects some: 15 on average. */

@@ -1,12 +1,13 @@
-/** Combines the active network leases into totals for each sending node. */
+/** Combines the active network leases into totals for each directed link. */
 import type { Disturbance } from '../../../core/faults/cluster.ts';
 import type { NodeId } from '../../../core/model/types.ts';
 import type { AgentContext } from '../context.ts';
 import type { Drop } from '../protocol.ts';
 import { union } from './firewall.ts';
+import type { QueuePolicy } from './queue.ts';
 
-/** The combined effect on the packets that one node sends. Times are in seconds. */
-export interface NodeTotals {
+/** The combined effect on the packets that one container sends to another. Times are in seconds. */
+export interface LinkTotals {
   readonly mean: number;
   readonly jitter: number;
   readonly loss: number;
@@ -14,26 +15,27 @@ export interface NodeTotals {
   readonly share: number;
   readonly by: number;
   readonly rate: number;
-  readonly held: readonly string[];
 }
 
 export interface TrafficTotals {
   /** The links whose packets are dropped, and those whose packets are held. */
   drops(): Drop[];
   holds(): Drop[];
-  of(node: NodeId): NodeTotals;
+  of(from: NodeId, to: NodeId): LinkTotals;
+  /** What the sender's queue daemon must do, or undefined if it needs none. */
+  queueOf(from: NodeId): QueuePolicy | undefined;
 }
 
 export function createTrafficTotals({
   leases,
-  locationOf,
-}: Pick<AgentContext, 'leases' | 'locationOf'>): TrafficTotals {
+  containers,
+}: Pick<AgentContext, 'leases' | 'containers'>): TrafficTotals {
   const drops = (): Drop[] => union(leases('cut').map((lease) => lease.drops));
   const holds = (): Drop[] => union(leases('hold').map((lease) => lease.drops));
 
-  const sumOf = (node: NodeId): NodeTotals => {
+  const sumOf = (from: NodeId, to: NodeId): LinkTotals => {
     const all = leases('disturb')
-      .filter(({ nodes }) => nodes.includes(node))
+      .filter(({ nodes, peers }) => nodes.includes(from) && peers.includes(to))
       .map(({ disturbance }) => disturbance);
     const ofKind = <Kind extends Disturbance['kind']>(kind: Kind): Extract<Disturbance, { kind: Kind }>[] =>
       all.filter((each): each is Extract<Disturbance, { kind: Kind }> => each.kind === kind);
@@ -49,8 +51,18 @@ export function createTrafficTotals({
       share: combinedShare(ofKind('reordering')),
       by: Math.max(0, ...ofKind('reordering').map(({ by }) => by)) / 1e9,
       rate: rates.length === 0 ? 0 : Math.min(...rates),
-      held: holds().flatMap(([from, to]) => (from === node ? [locationOf(to).address] : [])),
     };
   };
-  return { drops, holds, of: sumOf };
+
+  const queueOf = (from: NodeId): QueuePolicy | undefined => {
+    const held = holds();
+    const policy = Object.entries(containers()).flatMap(([to, { address }]) => {
+      const { mean, jitter, share, by, rate } = sumOf(from, to);
+      const isHeld = held.some((drop) => drop[0] === from && drop[1] === to);
+      const isQueued = to !== from && (isHeld || mean + jitter + share + rate > 0);
+      return isQueued ? [{ address, mean, jitter, share, by, rate, isHeld }] : [];
+    });
+    return policy.length === 0 ? undefined : policy;
+  };
+  return { drops, holds, of: sumOf, queueOf };
 }

@@ -7,6 +7,7 @@ import type { Evidence, NodeId } from '../../../core/model/types.ts';
 import type { AgentContext, RunningNode } from '../context.ts';
 import { isGone, stateOf, unlessGone } from '../processes.ts';
 import type { Lease } from '../protocol.ts';
+import { type Counters, createCounters } from './counters.ts';
 import { hookChains, hookDuplication, rulesFor } from './firewall.ts';
 import { type QueueDaemon, startQueue } from './queue.ts';
 import { createTrafficChecks } from './traffic-checks.ts';
@@ -14,6 +15,9 @@ import { createTrafficTotals } from './traffic-totals.ts';
 
 export interface Traffic {
   adopt(): Promise<void>;
+  /** Starts counting packets. Call it once the helpers are known. */
+  watch(): Promise<void>;
+  links: Counters['read'];
   inject(fault: NetworkFault): Promise<Evidence>;
   /** Call after the lease has ended. */
   heal(fault: NetworkFault): Promise<Evidence>;
@@ -32,40 +36,49 @@ export function createTraffic(context: AgentContext): Traffic {
   /** Nodes whose current namespace has the duplication chain. */
   const doubled = new Set<NodeId>();
   const checks = createTrafficChecks(context, totals, (node, pid) => installedFor.get(node) === pid);
+  const counters = createCounters(context);
+  let isWatching = false;
 
   /** Starts, updates or stops the node's daemon. Returns the number of held packets that this released. */
   const applyQueue = async (id: NodeId, node: RunningNode | undefined): Promise<number> => {
-    const sum = totals.of(id);
-    const needed = sum.mean + sum.jitter + sum.share + sum.rate + sum.held.length > 0;
+    const policy = totals.queueOf(id);
     const known = daemons.get(id);
-    if (known !== undefined && needed && node?.pid === known.pid) {
+    if (known !== undefined && policy !== undefined && node?.pid === known.pid) {
       try {
-        return await known.daemon.handle(sum);
+        return await known.daemon.handle(policy);
       } catch {
         // The daemon has died, so start a new one.
       }
     }
     daemons.delete(id);
     const released = (await known?.daemon.stop()) ?? 0;
-    if (needed && node !== undefined) {
-      const daemon = await startQueue(['nsenter', ...inNet(node.pid)], sum);
+    if (policy !== undefined && node !== undefined) {
+      const daemon = await startQueue(['nsenter', ...inNet(node.pid)], policy);
       daemons.set(id, { pid: node.pid, daemon });
     }
     return released;
   };
 
-  const installRules = async ({ id, pid }: RunningNode): Promise<void> => {
-    const { loss, twice } = totals.of(id);
+  const installRules = async (node: RunningNode): Promise<void> => {
+    const { id, pid } = node;
+    const containers = context.containers();
     if (installedFor.get(id) !== pid) doubled.delete(id);
-    if (twice > 0 && !doubled.has(id)) {
+    if (!doubled.has(id) && Object.keys(containers).some((to) => totals.of(id, to).twice > 0)) {
       await execa('nsenter', [...inNet(pid), 'iptables', '-w', '-t', 'mangle', '-N', `PP-${run}-TWICE`], {
         reject: false,
       });
       await execa('nsenter', [...inNet(pid), 'sh', '-c', hookDuplication(run)], { reject: false });
       doubled.add(id);
     }
-    const outgoing = { loss, queued: daemons.has(id), twice: doubled.has(id) ? twice : undefined };
-    const input = rulesFor(id, totals.drops(), context.nodes(), run, outgoing);
+    const queued = daemons.has(id) ? (totals.queueOf(id) ?? []).map(({ address }) => address) : [];
+    const input = rulesFor(id, totals.drops(), containers, run, (to) => {
+      const { loss, twice } = totals.of(id, to);
+      return {
+        loss,
+        queued: queued.includes(context.locationOf(to).address),
+        twice: doubled.has(id) ? twice : undefined,
+      };
+    });
     const { failed, message } = await execa('nsenter', [...inNet(pid), 'iptables-restore', '-w', '--noflush'], {
       input,
       reject: false,
@@ -73,7 +86,10 @@ export function createTraffic(context: AgentContext): Traffic {
     // A node that has just exited needs no rules.
     if (failed && !isGone(stateOf(pid))) throw new Error(message);
     // A new namespace must first route its packets through the run's chains.
-    if (installedFor.get(id) !== pid) await hook(run, pid);
+    if (installedFor.get(id) !== pid) {
+      await hook(run, pid);
+      if (isWatching) await counters.install(node);
+    }
     installedFor.set(id, pid);
   };
 
@@ -91,7 +107,7 @@ export function createTraffic(context: AgentContext): Traffic {
     fault.kind === 'disturb' ? [...fault.nodes] : [...new Set(fault.drops.flat())];
   const verify = (fault: NetworkFault): Promise<Evidence> => {
     if (fault.kind !== 'disturb') return checks.links(touchedBy(fault));
-    return fault.disturbance.kind === 'slow' ? checks.delays() : checks.disturbance(fault.nodes, fault.disturbance);
+    return fault.disturbance.kind === 'slow' ? checks.delays(fault) : checks.disturbance(fault);
   };
 
   return {
@@ -99,13 +115,23 @@ export function createTraffic(context: AgentContext): Traffic {
       const nodes = await running(Object.keys(context.nodes()));
       await Promise.all(nodes.map(installRules));
     },
+    async watch() {
+      const all = await running(Object.keys(context.containers()));
+      const withoutRules = all.filter(({ id, pid }) => installedFor.get(id) !== pid);
+      await Promise.all(withoutRules.map((node) => unlessGone(node.pid, () => installRules(node))));
+      await Promise.all(all.map(counters.install));
+      isWatching = true;
+      await counters.read();
+    },
+    links: counters.read,
     async inject(fault) {
       await apply(touchedBy(fault));
       return verify(fault);
     },
     async heal(fault) {
       const released = await apply(touchedBy(fault));
-      if (fault.kind === 'disturb') return fault.disturbance.kind === 'slow' ? checks.delays() : checks.healed();
+      if (fault.kind === 'disturb')
+        return fault.disturbance.kind === 'slow' ? checks.delays(fault) : checks.healed(fault);
       const { took, how } = await checks.links(touchedBy(fault));
       return { took, how: fault.kind === 'cut' ? how : `${released} held packets were released; ${how}` };
     },

@@ -1,0 +1,95 @@
+/**
+ * Measures how much of the system's own traffic a network fault acted on. A probe shows that a link is broken, but breaking a
+ * link that nothing uses tests nothing.
+ */
+import { formatCount } from '../measure/format.ts';
+import { coreFault, type Evidence, type Fault, type History, type NodeId } from '../model/types.ts';
+import type { ActiveFault, Cluster, LinkTraffic } from './cluster.ts';
+import type { FaultSpec } from './faults.ts';
+
+/** Whether a fault applies to the packets that `from` sends to `to`. */
+export type LinkFilter = (from: NodeId, to: NodeId) => boolean;
+
+/** TCP data in the opposite direction counts too, because its acknowledgements travel on the selected links. */
+export const packetsOn = (links: readonly LinkTraffic[], isSelected: LinkFilter): number =>
+  links.reduce(
+    (sum, { from, to, packets, tcpPackets = 0 }) =>
+      sum + (isSelected(from, to) ? packets : isSelected(to, from) ? tcpPackets : 0),
+    0,
+  );
+
+function filterOf(fault: FaultSpec, nodes: readonly NodeId[]): LinkFilter | undefined {
+  switch (fault.kind) {
+    case 'cut':
+    case 'hold':
+      return (from, to) => fault.grudge.get(to)?.includes(from) === true;
+    case 'slow':
+    case 'loss':
+    case 'duplication':
+    case 'reordering':
+    case 'bandwidth':
+    case 'corruption':
+      return (from, to) => fault.nodes.includes(from) && (fault.peers ?? nodes).includes(to);
+    default:
+      return undefined;
+  }
+}
+
+/** Wraps `inject` so that the heal of a fault on links reports the packets that were sent on them meanwhile. */
+export const countingTraffic =
+  ({ inject, links, nodes }: Pick<Cluster, 'inject' | 'links' | 'nodes'>): Cluster['inject'] =>
+  async (fault) => {
+    const isSelected = filterOf(fault, nodes);
+    if (isSelected === undefined || links === undefined) return inject(fault);
+    // Counting runs beside the injection and the heal, so that it delays neither.
+    const [before, active] = await Promise.all([links(), inject(fault)]);
+    const healAndCount = async (): Promise<Evidence> => {
+      const [after, evidence] = await Promise.all([links(), active.heal()]);
+      if (before === undefined || after === undefined || evidence.affected !== undefined) return evidence;
+      const affected = packetsOn(after, isSelected) - packetsOn(before, isSelected);
+      const how = `${affected === 0 ? 'no traffic: ' : ''}the system sent ${formatCount(affected)} packets on these links during the fault`;
+      return { ...evidence, affected, how: `${how}; ${evidence.how}` };
+    };
+    let healed: Promise<Evidence> | undefined;
+    const heal: ActiveFault['heal'] = () => {
+      healed ??= healAndCount();
+      return healed;
+    };
+    return { ...active, heal };
+  };
+
+/** Whether the traffic on the fault's links was counted, and there was none. */
+function isIdle({ healed }: Fault): boolean {
+  const counts = healed.flatMap(({ affected }) => affected ?? []);
+  return counts.length > 0 && counts.every((count) => count === 0);
+}
+
+/**
+ * Why the run's network faults tested nothing, or undefined if they did.
+ *
+ * One idle fault among several proves little, since random cuts may miss. But each link that the plan names must have carried
+ * traffic during at least one of its faults.
+ *
+ * @param isSystem whether the target runs its own images. Its idle partitions are reported even if other faults took effect.
+ */
+export function whyNoTraffic(
+  { faults }: Pick<History, 'faults'>,
+  { isSystem }: { readonly isSystem: boolean },
+): string | undefined {
+  const injected = faults.filter(({ nemesis, skipped }) => nemesis !== coreFault && skipped === undefined);
+  const keyOf = ({ options }: Fault): string => JSON.stringify([options.between].flat().sort());
+  const named = injected.find(
+    (fault) =>
+      Array.isArray(fault.options.between) && injected.filter((other) => keyOf(other) === keyOf(fault)).every(isIdle),
+  );
+  if (named !== undefined) {
+    return `${named.nemesis} (${named.what}) affected no traffic: name two services that talk to each other in \`between\`, or make the fault last longer`;
+  }
+  const counted = injected.filter(({ healed }) => healed.some(({ affected }) => affected !== undefined));
+  const [first] = counted;
+  if (first === undefined || !counted.every(isIdle)) return undefined;
+  // A single cut among other faults may have isolated a node that was down.
+  if (counted.length < injected.length && !(isSystem && counted.length > 1)) return undefined;
+  const others = counted.length === 1 ? '' : ', nor did any other network fault';
+  return `${first.nemesis} (${first.what}) affected no traffic${others}: break a link that is in use, with the option \`between: ['api', 'db']\` or \`between: 'next'\``;
+}
