@@ -1,0 +1,3 @@
+export function log(message, fields) {
+  console.log(JSON.stringify({ time: new Date().toISOString(), message, ...fields }));
+}

@@ -1,0 +1,96 @@
+/**
+ * Builds the images of the examples. They start from official images, which are pulled if a registry is reachable. Otherwise
+ * each one is replaced by a stand-in of the same name, made from the host's packages, so the examples run unchanged.
+ */
+import { execFileSync } from 'node:child_process';
+import { copyFileSync, cpSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { composeFile } from '../../harness/compose/compose-file.ts';
+import type { ImageRecipe } from '../../harness/core/model/target.ts';
+import { connectEngine } from '../../harness/docker/engine/engine.ts';
+import { baseImage, targetImage } from '../../harness/docker/images/images.ts';
+import { pull } from '../../harness/docker/images/pull.ts';
+import { image as mariadb } from '../../targets/systems/mariadb/patterns.ts';
+import { system as postgres } from '../../targets/systems/postgres/cluster.ts';
+import { system as redis } from '../../targets/systems/redis/server.ts';
+import { root } from '../testing/program.ts';
+
+const officialImages = {
+  shop: ['node:lts-slim', 'postgres:15', 'redis:7'],
+  payouts: ['python:3.11-slim', 'mariadb:10.11', 'redis:7'],
+} as const;
+
+export type Example = keyof typeof officialImages;
+type OfficialImage = (typeof officialImages)[Example][number];
+
+export const examples = Object.keys(officialImages) as Example[];
+export const folderOf = (example: Example): string => join(root, 'examples', example);
+
+/** Its Dockerfile is in stand-ins/. */
+interface StandIn {
+  /** Default: the base image, which has Node.js. */
+  readonly recipe?: ImageRecipe | undefined;
+  /** Downloads the example's dependencies into the build context, because a build may have no network. */
+  download?(context: string): void;
+}
+
+const standIns: Record<OfficialImage, StandIn> = {
+  'node:lts-slim': {
+    download(context) {
+      const npm = realpathSync(run('sh', ['-c', 'command -v npm']).trim());
+      cpSync(join(npm, '../..'), join(context, 'npm'), { recursive: true });
+      for (const file of ['package.json', 'package-lock.json']) {
+        copyFileSync(join(folderOf('shop'), 'app', file), join(context, file));
+      }
+      run('npm', ['ci', '--ignore-scripts', '--no-audit', '--cache', join(context, 'cache')], context);
+      // The entries of the cache are keyed by the registry's address.
+      const { origin, pathname } = new URL(run('npm', ['config', 'get', 'registry'], context).trim());
+      writeFileSync(join(context, 'npmrc'), `registry=${origin}${pathname}\noffline=true\naudit=false\n`);
+    },
+  },
+  'python:3.11-slim': {
+    recipe: { name: 'python', packages: ['python3'] },
+    download(context) {
+      const requirements = join(folderOf('payouts'), 'app/requirements.txt');
+      const platform = ['--python-version', '3.11.2', '--only-binary', ':all:'];
+      run('python3', ['-m', 'pip', 'download', ...platform, '--dest', 'wheels', 'pip', '-r', requirements], context);
+    },
+  },
+  'postgres:15': { recipe: postgres.image },
+  'redis:7': { recipe: redis.image },
+  'mariadb:10.11': { recipe: mariadb },
+};
+
+const run = (program: string, args: readonly string[], cwd = root): string =>
+  execFileSync(program, args, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
+
+/** Makes sure that the engine has the images that the example's Dockerfile and Compose file name. */
+export async function provideOfficialImages(example: Example, progress?: (text: string) => void): Promise<void> {
+  const options = { engine: connectEngine(), progress };
+  for (const name of officialImages[example]) {
+    const failure = await pull(name, options);
+    if (failure === undefined) continue;
+    progress?.(`cannot pull ${name}: building a stand-in (remove it with \`docker rmi ${name}\`)`);
+    const { recipe, download } = standIns[name];
+    const base = await (recipe === undefined ? baseImage(options) : targetImage(recipe, options));
+    const context = mkdtempSync(join(tmpdir(), 'pitchpole-stand-in-'));
+    try {
+      const folder = name.replace(/:.*/, '');
+      cpSync(join(root, 'test/examples/stand-ins', folder), context, { recursive: true });
+      download?.(context);
+      run('docker', ['build', '--build-arg', `BASE=${base}`, '--tag', name, context]);
+    } finally {
+      rmSync(context, { recursive: true, force: true });
+    }
+  }
+}
+
+/** Does what `docker compose build` does in the example's folder. */
+export async function buildExample(example: Example, progress?: (text: string) => void): Promise<void> {
+  await provideOfficialImages(example, progress);
+  const services = Object.values(composeFile(join(folderOf(example), 'compose.yaml')).describe());
+  const tags = services.map(({ image }) => image).filter((image) => !Object.hasOwn(standIns, image));
+  progress?.(`building ${tags.join(', ')}`);
+  run('docker', ['build', ...tags.flatMap((tag) => ['--tag', tag]), join(folderOf(example), 'app')]);
+}

@@ -1,0 +1,9 @@
+ARG BASE
+FROM ${BASE}
+COPY entrypoint.sh /
+ENV PATH=/usr/lib/postgresql/15/bin:$PATH PGDATA=/var/lib/postgresql/data
+VOLUME /var/lib/postgresql/data
+EXPOSE 5432
+STOPSIGNAL SIGINT
+ENTRYPOINT ["bash", "/entrypoint.sh"]
+CMD ["postgres"]
