@@ -125,14 +125,37 @@ export type {
   /** Options of `runOnce`. */
   RunConfig,
 } from '../harness/run/run.ts';
+export { type Action, type ActionContext, type Actions, action } from '../harness/service/actions/action.ts';
 export {
   type HttpActions,
   type HttpClient,
   type HttpOperation,
-  type HttpOptions,
-  type HttpRequests,
   httpClient,
 } from '../harness/service/http-client.ts';
+export type { HttpOptions, HttpRequests } from '../harness/service/http-session.ts';
+export {
+  type AtMostOnceOptions,
+  atMostOnce,
+  type ExactlyOnceOptions,
+  exactlyOnce,
+} from '../harness/service/invariants/effects.ts';
+export {
+  always,
+  type CheckResult,
+  type EventuallyOptions,
+  eventually,
+  type Invariant,
+  type InvariantOptions,
+  type InvariantViolation,
+  sometimes,
+} from '../harness/service/invariants/invariant.ts';
+export type { ActionRequest, HistorySoFar } from '../harness/service/invariants/past.ts';
+export {
+  type ConservedOptions,
+  conserved,
+  type WithinBoundsOptions,
+  withinBounds,
+} from '../harness/service/invariants/quantities.ts';
 export type {
   /** The description of a service for `defineService`. */
   Service,

@@ -105,6 +105,9 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     const mainPort = (id: NodeId): number | undefined => byId.get(id)?.setting.ports[0];
     const proof = await untilAssembled({ ...options, nodes, mainPort });
     await untilLinked({ ...options, nodes }, http);
+    const connection = connectionsTo(options, started, clock, http);
+    const clientNode = Object.keys(roles).find((id) => roles[id] === (target.clientRole ?? roles[id]));
+    if (clientNode !== undefined) await target.prepare?.(connection(0, clientNode), recorder.header.workload);
     await watchLinks(started);
     clock.begin();
     for (const { id: node } of nodes) recorder.event({ at: 0, node, kind: 'started' });
@@ -136,7 +139,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
       cluster,
       now: clock.now,
       at: clock.at,
-      connection: connectionsTo(options, started, clock, http),
+      connection,
       async run(finished) {
         const failure = (): HarnessError | undefined => started.agent.failure() ?? logs.failure();
         await clock.until(() => finished() || failure() !== undefined);

@@ -2,29 +2,38 @@
  * Builds a target for the user's own service from its containers and clients. The service has no known bug to reproduce, so each
  * combination of workload and fault becomes a pattern that it must pass.
  */
-import type { ClientFactory, FaultPlan, Scenario, System, Target } from '../core/model/target.ts';
-import type { NodeId, VariantSettings } from '../core/model/types.ts';
+import type { ClientFactory, Connection, FaultPlan, Scenario, System, Target } from '../core/model/target.ts';
+import type { VariantSettings } from '../core/model/types.ts';
 import type { Checker } from '../core/model/verdict.ts';
 import { defined } from '../core/util/defined.ts';
-import { HarnessError } from '../core/util/errors.ts';
+import { type Actions, resolveActions } from './actions/action.ts';
+import { clientOf, settingsOf } from './actions/client.ts';
+import { setUp, tryOut } from './actions/trial.ts';
+import { type Application, workloadOf } from './actions/workload.ts';
 import type { HttpClient } from './http-client.ts';
+import type { HttpOptions, HttpRequests } from './http-session.ts';
+import type { Invariant } from './invariants/invariant.ts';
+import { mistake, preview, refuseUnknownKeys } from './mistakes.ts';
+import { layoutOf, type ServiceNodes } from './nodes.ts';
 import { patternsOf } from './patterns.ts';
+import { tryRead, withShapeCheck } from './read-shapes.ts';
+import { type ServiceStatus, statusHooks } from './status.ts';
 
-export interface Service extends Pick<System, 'container' | 'helpers' | 'image' | 'inspect' | 'ready'> {
+export interface Service extends Pick<System, 'container' | 'helpers' | 'image'>, ServiceNodes, ServiceStatus {
   readonly name: string;
-  /** The names of the nodes, or their number, which gives `n1`, `n2` and so on. Default: 1. */
-  readonly nodes?: number | readonly NodeId[];
-  /** The nodes that clients send requests to, such as the API but not its database. Default: all. */
-  readonly clientNodes?: readonly NodeId[];
-  /** Expands a name in `nodes` and `clientNodes` to its replicas. `composeFile` provides it. */
-  replicas?(name: string): readonly NodeId[];
-  /** An HTTP path that returns 2xx when a node is ready, such as `/health`. */
-  readonly health?: string;
-  /** A client for each workload, such as `register`, `append` or `set`. */
-  readonly clients: Readonly<Record<string, ClientFactory | HttpClient>>;
+  /** What the application's users do, by name. Together with `invariants`, they are one workload. */
+  readonly actions?: Actions;
+  /** What must be true whatever the actions and faults were. */
+  readonly invariants?: readonly Invariant[];
+  /** Runs once before the load, for example to create accounts. */
+  setup?(requests: HttpRequests): Promise<unknown>;
+  /** Options for the requests of actions, invariants and `setup`. Default: a timeout of 2 s, and 202 counts as accepted. */
+  readonly http?: HttpOptions;
+  /** A client for each built-in or custom workload to run, such as `register`, `append` or `set`. */
+  readonly clients?: Readonly<Record<string, ClientFactory | HttpClient>>;
   /**
    * One test for each entry. Give a list of nemeses, or map a test's name to the nemeses and fault plans that run together in it.
-   * `none` is a test without faults. Default: `kill`, `pause`, and `partition` if there are several nodes.
+   * `none` is a test without faults. Default: tests that cover every service and every link that carries traffic.
    */
   readonly faults?: readonly string[] | Readonly<Record<string, readonly (string | FaultPlan)[]>>;
   /** Checkers in addition to the workload's. */
@@ -35,80 +44,114 @@ export interface Service extends Pick<System, 'container' | 'helpers' | 'image' 
   readonly reference?: VariantSettings;
 }
 
-/**
- * Defines a target for a service that runs in containers.
- *
- * @example
- * defineService({
- *   name: 'store',
- *   container: () => ({ image: 'store', ports: [8080], dataFolder: '/data' }),
- *   clients: {
- *     register: httpClient({
- *       read: ({ key, get }) => get(`/keys/${key}`),
- *       write: ({ key, input, put }) => put(`/keys/${key}`, input),
- *     }),
- *   },
- * });
- */
+/** A record, so that the type checker notices a missing key. `composeFile` provides `services`. */
+const serviceKeys: Readonly<Record<keyof Service | 'services', 0>> = {
+  name: 0,
+  nodes: 0,
+  clientNodes: 0,
+  container: 0,
+  helpers: 0,
+  image: 0,
+  replicas: 0,
+  describe: 0,
+  services: 0,
+  health: 0,
+  ready: 0,
+  inspect: 0,
+  leads: 0,
+  formed: 0,
+  assemble: 0,
+  actions: 0,
+  invariants: 0,
+  setup: 0,
+  http: 0,
+  clients: 0,
+  faults: 0,
+  checkers: 0,
+  scenario: 0,
+  reference: 0,
+};
+const scenarioKeys: Readonly<Record<keyof Scenario, 0>> = {
+  nodes: 0,
+  workload: 0,
+  workloadOptions: 0,
+  concurrency: 0,
+  rate: 0,
+  duration: 0,
+  settle: 0,
+  observeEvery: 0,
+  rules: 0,
+  faults: 0,
+  liveness: 0,
+  leastSuccess: 0,
+  checkers: 0,
+  settings: 0,
+  varied: 0,
+};
+
+/** Defines a target for a service that runs in containers. */
 export function defineService(service: Service): Target {
-  const { name, nodes = 1, clientNodes, clients, reference = {}, health } = service;
-  const {
-    container,
-    helpers,
-    image,
-    inspect,
-    ready = health === undefined ? undefined : isHealthyAt(health),
-  } = service;
-  const declared = typeof nodes === 'number' ? numbered(nodes) : nodes;
-  const expand = (names: readonly string[]): readonly NodeId[] => [
-    ...new Set(names.flatMap((node) => service.replicas?.(node) ?? node)),
-  ];
-  const all = orElse(() => expand(declared), declared);
-  const unknown = clientNodes?.find((node) => !declared.includes(node) && !all.includes(node));
-  if (unknown !== undefined || clientNodes?.length === 0) {
-    throw new HarnessError({
-      code: 'bad-usage',
-      message: `The service \`${name}\` has no node ${unknown === undefined ? 'for clients' : `\`${unknown}\``}.`,
-      hint: `List one or more of ${declared.join(', ')} in \`clientNodes\`, or leave it out.`,
-    });
-  }
+  const { name, container, helpers, image, setup, reference = {} } = service;
+  refuseUnknownKeys('`defineService`', service, Object.keys(serviceKeys));
+  refuseUnknownKeys('`scenario`', service.scenario ?? {}, Object.keys(scenarioKeys));
+  const { services, isClientNode, ...nodes } = layoutOf(service);
+  const { leads, ...status } = statusHooks(service, isClientNode);
+  const http = settingsOf(service.http);
+  const application = applicationOf(service);
+  const workload = application && workloadOf(`${name}/actions`, application);
+  const given = Object.entries(service.clients ?? {});
+  const clients = {
+    ...(application && workload && { [workload.name]: clientOf(application, http) }),
+    ...Object.fromEntries(given.map(([workload, client]) => [workload, withShapeCheck(workload, client)])),
+  };
   return {
     name,
     kind: 'system',
     worlds: ['docker'],
-    defaultNodes: typeof nodes === 'number' ? nodes : all.length,
+    ...nodes,
+    ...defined({ leads, workloads: workload && [workload] }),
     reference,
     clients,
-    roles(count) {
-      const ids = expand(typeof nodes === 'number' ? numbered(count) : nodes);
-      const forClients = clientNodes === undefined ? ids : expand(clientNodes);
-      return Object.fromEntries(ids.map((id) => [id, forClients.includes(id) ? 'node' : 'behind']));
+    system: { container, ...defined({ helpers, image }), ...status },
+    async prepare(connection: Connection, running: string) {
+      if (setup !== undefined) await setUp(connection, setup, http);
+      if (application !== undefined && running === workload?.name) await tryOut(connection, application, http);
+      const client = service.clients?.[running];
+      if (client !== undefined) await tryRead(running, client, connection);
     },
-    ...(clientNodes === undefined ? {} : { clientRole: 'node' }),
-    system: { container, ...defined({ helpers, image, inspect, ready }) },
-    patterns: patternsOf(
-      service,
-      Object.fromEntries(declared.map((name) => [name, orElse(() => expand([name]), [name])])),
-    ),
+    patterns: patternsOf({ ...service, clients }, services),
   };
 }
 
-/** An invalid Compose file must not prevent the config file's other targets from running. `roles` reports it for this one. */
-function orElse<T>(attempt: () => T, fallback: T): T {
-  try {
-    return attempt();
-  } catch (error) {
-    if (error instanceof HarnessError) return fallback;
-    throw error;
+function applicationOf({
+  name,
+  actions,
+  invariants = [],
+  clients,
+  checkers = [],
+  http,
+  setup,
+}: Service): Application | undefined {
+  if (!Array.isArray(invariants))
+    throw mistake(`\`invariants\` must be a list, not ${preview(invariants)}.`, 'Put them in brackets.');
+  if (actions !== undefined) {
+    if (invariants.length + checkers.length > 0) return { actions: resolveActions(actions), invariants };
+    throw mistake(
+      `The service \`${name}\` has actions, but nothing checks their results.`,
+      'Add at least one invariant.',
+    );
   }
+  if (invariants.length > 0 || clients === undefined) {
+    throw mistake(
+      `The service \`${name}\` has no actions.`,
+      "Add `actions`, such as `{ browse: ({ get }) => get('/') }`.",
+    );
+  }
+  if (http !== undefined && setup === undefined) {
+    throw mistake(
+      '`http` only applies to actions, invariants and `setup`.',
+      'Pass these options to `httpClient` instead.',
+    );
+  }
+  return undefined;
 }
-
-const numbered = (count: number): readonly NodeId[] => Array.from({ length: count }, (_, index) => `n${index + 1}`);
-
-const isHealthyAt =
-  (path: string) =>
-  async (address: string): Promise<boolean> => {
-    const response = await fetch(`http://${address}${path}`, { signal: AbortSignal.timeout(1000) });
-    if (response.ok) return true;
-    throw new Error(`${path} returned HTTP ${response.status}`);
-  };

@@ -196,6 +196,8 @@ export interface Target {
   readonly system?: System;
   /** A client for each supported workload, by workload name. */
   readonly clients: Readonly<Record<string, ClientFactory>>;
+  /** Runs once when the containers are ready, before the load of `workload` and before the run's clock starts. */
+  prepare?(connection: Connection, workload: string): Promise<void>;
   /** Returns the term if a node's state shows that it considers itself the leader. */
   leads?(state: Json): { readonly term: number } | undefined;
   /**
@@ -267,6 +269,8 @@ export interface Workload {
   readonly effects?: Readonly<Record<string, Effect>>;
   /** Generates the final reads, which run after all faults are healed and the cluster has settled. */
   final?(plan: WorkloadPlan): Generator;
+  /** How long the final reads may take in addition to the usual limit of about a minute, in nanoseconds. Default: 0. */
+  readonly finalTimeout?: Nanos;
   /** Returns the checkers for this workload's histories, given the workload options. */
   checkers(options: JsonObject): readonly Checker[];
 }

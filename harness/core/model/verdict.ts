@@ -134,7 +134,7 @@ export const unknown = (checker: string, summary: string, details?: Json): Verdi
 export const invalid = (checker: string, anomalies: readonly Anomaly[], summary: string, details?: Json): Verdict =>
   verdict(checker, 'invalid', anomalies, summary, details);
 
-/** The verdict of a checker that does not apply to this run. `why` is printed after "<checker> was ": `skipped: no faults`. */
+/** The verdict of a checker that does not apply to this run. `why` gives the reason, such as `no faults`. */
 export const abstained = (checker: string, why: string): Verdict => ({ ...valid(checker, why), abstained: true });
 
 /** Marks a verdict as a measurement, so that its summary is printed with every result. */
@@ -146,7 +146,7 @@ export const measuresOf = (verdicts: readonly Verdict[]): readonly string[] =>
 
 /** One sentence per skipped checker, without a full stop. */
 export const abstentionsOf = (verdicts: readonly Verdict[]): readonly string[] =>
-  verdicts.filter(({ abstained }) => abstained).map(({ checker, summary }) => `${checker} was ${summary}`);
+  verdicts.filter(({ abstained }) => abstained).map(({ checker, summary }) => `${checker} was skipped: ${summary.replace(/^skipped: /, '')}`);
 
 function verdict(
   checker: string,

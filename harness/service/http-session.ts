@@ -1,0 +1,239 @@
+/**
+ * Sends the HTTP requests of one operation and decides its outcome.
+ *
+ * A wrong `ok` or `fail` leads to a wrong verdict, so the outcome depends on every request that the operation sent, not only
+ * on the last response. Anything uncertain is `info`.
+ */
+import type { Connection } from '../core/model/target.ts';
+import type { Completion, Json, NodeId } from '../core/model/types.ts';
+import { type DurationText, toMillis } from '../core/util/duration.ts';
+import { refuseUnknownKeys } from './mistakes.ts';
+
+type HttpHeaders = Readonly<Record<string, string>>;
+
+/** Requests to the client's node. Each one throws unless the status is 2xx. A type argument describes the response body. */
+export interface HttpRequests {
+  /** Returns the body, parsed if it is JSON. Returns null for a 404 or an empty body. */
+  get<Body = Json>(path: string, headers?: HttpHeaders): Promise<Body>;
+  /** Sends `body` as JSON and returns the response body, parsed if it is JSON. */
+  put<Body = Json>(path: string, body?: unknown, headers?: HttpHeaders): Promise<Body>;
+  /** Sends `body` as JSON and returns the response body, parsed if it is JSON. */
+  post<Body = Json>(path: string, body?: unknown, headers?: HttpHeaders): Promise<Body>;
+  /** Sends `body` as JSON and returns the response body, parsed if it is JSON. */
+  patch<Body = Json>(path: string, body?: unknown, headers?: HttpHeaders): Promise<Body>;
+  /** Returns the response body, parsed if it is JSON. */
+  delete<Body = Json>(path: string, headers?: HttpHeaders): Promise<Body>;
+  /** Sends any other request. Takes the options of `fetch`, except `signal`: use `timeoutMs`. */
+  send(path: string, request: RequestInit): Promise<Response>;
+  /**
+   * The `host:port` on loopback of any service's published port, for your own driver. It changes when the service restarts, so
+   * open a new connection each time. Default for `port`: the service's first.
+   */
+  address(service: string, port?: number): string;
+}
+
+/** Options of `httpClient`, and of the requests of actions. */
+export interface HttpOptions {
+  /** Timeout for each request, in milliseconds or as text such as `'2s'`. Default: 1 s. */
+  readonly timeoutMs?: number | DurationText;
+  /** Headers to send with every request, such as `authorization`. */
+  readonly headers?: Readonly<Record<string, string>>;
+  /**
+   * Treat 202 Accepted as success. Set this if your service makes a request durable before it answers 202, or if your
+   * actions wait for the work to finish. Default: false.
+   */
+  readonly trustAccepted?: boolean;
+}
+
+const safeMethods = ['GET', 'HEAD', 'OPTIONS'];
+/** Proxies and gateways send these when they give up on a backend that may still apply the request. */
+const abandonedStatuses = [408, 460, 499];
+/** The number of characters of a response body to keep in the history. */
+const maxBodyLength = 200;
+
+class StatusError extends Error {
+  readonly status: number;
+  readonly body: string;
+  /** True if the status proves that the request had no effect. */
+  readonly rejected: boolean;
+
+  constructor({ status, redirected }: Response, body: string) {
+    super(`HTTP ${status} ${body}`.trim());
+    this.status = status;
+    this.body = body;
+    this.rejected = status >= 400 && status < 500 && !abandonedStatuses.includes(status) && !redirected;
+  }
+}
+
+class RedirectError extends Error {}
+
+export interface SessionOptions extends Required<HttpOptions> {
+  readonly timeoutMs: number;
+  /** The operation changes nothing, whatever methods it uses. */
+  readonly isRead: boolean;
+}
+
+export type Session = ReturnType<typeof openSession>;
+
+/** Validates the options and fills in the defaults. `owner` names them in an error. */
+export function sessionOptions(owner: string, options: HttpOptions): Omit<SessionOptions, 'isRead'> {
+  refuseUnknownKeys(owner, options, ['timeoutMs', 'headers', 'trustAccepted']);
+  const { timeoutMs = 1000, headers = {}, trustAccepted = false } = options;
+  return { timeoutMs: Math.ceil(toMillis(timeoutMs, 'timeoutMs')), headers, trustAccepted };
+}
+
+/**
+ * Performs one operation against `node`. `perform` sends the requests and returns the completion for the case that all went
+ * well. An error that is not an HTTP or network error is passed on.
+ */
+export async function overHttp(
+  connection: Connection,
+  node: NodeId,
+  options: SessionOptions,
+  perform: (requests: HttpRequests, session: Session) => Promise<Completion>,
+): Promise<Completion> {
+  const { isRead, timeoutMs } = options;
+  const session = openSession(() => connection.address(node), options);
+  const address: HttpRequests['address'] = (service, port) => {
+    session.bypass();
+    return connection.address(service, port);
+  };
+  try {
+    const completion = await perform({ ...requestsOver(session.send), address }, session);
+    const uncertainty = session.uncertainty();
+    return uncertainty === undefined ? completion : { type: isRead ? 'fail' : 'info', error: uncertainty };
+  } catch (error) {
+    const failure = classify(error, timeoutMs);
+    if (failure === undefined) throw error;
+    if (isRead) return rejection(error, failure.message);
+    if (!failure.rejected) return { type: 'info', error: failure.message };
+    if (!session.mayHaveWritten()) return rejection(error, failure.message);
+    return { type: 'info', error: `${failure.message} (another request of this operation may have been applied)` };
+  } finally {
+    session.close();
+  }
+}
+
+/** Sends the requests of one operation, and tracks what they may have changed. */
+function openSession(address: () => string, { timeoutMs, headers, trustAccepted, isRead }: SessionOptions) {
+  let pendingWrites = 0;
+  let hasWritten = false;
+  let uncertainty: string | undefined;
+  let endedNotFound = false;
+  let isClosed = false;
+
+  async function exchange(path: string, request: RequestInit, isSafe: boolean): Promise<Response> {
+    const url = new URL(`http://${address()}${path}`);
+    const allHeaders = new Headers(headers);
+    for (const [name, value] of new Headers(request.headers)) allHeaders.set(name, value);
+    // `fetch` turns a redirected POST into a GET, and a server may apply a write before it redirects.
+    const redirect = request.redirect ?? (isRead && isSafe ? 'follow' : 'manual');
+    const signal = AbortSignal.timeout(timeoutMs);
+    const response = await fetch(url, { ...request, headers: allHeaders, redirect, signal });
+    endedNotFound = isSafe && response.status === 404;
+    // A follower may redirect a read to the leader. Another path, such as a login page, does not hold the value.
+    if (response.redirected && request.redirect === undefined && resourceOf(response.url) !== resourceOf(url)) {
+      await response.body?.cancel();
+      throw new RedirectError(`redirected to ${response.url.slice(0, maxBodyLength)}`);
+    }
+    if (response.ok) return response;
+    const body = await response.text().catch(() => '');
+    const location = response.headers.get('location');
+    throw new StatusError(response, (location === null ? body : `to ${location}`).slice(0, maxBodyLength));
+  }
+
+  const send: HttpRequests['send'] = async (path, request) => {
+    // A concurrent branch of the action must not change anything after the outcome has been recorded.
+    if (isClosed) return new Promise<never>(() => {});
+    const isSafe = safeMethods.includes((request.method ?? 'GET').toUpperCase());
+    const isWrite = !isSafe && !isRead;
+    if (isWrite) pendingWrites++;
+    try {
+      const response = await exchange(path, request, isSafe);
+      if (response.status === 202 && !trustAccepted) uncertainty ??= 'HTTP 202: accepted, but not confirmed';
+      if (response.status === 207 && isWrite) uncertainty ??= 'HTTP 207: parts of the request may have failed';
+      hasWritten ||= isWrite;
+      return response;
+    } catch (error) {
+      const failure = classify(error, timeoutMs);
+      // With `redirect: 'follow'`, a refused connection may be the second one.
+      const rejected = failure?.rejected === true && (request.redirect !== 'follow' || error instanceof StatusError);
+      if (isWrite && !rejected) uncertainty ??= failure?.message ?? String(error);
+      throw error;
+    } finally {
+      if (isWrite) pendingWrites--;
+    }
+  };
+
+  return {
+    send,
+    /** The reason why the outcome is unknown even if the action returned normally, such as a timeout that it caught. */
+    uncertainty: () => uncertainty ?? (pendingWrites > 0 ? 'a request was still in flight' : undefined),
+    endedNotFound: () => endedNotFound,
+    mayHaveWritten: () => hasWritten || pendingWrites > 0 || uncertainty !== undefined,
+    /** The operation talks to a service by other means, so a later rejection no longer proves that it had no effect. */
+    bypass() {
+      hasWritten = true;
+    },
+    close() {
+      isClosed = true;
+    },
+  };
+}
+
+const resourceOf = (url: string | URL): string => new URL(url).pathname.replace(/\/$/, '');
+
+function requestsOver(send: HttpRequests['send']): Omit<HttpRequests, 'address'> {
+  const withBody =
+    (method: string) =>
+    async <Body>(path: string, body?: unknown, headers: HttpHeaders = {}): Promise<Body> => {
+      const request = { method, headers: new Headers(headers) };
+      if (body === undefined) return (await parseBody(await send(path, request))) as Body;
+      if (!request.headers.has('content-type')) request.headers.set('content-type', 'application/json');
+      return (await parseBody(await send(path, { ...request, body: JSON.stringify(body) }))) as Body;
+    };
+  return {
+    send,
+    async get<Body>(path: string, headers: HttpHeaders = {}) {
+      try {
+        return (await parseBody(await send(path, { headers }))) as Body;
+      } catch (error) {
+        if (error instanceof StatusError && error.status === 404) return null as Body;
+        throw error;
+      }
+    },
+    put: withBody('PUT'),
+    post: withBody('POST'),
+    patch: withBody('PATCH'),
+    delete: (path, headers) => withBody('DELETE')(path, undefined, headers),
+  };
+}
+
+async function parseBody(response: Response): Promise<Json> {
+  const text = await response.text();
+  if (text === '') return null;
+  try {
+    return JSON.parse(text) as Json;
+  } catch {
+    return text;
+  }
+}
+
+/** Describes an HTTP or network error. Returns undefined for any other error, which comes from the action's own code. */
+function classify(error: unknown, timeoutMs: number): { message: string; rejected: boolean } | undefined {
+  if (error instanceof StatusError) return error;
+  if (!(error instanceof Error)) return undefined;
+  if (error instanceof RedirectError) return { message: error.message, rejected: false };
+  if (error.name === 'TimeoutError') return { message: `no answer within ${timeoutMs} ms`, rejected: false };
+  // `fetch` puts the network error in `cause`.
+  const { code, message } = (error.cause ?? {}) as { readonly code?: string; readonly message?: string };
+  if (code === undefined && message === undefined) return undefined;
+  return { message: [code, message].filter(Boolean).join(': '), rejected: code === 'ECONNREFUSED' };
+}
+
+/** Checkers recognize a conflict by the error `precondition`, so the response is kept in `output`. */
+function rejection(error: unknown, message: string): Completion {
+  if (!(error instanceof StatusError)) return { type: 'fail', error: message };
+  const { status, body } = error;
+  return { type: 'fail', error: status === 409 || status === 412 ? 'precondition' : message, output: { status, body } };
+}

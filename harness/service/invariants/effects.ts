@@ -1,0 +1,185 @@
+/** Ready-made invariants that count the effects of each request: charges, shipments, emails. */
+import { formatCount, formatDuration } from '../../core/measure/format.ts';
+import { seconds } from '../../core/model/define.ts';
+import type { Json, JsonObject } from '../../core/model/types.ts';
+import type { DurationText } from '../../core/util/duration.ts';
+import { errorMessage } from '../../core/util/errors.ts';
+import type { HttpRequests } from '../http-session.ts';
+import { mistake, preview, requireFunction } from '../mistakes.ts';
+import { type Breach, common, type Invariant, ownerOf } from './invariant.ts';
+import type { ActionRequest, HistorySoFar } from './past.ts';
+
+/** Options of `atMostOnce`. */
+export interface AtMostOnceOptions<Input = JsonObject, Output = JsonObject> {
+  /** The action that causes the effect. */
+  readonly action: string;
+  /** Lists the effects so far: one entry for each, with the key of its request. Entries of no known request are ignored. */
+  read(requests: HttpRequests): Promise<readonly (string | number)[]>;
+  /** The entry of a request in that list, if it is not its key: `({ output }) => output.id`. */
+  id?(request: { readonly key: string; readonly input: Input; readonly output: Output }): unknown;
+  /** The pause between reads during the load. Default: 1 s. */
+  readonly every?: DurationText;
+}
+
+/** Options of `exactlyOnce`. */
+export interface ExactlyOnceOptions<Input = JsonObject, Output = JsonObject> extends AtMostOnceOptions<Input, Output> {
+  /** The deadline, from the first read after the faults. Allow for your longest retry or redelivery delay. Default: 60 s. */
+  readonly within?: DurationText;
+}
+
+/**
+ * No request takes effect twice, however often it is sent.
+ *
+ * @example
+ * atMostOnce('charged', { action: 'order', read: ({ get }) => get<string[]>('/charges') });
+ */
+export function atMostOnce<Input = JsonObject, Output = JsonObject>(
+  name: string,
+  options: AtMostOnceOptions<Input, Output>,
+): Invariant {
+  const { invariant, tally } = counting(name, options, []);
+  return { ...invariant, always: (value, history) => duplicates(name, tally(value, history)) };
+}
+
+/**
+ * Every accepted request takes effect exactly once by the deadline. A rejected request has no effect, and one with an unknown
+ * outcome has at most one.
+ *
+ * @example
+ * exactlyOnce('shipped', { action: 'order', read: ({ get }) => get<string[]>('/shipments'), within: '30s' });
+ */
+export function exactlyOnce<Input = JsonObject, Output = JsonObject>(
+  name: string,
+  options: ExactlyOnceOptions<Input, Output>,
+): Invariant {
+  const { invariant, tally } = counting(name, options, ['within']);
+  return {
+    ...invariant,
+    always(value, history) {
+      const counts = tally(value, history);
+      return [...duplicates(name, counts), ...rejectedButApplied(name, counts)];
+    },
+    eventually: (value, history) => missing(name, tally(value, history)),
+  };
+}
+
+/** The requests that stand for one entry, and how often the read listed it. With the default `id`, that is one request. */
+interface Count {
+  readonly entry: string;
+  readonly requests: readonly ActionRequest[];
+  readonly effects: number;
+}
+
+function counting<Input, Output>(name: string, options: AtMostOnceOptions<Input, Output>, more: readonly string[]) {
+  const base = common(name, options, ['action', 'id', 'every', ...more], true);
+  const { action, id, every } = options;
+  if (typeof action !== 'string') {
+    throw mistake(`${ownerOf(name)} needs the name of an action as \`action\`.`, "For example: action: 'order'.");
+  }
+  if (id !== undefined) requireFunction(ownerOf(name), 'id', id, '({ output }) => output.id');
+
+  /** A request has several entries if its repeats got different IDs, and none if its ID is in a response that never came. */
+  const entriesOf = ({ key, input, outcome, operations }: ActionRequest): readonly string[] => {
+    if (id === undefined) return [key];
+    const outputs = operations.flatMap(({ completion }) => (completion.type === 'ok' ? [completion.output] : []));
+    const entries = (outcome === 'accepted' ? outputs : [null]).flatMap((output) => {
+      let problem: string;
+      try {
+        const entry = id({ key, input: input as Input, output: output as Output });
+        if (isEntry(entry)) return [String(entry)];
+        problem = `returned ${preview(entry)}`;
+      } catch (error) {
+        problem = `threw (${errorMessage(error)})`;
+      }
+      if (outcome !== 'accepted') return [];
+      const message = `The \`id\` of the invariant \`${name}\` ${problem} for the response ${preview(output)}.`;
+      throw mistake(message, 'Return a string or a number.');
+    });
+    return [...new Set(entries)];
+  };
+
+  const tally = (value: Json, history: HistorySoFar): readonly Count[] => {
+    const listed = new Map<string, number>();
+    for (const entry of (value as readonly Json[]).map(String)) listed.set(entry, (listed.get(entry) ?? 0) + 1);
+    const owners = new Map<string, ActionRequest[]>();
+    for (const request of history.requests(action)) {
+      for (const entry of entriesOf(request)) owners.set(entry, [...(owners.get(entry) ?? []), request]);
+    }
+    return [...owners].map(([entry, requests]) => ({ entry, requests, effects: listed.get(entry) ?? 0 }));
+  };
+
+  const invariant: Invariant = {
+    ...base,
+    actions: [action],
+    ...(every === undefined && { every: seconds(1) }),
+    expects: 'a list of strings or numbers',
+    accepts: (value) => Array.isArray(value) && value.every(isEntry),
+    untested(values, history) {
+      const all = values.flat() as readonly Json[];
+      const counts = tally([...new Set(all)], history);
+      if (counts.some(({ effects }) => effects > 0)) return undefined;
+      const accepted = counts.find(({ requests }) => requests.some(isAccepted));
+      if (accepted === undefined) return `no \`${action}\` was accepted`;
+      if (all.length === 0) return more.includes('within') ? undefined : '`read` always returned an empty list';
+      return `\`read\` returned entries such as ${preview(all.at(-1))}, but none of a request, such as ${preview(accepted.entry)}: change \`read\` or \`id\``;
+    },
+  };
+  return { invariant, tally };
+}
+
+const isEntry = (value: unknown): value is string | number => typeof value === 'string' || typeof value === 'number';
+const isAccepted = ({ outcome }: ActionRequest): boolean => outcome === 'accepted';
+const times = (count: number): string => (count === 1 ? 'once' : `${formatCount(count)} times`);
+
+function breach(name: string, { entry, requests }: Count, explain: (subject: string) => string): Breach {
+  const keys = requests.map(({ key }) => key).join(', ');
+  const because = explain(keys === entry ? entry : `${keys} (${entry})`);
+  return { name, because, subject: entry, operations: requests.flatMap(({ operations }) => operations) };
+}
+
+function duplicates(name: string, counts: readonly Count[]): readonly Breach[] {
+  const repeated = counts.flatMap((count) => {
+    // Each request that may have been applied accounts for one effect. One effect of a rejected request is no duplicate.
+    const limit = Math.max(1, count.requests.filter(({ outcome }) => outcome !== 'rejected').length);
+    const explain = (subject: string): string =>
+      `Duplicate effect: ${subject} is in \`${name}\` ${times(count.effects)} (limit: ${times(limit)})`;
+    return count.effects > limit ? [breach('duplicate-effect', count, explain)] : [];
+  });
+  const entries = new Map<ActionRequest, string[]>();
+  for (const { entry, requests, effects } of counts) {
+    for (const request of effects > 0 ? requests : []) entries.set(request, [...(entries.get(request) ?? []), entry]);
+  }
+  const split = [...entries]
+    .filter(([, ids]) => ids.length > 1)
+    .map(([{ key }, ids]) => ({
+      name: 'duplicate-effect',
+      because: `Duplicate effect: ${key} is in \`${name}\` as ${ids.join(' and as ')} (limit: once)`,
+      key,
+      subject: key,
+    }));
+  return [...repeated, ...split];
+}
+
+const rejectedButApplied = (name: string, counts: readonly Count[]): readonly Breach[] =>
+  counts
+    .filter(({ requests, effects }) => effects > 0 && requests.every(({ outcome }) => outcome === 'rejected'))
+    .map((count) =>
+      breach(
+        'rejected-but-applied',
+        count,
+        (subject) => `Rejected but applied: ${subject} was rejected, but is in \`${name}\``,
+      ),
+    );
+
+const missing = (name: string, counts: readonly Count[]): readonly Breach[] =>
+  counts.flatMap((count) => {
+    const accepted = count.requests.filter(isAccepted);
+    if (count.effects >= accepted.length) return [];
+    const at = accepted.at(-1)?.operations.find(({ completion }) => completion.type === 'ok')?.returnedAt ?? 0;
+    const found = count.effects === 0 ? `not in \`${name}\`` : `in \`${name}\` only ${times(count.effects)}`;
+    return breach(
+      'lost-effect',
+      count,
+      (subject) => `Lost effect: ${subject} was accepted at ${formatDuration(at)} and was still ${found}`,
+    );
+  });
