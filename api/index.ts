@@ -13,7 +13,9 @@ export type {
   DefinedNemesis,
   FaultContext,
   Heal,
+  LinkTraffic,
   Nemesis,
+  Topology,
 } from '../harness/core/faults/cluster.ts';
 /**
  * Builders for fault plans: `fault`, `at`, `every`, `during`, `sequence`, `parallel`, `mix` and `swarm`.

@@ -25,6 +25,8 @@ export interface HttpRequests {
   delete<Body = Json>(path: string, headers?: HttpHeaders): Promise<Body>;
   /** Sends any other request. Takes the options of `fetch`, except `signal`: use `timeoutMs`. */
   send(path: string, request: RequestInit): Promise<Response>;
+  /** Requests to another service or node: `at('bank').get('/transfers')`. Default for `port`: its first. */
+  at(service: string, port?: number): HttpRequests;
   /**
    * The `host:port` on loopback of any service's published port, for your own driver. It changes when the service restarts, so
    * open a new connection each time. Default for `port`: the service's first.
@@ -93,13 +95,17 @@ export async function overHttp(
   perform: (requests: HttpRequests, session: Session) => Promise<Completion>,
 ): Promise<Completion> {
   const { isRead, timeoutMs } = options;
-  const session = openSession(() => connection.address(node), options);
-  const address: HttpRequests['address'] = (service, port) => {
-    session.bypass();
-    return connection.address(service, port);
-  };
+  const session = openSession(options);
+  const at: HttpRequests['at'] = (service, port) => ({
+    ...requestsOver((path, request) => session.send(connection.address(service, port), path, request)),
+    at,
+    address(other, otherPort) {
+      session.bypass();
+      return connection.address(other, otherPort);
+    },
+  });
   try {
-    const completion = await perform({ ...requestsOver(session.send), address }, session);
+    const completion = await perform(at(node), session);
     const uncertainty = session.uncertainty();
     return uncertainty === undefined ? completion : { type: isRead ? 'fail' : 'info', error: uncertainty };
   } catch (error) {
@@ -115,15 +121,14 @@ export async function overHttp(
 }
 
 /** Sends the requests of one operation, and tracks what they may have changed. */
-function openSession(address: () => string, { timeoutMs, headers, trustAccepted, isRead }: SessionOptions) {
+function openSession({ timeoutMs, headers, trustAccepted, isRead }: SessionOptions) {
   let pendingWrites = 0;
   let hasWritten = false;
   let uncertainty: string | undefined;
   let endedNotFound = false;
   let isClosed = false;
 
-  async function exchange(path: string, request: RequestInit, isSafe: boolean): Promise<Response> {
-    const url = new URL(`http://${address()}${path}`);
+  async function exchange(url: URL, request: RequestInit, isSafe: boolean): Promise<Response> {
     const allHeaders = new Headers(headers);
     for (const [name, value] of new Headers(request.headers)) allHeaders.set(name, value);
     // `fetch` turns a redirected POST into a GET, and a server may apply a write before it redirects.
@@ -142,14 +147,14 @@ function openSession(address: () => string, { timeoutMs, headers, trustAccepted,
     throw new StatusError(response, (location === null ? body : `to ${location}`).slice(0, maxBodyLength));
   }
 
-  const send: HttpRequests['send'] = async (path, request) => {
+  const send = async (address: string, path: string, request: RequestInit): Promise<Response> => {
     // A concurrent branch of the action must not change anything after the outcome has been recorded.
     if (isClosed) return new Promise<never>(() => {});
     const isSafe = safeMethods.includes((request.method ?? 'GET').toUpperCase());
     const isWrite = !isSafe && !isRead;
     if (isWrite) pendingWrites++;
     try {
-      const response = await exchange(path, request, isSafe);
+      const response = await exchange(new URL(`http://${address}${path}`), request, isSafe);
       if (response.status === 202 && !trustAccepted) uncertainty ??= 'HTTP 202: accepted, but not confirmed';
       if (response.status === 207 && isWrite) uncertainty ??= 'HTTP 207: parts of the request may have failed';
       hasWritten ||= isWrite;
@@ -183,7 +188,7 @@ function openSession(address: () => string, { timeoutMs, headers, trustAccepted,
 
 const resourceOf = (url: string | URL): string => new URL(url).pathname.replace(/\/$/, '');
 
-function requestsOver(send: HttpRequests['send']): Omit<HttpRequests, 'address'> {
+function requestsOver(send: HttpRequests['send']): Omit<HttpRequests, 'address' | 'at'> {
   const withBody =
     (method: string) =>
     async <Body>(path: string, body?: unknown, headers: HttpHeaders = {}): Promise<Body> => {

@@ -81,6 +81,14 @@ describe('the outcome of an action', () => {
     ['`reject`', 'fail', async ({ reject }) => reject('sold out')],
     ['503', 'info', ({ post }) => post('/503')],
     ['409 after another write', 'info', ({ post }) => post('/').then(() => post('/409'))],
+    [
+      '409 after a write to another service',
+      'info',
+      ({ post, at }) =>
+        at('bank')
+          .post('/')
+          .then(() => post('/409')),
+    ],
     ['409 after a direct connection', 'info', ({ post, address }) => post('/409', address('db'))],
     ["a driver's error", 'info', () => Promise.reject(new Error('connection terminated'))],
   ])('%s is %s', async (_, type, order) => {

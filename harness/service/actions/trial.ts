@@ -59,7 +59,7 @@ export async function tryOut(
       throw mistake(
         `The \`read\` of the invariant \`${invariant.name}\` failed before the load: ${completion.error}.`,
         /127\.0\.0\.1:2\b/.test(completion.error)
-          ? '`address` needs a published port. With Compose, publish it like this: `composeFile(file, { ports: { db: [5432] } })`.'
+          ? '`at` and `address` need the name of a running service and a published port. With Compose, publish one like this: `composeFile(file, { ports: { db: [5432] } })`.'
           : 'Fix the function. Note that `get` returns null for a 404.',
       );
     }
