@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { RunResult } from '../harness/core/model/finding.ts';
+import { abstained } from '../harness/core/model/verdict.ts';
 import { fixtureFinding, fixtureSuite } from './fixtures.ts';
 import type { Screen } from './reporter.ts';
 import { createTerminalReporter } from './terminal.ts';
@@ -111,14 +113,28 @@ describe('the terminal', () => {
     expect(written.progressScreen).toContain('10 s elapsed · 0/2 patterns · 1,500/3,000 runs (100/s), 15 s left');
   });
 
-  it('lists code paths that were reached never or too rarely', () => {
+  it('lists skipped checks only with --verbose', () => {
+    const finding = fixtureFinding();
+    const verdicts = [abstained('served', 'skipped: too short')];
+    const flaws = finding.flaws.map((flaw) => ({ ...flaw, fixed: { ...(flaw.fixed as RunResult), verdicts } }));
+    for (const verbose of [false, true]) {
+      const { written, options } = screens();
+      createTerminalReporter({ ...options, verbose }).finding({ ...finding, flaws });
+      expect(written.results.includes('too short')).toBe(verbose);
+    }
+  });
+
+  it('with --verbose, lists code paths that were reached never or too rarely', () => {
     const { written, options } = screens();
     const marks = [
       { name: 'a log was cut', runs: 5, wanted: 1 },
       { name: 'a vote was refused', runs: 0, wanted: 1 },
       { name: 'a leader fell', runs: 1, wanted: 3 },
     ];
-    createTerminalReporter(options).end({ ...fixtureSuite(), coverage: [{ target: 'raft', marks }] }, []);
+    const suite = { ...fixtureSuite(), coverage: [{ target: 'raft', marks }] };
+    createTerminalReporter(options).end(suite, []);
+    expect(written.results).not.toContain('code paths');
+    createTerminalReporter({ ...options, verbose: true }).end(suite, []);
     expect(written.results).toContain(
       'raft: 1 of 3 code paths covered; “a vote was refused” never reached; “a leader fell” reached in 1 run (expected: 3)\n',
     );

@@ -7,7 +7,7 @@ import { HarnessError } from '../../harness/core/util/errors.ts';
 import { configFlags, shellWord } from '../../harness/core/util/shell.ts';
 import { createCompactStore } from '../../harness/histories/compact.ts';
 import type { RunGroup } from '../../harness/histories/retention.ts';
-import { createRunId } from '../../harness/histories/store.ts';
+import { createRunId, largeSuite } from '../../harness/histories/store.ts';
 import type { WorldFactory } from '../../harness/run/run.ts';
 import type { Overrides } from '../../harness/run/run-config.ts';
 import { sabotaged } from '../../harness/run/sabotage.ts';
@@ -32,9 +32,6 @@ import type { Stopped } from './resume.ts';
  * many more as it needs.
  */
 const quickSeeds = 8;
-
-/** A simulator suite with more patterns than this stores less, unless `--histories all` is given. */
-const largeSuite = 20;
 
 export interface SuiteRequest {
   readonly settings: Settings;

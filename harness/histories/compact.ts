@@ -8,7 +8,7 @@
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { z } from 'zod';
-import type { Finding, FlawFinding, RunResult } from '../core/model/finding.ts';
+import type { Finding, RunResult } from '../core/model/finding.ts';
 import type { HistoryHeader } from '../core/model/types.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import { parseHistory } from './history-file.ts';
@@ -34,28 +34,33 @@ export interface CompactStore {
 }
 
 export function createCompactStore(store: RunStore, version: string, budget = uncompressedBudget): CompactStore {
-  const pending = new Map<string, readonly string[]>();
+  const pending = new Map<string, Iterable<string>>();
   const forms = new Map<string, Form>();
   let left = budget;
-  const formOf = (run: RunResult, flaw: FlawFinding, finding: Finding, lines: readonly string[]): Form => {
-    const size = lines.reduce((sum, line) => sum + line.length + 1, 0);
-    if (finding.status === 'reproduced') {
-      // A shrunk run is mostly its header, so omitting it would save little.
-      const isKept = flaw.shrunk === undefined ? run === flaw.flawed && size < longHistory : run === flaw.shrunk.run;
-      return isKept || run.hash === undefined ? 'compressedFile' : 'omittedFile';
+  /** Lines may be serialized on demand, so they are read only if the history might be kept. */
+  const contentOf = (run: RunResult, finding: Finding, lines: Iterable<string>): [Form, string | Uint8Array] => {
+    const { hash } = run;
+    const isOptional = finding.status === 'reproduced' && hash !== undefined;
+    const [first] = finding.flaws;
+    const isShown = run === (first?.shrunk?.run ?? first?.flawed);
+    const text = isOptional && !isShown ? undefined : `${[...lines].join('\n')}\n`;
+    if (text === undefined || (isOptional && text.length > longHistory)) {
+      const [header] = lines;
+      return ['omittedFile', `${JSON.stringify({ omitted: notice, version, hash, header })}\n`];
     }
-    if (size > left) return 'compressedFile';
-    left -= size;
-    return 'file';
+    // The fastest level saves time, and still makes a history six times smaller.
+    if (isOptional || text.length > left) return ['compressedFile', gzipSync(text, { level: 1 })];
+    left -= text.length;
+    return ['file', text];
   };
   return {
-    store: { ...store, saveHistory: (name, lines) => void pending.set(name, [...lines]) },
+    store: { ...store, saveHistory: (name, lines) => void pending.set(name, lines) },
     write(finding) {
-      mapRuns(finding, (run, flaw) => {
+      mapRuns(finding, (run) => {
         const lines = run.file === undefined ? undefined : pending.get(run.file);
         if (run.file === undefined || lines === undefined) return run;
-        const form = formOf(run, flaw, finding, lines);
-        store.saveFile(`${run.file}${suffixes[form]}`, contentOf(form, run, lines, version));
+        const [form, content] = contentOf(run, finding, lines);
+        store.saveFile(`${run.file}${suffixes[form]}`, content);
         pending.delete(run.file);
         forms.set(run.file, form);
         return run;
@@ -70,13 +75,6 @@ export function createCompactStore(store: RunStore, version: string, budget = un
         return { ...rest, [form]: `${file}${suffix}`, ...(toldBy === undefined ? {} : { toldBy: toldBy + suffix }) };
       }),
   };
-}
-
-function contentOf(form: Form, { hash }: RunResult, lines: readonly string[], version: string): string | Uint8Array {
-  if (form === 'omittedFile') return `${JSON.stringify({ omitted: notice, version, hash, header: lines[0] })}\n`;
-  const text = `${lines.join('\n')}\n`;
-  // The fastest level takes a third of the time of the default one, for files that are a quarter larger.
-  return form === 'file' ? text : gzipSync(text, { level: 1 });
 }
 
 const notice = 'This history was omitted. Pass this file to `pitchpole check`, `convert` or `replay` to regenerate it.';

@@ -62,6 +62,9 @@ export interface StoreOptions {
   full?(): void;
 }
 
+/** A suite with more patterns than this stores less (`compact.ts`). */
+export const largeSuite = 20;
+
 /** Bytes for a report with the histories of a few runs. */
 const reserved = 8 * 1024 * 1024;
 
@@ -106,8 +109,10 @@ export function createStore(root: string, wanted: string, options: StoreOptions 
     },
     saveResult(result) {
       const file = join(folder, resultName);
+      // Indentation nearly doubles the size.
+      const indent = result.findings.length > largeSuite ? undefined : 1;
       // The rename is atomic, so a reader never sees a partial file.
-      writeFileSync(`${file}.part`, `${JSON.stringify(result, withoutHistories, 1)}\n`);
+      writeFileSync(`${file}.part`, `${JSON.stringify(result, withoutHistories, indent)}\n`);
       renameSync(`${file}.part`, file);
     },
   };
@@ -267,15 +272,15 @@ const resultName = 'result.json';
 const withoutHistories = (key: string, value: unknown): unknown => (key === 'history' ? undefined : value);
 
 /** Replaces each run of a finding that can have a stored history. */
-export function mapRuns(finding: Finding, map: (run: RunResult, flaw: FlawFinding) => RunResult): Finding {
+export function mapRuns(finding: Finding, map: (run: RunResult) => RunResult): Finding {
   const flaws = finding.flaws.map((flaw): FlawFinding => {
     const { flawed, shrunk, fixed, resolved } = flaw;
     return {
       ...flaw,
-      ...(fixed && { fixed: map(fixed, flaw) }),
-      ...(shrunk && { shrunk: { ...shrunk, run: map(shrunk.run, flaw) } }),
-      ...(flawed && { flawed: map(flawed, flaw) }),
-      ...(resolved && { resolved: { ...resolved, run: map(resolved.run, flaw) } }),
+      ...(fixed && { fixed: map(fixed) }),
+      ...(shrunk && { shrunk: { ...shrunk, run: map(shrunk.run) } }),
+      ...(flawed && { flawed: map(flawed) }),
+      ...(resolved && { resolved: { ...resolved, run: map(resolved.run) } }),
     };
   });
   return { ...finding, flaws };

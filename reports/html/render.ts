@@ -41,7 +41,7 @@ export function renderFinding(finding: Finding, suite: SuiteResult, isAbridged =
     title: `${statusGlyph(page.status)} ${page.id} ${statusLabel(page.status)}`,
     kind: 'finding',
     body: render(body),
-    data: gzipSync(pack(page)).toString('base64'),
+    data: gzipSync(pack(page), isAbridged ? { level: 3 } : {}).toString('base64'),
     sharesScript: isAbridged,
   });
 }

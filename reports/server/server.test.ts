@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { get, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Finding } from '../../harness/core/model/finding.ts';
@@ -12,6 +12,7 @@ import { createStore, readSuite } from '../../harness/histories/store.ts';
 import { lacksChromium, launchChromium, openPage, violationsIn } from '../../test/testing/chromium.ts';
 import { fixtureFinding, fixtureSuite, hostileStrings } from '../fixtures.ts';
 import { writePages } from '../html/write.ts';
+import { findResultsFolders } from './folders.ts';
 import { createLiveFile } from './live.ts';
 import { createRunServer } from './server.ts';
 
@@ -27,7 +28,8 @@ beforeAll(async () => {
   for (const [place, id] of ids.entries()) save(id, place === 0 ? good : bad);
   writeFileSync(join(folder, 'secret.txt'), 'private content');
   symlinkSync(join(folder, 'secret.txt'), join(root, ids[0], 'way-out.txt'));
-  server = createRunServer({ root, readSuite: (run) => readSuite(run, 'findings') });
+  const others = () => findResultsFolders(folder).map((found) => ({ folder: found, name: relative(folder, found) }));
+  server = createRunServer({ root, others, readSuite: (run) => readSuite(run, 'findings') });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   address = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
@@ -77,6 +79,24 @@ it("links a run's report once it is written, after the result", async () => {
   writePages(suite, store.folder);
   expect((await ask('/')).text).toContain(`/runs/${id}/index.html`);
   rmSync(store.folder, { recursive: true });
+});
+
+it('lists, serves and compares a run that was stored with --results, and nothing around it', async () => {
+  const suite = { ...fixtureSuite([fixtureFinding({ operations: 40 })]), id: '2026-12-20-120000-00000009' };
+  const store = createStore(root, suite.id, { folder: join(folder, 'ci', 'report') });
+  store.saveResult(suite);
+  writePages(suite, store.folder);
+  writeFileSync(join(folder, 'ci', 'result.json'), '{"of":"another program"}');
+  const { text } = await ask('/');
+  const links = [...text.matchAll(/href="\.([^"]*)\/index\.html">(.*?)<\/a>/g)];
+  expect(links.map(([, , date]) => date?.slice(8))).toEqual(['21 02:00', '20 12:00', '20 02:00', '19 02:00']);
+  expect(text).toContain('(in ci/report)');
+  const path = links[1]?.[1] ?? '';
+  expect((await ask(`${path}/index.html`)).status).toBe(200);
+  expect((await ask(`${path}/..%2Fresult.json`)).status).toBe(404);
+  expect((await ask('/runs/undefined@ci/result.json')).status).toBe(404);
+  expect((await ask(`/compare?before=${ids[0]}&after=${path.slice('/runs/'.length)}`)).status).toBe(200);
+  rmSync(join(folder, 'ci'), { recursive: true });
 });
 
 it('compares two runs, changes first', async () => {
