@@ -78,6 +78,8 @@ describe('a known failure', () => {
     known('2999-12-31');
     const { code, out } = await runCli(folder, ['run', '--reporter', 'list', '--reporter', 'junit', '--results', 'r']);
     expect([code, out]).toEqual([0, expect.stringContaining('accepted until 2999-12-31: ticket 7')]);
+    expect(out).toContain('1 KNOWN, 1 PASS');
+    expect(out).not.toMatch(/FAIL|✕/);
     expect(readFileSync(join(folder, 'r/junit.xml'), 'utf8')).toContain('failures="0"');
   });
 

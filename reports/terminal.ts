@@ -19,6 +19,7 @@ import {
 import { seedText } from '../harness/core/util/random.ts';
 import {
   displayStatus,
+  findingBlame,
   findingReplay,
   findingSentence,
   hasNoFlaw,
@@ -142,8 +143,8 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
       erase();
       // These targets have patterns that were skipped or left to other shards.
       for (const name of [...(targets?.keys() ?? [])]) printTarget(name);
-      const bad = suite.findings.filter((finding) => !finding.accepted && needsAttention(displayStatus(finding)));
-      for (const finding of bad) for (const line of failureDetails(finding, paths, chalk)) print(line);
+      const bad = suite.findings.filter((finding) => needsAttention(displayStatus(finding)));
+      for (const finding of bad) for (const line of failureDetails(finding, suite, paths, chalk)) print(line);
       print('');
       if (suite.interrupted) print(chalk.yellow('interrupted: these are the results so far'));
       for (const sentence of suite.missing ?? []) print(chalk.red(`missing: ${sentence}`));
@@ -273,9 +274,15 @@ function fixedText({ flaws, status }: Finding): string {
 }
 
 /** What failed and why, with the replay command and the path of the report. */
-function failureDetails(finding: Finding, paths: readonly string[], chalk: ChalkInstance): string[] {
+function failureDetails(
+  finding: Finding,
+  suite: SuiteResult,
+  paths: readonly string[],
+  chalk: ChalkInstance,
+): string[] {
   const status = displayStatus(finding);
   const replay = findingReplay(finding);
+  const blame = findingBlame(finding, suite);
   const page = paths.find((path) => path.endsWith(pageName(finding)));
   return [
     '',
@@ -286,6 +293,7 @@ function failureDetails(finding: Finding, paths: readonly string[], chalk: Chalk
         `     ${finding.flaws.length > 1 || !hasNoFlaw(finding) ? `${flaw.flaw.name}: ` : ''}${visible(flaw.because)}`,
         ...cycleLines(regressedCycle(flaw)).map((line) => `     ${line}`),
       ]),
+    ...(blame === undefined ? [] : [`     ${findingSentence(finding)}`, `     ${blame}`]),
     ...(replay === undefined ? [] : [`     ${finding.world === 'process' ? 'rerun ' : 'replay'}  ${replay}`]),
     ...(page === undefined ? [] : [`     report  ${page}`]),
   ];

@@ -6,7 +6,7 @@ import { readMutations } from '../../harness/histories/mutations.ts';
 import { latestRun, readSuite } from '../../harness/histories/store.ts';
 import { doneByOthers } from '../../harness/suite/shard.ts';
 import { annotations, markdownSummary } from '../../reports/github.ts';
-import { findingReplay, findingSentence, pageName, resultKey, statusOf } from '../../reports/model.ts';
+import { findingBlame, findingReplay, findingSentence, pageName, resultKey, statusOf } from '../../reports/model.ts';
 import type { Reporter } from '../../reports/reporter.ts';
 import { createTerminalReporter } from '../../reports/terminal.ts';
 import type { Context, Variables } from '../context.ts';
@@ -106,6 +106,7 @@ const createJsonReporter = (write: (text: string) => void): Reporter => ({
     const findings = suite.findings.map((finding) => ({
       ...finding,
       sentence: findingSentence(finding),
+      blame: findingBlame(finding, suite),
       replay: findingReplay(finding),
       report: paths.find((path) => path.endsWith(`/${pageName(finding)}`)),
     }));

@@ -22,7 +22,8 @@ const node = (_, { forgets }) => {
 };
 const register = (connection) => ({
   invoke: ({ action, key, input }, done) =>
-    connection.request(connection.node, { action, key, input }, 3e8, ({ body }) => done({ type: 'ok', output: body })),
+    connection.request(connection.node, { action, key, input }, 3e8, ({ kind, body }) =>
+      done(kind === 'answer' ? { type: 'ok', output: body } : { type: 'info', error: kind })),
   close() {},
 });
 const scenario = {
