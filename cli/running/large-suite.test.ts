@@ -30,7 +30,7 @@ const scenario = {
   workload: 'register', workloadOptions: { casShare: 0 }, concurrency: 2, rate: 200, duration: '200ms', settle: 0,
   observeEvery: 0, faults: [], checkers: [],
 };
-const flaw = { name: 'forgets', about: 'writes are dropped', switches: { forgets: true }, expect: ['nonlinearizable'], scenario };
+const flaw = { name: 'forgets', about: 'writes are dropped', switches: { forgets: true }, expect: ['stale-read'], scenario };
 const target = (name, count, forgets) => ({
   name, kind: 'mechanism', worlds: ['sim'], roles: () => ({ n1: 'only' }), defaultNodes: 1, reference: { forgets }, node,
   clients: { register },
