@@ -16,6 +16,7 @@ import { assert } from '../core/util/errors.ts';
 import type { Random } from '../core/util/random.ts';
 import { assertCompletion, assertNotReturned, clientError, guardedConnection } from './client-error.ts';
 import { type ClientList, createClientList } from './client-list.ts';
+import { createFailover, type Failover } from './failover.ts';
 import { createLoadClock, type LoadClock } from './load-clock.ts';
 
 export interface ClientPool {
@@ -59,6 +60,8 @@ export interface ClientPoolOptions {
   readonly concurrency: number;
   /** The nodes that clients are bound to, round-robin. */
   readonly clientNodes: readonly NodeId[];
+  /** See `Scenario.failover`. */
+  readonly failover?: boolean;
   readonly random: Random;
   open(connection: Connection): Client;
   /** Receives errors caused by a bug in a generator or client. */
@@ -87,6 +90,7 @@ const maxClients = 1000;
 class Pool implements ClientPool {
   readonly #options: ClientPoolOptions;
   readonly #clients: ClientList;
+  readonly #failover: Failover | undefined;
   readonly #threadChoice: Random;
   readonly #listeners = new Set<(invocation: Invocation) => void>();
   #session: Session | undefined;
@@ -104,6 +108,7 @@ class Pool implements ClientPool {
     this.#options = options;
     this.#threadChoice = options.random.split('threads');
     this.#clients = createClientList(options.concurrency);
+    this.#failover = options.failover === true ? createFailover(options.clientNodes, options.world.now) : undefined;
   }
 
   play(generator: Generator, phase: 'main' | 'final', done?: () => void): void {
@@ -198,26 +203,26 @@ class Pool implements ClientPool {
       return false;
     }
     if (this.#hold?.operations === 0) return false;
-    if (clients.free().length === 0 && !clients.add() && !(session.openLoop && clients.add(maxClients))) {
+    // Final reads have their own pauses, and must reach every node.
+    const failover = session.phase === 'main' ? this.#failover : undefined;
+    const retryAt = failover?.nextRetryAt();
+    if (retryAt !== undefined) this.#wakeUpAt(retryAt);
+    if (failover?.isAllDown() === true) return false;
+    const free = failover?.available(clients.free()) ?? clients.free();
+    if (free.length === 0) {
+      if (clients.add() || (session.openLoop && clients.add(maxClients))) return true;
       this.#queue.saturated = session.openLoop;
       return false;
     }
     const { generator, random, clock } = session;
     const now = clock.now();
     const { nodes } = this.#options.world.cluster;
-    const step = generator.next({
-      now,
-      random,
-      free: clients.free(),
-      threads: clients.width(),
-      nodes,
-      skew: this.#skew,
-    });
+    const step = generator.next({ now, random, free, threads: clients.width(), nodes, skew: this.#skew });
     if (step.kind === 'invoke') {
       if (step.at !== undefined && step.at > now) return this.#waitUntil(step.at, clock);
       session.generator = step.next;
       if (this.#hold !== undefined) this.#hold.operations--;
-      this.#invoke(step, session);
+      this.#invoke(step, step.thread ?? this.#threadChoice.pick(free), session);
       return true;
     }
     if (step.kind === 'wait') {
@@ -229,7 +234,7 @@ class Pool implements ClientPool {
         return this.#waitUntil(step.until, clock);
       }
       // With no time to wait for and nothing in flight, nothing could wake the generator, so it counts as exhausted.
-      if (clients.busy() > 0) return false;
+      if (clients.busy() > 0 || retryAt !== undefined) return false;
     }
     session.exhausted = true;
     return true;
@@ -244,22 +249,25 @@ class Pool implements ClientPool {
     }
     const wakeAt = clock.await(time);
     if (wakeAt === undefined) return true;
-    if (wakeAt >= this.#wakeAt) return false;
+    this.#wakeUpAt(wakeAt);
+    return false;
+  }
+
+  #wakeUpAt(wakeAt: Nanos): void {
+    if (wakeAt >= this.#wakeAt) return;
     this.#wakeAt = wakeAt;
     this.#options.world.at(wakeAt, () => {
       if (this.#wakeAt === wakeAt) this.#wakeAt = Number.POSITIVE_INFINITY;
       this.#dispatch();
     });
-    return false;
   }
 
-  #invoke(step: InvokeStep, { phase, clock }: Session): void {
+  #invoke(step: InvokeStep, number: number, { phase, clock }: Session): void {
     const { world, recorder, clientNodes, failed } = this.#options;
-    const number = step.thread ?? this.#threadChoice.pick(this.#clients.free());
     const thread = this.#clients.take(number);
     const { invocation } = step;
     const { process, turn } = thread;
-    const node = clientNodes[process % clientNodes.length] as NodeId;
+    const node = this.#failover?.nodeOf(number) ?? (clientNodes[process % clientNodes.length] as NodeId);
     for (const listener of this.#listeners) listener(invocation);
     const index = recorder.invoke(
       invocation,
@@ -276,6 +284,7 @@ class Pool implements ClientPool {
       if (this.#closed) return;
       assertCompletion(completion, invocation);
       recorder.complete(index, completion, world.now());
+      if ((invocation.node ?? node) === node) this.#failover?.completed(node, completion);
       // An abandoned operation no longer has a thread to release.
       if (thread.turn === turn) this.#release(number, invocation, completion);
     };

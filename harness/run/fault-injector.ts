@@ -15,9 +15,19 @@ import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import type { Random } from '../core/util/random.ts';
 
+export interface RunningFault {
+  /** Resolves when the first part of the fault is in place, or when it has been skipped. */
+  readonly injected: Promise<void>;
+  /** Ends the fault and starts the healing. */
+  end(): void;
+  isHealed(): boolean;
+  /** The nemesis and what it did, such as `kill (killed n1)`. */
+  label(): string;
+}
+
 export interface FaultInjector {
-  /** Injects the fault now. Returns a function that ends it and starts the healing. */
-  inject(fault: ScheduledFault, number: number): () => void;
+  /** Injects the fault now. */
+  inject(fault: ScheduledFault, number: number): RunningFault;
   /**
    * Ends and heals all faults except the one with this number. Until that one ends too, nodes that crash as a late effect of
    * an earlier fault are restarted.
@@ -77,14 +87,22 @@ export function createFaultInjector(options: FaultInjectorOptions): FaultInjecto
         // Go through the cluster, so that the simulator runs the waiting code before it advances time.
         void cluster.sleep(0).then(resolveEnded);
       };
-      const healed = injectAndHeal(options, fault, number, { over: () => over, ended }, doubts, mayCrashLate).then(
-        () => {
-          open.delete(number);
-          void restartLate();
-        },
-      );
+      const course: Course = {
+        over: () => over,
+        isLoadOver: () => closing,
+        ended,
+        onInjected() {},
+        label: () => fault.nemesis,
+      };
+      const injected = new Promise<void>((resolve) => {
+        course.onInjected = resolve;
+      });
+      const healed = injectAndHeal(options, fault, number, course, doubts, mayCrashLate).then(() => {
+        open.delete(number);
+        void restartLate();
+      });
       open.set(number, { name: fault.nemesis, healed, end });
-      return end;
+      return { injected, end, isHealed: () => !open.has(number), label: () => course.label() };
     },
     endOthers(number) {
       for (const [other, { end }] of open) if (other !== number) end();
@@ -110,9 +128,13 @@ export function createFaultInjector(options: FaultInjectorOptions): FaultInjecto
   };
 }
 
-interface End {
+/** Connects a fault to its `RunningFault`. */
+interface Course {
   over(): boolean;
+  isLoadOver(): boolean;
   readonly ended: Promise<void>;
+  onInjected(): void;
+  label(): string;
 }
 
 /** Takes one fault from injection to heal. Never rejects. */
@@ -120,7 +142,7 @@ async function injectAndHeal(
   { cluster, load, recorder, random, nemeses, failed }: FaultInjectorOptions,
   fault: ScheduledFault,
   number: number,
-  end: End,
+  course: Course,
   doubts: string[],
   mayCrashLate: Set<NodeId>,
 ): Promise<void> {
@@ -135,6 +157,7 @@ async function injectAndHeal(
   let id: number | undefined;
 
   const label = (): string => `${name}${targets.what.length > 0 ? ` (${targets.what.join('; ')})` : ''}`;
+  course.label = label;
   const addEvidence = (evidence: Evidence, list: Evidence[], problem: string): void => {
     if (!evidence.took && evidence.nothingToDo !== true) doubts.push(`${label()} ${problem}: ${evidence.how}`);
     if (!evidence.took || list.length < maxEvidence) list.push(evidence);
@@ -150,7 +173,8 @@ async function injectAndHeal(
     cluster,
     load,
     random: random.split(`nemesis:${number}`),
-    over: end.over,
+    over: course.over,
+    isLoadOver: course.isLoadOver,
     record(nodes, what) {
       from ??= cluster.now();
       targets.nodes.push(...nodes.filter((node) => !targets.nodes.includes(node)));
@@ -175,6 +199,7 @@ async function injectAndHeal(
         },
       };
       unhealed.add(active);
+      course.onInjected();
       return active;
     },
     skip(reason) {
@@ -194,6 +219,7 @@ async function injectAndHeal(
       else if (injected.every(({ took }) => took)) addEvidence(failure(error), injected, 'threw an error');
     }
   }
+  course.onInjected();
   const idle =
     healOwn === undefined && injected.length > 0 && injected.every(({ nothingToDo }) => nothingToDo === true);
   if (idle) skipped = injected.map(({ how }) => how).join('; ');
@@ -213,7 +239,7 @@ async function injectAndHeal(
     for (const active of [...unhealed].reverse()) await active.heal();
     return;
   }
-  await end.ended;
+  await course.ended;
   try {
     await healOwn?.();
   } catch (error) {

@@ -17,9 +17,10 @@ import type { World } from '../core/model/world.ts';
 import { defined } from '../core/util/defined.ts';
 import type { Random } from '../core/util/random.ts';
 import { type ClientPool, createClientPool } from './client-pool.ts';
-import { createFaultInjector } from './fault-injector.ts';
+import { createFaultInjector, type FaultInjector } from './fault-injector.ts';
 import { createLoad, type LoadShape } from './load.ts';
 import { quorumCore } from './quorum-core.ts';
+import { playInSequence } from './sequence/sequencer.ts';
 
 export interface Interpreted {
   readonly history: History;
@@ -38,7 +39,11 @@ export interface InterpreterOptions {
   readonly clientNodes?: readonly NodeId[];
   /** Required by load faults, which are skipped without it. */
   readonly shape?: LoadShape;
-  /** The load. It ends at `duration`, and so does every fault. */
+  /** See `Scenario.failover`. */
+  readonly failover?: boolean;
+  /** See `Scenario.recoverWithin`. */
+  readonly recoverWithin?: Nanos;
+  /** The load. It ends at `duration`, and so does every fault, unless `recoverWithin` delays them. */
   readonly generator: Generator;
   readonly duration: Nanos;
   /** The pause between the last heal and the final reads. */
@@ -98,11 +103,12 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
       }
     });
 
-  const { clientNodes = cluster.nodes } = options;
-  const pool = createClientPool({ world, recorder, concurrency, clientNodes, random, open, failed });
+  const { clientNodes = cluster.nodes, failover = false, recoverWithin, schedule, duration, liveness } = options;
+  const pool = createClientPool({ world, recorder, concurrency, clientNodes, failover, random, open, failed });
   const nemeses = { ...options.nemeses, [quorumCore.name]: quorumCore };
   const load = createLoad({ cluster, control: pool.control, clients: concurrency, shape });
   const faultInjector = createFaultInjector({ cluster, load, recorder, random, nemeses, failed });
+  const isOver = (): boolean => phase !== 'main';
   const isLoadRunning = (): boolean => phase === 'main' || phase === 'liveness';
 
   const endLoad = (): void => {
@@ -147,15 +153,9 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
   if (options.violation !== undefined) at(start + pollInterval, stopOnViolation);
 
   observe(options, at, () => finished);
-  options.schedule.forEach((fault, number) => {
-    at(start + fault.at, () => {
-      if (phase === 'main') at(start + fault.at + fault.lasts, faultInjector.inject(fault, fault.stream ?? number));
-    });
-  });
-  at(start + options.duration, () => {
-    const { liveness, duration } = options;
-    if (phase !== 'main') return;
-    if (liveness === undefined) return endLoad();
+  const endMainPhase = (): void => {
+    if (phase === 'main' && liveness === undefined) endLoad();
+    if (phase !== 'main' || liveness === undefined) return;
     phase = 'liveness';
     faultInjector.inject(
       { nemesis: quorumCore.name, options: {}, at: duration, lasts: liveness.within },
@@ -164,7 +164,20 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     // Heal the other faults only after this one is in place, so that a node that must stay down is not restarted.
     at(world.now() + livenessHealDelay, () => faultInjector.endOthers(livenessFault));
     at(world.now() + liveness.within, endLoad);
-  });
+  };
+  if (recoverWithin === undefined) {
+    injectOnTime(schedule, faultInjector, (time, action) => at(start + time, action), isOver);
+    at(start + duration, endMainPhase);
+  } else {
+    const sequence = { cluster, clientNodes, recoverWithin, schedule, duration, random, isOver, soFar: recorder.soFar };
+    playInSequence({ ...sequence, injector: faultInjector }).then(
+      (problem) => {
+        if (problem !== undefined) doubts.push(problem);
+        at(world.now(), problem === undefined ? endMainPhase : endLoad);
+      },
+      (error: unknown) => at(world.now(), () => failed(error)),
+    );
+  }
   pool.play(options.generator, 'main');
   signal?.addEventListener('abort', abort);
   try {
@@ -181,9 +194,22 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
   return { history, inconclusiveReasons: [...faultInjector.doubts, ...doubts], interrupted, ...defined({ stoppedAt }) };
 }
 
+function injectOnTime(
+  schedule: readonly ScheduledFault[],
+  injector: FaultInjector,
+  at: Scheduler,
+  isOver: () => boolean,
+): void {
+  schedule.forEach((fault, number) => {
+    at(fault.at, () => {
+      if (!isOver()) at(fault.at + fault.lasts, injector.inject(fault, fault.stream ?? number).end);
+    });
+  });
+}
+
 /** Runs the final reads and then calls `finish`, with a reason if they had to be cut off. */
 function runFinalReads(
-  { world, recorder, duration, final = nothing }: InterpreterOptions,
+  { world, recorder, duration, recoverWithin, final = nothing }: InterpreterOptions,
   pool: ClientPool,
   at: Scheduler,
   finish: (inconclusiveReason?: string) => void,
@@ -198,7 +224,7 @@ function runFinalReads(
     else finish();
   };
   // Reading back what the load wrote takes at most about as long as the load, once per node.
-  const hardLimit = finalReadsLimit + world.cluster.nodes.length * duration;
+  const hardLimit = finalReadsLimit + world.cluster.nodes.length * (recoverWithin === undefined ? duration : start);
   const cutOff = (): void => {
     if (done) return;
     const now = world.now();

@@ -31,6 +31,8 @@ export interface Origin
   readonly settings?: VariantSettings;
   /** Overrides the scenario's number of nodes. */
   readonly nodes?: number;
+  /** The recorded load. Its `recoverWithin` and `failover` override the scenario's. */
+  readonly load?: HistoryHeader['load'];
 }
 
 export type ReplayOptions = Origin &
@@ -43,11 +45,15 @@ export interface Replay {
 }
 
 export async function replay({ overrides: requested = {}, nodes, sink, ...options }: ReplayOptions): Promise<Replay> {
-  const { sourceWorld = options.world, ...config } = options;
+  const { sourceWorld = options.world, load, ...config } = options;
   const { target, flaw, variant, world, settings } = config;
   const overrides = withSwarmDuration(flaw, sourceWorld, requested);
   const planned = crossWorldScenario(flaw, sourceWorld, world, overrides);
-  const scenario = { ...(settings === undefined ? planned : withoutVariedSettings(planned)), ...defined({ nodes }) };
+  const scenario = {
+    ...(settings === undefined ? planned : withoutVariedSettings(planned)),
+    ...(load === undefined ? {} : { recoverWithin: load.recoverWithin ?? 0, failover: load.failover === true }),
+    ...defined({ nodes }),
+  };
   const hash = createHash('sha256');
   const run = await runOnce({
     messages: true,
@@ -100,6 +106,6 @@ export function originOf(header: HistoryHeader, registry: Registry): Origin & { 
     schedule: header.schedule,
     nodes: header.nodes.length,
     stalls: header.stalls === true,
-    ...defined({ overrides: header.changed, script: header.story, sourceWorld: header.cameFrom }),
+    ...defined({ overrides: header.changed, script: header.story, sourceWorld: header.cameFrom, load: header.load }),
   };
 }

@@ -1,7 +1,10 @@
 /** Performs one run in any world: from a scenario, target settings and a seed to a history and its verdicts. */
 
 import { nemesesOf } from '../core/faults/fault-plan.ts';
+import { validateFaults } from '../core/faults/topology.ts';
+import { whyNoTraffic } from '../core/faults/traffic.ts';
 import { createRecorder } from '../core/history/history.ts';
+import { gapsOf } from '../core/measure/coverage.ts';
 import { deathsOf } from '../core/measure/deaths.ts';
 import { successShare } from '../core/measure/serving.ts';
 import { type RunResult, validityOf } from '../core/model/finding.ts';
@@ -19,6 +22,9 @@ import type {
   Changes,
   History,
   HistoryHeader,
+  Nanos,
+  NodeId,
+  Provenance,
   ScheduledFault,
   Script,
   VariantSettings,
@@ -38,12 +44,19 @@ import type { VariantName } from './run-config.ts';
 import { createSaboteur } from './sabotage.ts';
 import { drawSchedule } from './schedule.ts';
 import { playScript, threadsOf } from './script.ts';
+import { withoutRotation } from './sequence/rotation.ts';
 import { refuseUninstalled } from './uninstalled.ts';
-import { refuseUnreachable, servingVerdicts, vacuityOf, whyNoFault } from './vacuity.ts';
+import { refuseUnreachable, servingVerdicts, vacuityOf, whyNoFault, withCoverage } from './vacuity.ts';
 import { drawVaried } from './varied.ts';
 
 /** Creates the world of a run. */
-export type WorldFactory = (options: WorldOptions) => World | Promise<World>;
+export interface WorldFactory {
+  (options: WorldOptions): World | Promise<World>;
+  /** Finds the images and variables of a run, for the header of its history. */
+  provenance?(
+    run: Pick<WorldOptions, 'target' | 'variant' | 'roles'> & Pick<HistoryHeader, 'schedule'>,
+  ): Promise<Provenance>;
+}
 
 export interface RunConfig {
   readonly target: Target;
@@ -118,7 +131,7 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
     options: scenario.workloadOptions ?? {},
   };
   const clientNodes = plan.nodes.filter((node) => target.clientRole === undefined || roles[node] === target.clientRole);
-  const header = headerOf(config, workload, plan);
+  const header = await prepareHeader(config, workload, plan);
   const checkers = [...workload.checkers(plan.options), ...scenario.checkers];
   const online = createOnlineChecker(createRecorder(header, config.sink), config.stopEarly === true ? checkers : []);
   const { recorder } = online;
@@ -157,7 +170,8 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
       concurrency: header.concurrency,
       clientNodes,
       ...(script === undefined ? { shape: shapeOf(workload, plan) } : {}),
-      generator: script === undefined ? workload.generator(plan) : playScript(script, 'main'),
+      generator:
+        script === undefined ? workload.generator({ ...plan, soFar: recorder.soFar }) : playScript(script, 'main'),
       duration: plan.duration,
       settle: scenario.settle,
       ...(config.stopEarly === true ? { violation: online.violation } : {}),
@@ -167,6 +181,7 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
       open: (connection) =>
         saboteur?.client(openClient(connection), connection, () => openClient(connection)) ?? openClient(connection),
       ...defined({ final, liveness: scenario.liveness, signal: config.signal }),
+      ...defined({ recoverWithin: header.load?.recoverWithin, failover: header.load?.failover }),
     });
     const hash = world.hash?.();
     const trail = world.marks?.() ?? [];
@@ -179,11 +194,9 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
     if (target.system !== undefined) refuseUnreachable(history);
     const checked = checkHistory(history, checkers, config);
     const problems = [...doubts, ...crashesOf(history), ...cleanupErrors];
-    // In a script, the load faults are already part of the operations.
-    const expectsFaults = script === undefined && (config.schedule ?? scenario.faults).length > 0;
-    const noFault = expectsFaults ? whyNoFault(history) : undefined;
-    const vacuous = problems.length === 0 ? vacuityOf(checked.verdicts, noFault) : undefined;
-    const warnings = noFault === undefined ? problems : [...problems, noFault];
+    const { noFault, gaps } = untestedIn(history, config, clientNodes);
+    const vacuous = problems.length + gaps.length === 0 ? vacuityOf(checked.verdicts, noFault) : undefined;
+    const warnings = [...problems, ...gaps, ...(noFault === undefined ? [] : [noFault])];
     return {
       seed,
       variant: settings,
@@ -201,6 +214,18 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
   } finally {
     await world.close();
   }
+}
+
+/** Why no fault had an effect, and what else the run failed to test. */
+function untestedIn(history: History, config: RunConfig, clientNodes: readonly NodeId[]) {
+  const { target, scenario, script, schedule = scenario.faults } = config;
+  // In a script, the load faults are already part of the operations.
+  const expectsFaults = script === undefined && schedule.length > 0;
+  const isSystem = target.system !== undefined;
+  return {
+    noFault: expectsFaults ? (whyNoFault(history) ?? whyNoTraffic(history, { isSystem })) : undefined,
+    gaps: scenario.checkCoverage === true && script === undefined ? gapsOf(history, clientNodes) : [],
+  };
 }
 
 /** What load faults need to know about the workload. */
@@ -243,13 +268,32 @@ function checkHistory(
   ];
   const names = new Set(verdicts.flatMap(({ anomalies }) => anomalies.map(({ name }) => name)));
   const signal = flaw?.signal?.fires(history);
-  return { verdicts, anomalies: [...names].sort(), ...defined({ signal }) };
+  const all = scenario.checkCoverage === true ? withCoverage(verdicts, history) : verdicts;
+  return { verdicts: all, anomalies: [...names].sort(), ...defined({ signal }) };
 }
+
+/** @throws HarnessError if a fault names something that the run does not have. No container has started by then. */
+async function prepareHeader(config: RunConfig, workload: Workload, plan: WorkloadPlan): Promise<HistoryHeader> {
+  const { target, settings: variant, registries, createWorld } = config;
+  const { roles, nodes } = plan;
+  const header = headerOf(config, workload, plan);
+  const { schedule, load } = header;
+  const helpers = Object.keys(target.system?.helpers?.(nodes, variant) ?? {});
+  const faults = load?.recoverWithin === undefined ? schedule : schedule.map(withoutRotation);
+  validateFaults(faults, registries.nemeses, { roles, helpers });
+  return { ...header, ...(await createWorld?.provenance?.({ target, variant, roles, schedule })) };
+}
+
+/** A fault that the end of the load would cut shorter than this has little effect, so a load that can wait lets it go on. */
+const overtime: Nanos = 1_000_000_000;
 
 /** The header is a stored format and keeps the former field names. */
 function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): HistoryHeader {
   const { target, pattern, flaw, variant, scenario, settings, seed, world, script, stalls = true } = config;
   const facts = target.facts?.(settings);
+  // A script fixes the time and the node of each operation.
+  const { recoverWithin = 0, failover = false } = script === undefined ? scenario : {};
+  const draws = createRandom(seed).split('schedule');
   return {
     pitchpole: 1,
     target: target.name,
@@ -262,8 +306,14 @@ function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): Hi
     workload: workload.name,
     ...(Object.keys(plan.options).length === 0 ? {} : { workloadOptions: plan.options }),
     ...defined({ model: workload.model }),
-    schedule: config.schedule ?? drawSchedule(scenario.faults, scenario.duration, createRandom(seed).split('schedule')),
-    load: { duration: plan.duration, rate: plan.rate },
+    schedule:
+      config.schedule ?? drawSchedule(scenario.faults, scenario.duration, draws, recoverWithin > 0 ? overtime : 0),
+    load: {
+      duration: plan.duration,
+      rate: plan.rate,
+      ...(recoverWithin > 0 ? { recoverWithin } : {}),
+      ...(failover ? { failover } : {}),
+    },
     ...defined({ story: script, changed: config.changed, cameFrom: config.sourceWorld, facts }),
     ...(world === 'sim' && stalls ? { stalls } : {}),
   };

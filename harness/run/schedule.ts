@@ -13,11 +13,21 @@ export interface Draws {
   split(label: string): Draws;
 }
 
-/** The faults that start before `duration`, sorted by time. A fault that would last longer is cut short. */
-export function drawSchedule(plans: readonly FaultPlan[], duration: Nanos, random: Draws): ScheduledFault[] {
+/**
+ * The faults that start before `duration`, sorted by time. A fault that would last longer is cut short.
+ *
+ * @param overtime the end of the run does not cut a fault shorter than this, for a load that lasts until its faults have ended
+ */
+export function drawSchedule(
+  plans: readonly FaultPlan[],
+  duration: Nanos,
+  random: Draws,
+  overtime: Nanos = 0,
+): ScheduledFault[] {
   const faults: ScheduledFault[] = [];
   plans.forEach((plan, index) => {
-    draw(plan, { from: 0, to: duration, runDuration: duration, random: random.split(`rule:${index}`), faults });
+    const whole = { from: 0, to: duration, runDuration: duration, overtime, faults };
+    draw(plan, { ...whole, random: random.split(`rule:${index}`) });
   });
   return faults.sort((a, b) => a.at - b.at);
 }
@@ -28,6 +38,7 @@ interface Window {
   readonly to: Nanos;
   /** The duration of the whole run. */
   readonly runDuration: Nanos;
+  readonly overtime: Nanos;
   readonly random: Draws;
   readonly faults: ScheduledFault[];
 }
@@ -84,7 +95,8 @@ function drawRule(rule: FaultRule, window: Window): Nanos {
   let at = from + (rule.first === undefined ? 0 : length(rule.first, window));
   let endsAt = from;
   for (let time = 0; at < to && time < times && faults.length < maxFaults; time++) {
-    const lasts = Math.min(length(rule.lasts, window), to - at);
+    const left = Math.max(to - at, to === window.runDuration ? window.overtime : 0);
+    const lasts = Math.min(length(rule.lasts, window), left);
     faults.push({ nemesis, options, at, lasts });
     endsAt = at + lasts;
     // Always advance, even with zero duration and zero gap.

@@ -3,12 +3,13 @@
  * operations succeeded, or no client reached the target.
  */
 
+import { coverageOf } from '../core/measure/coverage.ts';
 import { formatCount, formatDuration } from '../core/measure/format.ts';
 import { hasErrorKind } from '../core/measure/outcomes.ts';
 import { serving } from '../core/measure/serving.ts';
 import type { Scenario } from '../core/model/target.ts';
 import { coreFault, type History } from '../core/model/types.ts';
-import { together, type Verdict } from '../core/model/verdict.ts';
+import { measured, valid as passed, together, type Verdict } from '../core/model/verdict.ts';
 import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
 
@@ -20,6 +21,12 @@ export function servingVerdicts(
 ): readonly Verdict[] {
   const options = { ownSockets, ...defined({ least }) };
   return [serving(options).check(history)].filter(({ valid }) => valid !== 'valid');
+}
+
+/** Adds a measurement of what the faults covered, except to a run that it would turn from inconclusive into a pass. */
+export function withCoverage(verdicts: readonly Verdict[], history: History): readonly Verdict[] {
+  const summary = verdicts.every(({ abstained }) => abstained) ? undefined : coverageOf(history);
+  return summary === undefined ? verdicts : [...verdicts, measured(passed('coverage', summary))];
 }
 
 /**

@@ -1,30 +1,91 @@
 /** The tests of a user's service: one pattern for each combination of workload and fault. */
 import { milliseconds, seconds } from '../core/model/define.ts';
-import type { ClientFactory, FailurePattern, FaultPlan, Scenario } from '../core/model/target.ts';
-import type { NodeId } from '../core/model/types.ts';
+import type {
+  ClientFactory,
+  FailurePattern,
+  FaultPlan,
+  FaultRule,
+  Range,
+  Scenario,
+  System,
+} from '../core/model/target.ts';
+import type { JsonObject, Nanos, NodeId, VariantSettings } from '../core/model/types.ts';
 import type { Checker } from '../core/model/verdict.ts';
+import { HarnessError } from '../core/util/errors.ts';
 import type { HttpClient } from './http-client.ts';
 
 /** The part of a `Service` that decides which tests it gets. */
-interface Suite {
+interface Suite extends Pick<System, 'helpers'> {
   readonly name: string;
   readonly clients: Readonly<Record<string, ClientFactory | HttpClient>>;
   readonly faults?: readonly string[] | Readonly<Record<string, readonly (string | FaultPlan)[]>>;
   readonly checkers?: readonly Checker[];
   readonly scenario?: Partial<Scenario>;
+  readonly reference?: VariantSettings;
+  readonly leads?: unknown;
 }
 
-const load = { concurrency: 6, rate: 100, duration: seconds(10), settle: seconds(1), observeEvery: milliseconds(250) };
+interface Test {
+  readonly faults: readonly FaultPlan[];
+  /** Long enough for each kind of fault in the plan. */
+  readonly duration: Nanos;
+}
+
+const load = {
+  rate: 100,
+  settle: seconds(1),
+  observeEvery: milliseconds(250),
+  recoverWithin: seconds(60),
+  failover: true,
+  checkCoverage: true,
+};
+const usualDuration = seconds(10);
 
 /** @param services the nodes that receive faults, by service name */
 export function patternsOf(suite: Suite, services: Readonly<Record<string, readonly NodeId[]>>): FailurePattern[] {
   const workloads = Object.keys(suite.clients);
-  const tests = Object.entries(faultsOf(suite, Object.values(services).flat().length));
+  const nodes = Object.values(services).flat();
+  const tests = Object.entries(testsOf(suite, nodes));
+  // Every node that serves clients needs one of its own.
+  const concurrency = Math.max(6, nodes.length);
   return workloads.flatMap((workload) =>
-    tests.map(([fault, plans]) =>
-      patternOf(suite, workload, workloads.length > 1 ? `${workload}-${fault}` : fault, plans),
+    tests.map(([name, test]) =>
+      patternOf(suite, workload, workloads.length > 1 ? `${workload}-${name}` : name, { concurrency, ...test }),
     ),
   );
+}
+
+function testsOf(suite: Suite, nodes: readonly NodeId[]): Readonly<Record<string, Test>> {
+  const hasLinks = nodes.length > 1 || hasHelpers(suite, nodes);
+  const { faults = ['none', 'kill', 'pause', ...(hasLinks ? ['partition', 'links'] : [])] } = suite;
+  const rounds = roundsOf(suite, nodes.length);
+  const testOf = (name: string): Test => {
+    if (name === 'none' || name === 'calm') return { faults: [], duration: usualDuration };
+    const round = Object.hasOwn(rounds, name) ? rounds[name] : undefined;
+    return round === undefined ? { faults: [repeated(name)], duration: usualDuration } : inRounds(round);
+  };
+  if (isList(faults)) return Object.fromEntries(faults.map((name) => [name, testOf(name)]));
+  // Faults that run together keep longer gaps, or the system would never be free of them.
+  const together = (plan: string | FaultPlan): FaultPlan => {
+    if (typeof plan !== 'string') return plan;
+    const onLinks = plan === 'partition' || plan === 'links' ? rounds[plan] : undefined;
+    return onLinks === undefined ? repeated(plan) : (inRounds(onLinks).faults[0] as FaultPlan);
+  };
+  return Object.fromEntries(
+    Object.entries(faults).map(([name, plans]) => [name, { faults: plans.map(together), duration: usualDuration }]),
+  );
+}
+
+const isList = (faults: NonNullable<Suite['faults']>): faults is readonly string[] => Array.isArray(faults);
+
+/** Whether a helper keeps running, as a database does. An invalid Compose file is reported when a test of it runs. */
+function hasHelpers({ helpers, reference = {} }: Suite, nodes: readonly NodeId[]): boolean {
+  try {
+    return Object.values(helpers?.(nodes, reference) ?? {}).some(({ once }) => once !== true);
+  } catch (error) {
+    if (error instanceof HarnessError) return false;
+    throw error;
+  }
 }
 
 /** Injects the fault repeatedly, with gaps in which the service must recover. */
@@ -35,32 +96,72 @@ const repeated = (nemesis: string): FaultPlan => ({
   gap: [seconds(3), seconds(4)],
 });
 
-function faultsOf({ faults }: Suite, nodes: number): Readonly<Record<string, readonly FaultPlan[]>> {
-  const chosen = faults ?? ['kill', 'pause', ...(nodes > 1 ? ['partition'] : [])];
-  const byName = isList(chosen)
-    ? chosen.map((fault) => [fault, fault === 'none' || fault === 'calm' ? [] : [fault]] as const)
-    : Object.entries(chosen);
-  return Object.fromEntries(
-    byName.map(([name, plans]) => [name, plans.map((plan) => (typeof plan === 'string' ? repeated(plan) : plan))]),
-  );
+type Step = FaultRule & { readonly lasts: Range };
+
+const step = (nemesis: string, options: JsonObject, lasts: Range = [seconds(1), seconds(2)]): Step => ({
+  nemesis,
+  options,
+  lasts,
+});
+
+/** The faults of the standard tests. `next` and `peers` are resolved during the run (`harness/run/sequence/rotation.ts`). */
+function roundsOf({ leads, scenario }: Suite, nodes: number): Readonly<Record<string, readonly Step[]>> {
+  // Longer than common election timeouts.
+  const election: Range = [seconds(3), seconds(4)];
+  const brief: Range = [seconds(1), milliseconds(1500)];
+  const onLeader = (nemesis: string, options: JsonObject): Step[] =>
+    leads === undefined || nodes < 2 ? [] : [step(nemesis, { ...options, patienceMs: 10_000 }, election)];
+  const onEachService = (nemesis: string): Step[] => [
+    ...onLeader(nemesis, { target: 'primary' }),
+    step(nemesis, { target: 'next' }),
+  ];
+  const links = [
+    step('slow', { between: 'next', meanMs: 100, jitterMs: 100 }, brief),
+    step('reset', { between: 'next' }, brief),
+    step('loss', { between: 'next' }, brief),
+  ];
+  // Services and peers can take turns only if faults wait for each other.
+  if (scenario?.recoverWithin === 0) return { links };
+  const shapes = ['halves', 'bridge', 'majorities-ring'].slice(0, nodes - 1);
+  return {
+    kill: onEachService('kill'),
+    pause: onEachService('pause'),
+    partition: [
+      ...onLeader('partition', { shape: 'isolate-primary' }),
+      step('partition', { between: 'next' }),
+      step('partition', { between: 'next', direction: 'replies' }),
+      ...shapes.map((shape) => step('partition', { shape, role: 'peers' }, [seconds(2), seconds(3)])),
+    ],
+    links,
+  };
 }
 
-const isList = (faults: NonNullable<Suite['faults']>): faults is readonly string[] => Array.isArray(faults);
+/** Repeats the steps one at a time. The gaps can be short, because they begin only when the service has recovered. */
+function inRounds(steps: readonly Step[]): Test {
+  const [baseline, gap] = [seconds(1), [milliseconds(300), milliseconds(700)] as const];
+  const longestRound = steps.reduce((sum, { lasts }) => sum + gap[1] + lasts[1], 0);
+  const round = { sequence: steps.map((fault) => ({ ...fault, first: gap })) };
+  return {
+    faults: [{ at: baseline, of: { every: seconds(1), of: round } }],
+    duration: Math.max(usualDuration, baseline + longestRound),
+  };
+}
 
 function patternOf(
   { name, clients, checkers = [], scenario }: Suite,
   workload: string,
   test: string,
-  faults: readonly FaultPlan[],
+  plan: Test & Pick<Scenario, 'concurrency'>,
 ): FailurePattern {
   const client = clients[workload] as ClientFactory & Partial<HttpClient>;
   const workloadOptions = {
     ...(client.actions?.includes('cas') === false ? { casShare: 0 } : {}),
     ...scenario?.workloadOptions,
   };
+  const isBaseline = plan.faults.length === 0;
   return {
     id: `${name}/${test}`,
-    title: faults.length === 0 ? `${name} without faults` : `${name} under ${test}`,
+    title: isBaseline ? `${name} without faults` : `${name} under ${test}`,
     card: {
       section: 'your config file',
       symptoms: `A failure means that ${name} violated a guarantee of the ${workload} workload.`,
@@ -70,8 +171,8 @@ function patternOf(
     controls: [
       {
         name: test,
-        about: faults.length === 0 ? 'The workload without faults' : `The workload under ${test}`,
-        scenario: { ...load, workload, faults, checkers, ...scenario, workloadOptions },
+        about: isBaseline ? 'The workload without faults' : `The workload under ${test}`,
+        scenario: { ...load, ...plan, workload, checkers, ...scenario, workloadOptions },
       },
     ],
   };

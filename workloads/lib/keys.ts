@@ -19,7 +19,9 @@ export interface KeyPlan {
 export function keysOf(plan: WorkloadPlan, defaults: { live: number; operationsPerKey: number }): KeyPlan {
   const live = numberOption(plan.options, 'keys', defaults.live, 1);
   const operationsPerKey = numberOption(plan.options, 'operationsPerKey', defaults.operationsPerKey, 1);
-  const expected = (plan.rate * plan.duration) / 1e9;
+  // A load that waits for recovery after each fault lasts much longer than planned. Spare keys cost nothing: they are not read.
+  const stretch = plan.soFar?.().header.load?.recoverWithin === undefined ? 1 : 30;
+  const expected = (stretch * plan.rate * plan.duration) / 1e9;
   return { live, operationsPerKey, total: live + Math.floor(expected / operationsPerKey) };
 }
 

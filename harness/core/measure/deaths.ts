@@ -65,6 +65,9 @@ const recoveryTime: Nanos = 10_000_000_000;
 /** The exit code of a container that its restart policy then restarted. */
 const restartCodeOf = ({ data }: NodeEvent) => (data as JsonObject | undefined)?.restartedAfterCode;
 
+/** Whether the container's restart policy starts it again after this exit. */
+export const isRestarted = (exit: NodeEvent): boolean => restartCodeOf(exit) !== undefined;
+
 /** All crashes of the history, in order. A clean exit that is followed by a restart is not a crash. */
 export function deathsOf({ events, faults }: Pick<History, 'events' | 'faults'>): readonly Death[] {
   const crashes = events.filter((event) => event.kind === 'crashed' && restartCodeOf(event) !== 0);
@@ -73,7 +76,7 @@ export function deathsOf({ events, faults }: Pick<History, 'events' | 'faults'>)
   const lateCrashes = crashes.filter(({ at }) => at > healedAt + recoveryTime);
   return crashes.map((event) => {
     const { at, node, name: lastOutput = '' } = event;
-    if (restartCodeOf(event) !== undefined && !lateCrashes.some((late) => late.node === node)) {
+    if (isRestarted(event) && !lateCrashes.some((late) => late.node === node)) {
       const fault = injected.findLast(({ from }) => from <= at);
       if (fault !== undefined) return { event, of: 'fault', fault };
     }

@@ -1,7 +1,7 @@
 /** Finds periods in which no operation succeeded although no fault was active. */
 import type { History, Nanos, Operation } from '../model/types.ts';
 import { responsivenessOf, succeeded } from './outcomes.ts';
-import { firstFaultAt, injectedFaults } from './phases.ts';
+import { endOfLoad, firstFaultAt, injectedFaults } from './phases.ts';
 
 export interface Outage {
   readonly operations: readonly Operation[];
@@ -49,5 +49,3 @@ export function failuresAtEnd(history: History): readonly Operation[] {
   const operations = history.operations.filter(({ calledAt }) => calledAt >= since);
   return operations.length < minFailures ? [] : operations;
 }
-
-const endOfLoad = ({ header, endedAt }: History): Nanos => Math.min(header.load?.duration ?? endedAt, endedAt);

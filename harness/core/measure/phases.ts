@@ -25,6 +25,12 @@ export const firstFaultAt = (history: Pick<History, 'faults'>): Nanos =>
 export const loadOperations = ({ operations }: Pick<History, 'operations'>): Operation[] =>
   operations.filter(({ phase }) => phase !== 'final');
 
+/** When the load ended. If faults waited for recovery, that is later than planned. */
+export function endOfLoad({ header: { load }, operations, endedAt }: History): Nanos {
+  const last = load?.recoverWithin === undefined ? undefined : operations.findLast(({ phase }) => phase !== 'final');
+  return Math.min(Math.max(load?.duration ?? endedAt, last?.calledAt ?? 0), endedAt);
+}
+
 export interface DisturbanceOptions {
   /** Recovery time: how long a fault still counts after its heal. Default: 0. */
   readonly after?: Nanos;

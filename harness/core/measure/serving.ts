@@ -100,7 +100,7 @@ function isTargetError({ completion }: Operation, ownSockets: boolean): boolean 
   );
 }
 
-function commonestError(operations: readonly Operation[]): string {
+export function commonestError(operations: readonly Operation[]): string {
   const counts = new Map<string, number>();
   for (const { completion } of operations) {
     if (completion.type !== 'ok') counts.set(completion.error, (counts.get(completion.error) ?? 0) + 1);

@@ -49,6 +49,7 @@ export type ScenarioInput = Replace<
     duration: Duration;
     settle: Duration;
     observeEvery: Duration;
+    recoverWithin: Duration;
     liveness: { readonly within: Duration };
     faults: readonly FaultPlanInput[];
   }
@@ -136,6 +137,7 @@ export function resolveScenario(scenario: Partial<ScenarioInput>): Partial<Scena
     duration: toNanos,
     settle: toNanos,
     observeEvery: toNanos,
+    recoverWithin: toNanos,
     liveness: (liveness: object) => update(liveness, { within: toNanos }),
     faults: each(resolveFaultPlan),
     workloadOptions: resolveOptions,

@@ -70,6 +70,24 @@ export interface Scenario {
    */
   readonly liveness?: { readonly within: Nanos };
   /**
+   * Makes each fault wait until the system has recovered from the last one: all nodes are ready, and clients succeed again. The
+   * load is extended by these waits. If recovery takes longer than this, the load ends and the run is inconclusive. With 0,
+   * faults keep to their planned times. Default: 60 s for `defineService`, otherwise 0.
+   *
+   * @example scenario: { recoverWithin: '3m' }
+   */
+  readonly recoverWithin?: Nanos;
+  /**
+   * Sends the load to the other nodes while one refuses connections, as a load balancer does. A node that is only cut off from
+   * its peers keeps its clients. Default: true for `defineService`, otherwise false.
+   */
+  readonly failover?: boolean;
+  /**
+   * Makes a run inconclusive if a client node never served a request, or if a node was not up when it was to be killed, stopped
+   * or paused. The result lists what the faults covered. Default: true for `defineService`, otherwise false.
+   */
+  readonly checkCoverage?: boolean;
+  /**
    * The minimum share of operations that must succeed for a run to pass. Use 0 to test a system whose job is to reject
    * requests, such as a rate limiter. Default: 0.05.
    */

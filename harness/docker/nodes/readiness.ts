@@ -76,8 +76,9 @@ export async function untilReady(node: Node, options: ReadinessOptions): Promise
       if (wrongPort !== undefined && isStuck) throw startupError(node, options, wrongPort);
       if (!hasReported && performance.now() - began > progressAfterMs) {
         hasReported = true;
-        const reason = exitOutput ? `${crashLoop} (${exitOutput})` : (wrongPort?.reason ?? lastReason);
-        progress?.(`${node.id} is not ready yet: ${reason}`);
+        // A failed readiness check is normal during start-up. Only a crash loop or a wrong port is worth a remark.
+        const problem = exitOutput ? `${crashLoop} (${exitOutput})` : wrongPort?.reason;
+        progress?.(`waiting for ${node.id} to start${problem === undefined ? '' : `: ${problem}`}`);
       }
     }
     // Back off, because each poll takes CPU time from a node that is slow to start.

@@ -1,0 +1,105 @@
+/** Finds what a run failed to test although it looks as if it had, and says what its faults did cover (`Scenario.checkCoverage`). */
+import type { Fault, History, NodeId } from '../model/types.ts';
+import { formatCount, formatDuration } from './format.ts';
+import { succeeded } from './outcomes.ts';
+import { injectedFaults } from './phases.ts';
+import { commonestError } from './serving.ts';
+
+/** The reasons why the run is inconclusive. */
+export function gapsOf(history: History, clientNodes: readonly NodeId[]): string[] {
+  return [...idleNodes(history, clientNodes), ...missedFaults(history), ...missedLeader(history)];
+}
+
+function idleNodes({ operations }: History, clientNodes: readonly NodeId[]): string[] {
+  const served = new Set(operations.filter(succeeded).map(({ node }) => node));
+  // The `serving` checker explains a run without any success.
+  if (served.size === 0) return [];
+  return clientNodes
+    .filter((node) => !served.has(node))
+    .map((node) => {
+      const attempts = operations.filter((operation) => operation.node === node);
+      return attempts.length === 0
+        ? `${node} never served, because no client used it: raise \`concurrency\` to ${clientNodes.length} or more, or remove it from \`clientNodes\``
+        : `${node} never served: all ${formatCount(attempts.length)} of its operations failed (${commonestError(attempts)}); check its log, or remove it from \`clientNodes\``;
+    });
+}
+
+const takesDown: readonly string[] = ['kill', 'stop', 'power', 'wipe'];
+const needsProcess: readonly string[] = [...takesDown, 'pause'];
+
+/** The earlier fault from which the node had not come back. A heal ends when the node is ready. */
+const holderOf = (history: History, fault: Fault, node: NodeId): Fault | undefined =>
+  injectedFaults(history).find(
+    ({ id, nemesis, nodes, from, until = Number.POSITIVE_INFINITY }) =>
+      takesDown.includes(nemesis) &&
+      nodes.includes(node) &&
+      (from < fault.from || (from === fault.from && id < fault.id)) &&
+      fault.from < until,
+  );
+
+const hasExited = ({ events }: History, { from }: Fault, node: NodeId): boolean =>
+  events.findLast((event) => event.node === node && event.kind !== 'note' && event.at < from)?.kind === 'crashed';
+
+const isMiss = (history: History, fault: Fault): boolean =>
+  needsProcess.includes(fault.nemesis) &&
+  fault.nodes.length > 0 &&
+  fault.nodes.every((node) => holderOf(history, fault, node) !== undefined || hasExited(history, fault, node));
+
+function missedFaults(history: History): string[] {
+  const faults = injectedFaults(history);
+  const misses = faults.filter((fault) => isMiss(history, fault));
+  const waits = history.header.load?.recoverWithin !== undefined;
+  const ruleOf = ({ nemesis, options }: Fault): string => JSON.stringify([nemesis, options]);
+  const effective = new Set(faults.filter((fault) => !misses.includes(fault)).map(ruleOf));
+  // If faults wait for recovery, only those that were planned to overlap can miss, and a random plan has some in most runs.
+  const [miss] = misses.filter((fault) => !waits || !effective.has(ruleOf(fault)));
+  if (miss === undefined) return [];
+  const node = miss.nodes[0] as NodeId;
+  const holder = holderOf(history, miss, node);
+  const advice = waits ? 'do not let these faults overlap' : 'set `recoverWithin`, or a longer `gap`';
+  const why =
+    holder === undefined
+      ? 'it had exited'
+      : `it had not come back from the ${holder.nemesis} at ${formatDuration(holder.from)}; ${advice}`;
+  return [`the ${miss.nemesis} at ${formatDuration(miss.from)} tested nothing, because ${node} was not up: ${why}`];
+}
+
+/** A preset may aim at the leader of a system that has none, so only the test's own plan counts. */
+function missedLeader({ header, faults }: History): string[] {
+  const aimed = faults.filter(({ options }) => options.target === 'primary' || options.shape === 'isolate-primary');
+  const [first] = aimed;
+  if (first === undefined || header.changed?.otherFaults === true) return [];
+  if (aimed.some(({ skipped }) => skipped !== 'no leader found')) return [];
+  return [`no fault reached the leader: ${first.nemesis} was skipped (${first.skipped}); check \`leads\``];
+}
+
+/** What the faults reached, such as `Covered api-1, db (kill); api ↔ db (partition, reset).` Undefined if nothing. */
+export function coverageOf(history: History): string | undefined {
+  const kindsByVictim = new Map<string, Set<string>>();
+  for (const fault of injectedFaults(history).filter((fault) => !isMiss(history, fault) && !isIdle(fault))) {
+    const kind =
+      fault.options.between !== undefined && !fault.what.includes('↔') ? `one-way ${fault.nemesis}` : fault.nemesis;
+    for (const victim of victimsOf(fault))
+      kindsByVictim.set(victim, (kindsByVictim.get(victim) ?? new Set()).add(kind));
+  }
+  const victimsByKinds = new Map<string, string[]>();
+  for (const victim of [...kindsByVictim.keys()].sort()) {
+    const kinds = [...(kindsByVictim.get(victim) ?? [])].sort().join(', ');
+    victimsByKinds.set(kinds, [...(victimsByKinds.get(kinds) ?? []), victim]);
+  }
+  const parts = [...victimsByKinds].map(([kinds, victims]) => `${victims.join(', ')} (${kinds})`);
+  return parts.length === 0 ? undefined : `Covered ${parts.join('; ')}.`;
+}
+
+function isIdle({ healed }: Fault): boolean {
+  const counts = healed.flatMap(({ affected }) => affected ?? []);
+  return counts.length > 0 && counts.every((count) => count === 0);
+}
+
+function victimsOf({ options, nodes, what }: Fault): readonly string[] {
+  if (options.target === 'primary' || options.shape === 'isolate-primary') return ['the leader'];
+  const [, from = '', arrow, to = ''] =
+    (options.between === undefined ? null : /^(\S+) ([↔→]) (\S+):/.exec(what)) ?? [];
+  if (arrow === undefined) return nodes;
+  return [[from, to].sort().join(' ↔ ')];
+}

@@ -1,0 +1,93 @@
+/**
+ * Lets a fault plan cover a system whose services and links it does not know.
+ *
+ * - `target: 'next'` takes each service in turn.
+ * - `role: 'peers'` takes each group of replicas that talk to each other, and drops the fault if there is none.
+ * - `between: 'next'` takes each link in turn. The nemesis resolves that one (`link-rotation.ts`).
+ *
+ * When the schedule has ended, such faults are repeated for whatever they have not reached.
+ */
+import type { Cluster } from '../../core/faults/cluster.ts';
+import { linksLeft } from '../../core/faults/link-rotation.ts';
+import { membersNamed, serviceOf } from '../../core/faults/topology.ts';
+import type { Nanos, NodeId, ScheduledFault } from '../../core/model/types.ts';
+import type { Random } from '../../core/util/random.ts';
+
+export interface Rotation {
+  /** The fault with its victim filled in, or undefined if it applies to nothing. */
+  resolve(fault: ScheduledFault): Promise<ScheduledFault | undefined>;
+  /** One more of each fault that has not reached everything. Their `at` has no meaning. */
+  nextRound(): Promise<readonly ScheduledFault[]>;
+}
+
+/** A large system has too many links to give each one every fault. After this much extra time, one fault for each is enough. */
+const extraTime: Nanos = 90_000_000_000;
+const smallestGroup: Readonly<Record<string, number>> = { bridge: 3, 'majorities-ring': 4 };
+
+/** The fault without the options that `resolve` fills in, which its nemesis would refuse. */
+export function withoutRotation(fault: ScheduledFault): ScheduledFault {
+  const { target, ...others } = fault.options;
+  return target === 'next' ? { ...fault, options: others } : fault;
+}
+
+export function createRotation(cluster: Cluster, clientNodes: readonly NodeId[], random: Random): Rotation {
+  const rules = new Map<string, { fault: ScheduledFault; turns: number; choices: number }>();
+  const services = random.shuffle(
+    [...new Set(cluster.nodes.map(serviceOf))].map((name) =>
+      random.shuffle(cluster.nodes.filter((node) => serviceOf(node) === name)),
+    ),
+  );
+  let extraSince: Nanos | undefined;
+
+  /** Counts a turn of the fault's rule, and returns how many came before. */
+  const takeTurn = (fault: ScheduledFault, choices: number): number => {
+    const key = JSON.stringify([fault.nemesis, fault.options]);
+    const { turns = 0, fault: first = fault } = rules.get(key) ?? {};
+    rules.set(key, { fault: first, turns: turns + 1, choices });
+    return turns;
+  };
+
+  return {
+    async resolve(fault) {
+      const { options } = fault;
+      if (options.between === 'next') takeTurn(fault, 0);
+      if (options.target === 'next' && !cluster.nodes.includes('next')) {
+        const turn = takeTurn(fault, services.length);
+        const replicas = services[turn % services.length] as NodeId[];
+        const target = replicas[Math.floor(turn / services.length) % replicas.length] as NodeId;
+        return { ...fault, options: { ...options, target } };
+      }
+      if (options.role !== 'peers' || membersNamed('peers', cluster).length > 0) return fault;
+      const groups = await peerGroups(cluster, clientNodes, smallestGroup[String(options.shape)] ?? 2);
+      const role = groups[takeTurn(fault, groups.length) % groups.length];
+      return role === undefined ? undefined : { ...fault, options: { ...options, role } };
+    },
+    async nextRound() {
+      extraSince ??= cluster.now();
+      const hasTime = cluster.now() - extraSince < extraTime;
+      const left = (await linksLeft(cluster)).filter(({ isUntouched }) => hasTime || isUntouched);
+      const isDue = ({ nemesis, options: { between, direction = 'both' } }: ScheduledFault): boolean =>
+        between === 'next' &&
+        left.some(({ faults }) => faults.includes(direction === 'both' ? nemesis : `${nemesis} (${direction})`));
+      return [...rules.values()]
+        .filter(({ fault, turns, choices }) => turns < choices || isDue(fault))
+        .map(({ fault }) => fault);
+    },
+  };
+}
+
+/** The client nodes' role and the services with replicas, if each member talks to another. */
+async function peerGroups(cluster: Cluster, clientNodes: readonly NodeId[], smallest: number): Promise<string[]> {
+  const links = await cluster.links?.();
+  const behind = cluster.nodes.filter((node) => !clientNodes.includes(node));
+  const names = new Set([...clientNodes.flatMap((node) => cluster.roles[node] ?? []), ...behind.map(serviceOf)]);
+  return [...names].filter((name) => {
+    const members = membersNamed(name, cluster);
+    const among = links?.filter(
+      ({ from, to, packets }) => packets > 0 && members.includes(from) && members.includes(to),
+    );
+    // If the host cannot count packets, assume that they talk.
+    const talks = (node: NodeId): boolean => among?.some(({ from, to }) => from === node || to === node) ?? true;
+    return members.length >= smallest && members.every(talks);
+  });
+}
