@@ -4,6 +4,7 @@
  * The times and outcomes of omitted operations are kept, because rates computed without them would look like an outage.
  */
 
+import { endOfLoad } from '../harness/core/measure/phases.ts';
 import { type Outcome, recoveriesOf } from '../harness/core/measure/series.ts';
 import type { FlawFinding, RunResult } from '../harness/core/model/finding.ts';
 import type { Flaw } from '../harness/core/model/target.ts';
@@ -207,7 +208,7 @@ const indexed = memoize(
 /** How long each fault affected the clients. The wait for the final reads is not an outage, so only the load counts. */
 export const recoveriesIn = memoize((run: RunPage) => {
   if (run.history === undefined) return [];
-  const endedAt = run.history.header.load?.duration ?? run.history.endedAt;
+  const endedAt = endOfLoad(run.history);
   const load = outcomesOf(run).filter(({ calledAt }) => calledAt <= endedAt);
   return recoveriesOf(load, { faults: run.history.faults, endedAt });
 });

@@ -49,6 +49,8 @@ export interface InterpreterOptions {
   /** The pause between the last heal and the final reads. */
   readonly settle: Nanos;
   readonly final?: Generator;
+  /** See `Workload.finalTimeout`. */
+  readonly finalTimeout?: Nanos;
   readonly observeEvery: Nanos;
   readonly schedule: readonly ScheduledFault[];
   readonly nemeses: Readonly<Record<string, Nemesis>>;
@@ -209,7 +211,7 @@ function injectOnTime(
 
 /** Runs the final reads and then calls `finish`, with a reason if they had to be cut off. */
 function runFinalReads(
-  { world, recorder, duration, recoverWithin, final = nothing }: InterpreterOptions,
+  { world, recorder, duration, recoverWithin, final = nothing, finalTimeout = 0 }: InterpreterOptions,
   pool: ClientPool,
   at: Scheduler,
   finish: (inconclusiveReason?: string) => void,
@@ -223,8 +225,9 @@ function runFinalReads(
     if (mustWait && world.now() < deadline) at(world.now() + pollInterval, () => drain(deadline));
     else finish();
   };
+  const limit = finalReadsLimit + finalTimeout;
   // Reading back what the load wrote takes at most about as long as the load, once per node.
-  const hardLimit = finalReadsLimit + world.cluster.nodes.length * (recoverWithin === undefined ? duration : start);
+  const hardLimit = limit + world.cluster.nodes.length * (recoverWithin === undefined ? duration : start);
   const cutOff = (): void => {
     if (done) return;
     const now = world.now();
@@ -237,7 +240,7 @@ function runFinalReads(
     done = true;
     drain(world.now() + drainLimit);
   });
-  if (!done) at(start + finalReadsLimit, cutOff);
+  if (!done) at(start + limit, cutOff);
 }
 
 /** Samples every node's state at an interval. A node that has not responded yet is skipped, and does not delay the others. */

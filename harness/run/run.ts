@@ -38,6 +38,7 @@ import { createForkingRandom, createRandom } from '../core/util/random.ts';
 import { createSimWorld } from '../sim/world.ts';
 import { interpret } from './interpreter.ts';
 import type { LoadShape } from './load.ts';
+import { refuseMissingActions } from './missing-actions.ts';
 import { createOnlineChecker } from './online-checker.ts';
 import type { Registries } from './registry.ts';
 import type { VariantName } from './run-config.ts';
@@ -131,6 +132,7 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
     options: scenario.workloadOptions ?? {},
   };
   const clientNodes = plan.nodes.filter((node) => target.clientRole === undefined || roles[node] === target.clientRole);
+  if (script === undefined) refuseMissingActions(target.name, client, workload, plan);
   const header = await prepareHeader(config, workload, plan);
   const checkers = [...workload.checkers(plan.options), ...scenario.checkers];
   const online = createOnlineChecker(createRecorder(header, config.sink), config.stopEarly === true ? checkers : []);
@@ -180,7 +182,7 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
       nemeses: registries.nemeses,
       open: (connection) =>
         saboteur?.client(openClient(connection), connection, () => openClient(connection)) ?? openClient(connection),
-      ...defined({ final, liveness: scenario.liveness, signal: config.signal }),
+      ...defined({ final, finalTimeout: workload.finalTimeout, liveness: scenario.liveness, signal: config.signal }),
       ...defined({ recoverWithin: header.load?.recoverWithin, failover: header.load?.failover }),
     });
     const hash = world.hash?.();

@@ -48,10 +48,10 @@ export function patternsOf(suite: Suite, services: Readonly<Record<string, reado
   const tests = Object.entries(testsOf(suite, nodes));
   // Every node that serves clients needs one of its own.
   const concurrency = Math.max(6, nodes.length);
+  // The workload of a service's actions is called `<service>/actions`.
+  const prefixOf = (workload: string): string => (workloads.length > 1 ? `${workload.split('/').at(-1)}-` : '');
   return workloads.flatMap((workload) =>
-    tests.map(([name, test]) =>
-      patternOf(suite, workload, workloads.length > 1 ? `${workload}-${name}` : name, { concurrency, ...test }),
-    ),
+    tests.map(([name, test]) => patternOf(suite, workload, `${prefixOf(workload)}${name}`, { concurrency, ...test })),
   );
 }
 

@@ -24,13 +24,14 @@ import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject, Nanos, NodeId } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { choiceOption, durationOption, patternOption } from '../options.ts';
-import { awaitOnHeal, primaryOf, selectNodes } from '../select-nodes.ts';
+import { awaitOnHeal, primaryOf, selectNodes, validateTarget } from '../select-nodes.ts';
 
 export const crashLoop = defineNemesis({
   name: 'crash-loop',
   about: 'repeatedly crashes nodes at random disk operations and restarts them within milliseconds',
   needs: ['crash-point'],
   options: ['target', 'role', 'by', 'downMs', 'everyMs', 'file', 'during'],
+  validate: validateTarget,
   async inject(context, options) {
     const plan = readPlan(options);
     const nodes = await selectNodes(context, { target: 'all', ...options });

@@ -3,7 +3,7 @@ import type { Limit } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject } from '../../harness/core/model/types.ts';
 import { accessedOptions, numberOption, shareOption } from '../options.ts';
-import { selectionOptions, selectNodes } from '../select-nodes.ts';
+import { selectionOptions, selectNodes, validateTarget } from '../select-nodes.ts';
 
 /**
  * Throttles the CPU.
@@ -59,6 +59,7 @@ function limitNemesis<const Name extends Limit['kind']>(
     about,
     needs: [name],
     options: [...selectionOptions, ...accessedOptions(read)],
+    validate: validateTarget,
     async inject(context, options) {
       const limit = read(options);
       // Here, `count` is the number of file descriptors, not of nodes.

@@ -10,6 +10,7 @@ import {
   processNemesis,
   selectionOptions,
   selectNodes,
+  validateTarget,
 } from '../select-nodes.ts';
 
 /**
@@ -43,6 +44,7 @@ export const wipe = defineNemesis({
   about: 'kills processes, deletes their data, then restarts them',
   needs: ['wipe'],
   options: [...selectionOptions, 'unbounded'],
+  validate: validateTarget,
   async inject(context, options) {
     const nodes = await selectNodes(context, options);
     const chosen = nodes === undefined ? undefined : await limitToMinority(context, options, nodes);
