@@ -21,7 +21,6 @@ import { createSimWorld, type SimWorld } from '../harness/sim/world.ts';
 import { nemeses } from '../targets/catalogue.ts';
 import { consensus } from '../targets/mechanisms/consensus/patterns.ts';
 import { workloads } from '../workloads/index.ts';
-import { simulateSkeleton } from './skeleton.ts';
 
 interface Figures {
   readonly what: string;
@@ -69,13 +68,6 @@ async function simulate(target: Target, duration: Nanos, load?: Load, seed = 1):
 async function simulateAndCheck(duration: Nanos, load: Load, seed: number): Promise<void> {
   const { history } = await record(consensus, duration, load, seed);
   checkHistory(history, duration, load);
-}
-
-/** Like `simulateAndCheck`, for the skeleton. */
-async function skeletonAndCheck(duration: Nanos, load: Load, seed: number): Promise<void> {
-  const recorder = recorderOf(consensus, seed, load);
-  simulateSkeleton(duration, load, seed, recorder);
-  checkHistory(recorder.end(duration), duration, load);
 }
 
 function checkHistory(history: History, duration: Nanos, load: Load): void {
@@ -232,28 +224,7 @@ async function measure(what: string, simulated: Nanos, work: () => Promise<numbe
 
 const steady: Load = { rate: 100, clients: 20 };
 
-/**
- * Prints the cluster's speed as a fraction of the skeleton's, with both recorded and checked. They alternate in short runs
- * and the fastest of each counts, so machine load has little effect.
- */
-async function compare(): Promise<void> {
-  const [length, rounds] = [seconds(20), 60];
-  const least = { cluster: Number.POSITIVE_INFINITY, skeleton: Number.POSITIVE_INFINITY };
-  for (let seed = 1; seed <= rounds; seed++) {
-    const cluster = await measure('', 0, () => simulateAndCheck(length, steady, seed).then(() => 0));
-    const skeleton = await measure('', 0, () => skeletonAndCheck(length, steady, seed).then(() => 0));
-    least.cluster = Math.min(least.cluster, cluster.cpu);
-    least.skeleton = Math.min(least.skeleton, skeleton.cpu);
-  }
-  const [mine, bare] = [least.cluster * 1000, least.skeleton * 1000];
-  const share = `${(bare / mine).toFixed(2)} of the speed of the bare skeleton`;
-  console.log(
-    `five nodes, recorded and checked: ${share} (${mine.toFixed(1)} and ${bare.toFixed(1)} ms for 20 s; goal: 0.33)`,
-  );
-}
-
 async function main(): Promise<void> {
-  if (process.argv.includes('--ratio')) return compare();
   await simulate(consensus, seconds(20), { rate: 200, clients: 20 });
   for (let seed = 0; seed < 20; seed++) await wholeRun(seed);
 
@@ -283,8 +254,6 @@ async function main(): Promise<void> {
 
   const checked = await speeds(9, seconds(100), (seed) => simulateAndCheck(seconds(100), steady, seed));
   const interpreted = await speeds(9, seconds(100), (seed) => steadyRun(seconds(100), steady.rate, seed));
-  const skeleton = await speeds(9, seconds(100), async (seed) => simulateSkeleton(seconds(100), steady, seed));
-  const skeletonChecked = await speeds(9, seconds(100), (seed) => skeletonAndCheck(seconds(100), steady, seed));
 
   const table = new Table({
     head: ['simulator', 'simulated s per CPU s', 'events per CPU s', 'CPU s'],
@@ -296,13 +265,11 @@ async function main(): Promise<void> {
     table.push([what, pace, `${(events / cpu / 1e6).toFixed(2)} M`, cpu.toFixed(2)]);
   }
   console.log(table.toString());
-  console.log('five nodes, 100 operations/s, simulated seconds per CPU second over 9 runs (goal: 2,000):');
+  console.log('five nodes, 100 operations/s, simulated seconds per CPU second over 9 runs:');
   console.log(`  recorded, invariants and linearizability checked: ${formatSpeeds(checked)}`);
   console.log(
     `  the same through the interpreter, with the register workload and observations: ${formatSpeeds(interpreted)}`,
   );
-  console.log(`  protocol steps only (skeleton.ts): ${formatSpeeds(skeleton)}`);
-  console.log(`  the same, recorded and linearizability checked: ${formatSpeeds(skeletonChecked)}`);
   console.log(`one run of 10 s at 50 operations/s: ${((1000 * (figures.at(-1) as Figures).cpu) / runs).toFixed(1)} ms`);
   console.log(`the same with faults, observation and checking: ${((1000 * whole.cpu) / runs).toFixed(1)} ms`);
   console.log(`creating and closing a world: ${empty.cpu.toFixed(2)} ms`);

@@ -66,8 +66,8 @@ export function findPattern(registry: Registry, id: string): SelectedPattern {
   });
 }
 
-/** The filter that selects all real systems, unless a target has this name. */
-const allSystems = 'systems';
+/** The filters that select all targets of a kind, unless a target has that name. */
+const groups: Readonly<Record<string, Target['kind']>> = { systems: 'system', libraries: 'library' };
 
 /** Each filter is a target or a pattern. Without filters, all patterns are selected except those of untested targets. */
 export function selectPatterns(
@@ -76,7 +76,7 @@ export function selectPatterns(
   grep: string | undefined,
 ): SelectedPattern[] {
   const all = allPatterns(registry);
-  const names = [allSystems, ...Object.keys(registry.targets), ...all.map(({ pattern }) => pattern.id)];
+  const names = [...Object.keys(groups), ...Object.keys(registry.targets), ...all.map(({ pattern }) => pattern.id)];
   for (const filter of filters) {
     if (names.includes(filter)) continue;
     throw new HarnessError({
@@ -86,9 +86,9 @@ export function selectPatterns(
     });
   }
   const expression = grep === undefined ? undefined : new RegExp(grep, 'i');
-  const wantsSystems = filters.includes(allSystems) && !Object.hasOwn(registry.targets, allSystems);
+  const kinds = filters.filter((filter) => !Object.hasOwn(registry.targets, filter)).map((filter) => groups[filter]);
   const isImplied = ({ kind, untested }: Target): boolean =>
-    untested === undefined && (filters.length === 0 || (wantsSystems && kind === 'system'));
+    untested === undefined && (filters.length === 0 || kinds.includes(kind));
   const chosen = all.filter(
     ({ target, pattern }) =>
       (isImplied(target) || filters.includes(target.name) || filters.includes(pattern.id)) &&

@@ -19,6 +19,7 @@ import {
   refuseWorkload,
 } from '../options/validate-options.ts';
 import { comparison, onImage } from '../running/against.ts';
+import { defaultRun, type Selection } from '../running/default-run.ts';
 import { exitCodeOfSuite } from '../running/outcome.ts';
 import { lastResult } from '../running/results.ts';
 import { findStopped } from '../running/resume.ts';
@@ -43,20 +44,18 @@ export async function run(context: Context, filters: readonly string[], flags: F
     context.stdout.write('Nothing to re-run: the last run had no failures.\n');
     return 0;
   }
-  const settings = { ...settled.settings, ...failed?.seeds };
+  const asked = { ...settled.settings, ...failed?.seeds };
   // A config file may set `guided` for all runs, so only the flag is refused where it does not apply.
-  if (settled.origins.guided === 'flag') refuseGuided(settings);
-  refuseWithSabotage(settings);
-  refuseNemeses(settings, project);
-  if (settings.world === 'process') {
-    return (await import('./run-program.ts')).runProgram(context, settings, project, filters, settled.nodeNames);
+  if (settled.origins.guided === 'flag') refuseGuided(asked);
+  refuseWithSabotage(asked);
+  refuseNemeses(asked, project);
+  if (asked.world === 'process') {
+    return (await import('./run-program.ts')).runProgram(context, asked, project, filters, settled.nodeNames);
   }
-  refuseProgram(settings);
-  refuseRepeat(settings);
-  const chosen = selectPatterns(project.registry, filters, settings.grep).filter(
-    ({ pattern }) => failed?.patterns.includes(pattern.id) !== false,
-  );
-  const runnable = onImage(installed(inWorld(chosen, settings.world, filters), filters, settings), settings.image);
+  refuseProgram(asked);
+  refuseRepeat(asked);
+  const { chosen, settings } = select(project, filters, asked, failed?.patterns);
+  const runnable = onImage(chosen, settings.image);
   refuseWorkload(settings, runnable, project);
   refuseScenarios(runnable, project);
   const docker = settings.world === 'docker';
@@ -93,6 +92,16 @@ export async function run(context: Context, filters: readonly string[], flags: F
   } finally {
     await clusters?.close();
   }
+}
+
+/** @param only the IDs of the patterns that failed in the last run */
+function select(project: Project, filters: readonly string[], settings: Settings, only?: readonly string[]): Selection {
+  const matching = selectPatterns(project.registry, filters, settings.grep).filter(
+    ({ pattern }) => only?.includes(pattern.id) !== false,
+  );
+  const chosen = installed(inWorld(matching, settings.world, filters), filters, settings);
+  const isSelected = filters.length > 0 || settings.grep !== undefined || only !== undefined;
+  return isSelected ? { chosen, settings } : defaultRun(chosen, settings, project.config);
 }
 
 /** The targets and patterns that the command will look up, or undefined if it may need any. */

@@ -11,7 +11,7 @@ import { isControl, type Overrides, type VariantName } from '../run/run-config.t
 import { suspectOf } from './results/conclude.ts';
 import type { FlawRuns } from './results/flaw-finding.ts';
 import { evaluateSource, planResolution } from './results/resolutions.ts';
-import { addFixedRuns, bestOf, fixedRunsOf, noFixedRuns, noSearch } from './results/runs.ts';
+import { addFixedRuns, allPassed, bestOf, fixedRunsOf, noFixedRuns, noSearch } from './results/runs.ts';
 import type { Share } from './shard.ts';
 import type { Planned } from './workers/task.ts';
 
@@ -46,7 +46,8 @@ export interface Runner {
   pair(buggy: RunResult | undefined): Promise<RunResult | undefined>;
   /** Runs the buggy variant with a schedule that includes the pattern's resolution. */
   resolve(plan: Required<Planned>): Promise<RunResult | undefined>;
-  shrink?(failure: RunResult): Promise<ShrunkRun | undefined>;
+  /** @param asExpected every run of the fixed variant passed, so the failure only illustrates the flaw */
+  shrink?(failure: RunResult, asExpected: boolean): Promise<ShrunkRun | undefined>;
   /** The first unexpected error. */
   crash(): Crash | undefined;
 }
@@ -64,8 +65,9 @@ export async function examine(runner: Runner, options: ExamineOptions): Promise<
   ]);
   const best = bestOf(searched);
   const flawed = best && ((await runner.record('flawed', best)) ?? best);
-  const shrunk = searched.found && (await runner.shrink?.(searched.found));
   const { fixed, paired } = variants === 'flawed' ? {} : await chooseFixedRun(runner, fixedRuns, best);
+  const asExpected = allPassed(fixedRuns) && (fixed === undefined || allPassed(fixedRunsOf(fixed)));
+  const shrunk = searched.found && (await runner.shrink?.(searched.found, asExpected));
   const plan = planResolution(pattern, flawed);
   const resolved = plan && (await runner.resolve(plan));
   return {

@@ -41,7 +41,7 @@ function counting(): { pool: Pool; ran: string[] } {
       if (task.kind !== 'verify') throw new Error('unexpected task');
       ran.push(`${task.flaw} ${task.seeds.join(' ')}`);
       await Promise.resolve();
-      const alike = task.alike?.map(() => task.seeds.map((seed) => [seed, runOf(seed, true)] as const));
+      const alike = task.alike?.map(() => task.seeds.map((seed) => ({ seed, runs: runOf(seed, true) })));
       return {
         kind: 'verify',
         ...sumFixedRuns(task.seeds.map((seed) => runOf(seed, false))),

@@ -3,20 +3,20 @@
  * then checked against every flaw's signal.
  */
 
-import type { FixedRuns } from '../core/model/finding.ts';
+import { defined } from '../core/util/defined.ts';
 import type { FlawNames, NamedFlaw } from '../run/registry.ts';
 import type { Overrides } from '../run/run-config.ts';
 import { isSameTest, type Test, testOf } from './repeats.ts';
 import { compact, sumFixedRuns } from './results/runs.ts';
 import type { Pool } from './workers/pool.ts';
-import type { Task, TaskResult } from './workers/task.ts';
+import type { SharedRun, Task, TaskResult } from './workers/task.ts';
 
 type FixedTask = Extract<Task, { readonly kind: 'verify' }>;
 
 /** A flaw, and the results by seed that other flaws have produced for it. */
 interface Member {
   readonly names: Required<FlawNames>;
-  readonly cached: Map<number, FixedRuns>;
+  readonly cached: Map<number, SharedRun>;
 }
 
 interface Group {
@@ -58,9 +58,10 @@ async function runShared(pool: Pool, task: FixedTask, group: Group, member: Memb
   const inProgress = () => [...group.inProgress].find((other) => other.seeds.some((seed) => seeds.includes(seed)));
   for (let other = inProgress(); other !== undefined && !isCached(); other = inProgress()) await other.finished;
   if (isCached()) {
-    const runs = seeds.flatMap((seed) => cached.get(seed) ?? []);
+    const shared = seeds.flatMap((seed) => cached.get(seed) ?? []);
+    const kept = shared.find(({ seed }) => seed === task.keep)?.kept;
     for (const seed of seeds) cached.delete(seed);
-    return { kind: 'verify', ...compact(sumFixedRuns(runs)) };
+    return { kind: 'verify', ...compact(sumFixedRuns(shared.map(({ runs }) => runs))), ...defined({ kept }) };
   }
   const others = group.members.filter((other) => other !== member);
   const running = pool.run({ ...task, alike: others.map(({ names }) => names) });
@@ -70,7 +71,7 @@ async function runShared(pool: Pool, task: FixedTask, group: Group, member: Memb
     const result = await running;
     if (result.kind !== 'verify') return result;
     for (const [index, other] of others.entries()) {
-      for (const [seed, run] of result.alike?.[index] ?? []) other.cached.set(seed, run);
+      for (const run of result.alike?.[index] ?? []) other.cached.set(run.seed, run);
     }
     return result;
   } finally {

@@ -36,9 +36,11 @@ import { sharingRuns } from './shared-runs.ts';
 import { inLanes, inLanesByWeight } from './workers/lanes.ts';
 import { createPool, defaultWorkers } from './workers/pool.ts';
 
-interface SuitePattern {
+export interface SuitePattern {
   readonly target: Target;
   readonly pattern: FailurePattern;
+  /** Spends less time on presenting expected results (`SimOptions.brief`). Simulator only. */
+  readonly brief?: boolean;
 }
 
 /** The progress of one pattern, in runs of both variants of all its flaws. */
@@ -219,6 +221,7 @@ function createLog({ store, version, baseSeed, seeds, patterns, shard, ...option
     overrides: storedOverrides(overrides),
     breed: guided,
     patterns: ids,
+    brief: resume?.brief ?? patterns.filter(({ brief }) => brief).map(({ pattern }) => pattern.id),
   };
   const sabotage = patterns.some(({ pattern }) => isSabotaged(pattern)) || undefined;
   const save = (now?: boolean): void =>
@@ -227,7 +230,7 @@ function createLog({ store, version, baseSeed, seeds, patterns, shard, ...option
 }
 
 function jobsOf(
-  { target, pattern }: SuitePattern,
+  { target, pattern, brief = false }: SuitePattern,
   plan: readonly (Plan['flaws'][number] & { readonly share: Share })[],
   options: SuiteOptions,
   signal: AbortSignal,
@@ -271,7 +274,9 @@ function jobsOf(
     signal,
     index,
     state,
+    isFirst: flaw.name === flawsOf(pattern)[0]?.name,
     crashes: index === 0,
+    brief: options.resume?.brief?.includes(pattern.id) ?? brief,
     save(progress) {
       if (log === undefined) return;
       log.flaws[progressKey(pattern.id, flaw.name)] = progress;

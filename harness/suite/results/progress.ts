@@ -28,6 +28,8 @@ export interface Progress {
   readonly shard?: Shard;
   /** Pattern IDs, in the order in which they run. */
   readonly patterns: readonly string[];
+  /** The IDs of the patterns that are run briefly (`SimOptions.brief`). */
+  readonly brief?: readonly string[];
   /** By `progressKey`. */
   readonly flaws: Readonly<Record<string, FlawProgress>>;
 }
@@ -141,6 +143,7 @@ const schema = z.looseObject({
   sabotage: z.boolean().optional(),
   shard: z.looseObject({ index: z.number(), of: z.number() }).optional(),
   patterns: z.array(z.string()),
+  brief: z.array(z.string()).optional(),
   flaws: z.record(
     z.string(),
     z.looseObject({

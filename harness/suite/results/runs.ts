@@ -2,6 +2,7 @@
 
 import { type FixedRuns, leastServed, type RunResult, type Searched } from '../../core/model/finding.ts';
 import type { Flaw } from '../../core/model/target.ts';
+import type { Anomaly } from '../../core/model/verdict.ts';
 import { defined } from '../../core/util/defined.ts';
 import { addMarks } from '../search/coverage.ts';
 import { classify } from './conclude.ts';
@@ -51,6 +52,12 @@ export function fixedRunsOf(run: RunResult): FixedRuns {
   };
 }
 
+/** The number of runs that failed, were inconclusive or raised a false alarm. */
+export const problemsIn = ({ convicted, unknown, alarmed }: FixedRuns): number =>
+  convicted.length + unknown.length + alarmed.length;
+
+export const allPassed = (runs: FixedRuns): boolean => problemsIn(runs) === 0;
+
 /** @param baseSeed sorts the runs by seed, counting from this one. Without it, the runs of `a` come first. */
 export function addFixedRuns(a: FixedRuns, b: FixedRuns, baseSeed?: number): FixedRuns {
   const position = ({ seed }: RunResult): number => (baseSeed === undefined ? 0 : (seed - baseSeed) >>> 0);
@@ -74,6 +81,24 @@ const addTotals = (a: Searched | FixedRuns, b: Searched | FixedRuns) => ({
   operations: a.operations + b.operations,
   faults: a.faults + b.faults,
 });
+
+const maxAnomaliesPerName = 100;
+
+/** Keeps the earliest anomalies of each name, in their order. A buggy variant can have tens of thousands, which take megabytes. */
+export function withFewAnomalies<T extends RunResult>(run: T): T {
+  const verdicts = run.verdicts.map((verdict) => {
+    const counts = new Map<string, number>();
+    const byTime = verdict.anomalies.toSorted((a, b) => (a.at ?? Number.MAX_VALUE) - (b.at ?? Number.MAX_VALUE));
+    const kept = new Set<Anomaly>();
+    for (const anomaly of byTime) {
+      const count = counts.get(anomaly.name) ?? 0;
+      counts.set(anomaly.name, count + 1);
+      if (count < maxAnomaliesPerName) kept.add(anomaly);
+    }
+    return { ...verdict, anomalies: verdict.anomalies.filter((anomaly) => kept.has(anomaly)) };
+  });
+  return { ...run, verdicts };
+}
 
 /** The number of runs of each kind that keep all their details. */
 const detailedRuns = 3;

@@ -4,18 +4,30 @@
  *
  * Repeating those runs, and every twentieth of the others, is also the determinism check. If a repeated run has a different hash,
  * no result can be replayed, and the flaw ends in an error.
+ *
+ * A brief run (`SimOptions.brief`) keeps the histories that the report shows from their first execution instead.
  */
 
 import { join } from 'node:path';
+import { linesOf } from '../../core/history/history.ts';
 import type { FixedRuns, RunResult, Searched, ShrunkRun } from '../../core/model/finding.ts';
 import { defined } from '../../core/util/defined.ts';
-import { HarnessError, messageWithHint } from '../../core/util/errors.ts';
+import { assert, HarnessError, messageWithHint } from '../../core/util/errors.ts';
 import { seedText } from '../../core/util/random.ts';
 import { historyName } from '../../histories/store.ts';
 import { isPlanned, scenarioOf, seedOf, type VariantName } from '../../run/run-config.ts';
 import type { Crash, ExamineOptions, Runner } from '../examine.ts';
 import { type FlawProgress, gapsOf, withInterval } from '../results/progress.ts';
-import { addFixedRuns, addSearches, compact, noFixedRuns, noSearch } from '../results/runs.ts';
+import {
+  addFixedRuns,
+  addSearches,
+  allPassed,
+  compact,
+  fixedRunsOf,
+  noFixedRuns,
+  noSearch,
+  problemsIn,
+} from '../results/runs.ts';
 import { createMutator, type Mutator } from '../search/corpus.ts';
 import type { Pool } from '../workers/pool.ts';
 import type { Batch, Planned, Task, TaskBase, TaskResult } from '../workers/task.ts';
@@ -23,6 +35,13 @@ import type { Batch, Planned, Task, TaskBase, TaskResult } from '../workers/task
 export interface SimOptions extends ExamineOptions {
   /** Also tries a few crash points of the fixed variant (`crash-trials.ts`). */
   readonly crashes: boolean;
+  /**
+   * Spends less time on presenting expected results. Their runs are not repeated to record the messages between nodes, and only a
+   * short failure of the pattern's first flaw is shrunk. The same seeds are checked, and an unexpected result is treated in full.
+   */
+  readonly brief: boolean;
+  /** This is the pattern's first flaw, which its page opens with. */
+  readonly isFirst: boolean;
   /** Mutates the schedules of runs that reach new paths (`corpus.ts`). */
   readonly guided: boolean;
   /** The progress of an interrupted suite to continue from. */
@@ -39,6 +58,8 @@ const determinismCheckEvery = 20;
 const seedsPerCrashPoint = 5;
 /** Stop after this many fixed runs have not passed. More would add nothing but time and memory. */
 const maxProblemRuns = 1000;
+/** In a brief run, an expected failure with more operations is not shrunk. Its page shows an excerpt instead. */
+const maxBriefShrink = 250;
 
 /** The state that the steps of one flaw share. */
 interface Session {
@@ -46,11 +67,13 @@ interface Session {
   readonly options: SimOptions;
   readonly base: TaskBase;
   progress: FlawProgress;
+  /** In a brief run: the buggy variant's expected failure and the fixed variant's first run, with their histories. */
+  readonly kept: Partial<Record<VariantName, RunResult | undefined>>;
   crash?: Crash;
 }
 
 export function createSimRunner(pool: Pool, options: SimOptions): Runner {
-  const { target, pattern, flaw, overrides, baseSeed, share } = options;
+  const { target, pattern, flaw, overrides, baseSeed, share, brief, isFirst } = options;
   const session: Session = {
     pool,
     options,
@@ -60,6 +83,7 @@ export function createSimRunner(pool: Pool, options: SimOptions): Runner {
       acquitted: { kind: 'acquit', ...noFixedRuns },
       done: [],
     },
+    kept: {},
   };
   return {
     search: () => search(session),
@@ -67,12 +91,18 @@ export function createSimRunner(pool: Pool, options: SimOptions): Runner {
       const [runs] = await Promise.all([verify(session), searching]);
       return withCrashPoints(session, runs);
     },
-    // A fixed run may come from a crash point, which is configured differently, so only the buggy run's hash is compared.
-    record: (variant, run) => record(session, variant, run, variant === 'flawed' ? defined({ hash: run.hash }) : {}),
-    pair: async (buggy) =>
-      share.isHome ? record(session, 'fixed', buggy ?? { seed: seedOf(baseSeed, 0) }) : undefined,
-    resolve: (plan) => record(session, 'flawed', plan, { name: 'resolved' }),
-    shrink: (failure) => shrink(session, failure),
+    async record(variant, run) {
+      // A fixed run may come from a crash point, which is configured differently, so only the buggy run's hash is compared.
+      if (variant === 'fixed') return record(session, variant, run);
+      const { flawed } = session.kept;
+      return flawed ? save(session, flawed, variant) : record(session, variant, run, defined({ hash: run.hash }));
+    },
+    pair: async (buggy) => (share.isHome ? pair(session, buggy ?? { seed: seedOf(baseSeed, 0) }) : undefined),
+    resolve: (plan) => record(session, 'flawed', plan, { name: 'resolved', brief }),
+    async shrink(failure, asExpected) {
+      const isNeeded = !brief || !asExpected || (isFirst && failure.operations <= maxBriefShrink);
+      return isNeeded ? shrink(session, failure) : undefined;
+    },
     crash: () => session.crash,
   };
 }
@@ -110,23 +140,26 @@ function saveProgress(session: Session, variant: VariantName, update: Partial<Fl
 }
 
 async function search(session: Session): Promise<Searched> {
-  const { baseSeed, tries, tick } = session.options;
+  const { tries, tick, brief } = session.options;
   const mutator = mutatorOf(session, 'flawed');
   let total = session.progress.searched;
   let size = 2;
   while (total.tried < tries && total.found === undefined) {
     const first = total.tried;
     const end = Math.min(first + size, tries, mutator?.endOf(first) ?? tries);
-    const batch = batchOf(baseSeed, first, end - first, mutator);
+    const batch = batchOf(session.options, first, end - first, mutator);
     const startedAt = performance.now();
-    // The first seed is usually the one that the report shows, which is repeated anyway.
+
     const result = await attempt(session, {
       kind: 'search',
       ...session.base,
       ...batch,
-      ...(first === 0 && { twice: [] }),
+      // The first seed is usually the one that the report shows, which is repeated anyway.
+      ...(first === 0 && !brief && { twice: [] }),
+      brief,
     });
     if (result?.kind !== 'search') break;
+    session.kept.flawed = result.kept;
     mutator?.learn(first, result.paths ?? []);
     size = nextSize(size, result.tried, performance.now() - startedAt);
     tick('flawed', result.tried);
@@ -137,21 +170,22 @@ async function search(session: Session): Promise<Searched> {
 }
 
 async function verify(session: Session): Promise<FixedRuns> {
-  const { baseSeed, share, tick } = session.options;
+  const { baseSeed, share, tick, brief } = session.options;
+  const keep = brief && share.isHome ? seedOf(baseSeed, 0) : undefined;
   const mutator = mutatorOf(session, 'fixed');
   let size = 5;
   let { acquitted: total, done } = session.progress;
-  const needsMore = (): boolean =>
-    canContinue(session) && total.convicted.length + total.unknown.length + total.alarmed.length < maxProblemRuns;
+  const needsMore = (): boolean => canContinue(session) && problemsIn(total) < maxProblemRuns;
   const runGaps = async (gaps: { from: number; readonly to: number }[]): Promise<void> => {
     for (let gap = gaps[0]; gap !== undefined && needsMore(); gap = gaps[0]) {
       const { from } = gap;
-      const batch = batchOf(baseSeed, from, Math.min(size, gap.to - from), mutator);
+      const batch = batchOf(session.options, from, Math.min(size, gap.to - from), mutator);
       gap.from += batch.seeds.length;
       if (gap.from === gap.to) gaps.shift();
       const startedAt = performance.now();
-      const result = await attempt(session, { kind: 'verify', ...session.base, ...batch });
+      const result = await attempt(session, { kind: 'verify', ...session.base, ...batch, ...defined({ keep }) });
       if (result?.kind !== 'verify') return;
+      session.kept.fixed ??= result.kept;
       size = nextSize(size, result.tried, performance.now() - startedAt);
       tick('fixed', result.tried);
       mutator?.learn(from, result.paths ?? []);
@@ -177,20 +211,43 @@ async function withCrashPoints(session: Session, runs: FixedRuns): Promise<Fixed
   return result?.kind === 'crash-trials' ? { ...runs, convicted: result.convicted } : runs;
 }
 
-/** Performs one run with everything recorded, and stores its history. */
+/** The fixed variant on the buggy run's seed. */
+async function pair(session: Session, plan: Planned): Promise<RunResult | undefined> {
+  const { fixed } = session.kept;
+  const isKept = fixed?.seed === plan.seed && fixed.bred === undefined && plan.bred === undefined;
+  return isKept && allPassed(fixedRunsOf(fixed)) ? save(session, fixed, 'fixed') : record(session, 'fixed', plan);
+}
+
+interface RecordOptions {
+  /** The hash of an earlier execution, which must match. */
+  readonly hash?: string;
+  /** The last part of the file name. Default: the variant. */
+  readonly name?: string;
+  readonly brief?: boolean;
+}
+
+/** Performs one run and stores its history. */
 async function record(
   session: Session,
   variant: VariantName,
   { seed, bred }: Planned,
-  { hash, name = variant }: { readonly hash?: string; readonly name?: string } = {},
+  { name = variant, ...options }: RecordOptions = {},
 ): Promise<RunResult | undefined> {
-  const { pattern, flaw, store } = session.options;
-  const result = await attempt(session, { kind: 'record', ...session.base, variant, seed, ...defined({ bred, hash }) });
+  const task = { ...session.base, ...options, variant, seed, ...defined({ bred }) };
+  const result = await attempt(session, { kind: 'record', ...task });
   if (result?.kind !== 'record') return undefined;
   if (result.differs !== undefined) recordCrash(session, seed, result.differs, variant);
+  return save(session, result.run, name, result.lines);
+}
+
+/** Without `lines`, the history is serialized only if the store reads it. */
+function save({ options }: Session, run: RunResult, name: string, lines?: readonly string[]): RunResult {
+  const { pattern, flaw, store } = options;
+  const { history, bred } = run;
+  assert(history !== undefined, 'a recorded run has a history');
   const file = historyName(pattern, flaw, name);
-  store.saveHistory(file, result.lines);
-  return { ...result.run, file, ...(bred === undefined ? {} : { toldBy: join(store.folder, file) }) };
+  store.saveHistory(file, lines ?? { [Symbol.iterator]: () => linesOf(history) });
+  return { ...run, file, ...(bred === undefined ? {} : { toldBy: join(store.folder, file) }) };
 }
 
 /** Returns undefined if the run no longer fails as a script. */
@@ -205,9 +262,13 @@ async function shrink(session: Session, { seed, bred }: RunResult): Promise<Shru
   return { ...result.shrunk, run: { ...result.shrunk.run, file, toldBy: join(store.folder, file) } };
 }
 
-function batchOf(baseSeed: number, first: number, count: number, mutator: Mutator | undefined): Batch {
+function batchOf(options: SimOptions, first: number, count: number, mutator: Mutator | undefined): Batch {
+  const { baseSeed, brief, isFirst } = options;
   const seeds = Array.from({ length: count }, (_, index) => seedOf(baseSeed, first + index));
-  const twice = seeds.filter((_, index) => (first + index) % determinismCheckEvery === 0);
+  // In a brief run, the first flaw repeats the first seed for the whole pattern.
+  const isRepeated = (index: number): boolean =>
+    index === 0 ? !brief || isFirst : index % determinismCheckEvery === 0;
+  const twice = seeds.filter((_, index) => isRepeated(first + index));
   if (mutator === undefined) return { seeds, twice };
   const schedules = seeds.flatMap((seed, index) => {
     const schedule = mutator.scheduleOf(first + index);

@@ -1,6 +1,6 @@
-/** Executes tasks in the simulator. Only `record` and `shrink` return a history. */
+/** Executes tasks in the simulator. A history is returned only if the task asks for it, because copying one to another thread is slow. */
 
-import type { FixedRuns } from '../../core/model/finding.ts';
+import type { FixedRuns, RunResult } from '../../core/model/finding.ts';
 import { isExpected } from '../../core/model/target.ts';
 import { defined } from '../../core/util/defined.ts';
 import { messageWithHint } from '../../core/util/errors.ts';
@@ -16,13 +16,21 @@ import {
   type VariantName,
 } from '../../run/run-config.ts';
 import { tryCrashes } from '../crash/crash-trials.ts';
-import { addSearches, compact, fixedRunsOf, noSearch, searchOf, sumFixedRuns } from '../results/runs.ts';
+import {
+  addSearches,
+  compact,
+  fixedRunsOf,
+  noSearch,
+  searchOf,
+  sumFixedRuns,
+  withFewAnomalies,
+} from '../results/runs.ts';
 import { pathsOf } from '../search/corpus.ts';
 import { tryFaultPlans } from '../search/fault-plans.ts';
 import { failedAt, runScript } from '../shrink/seeded-script.ts';
 import { shrink } from '../shrink/shrink.ts';
 import { measureRecovery } from '../stability.ts';
-import type { Batch, CrashResult, Planned, Task, TaskResult } from './task.ts';
+import type { Batch, CrashResult, Planned, SharedRun, Task, TaskResult } from './task.ts';
 
 /** A task's flaw with its names resolved. */
 interface Context {
@@ -62,25 +70,30 @@ export async function perform(task: Task, registry: Registry): Promise<TaskResul
 
 type TaskOf<K extends Task['kind']> = Extract<Task, { readonly kind: K }>;
 
-async function search(context: Context, batch: Batch): Promise<TaskResult> {
+async function search(context: Context, task: TaskOf<'search'>): Promise<TaskResult> {
   let total = noSearch;
-  const paths = pathsFor(batch);
-  for (const seed of batch.seeds) {
-    const run = await runChecked(context, 'flawed', seed, batch, paths);
+  let kept: RunResult | undefined;
+  const paths = pathsFor(task);
+  for (const seed of task.seeds) {
+    const run = await runChecked(context, 'flawed', seed, task, paths);
     if ('kind' in run) return run;
-    const { history: _, interrupted: __, ...result } = run;
+    const { history, interrupted: _, ...result } = task.brief === true ? withFewAnomalies(run) : run;
     total = addSearches(total, searchOf(result, context.named.flaw));
-    if (total.found !== undefined) break;
+    if (total.found === undefined) continue;
+    if (task.brief === true) kept = { ...result, history };
+    break;
   }
-  return { kind: 'search', ...total, ...defined({ paths }) };
+  return { kind: 'search', ...total, ...defined({ paths, kept }) };
 }
 
 async function verify(context: Context, task: TaskOf<'verify'>): Promise<TaskResult> {
   const { named, overrides, registry } = context;
   const runs: FixedRuns[] = [];
+  let kept: RunResult | undefined;
   const alike = task.alike?.map((names) => ({
+    names,
     flaw: flawUnder(overrides, (findFlaw(registry, names) ?? named).flaw),
-    runs: [] as [number, FixedRuns][],
+    runs: [] as SharedRun[],
   }));
   const paths = pathsFor(task);
   for (const seed of task.seeds) {
@@ -88,11 +101,14 @@ async function verify(context: Context, task: TaskOf<'verify'>): Promise<TaskRes
     if ('kind' in run) return run;
     const { history, interrupted: _, ...result } = run;
     runs.push(fixedRunsOf(result));
+    if (seed === task.keep) kept = { ...result, history };
     const { signal: __, ...withoutSignal } = result;
-    for (const other of alike ?? []) {
+    for (const { names, flaw, runs: shared } of alike ?? []) {
       try {
-        const signal = other.flaw.signal?.fires(history);
-        other.runs.push([seed, fixedRunsOf({ ...withoutSignal, ...defined({ signal }) })]);
+        const own = { ...withoutSignal, ...defined({ signal: flaw.signal?.fires(history) }) };
+        const header = { ...history.header, pattern: names.pattern, flaw: names.flaw };
+        const withHistory = seed === task.keep ? { kept: { ...own, history: { ...history, header } } } : {};
+        shared.push({ seed, runs: fixedRunsOf(own), ...withHistory });
       } catch {
         // Only the other flaw's signal is broken. That flaw will run this seed itself and report the error.
       }
@@ -101,7 +117,7 @@ async function verify(context: Context, task: TaskOf<'verify'>): Promise<TaskRes
   return {
     kind: 'verify',
     ...compact(sumFixedRuns(runs)),
-    ...defined({ paths, alike: alike?.map(({ runs }) => runs) }),
+    ...defined({ paths, kept, alike: alike?.map(({ runs }) => runs) }),
   };
 }
 
@@ -109,14 +125,15 @@ async function verify(context: Context, task: TaskOf<'verify'>): Promise<TaskRes
 const pathsFor = ({ schedules }: Batch): number[][] | undefined => (schedules === undefined ? undefined : []);
 
 async function record(context: Context, task: TaskOf<'record'>): Promise<TaskResult> {
-  const { variant, hash } = task;
+  const { variant, hash, brief = false } = task;
   const lines: string[] = [];
-  const run = await runVariant(context, variant, task, { sink: (line) => lines.push(line), messages: true });
+  const hooks = brief ? {} : { sink: (line: string) => lines.push(line), messages: true };
+  const run = await runVariant(context, variant, task, hooks);
   if ('kind' in run) return run;
-  const { interrupted: _, ...result } = run;
+  const { interrupted: _, ...result } = brief ? withFewAnomalies(run) : run;
   const differs =
     hash === undefined || hash === run.hash ? undefined : await describeDifference(context, variant, task);
-  return { kind: 'record', run: result, lines, ...defined({ differs }) };
+  return { kind: 'record', run: result, ...(brief ? {} : { lines }), ...defined({ differs }) };
 }
 
 async function crashTrials(context: Context, { seed, count }: TaskOf<'crash-trials'>): Promise<TaskResult> {

@@ -17,10 +17,14 @@ export type Task = TaskBase &
     | ({
         /** Runs the buggy variant until it fails as expected and the signal fires. */
         readonly kind: 'search';
+        /** Returns the run that failed as expected with its history, and only the earliest anomalies of each run. */
+        readonly brief?: boolean;
       } & Batch)
     | ({
         /** Runs the fixed variant on every seed. */
         readonly kind: 'verify';
+        /** Returns the run of this seed with its history. */
+        readonly keep?: number;
         /** Other flaws with the same fixed variant (`shared-runs.ts`). */
         readonly alike?: readonly Required<FlawNames>[];
       } & Batch)
@@ -30,6 +34,8 @@ export type Task = TaskBase &
         readonly variant: VariantName;
         /** The hash of an earlier execution, which must match. */
         readonly hash?: string;
+        /** Leaves out the messages between nodes, the lines of the file and all but the earliest anomalies. */
+        readonly brief?: boolean;
       } & Planned)
     | ({
         /** Performs one run per fault plan, each replacing the scenario's faults. */
@@ -80,19 +86,28 @@ type Paths = readonly (readonly number[])[];
 export interface SearchResult extends Searched {
   readonly kind: 'search';
   readonly paths?: Paths;
+  readonly kept?: RunResult;
 }
 
 export interface VerifyResult extends FixedRuns {
   readonly kind: 'verify';
   readonly paths?: Paths;
+  readonly kept?: RunResult;
   /** For each flaw in `alike`, the same runs checked against that flaw's signal. */
-  readonly alike?: readonly (readonly (readonly [seed: number, run: FixedRuns])[])[];
+  readonly alike?: readonly (readonly SharedRun[])[];
+}
+
+/** A run of a fixed variant, as a result of another flaw that has the same one. */
+export interface SharedRun {
+  readonly seed: number;
+  readonly runs: FixedRuns;
+  readonly kept?: RunResult;
 }
 
 interface RecordResult {
   readonly kind: 'record';
   readonly run: RunResult;
-  readonly lines: readonly string[];
+  readonly lines?: readonly string[];
   /** How the two executions differ, if the hash did not match. */
   readonly differs?: string;
 }
