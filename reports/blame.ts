@@ -21,7 +21,7 @@ interface Timing {
 }
 
 /** True for a read that only inspects the outcome of the load: a final read, or the periodic read of an invariant. */
-export const isAudit = ({ phase, action, input }: Operation, checker: string | undefined): boolean =>
+const isAudit = ({ phase, action, input }: Operation, checker: string | undefined): boolean =>
   phase === 'final' || (action === checker && input === null);
 
 function timingOf(anomaly: Anomaly, checker: string | undefined, { operations, endedAt }: History): Timing {
@@ -47,7 +47,9 @@ function timingOf(anomaly: Anomaly, checker: string | undefined, { operations, e
 function timeOf(anomaly: Anomaly, checker: string, history: History | undefined): Nanos {
   if (history === undefined) return anomaly.at ?? Number.MAX_SAFE_INTEGER;
   const { subjects, seenAt = Number.MAX_SAFE_INTEGER } = timingOf(anomaly, checker, history);
-  return subjects.at(-1)?.to ?? seenAt;
+  // Repeats of a lost request do not make the loss any later.
+  const isFoundAtEnd = anomaly.operations.some((index) => history.operations[index]?.phase === 'final');
+  return subjects.at(isFoundAtEnd ? 0 : -1)?.to ?? seenAt;
 }
 
 /** The run with the earliest anomaly first, within each verdict and among the verdicts. */

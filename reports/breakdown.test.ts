@@ -1,9 +1,19 @@
 import { expect, it } from 'vitest';
-import { fail, historyOf, info, ok } from '../checkers/lib/history.fixture.ts';
+import { fail, fault, historyOf, info, ok } from '../checkers/lib/history.fixture.ts';
 import type { FlawFinding, RunResult } from '../harness/core/model/finding.ts';
+import type { History } from '../harness/core/model/types.ts';
 import { breakdownOf } from './breakdown.ts';
 import { fixtureFinding, fixtureSuite } from './fixtures.ts';
 import { renderFinding } from './html/render.ts';
+
+/** The page of a passing test that has no buggy variant. */
+function pageOf(history: History): string {
+  const base = fixtureFinding({ operations: 20 });
+  const { flawed: _, ...found } = base.flaws[0] as FlawFinding;
+  const flaw = { ...found, flaw: { ...found.flaw, expect: [] }, fixed: { ...(found.fixed as RunResult), history } };
+  const finding = { ...base, flaws: [flaw] };
+  return renderFinding(finding, fixtureSuite([finding]));
+}
 
 const history = historyOf({
   header: { nodes: ['n1', 'n2', 'n3', 'db'] },
@@ -35,11 +45,32 @@ it('counts outcomes, latencies and errors by node and by action', () => {
 });
 
 it('points out a node that never served on the page of a passing test', () => {
-  const base = fixtureFinding({ operations: 20 });
-  const { flawed: _, ...found } = base.flaws[0] as FlawFinding;
-  const flaw = { ...found, flaw: { ...found.flaw, expect: [] }, fixed: { ...(found.fixed as RunResult), history } };
-  const finding = { ...base, flaws: [flaw] };
-  const page = renderFinding(finding, fixtureSuite([finding]));
+  const page = pageOf(history);
   expect(page).toContain('<strong>n2 never served a request during the load.</strong>');
   expect(page).toContain('<tr class="wrong"><td>n2: ✕ never served</td>');
+});
+
+it('does not count the wait for the final reads as time without a success', () => {
+  const slowFinalRead = historyOf({
+    header: { load: { duration: 4e9, rate: 1 } },
+    faults: [fault('kill', ['n1'], 1000, 2000)],
+    operations: [ok('write', 1, null, 900, 1000), ok('read', null, 1, 5000, 30_000, { phase: 'final' })],
+  });
+  const page = pageOf(slowFinalRead);
+  expect(page).toMatch(/>3(\.0+)? s \(until the load ended\)</);
+});
+
+it('measures the recovery from a fault that came after the planned end of the load', () => {
+  const { loadEnd, recoveries } = breakdownOf(
+    historyOf({
+      header: { load: { duration: 1e9, rate: 1 } },
+      faults: [fault('kill', ['n1'], 3000, 4000)],
+      operations: [
+        ok('write', 1, null, 2000, 2100),
+        ok('write', 2, null, 4400, 4500),
+        ok('write', 3, null, 5000, 5100),
+      ],
+    }),
+  );
+  expect([loadEnd, recoveries[0]?.afterHeal]).toEqual([5e9, 5e8]);
 });

@@ -1,6 +1,7 @@
-/** Counts a run's outcomes by node and by action, with the latency and the most common errors of each. */
+/** Counts a run's outcomes by node, by action and by fault. It needs the whole history, of which a page has only a part. */
 import { latencyOf, percentileOfSorted } from '../harness/core/measure/latency.ts';
 import { succeeded } from '../harness/core/measure/outcomes.ts';
+import { type Recovery, recoveriesOf } from '../harness/core/measure/series.ts';
 import { type History, type Nanos, type NodeId, type Operation, unknownNode } from '../harness/core/model/types.ts';
 import { visible } from './text.ts';
 
@@ -24,16 +25,25 @@ export interface Breakdown {
   readonly actions: readonly Tally[];
   /** The nodes that received none of the load, such as a database behind an API. */
   readonly idle: readonly NodeId[];
+  /** When the load ended. The wait for the final reads that follows is not an outage. */
+  readonly loadEnd: Nanos;
+  /** How long each fault affected the load. */
+  readonly recoveries: readonly Recovery[];
 }
 
 const maxErrors = 3;
 const maxErrorLength = 100;
 
-export function breakdownOf({ operations, header }: History): Breakdown {
+export function breakdownOf({ operations, header, faults, endedAt }: History): Breakdown {
   const load = operations.filter(({ phase }) => phase !== 'final');
   const final = operations.filter(({ phase }) => phase === 'final');
   const nodes = talliesOf(load, ({ node }) => node).filter(({ name }) => name !== unknownNode);
+  // The load runs longer than planned if faults wait for recovery, and shorter if a violation stops it.
+  const planned = Math.max(header.load?.duration ?? endedAt, load.at(-1)?.calledAt ?? 0);
+  const loadEnd = Math.min(planned, final[0]?.calledAt ?? endedAt);
   return {
+    loadEnd,
+    recoveries: recoveriesOf(load, { faults, endedAt: loadEnd }),
     nodes,
     actions: [...talliesOf(load, ({ action }) => action), ...talliesOf(final, ({ action }) => `${action} (final)`)],
     idle: nodes.length === 0 ? [] : header.nodes.filter((node) => !nodes.some(({ name }) => name === node)),

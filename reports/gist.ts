@@ -1,5 +1,5 @@
 /** Shortens a result that is too long for its box in a timeline to the part that proves the anomaly. */
-import type { Json, Operation } from '../harness/core/model/types.ts';
+import type { Json, JsonObject, Operation } from '../harness/core/model/types.ts';
 import type { Anomaly } from '../harness/core/model/verdict.ts';
 import { jsonText, plural, visible } from './text.ts';
 
@@ -10,6 +10,8 @@ const shortList = 6;
 export interface Focus {
   readonly keys: ReadonlySet<string>;
   readonly values: ReadonlySet<string>;
+  /** For an invariant: the index of the read that violated it, and the part of its result that shows how. */
+  readonly read?: { readonly index: number; readonly text: string | undefined };
 }
 
 /** Key 2 of a transaction and `Operation.key` `'2'` are the same key. */
@@ -20,8 +22,13 @@ export const idOf = (value: Json): string => (typeof value === 'string' ? value 
  * several of their transactions share, and their inputs.
  *
  * @param operations any operations of the history, including the anomaly's
+ * @param checkers the names of the run's checkers. An invariant's reads have the name of its checker as their action.
  */
-export function focusOf(anomaly: Anomaly | undefined, operations: readonly Operation[]): Focus {
+export function focusOf(
+  anomaly: Anomaly | undefined,
+  operations: readonly Operation[],
+  checkers: readonly string[] = [],
+): Focus {
   const indices = new Set(anomaly?.operations);
   const proof = operations.filter(({ index }) => indices.has(index));
   const stepKeys = proof.flatMap((operation) => [...new Set(stepsOf(operation).map(([, key]) => idOf(key)))]);
@@ -30,7 +37,26 @@ export function focusOf(anomaly: Anomaly | undefined, operations: readonly Opera
     ...stepKeys.filter((key, position) => stepKeys.indexOf(key) !== position),
   ];
   const values = anomaly?.values ?? proof.map(({ input }) => input).filter((input) => input !== null);
-  return { keys: new Set(keys.map(idOf)), values: new Set(values.map(idOf)) };
+  const read = proof.findLast(({ action, input }) => input === null && checkers.includes(action));
+  return {
+    keys: new Set(keys.map(idOf)),
+    values: new Set(values.map(idOf)),
+    ...(read && anomaly && { read: { index: read.index, text: subjectText(read, anomaly) } }),
+  };
+}
+
+/** `→ 57 values, with order-18 (2 times)` or `→ sku3=-1 (and 40 others)`. Undefined if the result is short or unrelated. */
+function subjectText({ completion }: Operation, { name, values: [subject] = [] }: Anomaly): string | undefined {
+  const { output } = completion;
+  if (subject === undefined || output === null || typeof output !== 'object') return undefined;
+  const [id, size] = [idOf(subject), Object.keys(output).length];
+  if (size < 3) return undefined;
+  if (!Array.isArray(output)) {
+    const value = Object.hasOwn(output, id) ? (output as JsonObject)[id] : undefined;
+    return value === undefined ? undefined : visible(`→ ${jsonText({ [id]: value }, 40)} (and ${size - 1} others)`);
+  }
+  const times = output.filter((entry: Json) => idOf(entry) === id).length;
+  return times > 0 || name === 'lost-effect' ? countText(subject, times, size) : undefined;
 }
 
 /** How often a read contains the value of the write that it should reflect. Undefined unless `among` has exactly one such write. */
@@ -56,7 +82,10 @@ const shouldReflect = ({ action, key }: Operation, write: Operation): boolean =>
 export function membershipText(read: Operation, among: readonly Operation[], focus: Focus): string | undefined {
   const found = occurrences(read, among);
   if (found === undefined || found.of <= shortList || !focus.values.has(idOf(found.value))) return undefined;
-  const { value, times, of } = found;
+  return countText(found.value, found.times, found.of);
+}
+
+function countText(value: Json, times: number, of: number): string {
   const repeats = times > 1 ? ` (${times} times)` : '';
   return visible(`→ ${plural(of, 'value')}, ${times === 0 ? 'without' : 'with'} ${jsonText(value, 20)}${repeats}`);
 }

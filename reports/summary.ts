@@ -49,7 +49,7 @@ export function summarize(history: History, anomaly: Anomaly | undefined, like?:
   const known = (indices: readonly number[]): number[] => indices.filter((index) => operations[index] !== undefined);
   const blocked = known(anomaly?.counterexample?.blocked.map(({ operation }) => operation) ?? []);
   const proof = [...new Set([...blocked, ...known(anomaly?.operations ?? [])])];
-  const chosen = new Set(proof.slice(0, maxOperations - 2));
+  const chosen = new Set(withLast(proof, maxOperations - 2));
   const evidence = [...chosen];
   const steps = anomaly?.counterexample?.stations ?? [];
   const others = steps.length > 0 ? [] : counterparts(operations, evidence);
@@ -82,6 +82,10 @@ export function summarize(history: History, anomaly: Anomaly | undefined, like?:
     totals: { operations: operations.length, faults: history.faults.length },
   };
 }
+
+/** Shortens a proof, but keeps its last operation, which is usually the read that shows the anomaly. */
+export const withLast = (proof: readonly number[], limit: number): readonly number[] =>
+  proof.length <= limit ? proof : [...proof.slice(0, limit - 1), ...proof.slice(-1)];
 
 /** True for a successful write whose output is empty or only names the node (`by`). */
 export const isAcknowledgement = ({ input, completion }: Operation): boolean =>
@@ -130,11 +134,24 @@ function neighbours(
       : Math.min(Math.abs(calledAt - at), Math.abs((returnedAt ?? calledAt) - at));
   // An operation invoked later cannot be a cause.
   const end = proof[0]?.returnedAt ?? Number.POSITIVE_INFINITY;
-  return operations
-    .filter(({ key, calledAt }) => calledAt <= end && (keys.size === 0 || keys.has(key)))
-    .sort((a, b) => distance(a) - distance(b) || a.index - b.index)
-    .slice(0, proof.length > 0 ? 3 + proof.length : 6)
-    .map(({ index }) => index);
+  const nearest = (isRelated: (operation: Operation) => boolean, count: number): number[] =>
+    operations
+      .filter((operation) => operation.calledAt <= end && isRelated(operation))
+      .sort((a, b) => distance(a) - distance(b) || a.index - b.index)
+      .slice(0, count)
+      .map(({ index }) => index);
+  const [read] = proof;
+  const hasKey = ({ key }: Operation): boolean => key !== undefined;
+  if (read?.input === null && !hasKey(read) && operations.some(hasKey)) {
+    // A read of the whole state is surrounded by other such reads. One of them, for comparison, is enough.
+    const earlier = operations.filter(
+      ({ index, action, phase, completion }) =>
+        index < read.index && action === read.action && phase === read.phase && completion.type === 'ok',
+    );
+    if (read.phase === 'final') return earlier.slice(0, 1).map(({ index }) => index);
+    return [...earlier.slice(-1).map(({ index }) => index), ...nearest(hasKey, 3)];
+  }
+  return nearest(({ key }) => keys.size === 0 || keys.has(key), proof.length > 0 ? 3 + proof.length : 6);
 }
 
 /** The faults active during the interval, or else the last one before it. */

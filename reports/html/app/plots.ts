@@ -4,10 +4,10 @@
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
 import { formatCount } from '../../../harness/core/measure/format.ts';
-import { binsOf, metricsOf, type Outcome } from '../../../harness/core/measure/series.ts';
+import { type Bin, binsOf, metricsOf, type Outcome } from '../../../harness/core/measure/series.ts';
 import type { History, Nanos } from '../../../harness/core/model/types.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
 import { durationText, faultText } from '../../text.ts';
@@ -26,18 +26,21 @@ function useScheme(): number {
   return turn;
 }
 
-export function Plots({ run, width }: { run: RunPage; width: number }): VNode | null {
+export function Plots({ run, loadEnd, width }: { run: RunPage; loadEnd: Nanos; width: number }): VNode | null {
   const { history } = run;
   const [metric, setMetric] = useState('');
   if (history === undefined) return null;
   const metrics = metricsOf(history);
-  const outcomes = outcomesOf(run);
+  // The wait for the final reads would look like an outage, and their polls would crowd out the load.
+  const outcomes = outcomesOf(run).filter(({ calledAt }) => calledAt < loadEnd);
+  const load = { ...history, endedAt: loadEnd };
+  const ended = outcomes.filter(({ returnedAt = Number.POSITIVE_INFINITY }) => returnedAt <= loadEnd);
   const names = [...metrics.keys()].sort();
   const chosen = names.includes(metric) ? metric : names[0];
   return html`<div class="plots">
-    <${Chart} label=${rateLabel(outcomes, history.endedAt)} draw=${(element: HTMLElement, w: number) => ratePlot(outcomes, history, element, w)} width=${width} of=${run} />
+    <${Chart} label=${rateLabel(ended, loadEnd)} draw=${(element: HTMLElement, w: number) => ratePlot(ended, load, element, w)} width=${width} of=${run} />
     <p class="legend" aria-hidden="true"><span class="l-ok">── ok</span> <span class="l-fail">- - failed</span> <span class="l-info">··· unknown</span> <span>▨ fault</span></p>
-    <${Chart} label=${latencyLabel(outcomes)} draw=${(element: HTMLElement, w: number) => latencyPlot(outcomes, history, element, w)} width=${width} of=${run} />
+    <${Chart} label=${latencyLabel(outcomes)} draw=${(element: HTMLElement, w: number) => latencyPlot(outcomes, load, element, w)} width=${width} of=${run} />
     <p class="legend" aria-hidden="true"><span class="l-ok">● ok</span> <span class="l-fail">○ failed</span> <span class="l-info">△ unknown</span> <span>▨ fault</span></p>
     ${
       chosen === undefined
@@ -50,6 +53,9 @@ export function Plots({ run, width }: { run: RunPage; width: number }): VNode | 
   </div>` as VNode;
 }
 
+/** The charts of a larger run take longer to draw than the rest of the page, so they wait until they come into view. */
+const maxDrawnAtOnce = 5_000;
+
 function Chart(props: {
   label: string;
   width: number;
@@ -58,14 +64,15 @@ function Chart(props: {
 }): VNode {
   const container = useRef<HTMLDivElement>(null);
   const scheme = useScheme();
-  useEffect(() => {
+  // A layout effect, because a headless screenshot does not wait for a second frame.
+  useLayoutEffect(() => {
     const element = container.current;
     if (element === null) return undefined;
     let plot: uPlot | undefined;
     const draw = (): void => {
       plot ??= props.draw(element, Math.max(260, props.width - 2));
     };
-    // Draw lazily: charts are far down the page and take longer to draw than the rest of it.
+    if (props.of.totals.operations <= maxDrawnAtOnce || element.getBoundingClientRect().top < innerHeight) draw();
     const observer = new IntersectionObserver((entries) => entries.some((entry) => entry.isIntersecting) && draw(), {
       rootMargin: '200px',
     });
@@ -80,11 +87,15 @@ function Chart(props: {
   return html`<figure><figcaption>${props.label}</figcaption><div class="plot" ref=${container} role="img" aria-label=${props.label}></div></figure>` as VNode;
 }
 
+/** Leaves out a shorter last bin, which would look like a drop. */
+const wholeBins = (outcomes: readonly Outcome[], endedAt: Nanos, atMost: number): Bin[] =>
+  binsOf(outcomes, endedAt, atMost).filter(({ from, to }, _, [first]) => to - from === first?.to);
+
 function rateLabel(outcomes: readonly Outcome[], endedAt: Nanos): string {
-  const bins = binsOf(outcomes, endedAt, 60);
+  const bins = wholeBins(outcomes, endedAt, 60);
   const silent = bins.filter(({ ok }) => ok === 0).length;
   const step = bins[0] === undefined ? 0 : bins[0].to - bins[0].from;
-  return `Operations per second by outcome. ${silent === 0 ? 'Every interval had a success.' : `No success in ${silent} of ${bins.length} intervals of ${durationText(step)}.`}`;
+  return `Operations per second during the load, by outcome. ${silent === 0 ? 'Every interval had a success.' : `No success in ${silent} of ${bins.length} intervals of ${durationText(step)}.`}`;
 }
 
 /** More dots would overlap and take seconds to draw. */
@@ -168,8 +179,7 @@ function drawBands(plot: uPlot, history: History): void {
 }
 
 function ratePlot(outcomes: readonly Outcome[], history: History, element: HTMLElement, width: number): uPlot {
-  const bins = binsOf(outcomes, history.endedAt, Math.max(40, Math.floor(width / 8)));
-  // Use one width for all bins. The last one is shorter and would otherwise look like a burst.
+  const bins = wholeBins(outcomes, history.endedAt, Math.max(40, Math.floor(width / 8)));
   const step = Math.max(1, (bins[0]?.to ?? 1) - (bins[0]?.from ?? 0));
   const rate = (count: number): number => (count * second) / step;
   const options = base(history, width, 190);

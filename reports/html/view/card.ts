@@ -1,11 +1,17 @@
 /** The description of a pattern, and what this run measured next to the figures of the pattern's source. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import type { Recovery } from '../../../harness/core/measure/series.ts';
+import type { Breakdown } from '../../breakdown.ts';
 import type { FindingPage, FlawPage } from '../../model.ts';
-import { type RunPage, recoveriesIn } from '../../run-page.ts';
+import type { RunPage } from '../../run-page.ts';
 import { durationText, faultText, timestampText } from '../../text.ts';
 import { Table } from './table.ts';
+
+/** False for a user's own service or program: the headline already says all that is known about such a test. */
+export const hasDescription = ({ world, card, flaws }: FindingPage): boolean =>
+  world !== 'process' &&
+  ((card?.causes ?? card?.detection ?? card?.prevention ?? card?.resolution) !== undefined ||
+    flaws.some(({ hasBuggyVariant, claims }) => hasBuggyVariant || claims.length > 0));
 
 export function PatternCard({ page, flaw }: { page: FindingPage; flaw: FlawPage | undefined }): VNode {
   const { card, source } = page;
@@ -36,7 +42,7 @@ function Measured({ page, flaw }: { page: FindingPage; flaw: FlawPage }): VNode 
   // Simulated times say nothing about real ones, so they are not put side by side.
   const cited = (figure: string | undefined): string =>
     figure === undefined || page.world === 'sim' ? '' : ` (source: ${figure})`;
-  const recoveries = runs.map((run) => `${runs.length > 1 ? `${run.name}: ` : ''}${recovery(run)}`);
+  const recoveries = runs.map((run) => `${runs.length > 1 ? `${run.name}: ` : ''}${recovery(breakdownIn(flaw, run))}`);
   return html`<div>
     <h3>Measured${page.flaws.length > 1 ? ` with ${flaw.name}` : ''}</h3>
     <dl class="quotes">
@@ -72,9 +78,11 @@ function detection(run: RunPage | undefined): string {
     : `${durationText(signal.at - fault.from)} after the fault (${faultText(fault)})`;
 }
 
-function recovery(run: RunPage): string {
-  const recoveries = recoveriesIn(run);
-  const times = recoveries.flatMap(({ afterHeal }) => afterHeal ?? []);
+export const breakdownIn = ({ breakdowns }: FlawPage, { variant }: RunPage): Breakdown | undefined =>
+  variant === 'shrunk' ? undefined : breakdowns[variant];
+
+function recovery(breakdown: Breakdown | undefined): string {
+  const times = (breakdown?.recoveries ?? []).flatMap(({ afterHeal }) => afterHeal ?? []);
   if (times.length === 0) return 'not measured';
   const slowest = Math.max(...times);
   return times.length === 1
@@ -83,10 +91,10 @@ function recovery(run: RunPage): string {
 }
 
 /** How each fault affected the clients. */
-export function RecoveryTable({ run }: { run: RunPage }): VNode | null {
+export function RecoveryTable({ run, breakdown }: { run: RunPage; breakdown: Breakdown }): VNode | null {
   const { history } = run;
   if (history === undefined || history.faults.length === 0) return null;
-  const recoveries = new Map<number, Recovery>(recoveriesIn(run).map((recovered) => [recovered.fault, recovered]));
+  const recoveries = new Map(breakdown.recoveries.map((recovered) => [recovered.fault, recovered]));
   const heads = ['fault', 'from', 'to', 'longest time without a success', 'recovery time', 'evidence of effect'];
   const caption = `Faults in the ${run.name}. Recovery time is from the end of a fault to the first successful operation.`;
   return html`<${Table} label=${caption} caption=${caption} heads=${heads}>
@@ -95,7 +103,7 @@ export function RecoveryTable({ run }: { run: RunPage }): VNode | null {
       const gap = recovered?.longestGap;
       return html`<tr><td>${faultText(fault)}</td><td class="number">${timestampText(fault.from)}</td>
         <td class="number">${fault.until === undefined ? 'not healed' : timestampText(fault.until)}</td>
-        <td class="number">${gap === undefined ? '–' : gap.to === undefined ? `${durationText(history.endedAt - gap.from)} (to the end)` : durationText(gap.to - gap.from)}</td>
+        <td class="number">${gap === undefined ? '–' : gap.to === undefined ? `${durationText(breakdown.loadEnd - gap.from)} (until the load ended)` : durationText(gap.to - gap.from)}</td>
         <td class="number">${recovered?.afterHeal === undefined ? '–' : durationText(recovered.afterHeal)}</td>
         <td>${[...fault.struck, ...fault.healed].map(({ took, how }) => html`<div>${took ? '✓' : '✕'} ${how}</div>`)}</td></tr>`;
     })}<//>` as VNode;

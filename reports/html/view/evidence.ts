@@ -10,7 +10,7 @@ import type { FlawPage } from '../../model.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
 import { durationText, plural, timestampText, validityGlyphs } from '../../text.ts';
 import { BreakdownTables } from './breakdown.ts';
-import { RecoveryTable } from './card.ts';
+import { breakdownIn, RecoveryTable } from './card.ts';
 import type { ViewProps } from './state.ts';
 import { Table } from './table.ts';
 import { VariantTable } from './variants.ts';
@@ -22,17 +22,17 @@ export function EvidenceSections(props: ViewProps & { flaw: FlawPage; several: b
   const runs = [flaw.flawed, flaw.fixed].filter((candidate) => candidate !== undefined);
   const of = several ? html`<span class="of"> ${flaw.name}</span>` : null;
   const rates = useMemo(() => run && html`<${RateSentence} run=${run} />`, [run]);
-  const breakdown = run && run.variant !== 'shrunk' && flaw.breakdowns[run.variant];
+  const breakdown = run && breakdownIn(flaw, run);
   return html`<div>
     ${breakdown && html`<section><h2>Outcomes by node and by action${of}</h2>${rates}<${BreakdownTables} breakdown=${breakdown} /></section>`}
     <section><h2>${runs.length > 1 ? 'Run comparison' : 'Full run'}${of}</h2><${VariantTable} flaw=${flaw} width=${state.width} /></section>
     ${
-      run?.history === undefined
+      run === undefined || breakdown === undefined
         ? null
         : html`<section><h2>Latency, rate and recovery${of}</h2>
-      ${slots.Plots === undefined ? null : html`<${slots.Plots} key=${`${flaw.name}-${run.variant}`} run=${run} width=${state.width} />`}
+      ${slots.Plots === undefined ? null : html`<${slots.Plots} key=${`${flaw.name}-${run.variant}`} run=${run} loadEnd=${breakdown.loadEnd} width=${state.width} />`}
       <details><summary>Show as table</summary><${RateTable} run=${run} /></details>
-      <${RecoveryTable} run=${run} /></section>`
+      <${RecoveryTable} run=${run} breakdown=${breakdown} /></section>`
     }
     <section><h2>Checkers${of}</h2>${runs.map((shown) => html`<${Checkers} run=${shown} />`)}</section>
     <section><h2>Raw data${of}</h2>${runs.map((shown) => html`<${Raw} ...${props} run=${shown} />`)}
@@ -98,6 +98,6 @@ function Raw({ run, page, actions }: ViewProps & { run: RunPage }): VNode {
     <button class="needs-js" onClick=${() => actions.download(run, page)} disabled=${run.history === undefined}>download JSONL</button>
     ${` showing ${formatCount(shown)} of ${plural(run.totals.operations, 'operation')}`}${run.totals.messages > 0 ? `, ${plural(run.totals.messages, 'message')} in the stored file only` : ''}.
     ${run.hash === undefined ? null : html` Hash <code>${run.hash}</code>.`}
-    ${Object.entries(run.logs ?? {}).map(([node, file]) => html`<a href=${`./${encodeURI(file)}`}>log of ${node}</a> `)}
+    ${Object.entries(run.logs ?? {}).map(([node, file]) => html`${' '}<a href=${`./${encodeURI(file)}`}>log of ${node}</a>`)}
     <br /><code>${run.replay}</code></p>` as VNode;
 }

@@ -14,22 +14,26 @@ export function Head({ page }: { page: FindingPage }): VNode {
     <h1><span class="word"><span aria-hidden="true">${statusGlyph(page.status)}</span> ${statusLabel(page.status)}</span>
       <span class="name">${page.title}</span> <span class="id">${page.id}</span></h1>
     <p class="sentence">${page.status === 'reproduced' ? html`<span class="quiet">Expected failure · </span>` : null}${page.sentence}</p>
-    ${page.blame === undefined ? null : html`<p class="meaning">${page.blame}</p>`}
+    ${page.blame === undefined ? null : html`<p class="meaning">${page.blame.split('`').map((part, position) => (position % 2 === 0 ? part : html`<code>${part}</code>`))}</p>`}
     ${page.flaws.map((flaw) => html`<${NeverServed} flaw=${flaw} />`)}
-    ${page.status === 'held' || page.status === 'broken' ? null : html`<p class="meaning">${statusMeaning(page.status)}</p>`}
+    ${page.status === 'held' ? null : html`<p class="meaning">${meaningOf(page)}</p>`}
     ${
       page.replay === undefined
         ? null
         : html`<div class="replay"><span class="quiet">${page.world === 'process' ? 'Run again' : 'Replay'}</span> <code>${page.replay}</code>
       <button class="needs-js">copy</button></div>`
     }
-    ${page.flaws.map((flaw) => html`<${Logs} flaw=${flaw} />`)}
+    ${page.flaws.map((flaw) => html`<${Logs} flaw=${flaw} isOnly=${page.flaws.length === 1} />`)}
     <div class="columns">
       ${page.flaws.some(({ hasBuggyVariant }) => hasBuggyVariant) ? html`<${Grid} page=${page} />` : null}
       <dl class="facts">${page.facts.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
     </div>
   </header>` as VNode;
 }
+
+/** For a violation, how often it happened says more than what a violation is. */
+const meaningOf = ({ status, flaws }: FindingPage): string =>
+  flaws.find((flaw) => status === 'broken' && flaw.status === status)?.because ?? statusMeaning(status);
 
 /** A buggy variant may well have such a node, so only a run that is meant to be healthy gets the warning. */
 function NeverServed({ flaw }: { flaw: FlawPage }): VNode | null {
@@ -40,11 +44,11 @@ function NeverServed({ flaw }: { flaw: FlawPage }): VNode | null {
 }
 
 /** Links to the node logs of the decisive run. The other run's logs are under "Raw data". */
-function Logs({ flaw }: { flaw: FlawPage }): VNode | null {
+function Logs({ flaw, isOnly }: { flaw: FlawPage; isOnly: boolean }): VNode | null {
   const run = flaw[flaw.primary];
   const logs = Object.entries(run?.logs ?? {});
   if (run === undefined || logs.length === 0) return null;
-  return html`<p class="quiet">${flaw.name}, ${run.name}: logs of ${logs.map(([node, file]) => html`<a href=${`./${encodeURI(file)}`}>${node}</a> `)}</p>` as VNode;
+  return html`<p class="quiet">Logs of the ${run.name}${isOnly ? '' : ` (${flaw.name})`}: ${logs.map(([node, file]) => html`<a href=${`./${encodeURI(file)}`}>${node}</a> `)}</p>` as VNode;
 }
 
 const marks: Readonly<Record<Cell['mark'], string>> = { failed: '✕', passed: '✓', unknown: '?', none: '–' };

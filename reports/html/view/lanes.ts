@@ -72,7 +72,8 @@ function boxText(operation: Operation, level: Level, { wrong, focus, operations 
   const [request, answer] = isWrong && wrong.size === 1 ? widest : level;
   const least = isWrong && operation.completion.type !== 'ok' ? 24 : 0; // keep errors long enough to be useful
   const rows = operation.input === null || (isWrong && wrong.size === 1) ? rowsText(operation, focus) : undefined;
-  const gist = membershipText(operation, operations, focus) ?? rows;
+  const subject = focus.read?.index === operation.index ? focus.read.text : undefined;
+  const gist = subject ?? membershipText(operation, operations, focus) ?? rows;
   return `#${operation.index} ${requestText(operation, request)} ${gist ?? resultText(operation, Math.max(answer, least))}`;
 }
 

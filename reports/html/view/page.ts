@@ -8,7 +8,7 @@ import { useMemo } from 'preact/hooks';
 import type { FlawPage } from '../../model.ts';
 import { statusClass, statusGlyph, statusLabel } from '../../status.ts';
 import type { Shown } from '../../text.ts';
-import { PatternCard } from './card.ts';
+import { hasDescription, PatternCard } from './card.ts';
 import { EvidenceSections } from './evidence.ts';
 import { Goodput } from './goodput.ts';
 import { Stability } from './stability.ts';
@@ -47,7 +47,7 @@ export function Page(props: ViewProps): VNode {
         ${sections}
       </details>`;
   })}
-    ${page.world === 'process' ? null : html`<${PatternCard} page=${page} flaw=${open} />`}
+    ${hasDescription(page) ? html`<${PatternCard} page=${page} flaw=${open} />` : null}
     ${evidence}
     ${state.help ? html`<${Help} close=${() => actions.set({ help: false })} />` : null}` as unknown as VNode;
 }

@@ -26,7 +26,7 @@ export interface Actions {
 
 /** Components that need JavaScript, and are missing from the static markup. */
 export interface Slots {
-  readonly Plots?: (props: { run: RunPage; width: number }) => unknown;
+  readonly Plots?: (props: { run: RunPage; loadEnd: number; width: number }) => unknown;
   readonly Timeline?: (props: {
     run: RunPage;
     width: number;

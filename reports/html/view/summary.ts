@@ -10,10 +10,10 @@ import {
   stallNote,
 } from '../../../harness/core/model/types.ts';
 import type { Anomaly, Counterexample } from '../../../harness/core/model/verdict.ts';
-import { focusOf, occurrences } from '../../gist.ts';
+import { type Focus, focusOf, occurrences } from '../../gist.ts';
 import type { FlawPage } from '../../model.ts';
 import { operationsByIndex, type RunPage } from '../../run-page.ts';
-import { isAcknowledgement, nodeLanes } from '../../summary.ts';
+import { isAcknowledgement, nodeLanes, withLast } from '../../summary.ts';
 import { jsonText, plural, requestText, resultText, timestampText, visible } from '../../text.ts';
 import { Cycle } from './cycle.ts';
 import { Futures } from './futures.ts';
@@ -21,9 +21,19 @@ import { Lanes, type Moment } from './lanes.ts';
 import { anchorOf, firstRun, type ViewProps } from './state.ts';
 import { operationCells, operationHeads, Table } from './table.ts';
 
+const focusIn = ({ anomaly, history, verdicts }: RunPage): Focus =>
+  focusOf(
+    anomaly,
+    history?.operations ?? [],
+    verdicts.map(({ checker }) => checker),
+  );
+
 /** The operations to mark as violations. For a lost write, that is the read that misses it, not the acknowledged write. */
-export function wrongOperations({ anomaly, history }: RunPage): ReadonlySet<number> {
+export function wrongOperations(run: RunPage): ReadonlySet<number> {
+  const { anomaly, history } = run;
   if (anomaly === undefined) return new Set();
+  const { read } = focusIn(run);
+  if (read !== undefined) return new Set([read.index]);
   if (anomaly.counterexample !== undefined)
     return new Set(anomaly.counterexample.blocked.map(({ operation }) => operation));
   const proof = new Set(anomaly.operations);
@@ -135,8 +145,7 @@ function SummaryPicture({
   const wrong = wrongOperations(run);
   const small = run.variant === 'shrunk' ? flaw.shrinkage : undefined;
   const shown = `${formatCount(operations.length)} of ${plural(small?.of.operations ?? run.totals.operations, 'operation')}${faultsText(faults.length, small?.of.faults ?? summary.totals.faults)}${small === undefined ? '' : `, ${small.nodes} of ${plural(small.of.nodes, 'node')}`}`;
-  const left =
-    summary.leftOut > 0 ? ` Not shown: ${plural(summary.leftOut, 'more operation')} with the same anomaly.` : '';
+  const left = summary.leftOut > 0 ? ` Not shown: ${plural(summary.leftOut, 'more operation')} of the proof.` : '';
   // On the order axis, showing the full duration of each fault takes little room.
   const [from, to] =
     state.axis === 'order'
@@ -150,10 +159,10 @@ function SummaryPicture({
     <p class="quiet">${small === undefined ? `Excerpt of the ${run.name}` : 'The smallest run that still fails'}: ${shown}.${left}
       ${state.axis === 'order' ? ' In order, not to scale.' : ' To scale.'}</p>
     <${Lanes} id=${`excerpt-${position}`} label=${`Timeline of the ${run.name}: ${shown}`} axis=${state.axis} width=${state.width}
-      from=${from} to=${to} endedAt=${to} operations=${operations} wrong=${wrong} focus=${focusOf(run.anomaly, operations)} faults=${faults}
+      from=${from} to=${to} endedAt=${to} operations=${operations} wrong=${wrong} focus=${focusIn(run)} faults=${faults}
       nodes=${nodeLanes(withFewStalls(history, from, to))} moments=${moments} selected=${position === state.flaw ? state.selected : undefined}
       hrefOf=${(index: number) => anchorOf(flaw, run.variant, index)} />
-    <${Key} />
+    <${Key} hasLeaders=${history.observations.some(({ leads }) => leads !== undefined)} />
     ${
       operations.length === 0
         ? null
@@ -181,11 +190,13 @@ const keys: readonly (readonly [name: string, group: string, shape: string, path
   ['node event', 'mark', '', 'M12,1 l5,6 l-5,6 l-5,-6 z'],
 ];
 
-const Key = (): VNode =>
-  html`<p class="key">${keys.map(
-    ([name, group, shape, path, more]) =>
-      html`<span><svg width="26" height="14" aria-hidden="true"><g class=${group}><path class=${shape} d=${path} />${more && html`<path class="cross" d=${more} />`}</g></svg> ${name}</span>`,
-  )}</p>` as VNode;
+const Key = ({ hasLeaders }: { hasLeaders: boolean }): VNode =>
+  html`<p class="key">${keys
+    .filter(([, group]) => hasLeaders || group !== 'span leads')
+    .map(
+      ([name, group, shape, path, more]) =>
+        html`<span><svg width="26" height="14" aria-hidden="true"><g class=${group}><path class=${shape} d=${path} />${more && html`<path class="cross" d=${more} />`}</g></svg> ${name}</span>`,
+    )}</p>` as VNode;
 
 function OperationTable(props: {
   flaw: FlawPage;
@@ -218,7 +229,7 @@ export function CounterexampleSection({ run }: { run: RunPage }): VNode | null {
       cycle !== undefined
         ? html`<${Cycle} steps=${cycle} line=${line} />`
         : counterexample === undefined
-          ? html`<${EvidenceList} anomaly=${anomaly} byIndex=${byIndex} />`
+          ? html`<${EvidenceList} anomaly=${anomaly} focus=${focusIn(run)} byIndex=${byIndex} />`
           : html`<${Steps} counterexample=${counterexample} byIndex=${byIndex} />`
     }
   </section>` as VNode;
@@ -226,19 +237,31 @@ export function CounterexampleSection({ run }: { run: RunPage }): VNode | null {
 
 type ByIndex = ReadonlyMap<number, Operation>;
 
-const operationLine = (byIndex: ByIndex, index: number): VNode => {
+const operationLine = (byIndex: ByIndex, index: number, result?: string): VNode => {
   const operation = byIndex.get(index);
   if (operation === undefined) return html`<span class="mono">#${index} (not included in this page)</span>` as VNode;
-  return html`<span><span class="mono">#${index} ${requestText(operation)} <b>${resultText(operation, 60)}</b></span>
+  return html`<span><span class="mono">#${index} ${requestText(operation)} <b>${result ?? resultText(operation, 60)}</b></span>
     <span class="quiet"> client ${operation.process} at ${operation.node}, ${timestampText(operation.calledAt)} to ${operation.returnedAt === undefined ? '(open)' : timestampText(operation.returnedAt)}</span></span>` as VNode;
 };
 
-function EvidenceList({ anomaly, byIndex }: { anomaly: Anomaly; byIndex: ByIndex }): VNode | null {
+function EvidenceList({
+  anomaly,
+  focus: { read },
+  byIndex,
+}: {
+  anomaly: Anomaly;
+  focus: Focus;
+  byIndex: ByIndex;
+}): VNode | null {
   const atMost = 12;
   if (anomaly.operations.length === 0) return null;
   const more = anomaly.operations.length - atMost;
   return html`<ul class="steps plain">
-    ${anomaly.operations.slice(0, atMost).map((index) => html`<li class="blocked"><span class="cross-mark" aria-hidden="true">✕</span><div>${operationLine(byIndex, index)}</div></li>`)}
+    ${withLast(anomaly.operations, atMost).map((index, position) =>
+      read === undefined || read.index === index
+        ? html`<li class="blocked"><span class="cross-mark" aria-hidden="true">✕</span><div>${operationLine(byIndex, index, read?.text)}</div></li>`
+        : html`<li><span class="number-mark">${position + 1}</span><div>${operationLine(byIndex, index)}</div></li>`,
+    )}
     ${more > 0 ? html`<li class="more">showing ${atMost} of ${formatCount(anomaly.operations.length)} operations</li>` : null}
   </ul>` as VNode;
 }
