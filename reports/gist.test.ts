@@ -51,3 +51,16 @@ it("shows the rows that match the anomaly's keys and values", () => {
   expect(rowsText(read, focus([], { keys: ['k'], values: [2] }))).toBe('→ […,["k",2],["k",2],…]');
   expect(rowsText(read, focus([], { because: 'Event 2 of k was handled twice.' }))).toBeUndefined();
 });
+
+it.each<[string, string, Json, string | undefined]>([
+  ['duplicate-effect', 'o2', ['o1', 'o2', 'o3', 'o2'], '→ 4 values, with o2 (2 times)'],
+  ['lost-effect', 'o9', ['o1', 'o2', 'o3'], '→ 3 values, without o9'],
+  ['out-of-bounds', 'c', { a: 1, b: 0, c: -1 }, '→ c=-1 (and 2 others)'],
+  // The read lists IDs, so the absence of a key says nothing.
+  ['invariant-violated', 'o9', [1, 2, 3], undefined],
+])("shows the part of an invariant's read that proves %s", (name, subject, output, text) => {
+  const { operations } = historyOf({ operations: [ok('order', 1, null, 0, 1), ok('books', null, output, 2, 3)] });
+  const anomaly = { name, because: '', operations: [0, 1], values: [subject] };
+  expect(focusOf(anomaly, operations, ['books']).read).toEqual({ index: 1, text });
+  expect(focusOf(anomaly, operations, ['linearizable']).read).toBeUndefined();
+});

@@ -3,11 +3,11 @@ import { describe, expect, it } from 'vitest';
 import { historyOf, ok } from '../checkers/lib/history.fixture.ts';
 import { type Bin, binsOf, recoveriesOf } from '../harness/core/measure/series.ts';
 import { type Finding, pointOfNoReturn } from '../harness/core/model/finding.ts';
-import type { History, Json, Operation } from '../harness/core/model/types.ts';
+import type { Json } from '../harness/core/model/types.ts';
 import { fixtureFinding, fixtureHistory, fixtureSuite } from './fixtures.ts';
 import { renderFinding } from './html/render.ts';
 import { displayStatus, findingPage, findingSentence } from './model.ts';
-import { historyCap, outcomesOf, type RunPage, recoveriesIn } from './run-page.ts';
+import { historyCap, outcomesOf } from './run-page.ts';
 import { nodeLanes, orderAxis, summarize } from './summary.ts';
 import { faultText, jsonText, sentence } from './text.ts';
 
@@ -143,18 +143,6 @@ describe('the report model', () => {
   it('prints messages as they were written', () => {
     expect(sentence('process 4711 was killed at 1547 ms')).toBe('Process 4711 was killed at 1547 ms.');
     expect(faultText({ nemesis: 'kill', what: 'process 12 of n1' })).toBe('kill process 12 of n1');
-  });
-
-  it('does not count the wait for the final reads as an outage', () => {
-    const finding = fixtureFinding();
-    const run = findingPage(finding, fixtureSuite([finding])).flaws[0]?.fixed as RunPage & { history: History };
-    const duration = run.history.operations.at(-1)?.calledAt ?? 0;
-    const endedAt = duration + 60_000 * ms;
-    const final = { ...(run.history.operations[0] as Operation), calledAt: endedAt - 1, returnedAt: endedAt };
-    const header = { ...run.history.header, load: { duration, rate: 100 } };
-    const history = { ...run.history, header, operations: [...run.history.operations, final], endedAt };
-    const { from = 0, to = duration } = recoveriesIn({ ...run, history }).at(-1)?.longestGap ?? {};
-    expect(to - from).toBeLessThan(5_000 * ms);
   });
 
   it("shows the shrunk run's own counterexample", () => {

@@ -18,6 +18,7 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
   const plain = fixtureFinding({ flaws: ['stale-read', 'vote-not-persisted'] });
   const hostile = fixtureFinding({ hostile: true, status: 'regressed' });
   const small = fixtureFinding({ shrunk: true });
+  const large = fixtureFinding({ operations: 5_001 });
   let browser: Browser;
 
   beforeAll(async () => {
@@ -25,6 +26,7 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
       ['plain', plain],
       ['hostile', hostile],
       ['small', small],
+      ['large', large],
     ] as const) {
       mkdirSync(join(folder, name));
       writePages(fixtureSuite([finding]), join(folder, name));
@@ -90,9 +92,16 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
     await page.context().close();
   });
 
-  it('draws a chart when it comes into view, and filters the operations', async () => {
-    const { page, complaints } = await open(report);
+  it("draws a large run's chart when it comes into view", async () => {
+    const { page } = await open(`large/${pageName(large)}`);
+    expect(await page.locator('.plot canvas').count()).toBe(0);
     await page.locator('.plot').nth(1).scrollIntoViewIfNeeded();
+    await page.locator('.plot').nth(1).locator('canvas').waitFor();
+    await page.context().close();
+  });
+
+  it('draws the charts without scrolling, as a screenshot needs, and filters the operations', async () => {
+    const { page, complaints } = await open(report);
     await page.locator('.plot').nth(1).locator('canvas').waitFor();
     await page.click('.raw summary');
     await page.fill('.raw input', '#299');
