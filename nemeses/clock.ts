@@ -5,7 +5,7 @@ import { defineNemesis } from '../harness/core/model/define.ts';
 import type { Nanos, NodeId } from '../harness/core/model/types.ts';
 import type { Random } from '../harness/core/util/random.ts';
 import { choiceOption, durationOption, numberOption } from './options.ts';
-import { awaitOnHeal, selectionOptions, selectNodes } from './select-nodes.ts';
+import { awaitOnHeal, selectionOptions, selectNodes, validateTarget } from './select-nodes.ts';
 
 /**
  * Shifts wall clocks, and shifts them back when the fault ends.
@@ -25,6 +25,7 @@ export const clock = defineNemesis({
   about: 'shifts wall clocks forwards or backwards, once or repeatedly',
   needs: ['clock'],
   options: [...selectionOptions, 'mode', 'offsetMs', 'direction', 'everyMs'],
+  validate: validateTarget,
   async inject(context, options) {
     const { cluster, random } = context;
     const mode = choiceOption(options, 'mode', ['jump', 'strobe'], 'jump');
@@ -60,6 +61,7 @@ export const drift = defineNemesis({
   about: 'makes wall clocks run fast or slow',
   needs: ['drift'],
   options: [...selectionOptions, 'ppm', 'direction'],
+  validate: validateTarget,
   async inject(context, options) {
     const { cluster, random } = context;
     const max = numberOption(options, 'ppm', 50_000, 1);

@@ -16,7 +16,7 @@
 import { percent } from '../harness/core/measure/format.ts';
 import { defineNemesis } from '../harness/core/model/define.ts';
 import { numberOption } from './options.ts';
-import { selectionOptions, selectNodes } from './select-nodes.ts';
+import { selectionOptions, selectNodes, validateTarget } from './select-nodes.ts';
 
 const healthy = { failureRate: 0, latencyMs: 0 } as const;
 
@@ -25,6 +25,7 @@ export const dependency = defineNemesis({
   about: 'makes a dependency fail or respond slowly',
   needs: ['control'],
   options: [...selectionOptions, 'failureRate', 'latencyMs'],
+  validate: validateTarget,
   async inject(context, options) {
     const degraded = {
       failureRate: Math.min(1, numberOption(options, 'failureRate', healthy.failureRate)),

@@ -16,13 +16,14 @@
 import { defineNemesis } from '../harness/core/model/define.ts';
 import type { JsonObject } from '../harness/core/model/types.ts';
 import { objectOption } from './options.ts';
-import { selectionOptions, selectNodes } from './select-nodes.ts';
+import { selectionOptions, selectNodes, validateTarget } from './select-nodes.ts';
 
 export const operator = defineNemesis({
   name: 'operator',
   about: 'sends an operator command to nodes, then undoes it',
   needs: ['control'],
   options: [...selectionOptions, 'command', 'undo'],
+  validate: validateTarget,
   async inject(context, options) {
     const command: JsonObject = objectOption(options, 'command');
     const undo: JsonObject = objectOption(options, 'undo');

@@ -20,13 +20,14 @@ import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject, Nanos } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { choiceOption, numberOption, patternOption } from '../options.ts';
-import { selectionOptions, selectNodes } from '../select-nodes.ts';
+import { selectionOptions, selectNodes, validateTarget } from '../select-nodes.ts';
 
 export const crashPoint = defineNemesis({
   name: 'crash-point',
   about: 'crashes nodes at a chosen disk operation, then restarts them',
   needs: ['crash-point'],
   options: [...selectionOptions, 'operation', 'moment', 'kind', 'file', 'by'],
+  validate: validateTarget,
   async inject(context, options) {
     const { cluster } = context;
     const point = readPoint(options);

@@ -9,7 +9,7 @@ import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { accessedOptions, durationOption, numberOption, patternOption, shareOption } from '../options.ts';
-import { limitToMinority, selectionOptions, selectNodes } from '../select-nodes.ts';
+import { limitToMinority, selectionOptions, selectNodes, validateTarget } from '../select-nodes.ts';
 
 const fileOption = (options: JsonObject): Pick<Corruption, 'file'> =>
   defined({ file: patternOption(options, 'file')?.source });
@@ -143,6 +143,7 @@ export const diskNemeses = {
     about: 'cuts the power during a write, so that only part of it reaches the disk',
     needs: ['torn-write'],
     options: selectionOptions,
+    validate: validateTarget,
     async inject(context, options) {
       const { cluster } = context;
       const nodes = await selectNodes(context, options);
@@ -172,6 +173,7 @@ function diskFaultNemesis<const Name extends DiskFault['kind']>(
     about,
     needs: [name],
     options: [...selectionOptions, ...accessedOptions(read)],
+    validate: validateTarget,
     async inject(context, options) {
       const fault = read(options);
       const nodes = await selectNodes(context, options);
@@ -193,6 +195,7 @@ function corruptionNemesis<const Name extends string>(
     about,
     needs: ['disk-rot'],
     options: [...selectionOptions, 'unbounded', ...accessedOptions(read)],
+    validate: validateTarget,
     async inject(context, options) {
       const corruption = read(options);
       const nodes = await selectNodes(context, options);

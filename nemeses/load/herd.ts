@@ -18,13 +18,14 @@ import { formatDuration } from '../../harness/core/measure/format.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { Nanos, NodeId } from '../../harness/core/model/types.ts';
 import { choiceOption, durationOption, numberOption } from '../options.ts';
-import { awaitOnHeal, selectionOptions, selectNodes, sleepUnlessOver } from '../select-nodes.ts';
+import { awaitOnHeal, selectionOptions, selectNodes, sleepUnlessOver, validateTarget } from '../select-nodes.ts';
 
 export const thunderingHerd = defineNemesis({
   name: 'thundering-herd',
   about: 'repeatedly makes all clients send a request at the same instant',
   needs: ['herd'],
   options: [...selectionOptions, 'everyMs', 'clients', 'withinMs', 'after'],
+  validate: validateTarget,
   async inject(context, options) {
     const { cluster, load, record, inflict, skip } = context;
     const every = durationOption(options, 'everyMs', 300);

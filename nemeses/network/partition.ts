@@ -52,7 +52,10 @@ export const partition = defineNemesis({
     }
     const wanted = choiceOption(options, 'shape', [...shapes, 'random'], 'halves');
     const nodes = candidates(context.cluster, options);
-    if (nodes.length < 2) return skipped(context, `a partition needs at least 2 nodes (found ${nodes.length})`);
+    if (nodes.length < 2) {
+      const hint = context.cluster.helpers?.length ? '; to cut the link to a helper, name it in `between`' : '';
+      return skipped(context, `a partition needs at least 2 nodes (found ${nodes.length})${hint}`);
+    }
     const shape = wanted === 'random' ? context.random.pick(shapesFor(nodes.length)) : wanted;
     const cut = await builders[shape](context, nodes, options);
     if (cut === undefined) return undefined;

@@ -19,7 +19,7 @@
 import { formatDuration, percent } from '../../harness/core/measure/format.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import { choiceOption, durationOption, numberOption } from '../options.ts';
-import { selectionOptions, selectNodes } from '../select-nodes.ts';
+import { selectionOptions, selectNodes, validateTarget } from '../select-nodes.ts';
 
 const modes = ['cut', 'deaf', 'slow', 'loss'] as const;
 
@@ -28,6 +28,7 @@ export const services = defineNemesis({
   about: 'drops or delays traffic between nodes and the services that they call',
   needs: [],
   options: [...selectionOptions, 'how', 'meanMs', 'jitterMs', 'share'],
+  validate: validateTarget,
   async inject(context, options) {
     const { services } = context.cluster;
     if (services === undefined) {

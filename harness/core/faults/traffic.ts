@@ -42,10 +42,13 @@ export const countingTraffic =
     const isSelected = filterOf(fault, nodes);
     if (isSelected === undefined || links === undefined) return inject(fault);
     // Counting runs beside the injection and the heal, so that it delays neither.
-    const [before, active] = await Promise.all([links(), inject(fault)]);
+    const count = () => links().catch(() => undefined);
+    const [before, active] = await Promise.all([count(), inject(fault)]);
     const healAndCount = async (): Promise<Evidence> => {
-      const [after, evidence] = await Promise.all([links(), active.heal()]);
-      if (before === undefined || after === undefined || evidence.affected !== undefined) return evidence;
+      const [after, evidence] = await Promise.all([count(), active.heal()]);
+      if (before === undefined || after === undefined) {
+        return { ...evidence, how: `${evidence.how}; the traffic on these links could not be counted` };
+      }
       const affected = packetsOn(after, isSelected) - packetsOn(before, isSelected);
       const how = `${affected === 0 ? 'no traffic: ' : ''}the system sent ${formatCount(affected)} packets on these links during the fault`;
       return { ...evidence, affected, how: `${how}; ${evidence.how}` };
