@@ -66,7 +66,11 @@ describe('a named link', () => {
     ['clog', { between: ['db', 'front'] }, ['db>worker', 'worker>db']],
     ['loss', { between: ['api', 'db'], share: 1 }, ['db>worker', 'worker>db']],
     ['partition', { between: ['api', 'db'], direction: 'replies' }, ['api-1>db', 'api-2>db', 'db>worker', 'worker>db']],
-    ['partition', { between: ['api-1', 'db'], direction: 'requests' }, ['api-2>db', 'db>api-2', 'db>worker', 'worker>db']],
+    [
+      'partition',
+      { between: ['api-1', 'db'], direction: 'requests' },
+      ['api-2>db', 'db>api-2', 'db>worker', 'worker>db'],
+    ],
   ])('%s %j leaves the other links open', async (nemesis, options, open) => {
     const { delays, doubts } = await runWith([[nemesis, options]]);
     expect(Object.keys(delays).sort()).toEqual(open);
@@ -99,7 +103,8 @@ describe('a named link', () => {
     ['kill', { target: 'apy' }, 'all, api, api-1, api-2, worker, db.'],
     ['kill', { target: 'cache' }, 'It is a helper'],
   ])('%s %j is refused before the run', (nemesis, options, hint) => {
-    const validate = () => validateFaults([{ nemesis, options, at: 0, lasts: 1 }], nemeses, { roles, helpers: ['cache'] });
+    const validate = () =>
+      validateFaults([{ nemesis, options, at: 0, lasts: 1 }], nemeses, { roles, helpers: ['cache'] });
     expect(validate).toThrow(expect.objectContaining({ hint: expect.stringContaining(hint) }));
   });
 });
@@ -119,14 +124,17 @@ describe('a run', () => {
     expect((await runWith(faults, { countsAll: true })).doubts).toEqual([]);
   });
 
-  test.each(['partition', 'slow', 'reset'])('with %s on a named link that is unused is inconclusive', async (nemesis) => {
-    const { valid, vacuous } = await runWith([
-      ['partition', { between: ['api', 'db'] }],
-      [nemesis, { between: ['api', 'worker'] }],
-    ]);
-    expect(valid).toBe('unknown');
-    expect(vacuous).toMatch(/api ↔ worker.* affected no traffic/);
-  });
+  test.each(['partition', 'slow', 'reset'])(
+    'with %s on a named link that is unused is inconclusive',
+    async (nemesis) => {
+      const { valid, vacuous } = await runWith([
+        ['partition', { between: ['api', 'db'] }],
+        [nemesis, { between: ['api', 'worker'] }],
+      ]);
+      expect(valid).toBe('unknown');
+      expect(vacuous).toMatch(/api ↔ worker.* affected no traffic/);
+    },
+  );
 });
 
 describe("`between: 'next'`", () => {

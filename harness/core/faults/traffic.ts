@@ -6,6 +6,7 @@ import { formatCount } from '../measure/format.ts';
 import { coreFault, type Evidence, type Fault, type History, type NodeId } from '../model/types.ts';
 import type { ActiveFault, Cluster, LinkTraffic } from './cluster.ts';
 import type { FaultSpec } from './faults.ts';
+import { linksInUse } from './link-rotation.ts';
 
 /** Whether a fault applies to the packets that `from` sends to `to`. */
 export type LinkFilter = (from: NodeId, to: NodeId) => boolean;
@@ -50,7 +51,9 @@ export const countingTraffic =
         return { ...evidence, how: `${evidence.how}; the traffic on these links could not be counted` };
       }
       const affected = packetsOn(after, isSelected) - packetsOn(before, isSelected);
-      const how = `${affected === 0 ? 'no traffic: ' : ''}the system sent ${formatCount(affected)} packets on these links during the fault`;
+      const sent = `the system sent ${formatCount(affected)} packets on these links during the fault`;
+      const inUse = linksInUse(after).map(({ ends }) => ends.join(' ↔ '));
+      const how = affected > 0 ? sent : `no traffic: ${sent} (links in use: ${inUse.join(', ') || 'none'})`;
       return { ...evidence, affected, how: `${how}; ${evidence.how}` };
     };
     let healed: Promise<Evidence> | undefined;
