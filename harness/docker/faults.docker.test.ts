@@ -53,7 +53,10 @@ describe('a cut', () => {
     await expect.poll(() => messageCount('n2', 'n3')).toBeGreaterThan(before.n2 + 5);
     expect(await messageCount('n1', 'n2')).toBeLessThanOrEqual(before.n1 + 1);
     expect(await world.answer('n1', { verb: 'echo', value: 'clients get through' })).toBe('clients get through');
-    tookEffect(await active.heal(), /^18 of 18 datagrams and 6 TCP handshakes crossed the 6 open links$/);
+    tookEffect(
+      await active.heal(),
+      /^the system sent [1-9].*; 18 of 18 datagrams and 6 TCP handshakes crossed the 6 open links$/,
+    );
   });
 
   test('that overlaps another one leaves it in force when it is healed', async () => {
@@ -94,7 +97,7 @@ test('a slow node’s packets are delayed, even after a restart, and other nodes
   expect(fastest(more.evidence.how).n2).toBeGreaterThanOrEqual(100);
   await active.heal();
   const healed = await more.heal();
-  tookEffect(healed, /^fastest datagram/);
+  tookEffect(healed, /^the system sent [1-9].*; fastest datagram/);
   expect(fastest(healed.how).n1).toBeLessThan(60);
 });
 
