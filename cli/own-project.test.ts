@@ -1,6 +1,6 @@
 /** A project with its own targets. The commands that pitchpole prints for it must work from any folder. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -73,8 +73,12 @@ beforeAll(() => {
 
 const type = (words: readonly string[], where = folder) => runCli(where, words);
 
-/** Parses a command as a shell would, and runs it in another folder. */
+/** Parses a command as a shell would, and runs it in a copy of the project at another path. */
 function paste(command: string) {
+  expect(command).not.toContain(tmpdir());
+  for (const name of readdirSync(folder).filter((name) => join(folder, name) !== elsewhere)) {
+    cpSync(join(folder, name), join(elsewhere, name), { recursive: true });
+  }
   const words = execFileSync('sh', ['-c', `printf '%s\\n' ${command}`], { encoding: 'utf8' })
     .split('\n')
     .slice(0, -1);
@@ -82,7 +86,7 @@ function paste(command: string) {
   return type(words, elsewhere);
 }
 
-it('the replay command of a run works in another folder, with all its overrides', async () => {
+it('the replay command of a run works in another checkout, with all its overrides', async () => {
   const plan = JSON.stringify([{ nemesis: 'pause', first: '1s', lasts: '500ms' }]);
   const run = ['run', 'mine', '--seeds', '1', '--seed', '5', '-j', '0', '--fault-plan', plan];
   const { out } = await type([...run, '--json']);
@@ -114,7 +118,7 @@ it('the replay command of a run works in another folder, with all its overrides'
 });
 
 it('the commands of `explain`, `shrink` and `crash` know the config file too', async () => {
-  const explained = await type(['explain', 'mine/forgets', '--config', join(folder, 'only.config.ts')]);
+  const explained = await type(['explain', 'mine/forgets', '--config', 'only.config.ts']);
   const [see = ''] = /npx pitchpole replay.*/.exec(explained.out) ?? [];
   expect((await paste(see)).code).toBe(0);
   const limits = ['--limit', '1ms', '--no-futures', '--json'];

@@ -31,7 +31,8 @@ export function annotations(suite: SuiteResult, workspace?: string): string {
 
 function textOf(finding: Finding, suite: SuiteResult, workspace: string | undefined): string[] {
   const replay = findingReplay(finding);
-  const portable = workspace ? replay?.replaceAll(`${workspace}/`, '') : replay;
+  // The command of a real system is portable already, and the values of its variables must not change.
+  const portable = workspace && finding.provenance === undefined ? replay?.replaceAll(`${workspace}/`, '') : replay;
   return [findingExplanation(finding, suite), portable].filter((line) => line !== undefined);
 }
 

@@ -18,10 +18,10 @@ import type { Nanos, WorldKind } from '../harness/core/model/types.ts';
 import { type Anomaly, abstentionsOf, type CycleStep, measuresOf } from '../harness/core/model/verdict.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { seedText } from '../harness/core/util/random.ts';
-import { configFlags, shellWord } from '../harness/core/util/shell.ts';
 import { blameOf, earliestFirst } from './blame.ts';
 import { type Breakdown, breakdownOf } from './breakdown.ts';
 import { type Divergence, divergenceOf } from './divergence.ts';
+import { seedReplay, storedReplay } from './replay-command.ts';
 import { anomalyOf, type RunPage, runPage } from './run-page.ts';
 import { type DisplayStatus, displayStatuses } from './status.ts';
 import type { Summary } from './summary.ts';
@@ -30,7 +30,6 @@ import {
   durationText,
   hasVariants,
   plural,
-  replayCommand,
   selectionOf,
   sentence,
   timestampText,
@@ -219,13 +218,8 @@ function flawReplay(
   if (seed === undefined) return undefined;
   const run = found[variant];
   if (run?.seed === seed && run.toldBy !== undefined) return storedReplay(run.toldBy, finding);
-  const { pattern, world, flags, config } = finding;
-  return replayCommand({ ...selectionOf(pattern, found.flaw, variant), seed, world, ...defined({ flags, config }) });
+  return seedReplay(finding, selectionOf(finding.pattern, found.flaw, variant), seed);
 }
-
-/** The stored history records the run's options, so no flags are needed. */
-const storedReplay = (file: string, { config }: Finding): string =>
-  ['npx pitchpole replay', shellWord(file), ...configFlags(config)].join(' ');
 
 /** `consensus-split-brain.html`. Any world other than the simulator is appended. */
 export const pageName = (finding: Finding): string =>

@@ -11,6 +11,7 @@ import type { Flaw } from '../../harness/core/model/target.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
+import { relativePath } from '../../harness/core/util/shell.ts';
 import { runOnce, type WorldFactory } from '../../harness/run/run.ts';
 import {
   faultPlanOf,
@@ -78,7 +79,7 @@ export async function crash(context: Context, id: string, flags: Flags): Promise
     });
   }
   const plan: Plan = {
-    config: project.configFile,
+    config: project.configFile && relativePath(project.configFile, context.folder),
     chosen,
     flaw,
     alone: flags.alone === true,

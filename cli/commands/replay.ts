@@ -9,6 +9,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Chalk } from 'chalk';
+import type { Recorder } from '../../harness/core/history/history.ts';
 import type { RunResult } from '../../harness/core/model/finding.ts';
 import type { History, WorldKind } from '../../harness/core/model/types.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
@@ -24,6 +25,7 @@ import {
 } from '../../harness/histories/store.ts';
 import { checkReplayedFaults, injectedOf } from '../../harness/run/cross-backend-replay.ts';
 import { type Origin, originOf, replay as replayRun } from '../../harness/run/replay.ts';
+import type { WorldFactory } from '../../harness/run/run.ts';
 import {
   faultPlanOf,
   isControl,
@@ -41,6 +43,7 @@ import * as read from '../options/values.ts';
 import { writeReportFiles } from '../output/reporting.ts';
 import type { Registry } from '../registry.ts';
 import { imageFlags, onImage } from '../running/against.ts';
+import { describeProvenance, differences, recordedRuns } from '../running/provenance.ts';
 import { exitCodeOfRun, suiteOfOne } from '../running/suite-of-one.ts';
 import { storedHistory } from '../stored-history.ts';
 
@@ -66,7 +69,8 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
       ? { ...namedRun(project.registry, what, flags), world: settings.world, overrides: changes }
       : inWorld(storedRun(stored, project.registry, changes), origins.world === 'flag' ? settings.world : undefined);
   const { pattern, flaw, variant, seed, world, overrides = {} } = origin;
-  const [chosen] = onImage([{ target: origin.target, pattern }], settings.image) as [SelectedPattern];
+  const nodes = origin.nodes ?? overrides.nodes;
+  const [chosen] = onImage([{ target: origin.target, pattern }], settings.image, { nodes }) as [SelectedPattern];
   refuseWorld(chosen, world);
   const log = (text: string): void => context.stderr.write(`${text}\n`);
   const clusters =
@@ -75,12 +79,20 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   const file = historyName(pattern, flaw, variant);
   const history = store.openHistory(file);
   const original = stored === undefined || stored.header.world === world ? undefined : stored;
+  const differing: string[] = [];
+  const compare = ({ header }: Recorder): void => {
+    const root = resolve(context.folder, settings.out);
+    const records = stored === undefined ? recordedRuns(root, pattern.id, seed) : [stored.header];
+    const all = records.map((record) => differences(record, header));
+    if (all.every((found) => found.length > 0)) differing.push(...(all[0] ?? []));
+    for (const difference of differing) log(`This replay differs from the recorded run: ${difference}.`);
+  };
   try {
     const { run: replayed, digest } = await replayRun({
       ...origin,
       target: chosen.target,
       registries: project.registry,
-      ...(clusters === undefined ? {} : { createWorld: clusters.createWorld }),
+      ...(clusters === undefined ? {} : { createWorld: beforeStart(clusters.createWorld, compare) }),
       sink: history.sink,
       ...(world === 'docker' ? { logs: resolve(store.folder, logsName(file)) } : {}),
       signal: context.signal,
@@ -100,6 +112,8 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
       interrupted,
       flags: [...imageFlags(settings.image), ...flagsOf(overrides)],
       config: project.configFile,
+      folder: context.folder,
+      ...(differing.length === 0 ? {} : { environment: { 'differs from the recorded run': differing.join('; ') } }),
       command: [
         ...(stored
           ? ['replay', shellWord(what), ...(original === undefined ? [] : ['-w', world])]
@@ -116,13 +130,14 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
       digest,
       file: resolve(store.folder, file),
       report: paths.at(-1),
+      ...(differing.length === 0 ? {} : { differences: differing }),
       ...(original === undefined ? {} : { faultsBefore: injectedOf(original), faultsHere: injectedOf(run.history) }),
     };
     const outcome = suite.findings.map((finding) => statusLabel(displayStatus(finding))).join();
     context.stdout.write(
       flags.json
         ? `${JSON.stringify(summary, null, 2)}\n`
-        : replayText(context, summary, variantLabel(flaw, variant), outcome),
+        : replayText(context, summary, variantLabel(flaw, variant), outcome, describeProvenance([run.history.header])),
     );
     if (interrupted) return exitCodes.interrupted;
     return exitCodeOfRun(result, variant, flaw);
@@ -130,6 +145,15 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
     history.close();
     await clusters?.close();
   }
+}
+
+/** Calls `action` once the header is complete, before any container starts. */
+function beforeStart(factory: WorldFactory, action: (recorder: Recorder) => void): WorldFactory {
+  const createWorld: WorldFactory = (options) => {
+    action(options.recorder);
+    return factory(options);
+  };
+  return Object.assign(createWorld, factory);
 }
 
 function namedRun(
@@ -183,12 +207,20 @@ interface ReplaySummary extends Omit<RunResult, 'history'> {
   readonly digest: string;
   readonly file: string;
   readonly report: string | undefined;
+  /** How the images and variables differ from those of the recorded run. */
+  readonly differences?: readonly string[];
   /** The faults that were injected in the original world and in this one. */
   readonly faultsBefore?: readonly string[];
   readonly faultsHere?: readonly string[];
 }
 
-function replayText({ stdout }: Context, run: ReplaySummary, variant: string | undefined, outcome: string): string {
+function replayText(
+  { stdout }: Context,
+  run: ReplaySummary,
+  variant: string | undefined,
+  outcome: string,
+  used: Readonly<Record<string, string>>,
+): string {
   const chalk = new Chalk({ level: stdout.colors });
   const colors = { valid: chalk.green, unknown: chalk.yellow, invalid: chalk.red };
   const lines = [
@@ -203,8 +235,10 @@ function replayText({ stdout }: Context, run: ReplaySummary, variant: string | u
       ),
     ]),
     ...run.doubts.map((warning) => `  ${chalk.yellow('warning')}  ${warning}`),
+    ...(run.differences ?? []).map((text) => `  ${chalk.yellow('warning')}  not as in the recorded run: ${text}`),
     ...(run.signal ? [`  signal at ${(run.signal.at / 1e9).toFixed(3)} s: ${run.signal.because}`] : []),
     ...faultComparison(run),
+    ...Object.entries(used).map(([name, value]) => `used     ${name}: ${value}`),
     `result   ${outcome}`,
     `history  ${run.file}`,
     `sha256   ${run.digest}`,

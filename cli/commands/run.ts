@@ -18,7 +18,7 @@ import {
   refuseWithSabotage,
   refuseWorkload,
 } from '../options/validate-options.ts';
-import { comparison, onImage } from '../running/against.ts';
+import { baselineImages, comparison, onImage } from '../running/against.ts';
 import { defaultRun, type Selection } from '../running/default-run.ts';
 import { exitCodeOfSuite } from '../running/outcome.ts';
 import { lastResult } from '../running/results.ts';
@@ -55,7 +55,10 @@ export async function run(context: Context, filters: readonly string[], flags: F
   refuseProgram(asked);
   refuseRepeat(asked);
   const { chosen, settings } = select(project, filters, asked, failed?.patterns);
-  const runnable = onImage(chosen, settings.image);
+  const { image, against, nodes } = settings;
+  const runnable = onImage(chosen, image, { nodes });
+  const baseline = against === undefined ? undefined : baselineImages(image, against);
+  const others = onImage(chosen, baseline, { nodes, flag: '--against' });
   refuseWorkload(settings, runnable, project);
   refuseScenarios(runnable, project);
   const docker = settings.world === 'docker';
@@ -64,16 +67,14 @@ export async function run(context: Context, filters: readonly string[], flags: F
     ? await (await import('../running/clusters.ts')).openClusters(project, settings.keepCluster, log)
     : undefined;
   try {
-    const { against } = settings;
-    const others = against === undefined ? undefined : onImage(runnable, against);
     const { result } = await runChosen(context, { settings, chosen: runnable, project, clusters, filters });
-    if (others !== undefined && against !== undefined && !context.signal.aborted) {
+    if (against !== undefined && !context.signal.aborted) {
       context.stderr.write(`\nRunning the same tests with ${against}:\n`);
       const { baseSeed: seed, seeds } = result;
       // The comparison run gets its own results folder and prints only to stderr.
       const comparisonSettings = {
         ...settings,
-        image: against,
+        image: baseline,
         seed,
         seeds,
         results: undefined,

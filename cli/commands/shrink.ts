@@ -11,7 +11,7 @@ import { type Flaw, isExpected } from '../../harness/core/model/target.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
-import { configFlags, shellWord } from '../../harness/core/util/shell.ts';
+import { shellWord } from '../../harness/core/util/shell.ts';
 import { createRunId, createStore, historyName, type RunStore, readHistory } from '../../harness/histories/store.ts';
 import type { NamedFlaw } from '../../harness/run/registry.ts';
 import { originOf } from '../../harness/run/replay.ts';
@@ -20,6 +20,7 @@ import { changesOf, isControl, runConfigOf, scenarioOf, type VariantName } from 
 import { futuresOf } from '../../harness/suite/shrink/futures.ts';
 import { drawnSettings, runScript } from '../../harness/suite/shrink/seeded-script.ts';
 import { shrink as shrinkRun } from '../../harness/suite/shrink/shrink.ts';
+import { storedReplay } from '../../reports/replay-command.ts';
 import type { Context } from '../context.ts';
 import { findPattern, flawNamed, openProject, type Project } from '../lookup.ts';
 import { resolveSettings } from '../options/options.ts';
@@ -106,6 +107,7 @@ export async function shrink(context: Context, what: string, flags: Flags): Prom
     interrupted: false,
     flags: [],
     config: project.configFile,
+    folder: context.folder,
     command: ['replay', shellWord(file)],
   });
   const result = { ...suite, interrupted: signal.aborted };
@@ -122,7 +124,7 @@ export async function shrink(context: Context, what: string, flags: Flags): Prom
     finished,
     ...(futures === undefined ? {} : { futures, pointOfNoReturn: pointOfNoReturn(futures) ?? null }),
     file,
-    replay: ['npx pitchpole replay', shellWord(file), ...configFlags(project.configFile)].join(' '),
+    replay: storedReplay(file, { folder: context.folder, ...defined({ config: project.configFile }) }),
     report: reports.at(-1),
     settings: Object.fromEntries(
       drawnSettings(setup, small.variant).map(([name, usual]) => [name, { drawn: small.variant[name], usual }]),

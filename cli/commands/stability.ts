@@ -169,6 +169,7 @@ async function writeReport(context: Context, project: Project, shown: ReportOpti
     interrupted: false,
     flags: flagsOf(storedOverrides(changed)),
     config: project.configFile,
+    folder: context.folder,
     command: ['stability', chosen.pattern.id, '--flaw', flaw.name, '--seed', seedText(seed)],
   });
   store.saveResult(suite);

@@ -43,11 +43,11 @@ export function optionsOf(name: SettingName, help?: Help): Option[] {
 
 /** The visible commander option of a setting. Its value stays a string until `settle` parses it. */
 export function optionOf(name: SettingName, help?: Help): Option {
-  const { flags, about, fallback, fallbackText, many } = { ...(table[name] as Row<unknown>), ...help };
+  const { flags, about, fallback, fallbackText, many, repeats } = { ...(table[name] as Row<unknown>), ...help };
   const shown = fallbackText ?? (fallback === false || fallback === undefined ? '' : String(fallback));
   const text = about.replace(/\.$/, '');
   const option = new Option(flags, `${text}${shown === '' ? '' : ` (default: ${shown})`} [${variableOf(name)}]`);
-  return many
+  return many || repeats
     ? option.argParser((text: string, previous: readonly string[] | undefined) => [...(previous ?? []), text])
     : option;
 }

@@ -21,6 +21,8 @@ export interface Row<T> {
   readonly fallbackText?: string;
   /** The flag may be repeated, or given a comma-separated list. */
   readonly many?: boolean;
+  /** The flag may be repeated. The parser receives all values together, as a JSON array. Needs `data`. */
+  readonly repeats?: boolean;
   /** The config file may hold an object or array, which is passed to the parser as JSON. */
   readonly data?: boolean;
 }

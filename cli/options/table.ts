@@ -122,14 +122,19 @@ const execution = inGroup('Execution', {
 const containers = inGroup('Containers', {
   image: optional({
     flags: '--image <image>',
-    about: 'Run the nodes from this image, such as a release candidate',
-    read: read.word,
+    about:
+      'Run a service from another image, such as api=shop:rc1. Without `api=`, replace that repository. May be repeated',
+    read: read.images,
+    repeats: true,
+    data: true,
     fallbackText: 'set by the target',
   }),
   against: optional({
     flags: '--against <image>',
-    about: 'Repeat the suite with this image, such as the last release, and report the differences',
-    read: read.word,
+    about: 'Repeat the suite with this image, such as api=shop:1.4, and report the differences. May be repeated',
+    read: read.images,
+    repeats: true,
+    data: true,
     fallbackText: 'no comparison',
   }),
   repeat: row({

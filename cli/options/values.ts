@@ -3,6 +3,7 @@ import { closest, distance } from 'fastest-levenshtein';
 import type { Nanos } from '../../harness/core/model/types.ts';
 import { parseDuration } from '../../harness/core/util/duration.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
+import { imageText, parseImages } from '../../harness/core/util/image-choice.ts';
 
 /** Parses one value. `name` is the setting as the user wrote it, such as `--seeds` or `PITCHPOLE_SEEDS`. */
 export type Reader<T> = (text: string, name: string) => T;
@@ -95,6 +96,24 @@ export const pattern: Reader<string> = (text, name) => {
 export const word: Reader<string> = (text, name) => {
   if (text !== '') return text;
   throw badValue(text, name, 'a non-empty value');
+};
+
+/** Images with or without services, as text or JSON. The result is in the form `shop:rc1,db=postgres:17`. */
+export const images: Reader<string> = (text, name) => {
+  let value: unknown = text;
+  try {
+    if (/^[[{]/.test(text)) value = JSON.parse(text);
+  } catch {
+    // Reported below.
+  }
+  const choices = parseImages(value);
+  if (choices !== undefined) return choices.map(imageText).join(',');
+  const given = Array.isArray(value) ? value.find((item) => parseImages(item) === undefined) : text;
+  throw badValue(
+    typeof given === 'string' ? given : text,
+    name,
+    'an image, or a service and its image, such as api=shop:rc1',
+  );
 };
 
 /** The value of a switch in the environment or the config file. On the command line, a switch takes no value. */

@@ -1,40 +1,122 @@
 /**
- * `--against <image>`: runs the same patterns, seeds and faults on another image of the service, and prints the differences.
- * The comparison does not affect the exit code.
+ * `--image` replaces the images of a system's services. `--against` runs the same patterns, seeds and faults on other images, and
+ * prints the differences. The comparison does not affect the exit code.
  */
 import { describeServiceLevel, serviceLevelsOf } from '../../checkers/availability/slo.ts';
 import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
-import type { Target } from '../../harness/core/model/target.ts';
+import type { System, Target } from '../../harness/core/model/target.ts';
+import type { NodeId, VariantSettings } from '../../harness/core/model/types.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
+import {
+  assignImages,
+  containersOf,
+  type ImageChoice,
+  imageText,
+  impliedBy,
+  parseImages,
+  repositoryOf,
+  type Stack,
+  servicesOf,
+} from '../../harness/core/util/image-choice.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
+import { flawsOf } from '../../harness/run/run-config.ts';
 import { displayStatus } from '../../reports/model.ts';
 import { statusLabel } from '../../reports/status.ts';
 import type { SelectedPattern } from '../lookup.ts';
+import { noSuch } from '../options/values.ts';
 
-/** @throws HarnessError if a target does not run from an image */
-export const onImage = (chosen: readonly SelectedPattern[], image: string | undefined): readonly SelectedPattern[] =>
-  image === undefined ? chosen : chosen.map(({ target, pattern }) => ({ target: withImage(target, image), pattern }));
+const choicesOf = (images: string | undefined): readonly ImageChoice[] => parseImages(images) ?? [];
+
+/**
+ * Gives the targets the images of `--image`. A service needs to exist in only one of them.
+ *
+ * @param nodes the value of `--nodes`
+ * @throws HarnessError if a target does not run from an image, or if a service is unknown or unclear
+ */
+export function onImage(
+  chosen: readonly SelectedPattern[],
+  images: string | undefined,
+  { flag = '--image', nodes }: { readonly flag?: string; readonly nodes?: number | undefined } = {},
+): readonly SelectedPattern[] {
+  const choices = choicesOf(images);
+  if (choices.length === 0) return chosen;
+  const assign = (stack: Stack) => assignImages(choices, stack, (choice) => `${flag} ${imageText(choice)}`);
+  const ids = chosen.flatMap(({ target, pattern }) =>
+    flawsOf(pattern).flatMap(({ scenario }) => {
+      const system = systemOf(target);
+      const all = Object.keys(target.roles(nodes ?? scenario.nodes ?? target.defaultNodes));
+      const stack = stackOf(system, all, target.reference);
+      assign(stack);
+      return [...all, ...Object.keys(stack.helpers ?? {})];
+    }),
+  );
+  const unknown = choices.find(({ service }) => service !== undefined && containersOf(service, ids).length === 0);
+  if (unknown?.service !== undefined) throw noSuch('service', unknown.service, servicesOf(ids));
+  return chosen.map(({ target, pattern }) => ({ target: withImages(target, assign), pattern }));
+}
+
+/**
+ * The images for the comparison: those of `--image`, with `--against` on top. If only `--image` names services, `--against` applies
+ * to those.
+ */
+export function baselineImages(images: string | undefined, against: string): string {
+  const candidate = choicesOf(images);
+  const named = candidate.flatMap(({ service, image }) => (service === undefined ? [] : [[service, image] as const]));
+  const older = choicesOf(against).flatMap((choice): readonly ImageChoice[] => {
+    if (choice.service !== undefined) return [choice];
+    const services = impliedBy(choice.image, { nodes: Object.fromEntries(named) }) ?? [];
+    const isAlsoBare = services.length === 0 || named.length < candidate.length;
+    return [...(isAlsoBare ? [choice] : []), ...services.map((service) => ({ service, image: choice.image }))];
+  });
+  const isReplaced = ({ service, image }: ImageChoice): boolean =>
+    older.some(
+      (other) =>
+        other.service === service &&
+        (service !== undefined || candidate.length === 1 || repositoryOf(other.image) === repositoryOf(image)),
+    );
+  return [...candidate.filter((choice) => !isReplaced(choice)), ...older].map(imageText).join(',');
+}
 
 /** For the replay commands in reports. */
-export const imageFlags = (image: string | undefined): readonly string[] =>
-  image === undefined ? [] : ['--image', shellWord(image)];
+export const imageFlags = (images: string | undefined): readonly string[] =>
+  choicesOf(images).flatMap((choice) => ['--image', shellWord(imageText(choice))]);
 
-function withImage(target: Target, image: string): Target {
-  const { system, name } = target;
-  if (system !== undefined) {
-    // Containers with their own image recipe, such as a proxy's backends, keep their image.
-    const auxiliary = system.image === undefined ? [] : (system.images ?? []).map((recipe) => recipe.name);
-    const container: typeof system.container = (...given) => {
-      const setting = system.container(...given);
-      return auxiliary.includes(setting.image) ? setting : { ...setting, image };
-    };
-    return { ...target, system: { ...system, container } };
-  }
+function systemOf({ system, name }: Target): System {
+  if (system !== undefined) return system;
   throw new HarnessError({
     code: 'bad-usage',
     message: `\`${name}\` does not run from a Docker image.`,
     hint: 'Remove --image and --against, or choose a real system from `pitchpole list`.',
   });
+}
+
+function stackOf(system: System, ids: readonly NodeId[], variant: VariantSettings): Stack {
+  // Nodes with their own image recipe, such as a proxy's backends, count as helpers.
+  const auxiliary = system.image === undefined ? [] : (system.images ?? []).map((recipe) => recipe.name);
+  const nodes = ids.map((id) => [id, system.container(id, ids, variant).image] as const);
+  const helpers = Object.entries(system.helpers?.(ids, variant) ?? {});
+  return {
+    nodes: Object.fromEntries(nodes.filter(([, image]) => !auxiliary.includes(image))),
+    helpers: Object.fromEntries([
+      ...nodes.filter(([, image]) => auxiliary.includes(image)),
+      ...helpers.map(([id, { image }]) => [id, image]),
+    ]),
+    jobs: helpers.filter(([, { once }]) => once === true).map(([id]) => id),
+  };
+}
+
+function withImages(target: Target, assign: (stack: Stack) => ReadonlyMap<NodeId, string>): Target {
+  const system = systemOf(target);
+  const container: System['container'] = (id, ids, variant) => {
+    const setting = system.container(id, ids, variant);
+    return { ...setting, image: assign(stackOf(system, ids, variant)).get(id) ?? setting.image };
+  };
+  const helpers: System['helpers'] = (ids, variant) => {
+    const images = assign(stackOf(system, ids, variant));
+    const settings = Object.entries(system.helpers?.(ids, variant) ?? {});
+    return Object.fromEntries(settings.map(([id, own]) => [id, { ...own, image: images.get(id) ?? own.image }]));
+  };
+  return { ...target, system: { ...system, container, helpers } };
 }
 
 /** One paragraph per pattern. */

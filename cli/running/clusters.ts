@@ -6,19 +6,26 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Provenance } from '../../harness/core/model/types.ts';
 import type { WorldOptions } from '../../harness/core/model/world.ts';
+import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
+import { mergeVariables } from '../../harness/core/util/secrets.ts';
 import { connectEngine, requireEngine } from '../../harness/docker/engine/engine.ts';
 import { removeAll } from '../../harness/docker/engine/sweep.ts';
 import { dedicatedDiskFaults } from '../../harness/docker/faults/capabilities.ts';
+import { type PlannedRun, settingsOf, usedImages } from '../../harness/docker/images/provenance.ts';
 import { createDockerWorld } from '../../harness/docker/world.ts';
 import type { WorldFactory } from '../../harness/run/run.ts';
 import type { Project } from '../lookup.ts';
+import { configVariables } from './provenance.ts';
 
 export interface Clusters {
   readonly createWorld: WorldFactory;
   /** For the report. */
   readonly environment: Readonly<Record<string, string>>;
+  /** The images and variables of the last run of a pattern. */
+  provenanceOf(pattern: string): Provenance | undefined;
   /** The id of the run whose containers were kept. Set only with `keep`. */
   kept(): string | undefined;
   /** Leaves the kept containers running after this process exits. */
@@ -46,32 +53,44 @@ export async function openClusters(
     keptRun = undefined;
     if (run !== undefined) await removeAll(engine, run);
   };
+  const provenances = new Map<string | undefined, Provenance>();
+  const provenance = async (run: PlannedRun): Promise<Provenance> => {
+    if (run.target.system === undefined) return {};
+    const fromFiles = Object.values(settingsOf(run)).map(({ resolvedWith = {} }) => resolvedWith);
+    const isOwn = userTargets.some(({ name }) => name === run.target.name);
+    const variables = mergeVariables([...fromFiles, configVariables(isOwn ? project.configFile : undefined)]);
+    return { images: await usedImages(run, { engine, progress }), ...variables };
+  };
+  const createWorld: WorldFactory = async (options) => {
+    const { pattern, images, variables, secrets } = options.recorder.header;
+    if (images !== undefined) provenances.set(pattern, { images, ...defined({ variables, secrets }) });
+    await removeKept();
+    const { schedule } = options.recorder.header;
+    const key = portKeyOf(options);
+    const cached = configErrors.get(key);
+    if (cached !== undefined) throw cached;
+    const world = await createDockerWorld({
+      ...options,
+      engine,
+      progress,
+      keep,
+      powerCuttable: schedule.some(({ nemesis }) =>
+        dedicatedDiskFaults.some((need) => nemeses[nemesis]?.needs.includes(need)),
+      ),
+      ...(entry !== undefined && userTargets.some(({ name }) => name === options.target.name)
+        ? { entry: entry.file }
+        : {}),
+    }).catch((error: unknown) => {
+      if (error instanceof HarnessError && error.code === 'bad-usage') configErrors.set(key, error);
+      throw error;
+    });
+    if (keep) keptRun = world.runId;
+    return world;
+  };
   return {
     environment: { docker: `${version} (API ${apiVersion})` },
-    async createWorld(options) {
-      await removeKept();
-      const { schedule } = options.recorder.header;
-      const key = portKeyOf(options);
-      const cached = configErrors.get(key);
-      if (cached !== undefined) throw cached;
-      const world = await createDockerWorld({
-        ...options,
-        engine,
-        progress,
-        keep,
-        powerCuttable: schedule.some(({ nemesis }) =>
-          dedicatedDiskFaults.some((need) => nemeses[nemesis]?.needs.includes(need)),
-        ),
-        ...(entry !== undefined && userTargets.some(({ name }) => name === options.target.name)
-          ? { entry: entry.file }
-          : {}),
-      }).catch((error: unknown) => {
-        if (error instanceof HarnessError && error.code === 'bad-usage') configErrors.set(key, error);
-        throw error;
-      });
-      if (keep) keptRun = world.runId;
-      return world;
-    },
+    createWorld: Object.assign(createWorld, { provenance }),
+    provenanceOf: (pattern) => provenances.get(pattern),
     kept: () => keptRun,
     leave() {
       keptRun = undefined;

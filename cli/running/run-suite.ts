@@ -1,7 +1,7 @@
 /** Runs a suite for the command line: opens the results folder, notifies the reporters and writes the reports. */
 import { createHash, randomInt } from 'node:crypto';
 import { rmSync } from 'node:fs';
-import { type Shard, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
+import { type Finding, type Shard, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { configFlags, shellWord } from '../../harness/core/util/shell.ts';
@@ -24,6 +24,7 @@ import { imageFlags } from './against.ts';
 import type { Clusters } from './clusters.ts';
 import { describeMachine } from './machine.ts';
 import { acceptance, exitCodeOfSuite, isAcceptable } from './outcome.ts';
+import { describeProvenance } from './provenance.ts';
 import { applyRetention, openStore } from './results.ts';
 import type { Stopped } from './resume.ts';
 
@@ -110,7 +111,10 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
       // Each kept cluster replaces the previous one, so they must run one at a time.
       ...(settings.keepCluster || (workers !== undefined && workers < 2) ? { parallel: 1 } : {}),
       signal: stop.signal,
-      environment: { ...describeMachine(version, commandOf(request, overrides)), ...clusters?.environment },
+      environment: {
+        ...describeMachine(version, commandOf(request, overrides, context.folder)),
+        ...clusters?.environment,
+      },
       progress: (progress) => notify((reporter) => reporter.progress(progress)),
       finding(finding) {
         compact?.write(finding);
@@ -120,11 +124,16 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
       },
     });
     const flags = changesOf(request, overrides);
-    const replayInfo = { ...(flags.length === 0 ? {} : { flags }), ...defined({ config: project.configFile }) };
+    const replayInfo = ({ pattern }: Finding) => ({
+      ...(flags.length === 0 ? {} : { flags }),
+      ...defined({ config: project.configFile, provenance: clusters?.provenanceOf(pattern.id) }),
+      folder: context.folder,
+    });
     const stored = compact === undefined ? suite.findings : suite.findings.map(compact.withFiles);
-    const findings = stored.map((finding) => ({ ...known.accept(finding), ...replayInfo }));
+    const findings = stored.map((finding) => ({ ...known.accept(finding), ...replayInfo(finding) }));
+    const environment = { ...suite.environment, ...describeProvenance(findings.map(({ provenance }) => provenance)) };
     // Stopping for `--bail` is not an interruption.
-    const result = { ...suite, findings, interrupted: context.signal.aborted || isFull };
+    const result = { ...suite, findings, environment, interrupted: context.signal.aborted || isFull };
     store.release();
     store.saveResult(result);
     const paths = await writeReportFiles(result, store.folder, settings, variables);
@@ -172,12 +181,12 @@ function groupOf({ against, image = '' }: Settings, baseSeed: number, shard: Sha
 }
 
 /** The command line, for the report. */
-const commandOf = (request: SuiteRequest, overrides: Overrides): string[] => [
+const commandOf = (request: SuiteRequest, overrides: Overrides, folder: string): string[] => [
   'run',
   ...(request.stopped === undefined ? request.filters : ['--resume', request.stopped.id]),
   ...(request.settings.guided ? ['--guided'] : []),
   ...(request.settings.sabotage && request.stopped === undefined ? ['--sabotage'] : []),
-  ...configFlags(request.project.configFile),
+  ...configFlags(request.project.configFile, folder),
   ...changesOf(request, overrides),
 ];
 

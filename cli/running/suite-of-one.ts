@@ -11,6 +11,7 @@ import type { VariantName } from '../../harness/run/run-config.ts';
 import { findingOfFlaw } from '../../harness/suite/results/flaw-finding.ts';
 import { fixedRunsOf, noFixedRuns, noSearch, searchOf } from '../../harness/suite/results/runs.ts';
 import { describeMachine } from './machine.ts';
+import { describeProvenance } from './provenance.ts';
 
 export interface SingleRuns extends NamedFlaw, Pick<FlawFinding, 'shrunk' | 'stability'> {
   readonly id: string;
@@ -21,6 +22,8 @@ export interface SingleRuns extends NamedFlaw, Pick<FlawFinding, 'shrunk' | 'sta
   /** The user's overrides as command-line flags. */
   readonly flags: readonly string[];
   readonly config: string | undefined;
+  /** The working directory. */
+  readonly folder?: string;
   /** The arguments of the command that produced the runs. */
   readonly command: readonly string[];
   /** Extra entries for the last section of the report. */
@@ -28,7 +31,7 @@ export interface SingleRuns extends NamedFlaw, Pick<FlawFinding, 'shrunk' | 'sta
 }
 
 export function suiteOfOne(options: SingleRuns): SuiteResult {
-  const { id, version, target, pattern, flaw, runs, shrunk, stability, interrupted, flags, config } = options;
+  const { id, version, target, pattern, flaw, runs, shrunk, stability, interrupted, flags, config, folder } = options;
   const { flawed, fixed } = runs;
   const { seed: baseSeed, milliseconds, history } = (flawed ?? fixed) as RunResult;
   const world = history?.header.world ?? 'sim';
@@ -41,6 +44,8 @@ export function suiteOfOne(options: SingleRuns): SuiteResult {
     },
     { flaw, world, baseSeed, seeds: 1, overrides: {}, guided: false, single: true },
   );
+  const { images, variables, secrets } = history?.header ?? {};
+  const provenance = images === undefined ? undefined : { images, ...defined({ variables, secrets }) };
   const finding: Finding = {
     pattern,
     target: target.name,
@@ -48,11 +53,11 @@ export function suiteOfOne(options: SingleRuns): SuiteResult {
     status: found.status,
     milliseconds,
     ...(flags.length === 0 ? {} : { flags }),
-    ...defined({ config }),
+    ...defined({ config, folder, provenance }),
     flaws: [{ ...found, ...defined({ stability }) }],
   };
-  const machine = describeMachine(version, [...options.command, ...configFlags(config)]);
-  const environment = { ...machine, ...options.environment };
+  const machine = describeMachine(version, [...options.command, ...configFlags(config, folder)]);
+  const environment = { ...machine, ...describeProvenance([provenance]), ...options.environment };
   return { id, version, world, baseSeed, seeds: 1, findings: [finding], interrupted, milliseconds, environment };
 }
 

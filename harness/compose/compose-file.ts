@@ -1,11 +1,14 @@
 /** Runs the services of a Compose project as the nodes and helpers of a system. */
-import type { System } from '../core/model/target.ts';
+import { basename, dirname } from 'node:path';
+import type { System, SystemContainer } from '../core/model/target.ts';
 import type { NodeId } from '../core/model/types.ts';
 import { HarnessError } from '../core/util/errors.ts';
+import { recordVariables } from '../core/util/secrets.ts';
 import { hostPath } from '../docker/storage/mounts.ts';
 import { type ComposeService, type Deployment, deploymentOf } from './containers.ts';
 import { resolveProject } from './resolve/index.ts';
-import { projectSchema, unsupportedKeys } from './schema.ts';
+import { type Project, projectSchema, unsupportedKeys } from './schema.ts';
+import { variableUses } from './variable-uses.ts';
 
 type Path = string | URL;
 
@@ -105,9 +108,24 @@ function readDeployment(paths: readonly string[], options: ComposeOptions): Depl
   }
   const reasons: string[] = [];
   const refuse = (reason: string): void => void reasons.push(reason);
-  const deployment = deploymentOf(parsed.data, { variables, ports, dataFolders, maxCopyBytes, refuse });
+  const resolvedWith = processVariables(parsed.data, files, envFiles.map(hostPath));
+  const deployment = deploymentOf(parsed.data, { variables, ports, dataFolders, maxCopyBytes, resolvedWith, refuse });
   if (reasons.length > 0) throw unsupported(reasons);
   return deployment;
+}
+
+function processVariables(
+  { name, services }: Project,
+  files: readonly string[],
+  envFiles: readonly string[],
+): SystemContainer['resolvedWith'] {
+  // A service without `image` is named after the project, and the project after its folder, which differs between checkouts.
+  const folder = basename(dirname(files[0] ?? '')).toLowerCase();
+  const namesImages = Object.values(services).some(({ image }) => image === undefined);
+  const isImplicit = namesImages && name === folder.replace(/[^\w-]/g, '').replace(/^[_-]+/, '');
+  const environment = { ...process.env, ...(isImplicit ? { COMPOSE_PROJECT_NAME: name } : {}) };
+  const recorded = recordVariables(variableUses(files, envFiles, process.env), environment);
+  return Object.keys(recorded).length === 0 ? undefined : recorded;
 }
 
 const refusal = (files: readonly string[], problem: string, hint: string): HarnessError =>

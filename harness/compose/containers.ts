@@ -26,6 +26,7 @@ export interface Deployment {
 export interface DeploymentOptions extends Pick<MountContext, 'variables' | 'maxCopyBytes' | 'refuse'> {
   readonly ports: Readonly<Record<string, readonly number[]>>;
   readonly dataFolders: Readonly<Record<string, string>>;
+  readonly resolvedWith: SystemContainer['resolvedWith'];
 }
 
 /** Each published port costs the engine a proxy process. */
@@ -52,6 +53,7 @@ export function deploymentOf(project: Project, options: DeploymentOptions): Depl
         ports,
         aliases: [...new Set(aliases)].filter((alias) => alias !== id),
         dockerDefaults: true,
+        ...defined({ resolvedWith: options.resolvedWith }),
         ...processOf(service),
         ...storageOf(id, service, options.dataFolders[name], context),
         ...dependenciesOf(service, services),

@@ -1,5 +1,5 @@
 /** The settings of one container in the `docker` world, written by hand or derived from a Compose file. */
-import type { Nanos } from './types.ts';
+import type { Nanos, Provenance } from './types.ts';
 
 /** A node or a helper of a real system. Omitted settings come from the image. */
 export interface SystemContainer {
@@ -57,6 +57,8 @@ export interface SystemContainer {
   readonly tty?: boolean;
   /** Keep standard input open. */
   readonly stdinOpen?: boolean;
+  /** The variables of pitchpole's own environment that these settings depend on, for replays. `composeFile` sets this. */
+  readonly resolvedWith?: Pick<Provenance, 'variables' | 'secrets'>;
 }
 
 export interface RestartPolicy {

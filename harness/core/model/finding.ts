@@ -8,7 +8,16 @@
 import { seedText } from '../util/random.ts';
 import type { StabilityMap } from './stability.ts';
 import type { FailurePattern, FaultPlan, Flaw } from './target.ts';
-import type { Changes, History, Nanos, NodeId, ScheduledFault, VariantSettings, WorldKind } from './types.ts';
+import type {
+  Changes,
+  History,
+  Nanos,
+  NodeId,
+  Provenance,
+  ScheduledFault,
+  VariantSettings,
+  WorldKind,
+} from './types.ts';
 import { together, type Validity, type Verdict, worst } from './verdict.ts';
 
 /** Shown to users as PASS (`reproduced`), FAIL (`not-reproduced`, `regressed`), INCONCLUSIVE (`unknown`) and ERROR (`crashed`). */
@@ -223,6 +232,10 @@ export interface Finding {
   readonly flags?: readonly string[];
   /** The config file, which a replay needs because it may define the target. */
   readonly config?: string;
+  /** The working directory. The paths in replay commands are relative to it. */
+  readonly folder?: string;
+  /** The images and environment variables of the runs. Real systems only. */
+  readonly provenance?: Provenance;
 }
 
 /** One part of a suite that is spread over several machines. */

@@ -14,6 +14,9 @@ export interface ImageOptions {
 
 type PullOptions = Pick<SystemContainer, 'pull' | 'platform'>;
 
+/** `pull: 'always'` pulls once for each connection, so that all runs of a suite use the image whose ID was recorded. */
+const pulled = new WeakMap<Engine, Set<string>>();
+
 const isOffline = ({ offline }: ImageOptions): boolean =>
   offline ?? /^(1|true|yes|on)$/i.test(process.env.PITCHPOLE_OFFLINE ?? '');
 
@@ -48,7 +51,9 @@ export async function pull(
 ): Promise<string | undefined> {
   const { engine, progress } = options;
   const isPresent = await imageExists(engine, reference, platform);
-  if (isPresent && (policy !== 'always' || isOffline(options))) return undefined;
+  const fresh = pulled.get(engine) ?? new Set();
+  pulled.set(engine, fresh);
+  if (isPresent && (policy !== 'always' || fresh.has(reference) || isOffline(options))) return undefined;
   if (isOffline(options)) return 'pitchpole is offline';
   if (policy === 'never') return 'its pull policy forbids it';
   let credentialsError = '';
@@ -59,6 +64,7 @@ export async function pull(
   });
   try {
     await drain(await engine.pull(reference, defined({ authconfig, platform })), progress);
+    fresh.add(reference);
     return undefined;
   } catch (error) {
     if (!isPresent) return `${reasonOf(error)}${credentialsError}`;

@@ -1,0 +1,81 @@
+/** Shows the images and variables of a run in its report, and compares those of a replay with the recorded ones. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Provenance, UsedImage } from '../../harness/core/model/types.ts';
+import { recordVariables } from '../../harness/core/util/secrets.ts';
+import { assignments, shellWord } from '../../harness/core/util/shell.ts';
+import { latestRun, readSuite } from '../../harness/histories/store.ts';
+
+/** The variables that the config file reads by name. Those of the files that it imports are not found. */
+export function configVariables(configFile: string | undefined): Provenance {
+  const source = configFile === undefined ? '' : readFileSync(configFile, 'utf8');
+  const single = [...source.matchAll(/\bprocess\.env(?:\.|\[['"])(\w+)/g)].map(([, name = '']) => name);
+  const destructured = [...source.matchAll(/\{([^{}]*)\}\s*=\s*process\.env\b/g)].flatMap(([, names = '']) =>
+    names.split(',').map((part) => /\w*/.exec(part.trim())?.[0] ?? ''),
+  );
+  return recordVariables(
+    [...single, ...destructured].map((name) => ({ name })),
+    process.env,
+  );
+}
+
+/** Entries for the last section of the report. */
+export function describeProvenance(records: readonly (Provenance | undefined)[]): Readonly<Record<string, string>> {
+  const all = records.filter((record) => record !== undefined);
+  const images = all.flatMap((record) => record.images ?? []);
+  const users = (name: string): string =>
+    [...new Set(images.filter((image) => image.name === name).flatMap(({ containers }) => containers))].join(', ');
+  const variables = [...new Set(all.flatMap(({ variables = {} }) => assignments({ variables })))];
+  const secrets = [...new Set(all.flatMap((record) => record.secrets ?? []))];
+  return {
+    ...Object.fromEntries(images.map(({ name, id }) => [`image ${name}`, `${id} (${users(name) || 'upgrade'})`])),
+    ...(variables.length === 0 ? {} : { variables: variables.join(' ') }),
+    ...(secrets.length === 0 ? {} : { 'secrets (not recorded)': secrets.join(' ') }),
+  };
+}
+
+/** One sentence for each difference. Empty if nothing was recorded, as in the histories of older versions. */
+export function differences(recorded: Provenance, now: Provenance): string[] {
+  if (recorded.images === undefined) return [];
+  const imageOf = ({ images = [] }: Provenance, { name }: UsedImage, container?: string): UsedImage | undefined =>
+    images.find((image) => (container === undefined ? image.name === name : image.containers.includes(container)));
+  const label = ({ name, id }: UsedImage): string => `${name} (${id.replace(/^sha256:/, '').slice(0, 12)})`;
+  const images = recorded.images.flatMap((before) => {
+    const users = before.containers.length === 0 ? [undefined] : before.containers;
+    const changed = new Map<UsedImage, string[]>();
+    for (const user of users) {
+      const current = imageOf(now, before, user);
+      if (current === undefined || current.id === before.id) continue;
+      changed.set(current, [...(changed.get(current) ?? []), user ?? 'the upgrade']);
+    }
+    return [...changed].map(
+      ([current, ids]) => `the image of ${ids.join(', ')} is ${label(current)}, but was ${label(before)}`,
+    );
+  });
+  const shown = ({ variables = {}, secrets = [] }: Provenance, name: string): string =>
+    secrets.includes(name) ? 'set' : Object.hasOwn(variables, name) ? shellWord(variables[name] ?? '') : 'not set';
+  const names = [recorded, now].flatMap(({ variables = {}, secrets = [] }) => [...Object.keys(variables), ...secrets]);
+  const variables = [...new Set(names)]
+    .filter((name) => shown(now, name) !== shown(recorded, name))
+    .map((name) => `${name} is ${shown(now, name)}, but was ${shown(recorded, name)}`);
+  return [...images, ...variables];
+}
+
+const maxEarlierRuns = 20;
+
+/** What the stored suites that ran a pattern with this seed were started from, newest first. */
+export function recordedRuns(root: string, pattern: string, seed: number): Provenance[] {
+  const found: Provenance[] = [];
+  let id = latestRun(root);
+  for (let searched = 0; id !== undefined && searched < maxEarlierRuns; searched++, id = latestRun(root, id)) {
+    try {
+      const { findings, baseSeed, seeds, asked } = readSuite(join(root, id), 'findings');
+      const provenance = findings.find((finding) => finding.pattern.id === pattern)?.provenance;
+      // An earlier replay has no `asked`, and is not the original.
+      if (provenance !== undefined && asked !== undefined && (seed - baseSeed) >>> 0 < seeds) found.push(provenance);
+    } catch {
+      // A result of an incompatible version cannot be compared.
+    }
+  }
+  return found;
+}

@@ -1,0 +1,24 @@
+/** Replay commands that work in any checkout: their paths are relative, and they set the variables that the run used. */
+import type { Finding } from '../harness/core/model/finding.ts';
+import { defined } from '../harness/core/util/defined.ts';
+import { assignments, configFlags, relativePath, shellWord } from '../harness/core/util/shell.ts';
+import { replayCommand, type Selection } from './text.ts';
+
+export function seedReplay(finding: Finding, selection: Selection, seed: number): string {
+  const { world, flags, provenance = {}, folder } = finding;
+  const config = finding.config && relativePath(finding.config, folder);
+  const command = replayCommand({ ...selection, seed, world, ...defined({ flags, config }) });
+  return [...assignments(provenance, folder), command].join(' ');
+}
+
+/** A stored history records the load and the faults, so of the run's flags only `--image` is needed. */
+export function storedReplay(file: string, run: Pick<Finding, 'config' | 'folder' | 'flags' | 'provenance'>): string {
+  const { flags = [], provenance = {}, folder } = run;
+  return [
+    ...assignments(provenance, folder),
+    'npx pitchpole replay',
+    shellWord(relativePath(file, folder)),
+    ...configFlags(run.config, folder),
+    ...flags.filter((flag, index) => flag === '--image' || flags[index - 1] === '--image'),
+  ].join(' ');
+}
