@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { workloadsOfTemplates } from './commands/new.ts';
+import { workloadsOfTemplates } from './scaffold/templates.ts';
 import { runCli } from './testing/run-cli.ts';
 
 // The first test compiles the whole CLI.
@@ -26,7 +26,7 @@ test.each(workloadsOfTemplates)('with a client for the workload `%s`', async (wo
   const { code, out } = await runCli(folder, ['new', 'store', '--workload', workload, '--nodes', '3']);
   expect([code, out]).toEqual([0, expect.stringContaining('npx pitchpole run')]);
   expect(await patterns()).toEqual([
-    { name: 'store', nodes: 3, ids: ['store/kill', 'store/pause', 'store/partition'] },
+    { name: 'store', nodes: 3, ids: ['store/none', 'store/kill', 'store/pause', 'store/partition', 'store/links'] },
   ]);
 });
 
@@ -36,7 +36,9 @@ test('for services of a compose file', async () => {
     'service `b`',
   );
   await runCli(folder, ['new', 'shop', '--compose', 'compose.yaml', '--nodes', 'a']);
-  expect(await patterns()).toEqual([{ name: 'shop', nodes: 1, ids: ['shop/kill', 'shop/pause'] }]);
+  expect(await patterns()).toEqual([
+    { name: 'shop', nodes: 1, ids: ['shop/none', 'shop/kill', 'shop/pause', 'shop/partition', 'shop/links'] },
+  ]);
 });
 
 test('all long-running services become nodes, and clients use those that have a port', async () => {
@@ -51,7 +53,7 @@ test('all long-running services become nodes, and clients use those that have a 
   await runCli(folder, ['new', 'shop', '--compose', 'compose.yaml']);
   expect(await patterns()).toMatchObject([{ name: 'shop', nodes: 2 }]);
   const text = readFileSync(join(folder, 'pitchpole.config.ts'), 'utf8');
-  expect(text).toContain("nodes: ['api', 'db'],\n  clientNodes: ['api'],");
+  expect(text).toMatch(/ports: \{ api: \[80\] \}.*nodes: \['api', 'db'\],.*clientNodes: \['api'\],.*invariants:/s);
 });
 
 test.each([
@@ -64,6 +66,15 @@ test.each([
   await runCli(folder, ['new', 'shop', '--compose', 'compose.yaml', ...flags]);
   expect(readFileSync(join(folder, 'pitchpole.config.ts'), 'utf8')).toContain(expected);
   expect(await patterns()).toMatchObject([{ name: 'shop' }]);
+});
+
+test('--workload also applies to a Compose file, and one without a template points to the alternatives', async () => {
+  writeFileSync(join(folder, 'compose.yaml'), 'services: { a: { image: a, ports: [80] } }');
+  const create = (workload: string) =>
+    runCli(folder, ['new', 's', '--compose', 'compose.yaml', '--workload', workload]);
+  expect(await create('kafka')).toMatchObject({ code: 64, err: expect.stringContaining('reference/workloads.md') });
+  await create('register');
+  expect(readFileSync(join(folder, 'pitchpole.config.ts'), 'utf8')).toContain('register: httpClient(');
 });
 
 test('never overwrites a config file', async () => {

@@ -94,7 +94,7 @@ export const testCommands: Commands = {
   new: {
     summary: 'Create a config file for your own service',
     details:
-      'Writes pitchpole.config.ts for a service that runs in containers, with an HTTP client to adapt. It never overwrites a config file.',
+      'Writes pitchpole.config.ts for a service that runs in containers, with example requests to adapt. It never overwrites a config file.',
     argument: ['<name>', 'The name of the service, in lowercase letters, digits and hyphens'],
     options: [
       option('--image <image>', 'Run the nodes from this image (default: the name of the service)'),
@@ -104,9 +104,13 @@ export const testCommands: Commands = {
         '--nodes <nodes>',
         'Start this many nodes (default: 1). With --compose, name the services that receive faults, separated by commas (default: all long-running ones)',
       ),
-      option('--workload <name>', 'Write a client for this workload: register, append or set (default: register)'),
+      option(
+        '--workload <name>',
+        'Start from this workload: actions (your own requests and invariants), register, append, set, deliveries or bank (default: actions with --compose, otherwise register)',
+      ),
     ],
     examples: [
+      'pitchpole new shop --compose compose.yaml',
       'pitchpole new store --image registry.example/store:1.4 --nodes 3',
       'pitchpole new shop --compose compose.yaml --compose compose.test.yaml --nodes api,db',
     ],

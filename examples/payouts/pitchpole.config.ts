@@ -7,18 +7,11 @@ import {
   defineService,
   eventually,
   exactlyOnce,
-  type Requests,
+  type HttpRequests,
 } from 'pitchpole';
 
-/** The references of the transfers that the bank has made. */
-async function transfers({ address }: Requests): Promise<string[]> {
-  const response = await fetch(`http://${address('bank')}/transfers`, { signal: AbortSignal.timeout(2000) });
-  if (!response.ok) throw new Error(`the bank returned HTTP ${response.status}`);
-  return (await response.json()) as string[];
-}
-
 /** The sellers' balances plus their payouts. A single statement reads a consistent snapshot. */
-async function money({ address }: Requests): Promise<number> {
+async function money({ address }: HttpRequests): Promise<number> {
   const db = await createConnection(`mysql://root:example-password@${address('db')}/payouts?connectTimeout=2000`);
   try {
     const sql = 'SELECT (SELECT sum(balance) FROM sellers) + (SELECT coalesce(sum(amount), 0) FROM payouts) AS total';
@@ -47,7 +40,7 @@ const payouts = defineService({
   },
 
   invariants: [
-    exactlyOnce('paid', { action: 'payout', read: transfers }),
+    exactlyOnce('paid', { action: 'payout', read: ({ at }) => at('bank').get('/transfers') }),
     conserved('money', { read: money }),
     eventually('queue drains', { read: ({ get }) => get<number>('/backlog'), check: (backlog) => backlog === 0 }),
   ],

@@ -33,7 +33,7 @@ const shop = defineService({
   // A second workload: a read must never return a price that has been replaced.
   clients: {
     register: httpClient({
-      read: async ({ key, get }) => (await get<{ price: number } | null>(`/prices/${key}`))?.price ?? null,
+      read: async ({ key, get }) => (await get<{ price: number | null }>(`/prices/${key}`)).price,
       write: ({ key, input, put }) => put(`/prices/${key}`, { price: input }),
     }),
   },

@@ -1,0 +1,51 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import type { Context } from '../context.ts';
+import { fromCompose } from './containers.ts';
+
+function sectionOf(services: string, port?: number) {
+  const folder = mkdtempSync(join(tmpdir(), 'pitchpole-new-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, 'compose.yaml'), `services: { ${services} }`);
+  let remarks = '';
+  const stderr = { write: (text: string) => (remarks += text) };
+  const { lines, path } = fromCompose({ folder, stderr } as unknown as Context, ['compose.yaml'], undefined, port);
+  return { ports: /ports: \{ (.*?) \}/.exec(lines.join('\n'))?.[1], path, remarks };
+}
+
+test.each([
+  ['a database', 'db: { image: db, ports: ["5432:5432"] }, shop: { image: s, ports: [80] }', 'shop: [80]'],
+  ['a debugger', 'api: { image: api, ports: [9229, 3000] }', 'api: [3000]'],
+  ['an internal service', 'api: { image: a, expose: [80] }, edge: { image: e, ports: [81] }', 'edge: [81]'],
+])('requests are not sent to the port of %s', (_, services, ports) => {
+  expect(sectionOf(services)).toMatchObject({ ports, remarks: '' });
+});
+
+test.each([
+  ['a numbered name', 'node1: { build: ., ports: [80] }, node2: { build: ., ports: [80] }', 'node1: [80], node2: [80]'],
+  ['an image', 'leader: { image: s, ports: [80] }, replica: { image: s, ports: [80] }', 'leader: [80], replica: [80]'],
+])('services that share a port and %s all get requests', (_, services, ports) => {
+  expect(sectionOf(services)).toMatchObject({ ports, remarks: '' });
+});
+
+test('among different services with a port, the API is chosen and the choice is reported', () => {
+  expect(sectionOf('adminer: { image: a, ports: [8080] }, orders-api: { image: o, ports: [8080] }')).toMatchObject({
+    ports: "'orders-api': [8080]",
+    remarks: expect.stringContaining('adminer, orders-api all have a port. Sending requests to orders-api.'),
+  });
+});
+
+test('without any HTTP port, neither the worker nor the database gets requests', () => {
+  const services = 'api: { image: app }, db: { image: db, ports: [5432] }, worker: { image: app }';
+  expect(sectionOf(services)).toMatchObject({ ports: 'api: [8080]', remarks: expect.stringContaining('Assuming') });
+  expect(sectionOf(services, 3000).ports).toBe('api: [3000]');
+});
+
+test.each([
+  ['curl -f http://localhost:3000/health/ready || exit 1', '/health/ready'],
+  ['curl -f http://localhost:9000/metrics', '/'],
+])('with the health check `%s`, the example requests %s', (command, path) => {
+  expect(sectionOf(`api: { image: api, ports: [3000], healthcheck: { test: "${command}" } }`).path).toBe(path);
+});

@@ -1,0 +1,36 @@
+/** The parts of docs/guides/test-an-application.md that its tests use. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { stepsOf } from '../testing/page.ts';
+import { root } from '../testing/program.ts';
+
+const page = 'test-an-application.md';
+export const guide = readFileSync(join(root, 'docs/guides', page), 'utf8');
+export const steps = stepsOf(page);
+export const config = steps.find(({ kind }) => kind === 'create')?.text ?? '';
+
+/** The examples after the tutorial. Each one is a few fields of `defineService`. */
+const examples = [...guide.matchAll(/^```ts\n(.*?)^```$/gms)]
+  .map(([, code = '']) => code)
+  .filter((code) => code !== config);
+const importLine = /^import .*\n/gm;
+
+/** The name of the service that an example gets: its first field, such as `faults`, and its number. */
+const nameOf = (code: string, index: number): string => `${/^\w+(?=:)/m.exec(code)?.[0]}-${index + 1}`;
+export const exampleNames = examples.map(nameOf);
+
+/** A config file with one service per example: the shop's actions and invariants, overridden by the example's fields. */
+export const configWithExamples = [
+  "import { always, eventually, sometimes } from 'pitchpole';",
+  ...examples.flatMap((code) => code.match(importLine) ?? []),
+  config
+    .replace('const shop = defineService(', 'const shop: Parameters<typeof defineService>[0] = (')
+    .replace(/^export default .*/m, ''),
+  'const { clients: _, ...base } = shop;',
+  'const targets = [',
+  ...examples.map(
+    (code, index) => `defineService({ ...base, name: '${exampleNames[index]}',\n${code.replace(importLine, '')}}),`,
+  ),
+  '];',
+  "export default defineConfig({ targets, builtIn: false, world: 'docker' });",
+].join('\n');

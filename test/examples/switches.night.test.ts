@@ -1,0 +1,44 @@
+/** The examples pass the default tests, and fail with each of their deliberate bugs. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { run } from '../testing/program.ts';
+import { buildExample, type Example, examples, folderOf } from './images.ts';
+
+const out = mkdtempSync(join(tmpdir(), 'pitchpole-examples-'));
+afterAll(() => rmSync(out, { recursive: true, force: true }));
+
+beforeAll(async () => {
+  for (const example of examples) await buildExample(example);
+}, 900_000);
+
+const runWith = (example: Example, bug: string, ...words: readonly string[]) =>
+  run(['run', ...words, '--out', out, '--fail-on', 'unknown'], folderOf(example), { BUG: bug });
+
+it.each([
+  ['shop', 'none'],
+  ['shop', 'crash-only'],
+  ['payouts', 'none'],
+] as const)('%s with BUG=%s passes every default test', { timeout: 1_200_000 }, async (example, bug) => {
+  const { code, out, err } = await runWith(example, bug);
+  expect(code, out + err).toBe(0);
+});
+
+it.each([
+  ['shop', 'idempotency', 'actions-none', /Duplicate effect: order-\d+/],
+  ['shop', 'local-lock', 'actions-none', /Duplicate effect: order-\d+/],
+  ['shop', 'oversell', 'actions-none', /Out of bounds: `stock`/],
+  ['shop', 'cache', 'register-none', /Stale read/],
+  ['shop', 'outbox', 'actions-kill', /Lost effect: order-\d+/],
+  ['payouts', 'early-ack', 'kill', /Lost effect: payout-\d+/],
+  ['payouts', 'retry-key', 'pause', /Duplicate effect: payout-\d+/],
+] as const)('%s with BUG=%s fails %s', async (example, bug, test, anomaly) => {
+  const { code, out, err } = await runWith(example, bug, `${example}/${test}`);
+  expect([code, out], err).toEqual([1, expect.stringMatching(anomaly)]);
+});
+
+it.each(['early-ack', 'retry-key', 'split-commit'])('payouts with BUG=%s passes without faults', async (bug) => {
+  const { code, out, err } = await runWith('payouts', bug, 'payouts/none');
+  expect(code, out + err).toBe(0);
+});
