@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { linearizable } from '../checkers/consistency/linearizable.ts';
 import { type Draft, fault, historyOf, info, ok } from '../checkers/lib/history.fixture.ts';
-import type { Finding, FlawFinding } from '../harness/core/model/finding.ts';
+import type { Finding, FlawFinding, SuiteResult } from '../harness/core/model/finding.ts';
 import type { Fault, History } from '../harness/core/model/types.ts';
 import { type Anomaly, invalid, type Verdict } from '../harness/core/model/verdict.ts';
 import { fixtureFinding, fixtureSuite } from './fixtures.ts';
@@ -9,6 +9,8 @@ import { annotations, markdownSummary } from './github.ts';
 import { renderFinding, renderIndex } from './html/render.ts';
 import { junitText } from './junit.ts';
 import { findingBlame, findingPage, findingSentence } from './model.ts';
+import type { Screen } from './reporter.ts';
+import { createTerminalReporter } from './terminal.ts';
 
 /** A failed test of a user's service. */
 function failure(id: string, history: History, verdicts: readonly Verdict[]): Finding {
@@ -31,16 +33,29 @@ function register(id: string, operations: readonly Draft[], faults: readonly Fau
   return failure(id, history, [linearizable().check(history)]);
 }
 
+function terminalText(suite: SuiteResult): string {
+  const written: string[] = [];
+  const screen: Screen = {
+    write: (text) => void written.push(text),
+    live: false,
+    columns: 80,
+    colors: 0,
+    now: () => 0,
+  };
+  createTerminalReporter({ screen, progressScreen: screen }).end(suite, []);
+  return written.join('');
+}
+
 const partition = fault('partition', ['n3'], 1980, 4000, { what: '{n1 n2} | {n3}' });
 const blame = (finding: Finding, ...others: Finding[]) => findingBlame(finding, { findings: [finding, ...others] });
 
 describe('stale reads before and during a partition', () => {
-  // The late key has fewer operations, so the checker searches it first.
   const operations = [...staleRead('k1', 300), ...staleRead('k1', 2500, 3), ...staleRead('k8', 3000)];
   const finding = register('store/partition', operations, [partition]);
   const suite = fixtureSuite([finding]);
 
   it.each([
+    ['the terminal', terminalText(suite)],
     ['JUnit', junitText(suite)],
     ['annotations', annotations(suite)],
     ['the job summary', markdownSummary(suite)],
@@ -112,6 +127,11 @@ describe('an order that the final read does not find', () => {
   ])('uses the time of the order, whether or not the proof lists the read: %#', (draft, expected) => {
     expect(blame(shop([draft], invalid('shipped', [lost([0, 1])], '')))).toContain(expected);
     expect(blame(shop([draft], invalid('shipped', [lost([0])], '')))).toContain(expected);
+  });
+
+  it('ignores a repeat of the order during a later fault', () => {
+    const verdict = invalid('shipped', [{ ...lost([0, 1, 2]), name: 'lost-effect' }], '');
+    expect(blame(shop([order(100), order(3500)], verdict))).toContain('No fault was active within 1 s of operation #0');
   });
 
   it('links no fault to a proof that has only the final read', () => {

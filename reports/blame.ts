@@ -32,6 +32,9 @@ function timingOf(anomaly: Anomaly, checker: string | undefined, { operations, e
   if (last === undefined)
     return at === undefined ? { subjects: [] } : { subjects: [{ name: 'the anomaly', from: at, to: at }], seenAt: at };
   const requests = proof.filter((operation) => !isAudit(operation, checker));
+  const accepted = requests.findIndex(({ completion }) => completion.type === 'ok');
+  // Repeats of a request that was already accepted have no part in its loss.
+  if (anomaly.name === 'lost-effect' && accepted >= 0) requests.length = accepted + 1;
   const subjects = (requests.length > 0 ? requests : proof.filter(({ phase }) => phase !== 'final')).map(
     (operation) => ({ name: `operation #${operation.index}`, from: operation.calledAt, to: endOf(operation) }),
   );
@@ -47,9 +50,7 @@ function timingOf(anomaly: Anomaly, checker: string | undefined, { operations, e
 function timeOf(anomaly: Anomaly, checker: string, history: History | undefined): Nanos {
   if (history === undefined) return anomaly.at ?? Number.MAX_SAFE_INTEGER;
   const { subjects, seenAt = Number.MAX_SAFE_INTEGER } = timingOf(anomaly, checker, history);
-  // Repeats of a lost request do not make the loss any later.
-  const isFoundAtEnd = anomaly.operations.some((index) => history.operations[index]?.phase === 'final');
-  return subjects.at(isFoundAtEnd ? 0 : -1)?.to ?? seenAt;
+  return subjects.at(-1)?.to ?? seenAt;
 }
 
 /** The run with the earliest anomaly first, within each verdict and among the verdicts. */

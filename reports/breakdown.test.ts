@@ -44,6 +44,15 @@ it('counts outcomes, latencies and errors by node and by action', () => {
   expect(idle).toEqual(['db']);
 });
 
+it("lists an invariant's reads after the actions, and shows the response to a refusal", () => {
+  const refusal = { type: 'fail', error: 'precondition', output: { error: 'sold-out' } } as const;
+  const operations = [ok('books', null, 1, 0, 1), { ...fail('order', 1, 2, 3), completion: refusal }];
+  expect(breakdownOf(historyOf({ operations }), ['books']).actions).toMatchObject([
+    { name: 'order', errors: [{ text: 'precondition: error=sold-out', count: 1 }] },
+    { name: 'books (invariant)' },
+  ]);
+});
+
 it('points out a node that never served on the page of a passing test', () => {
   const page = pageOf(history);
   expect(page).toContain('<strong>n2 never served a request during the load.</strong>');

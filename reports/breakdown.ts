@@ -3,7 +3,7 @@ import { latencyOf, percentileOfSorted } from '../harness/core/measure/latency.t
 import { succeeded } from '../harness/core/measure/outcomes.ts';
 import { type Recovery, recoveriesOf } from '../harness/core/measure/series.ts';
 import { type History, type Nanos, type NodeId, type Operation, unknownNode } from '../harness/core/model/types.ts';
-import { visible } from './text.ts';
+import { jsonText, visible } from './text.ts';
 
 export interface Tally {
   readonly name: string;
@@ -21,7 +21,7 @@ export interface Tally {
 export interface Breakdown {
   /** Counts only the load, so that a node that came up in time for the final reads does not look healthy. */
   readonly nodes: readonly Tally[];
-  /** Final reads have their own rows. */
+  /** The reads of invariants and the final reads have their own rows. */
   readonly actions: readonly Tally[];
   /** The nodes that received none of the load, such as a database behind an API. */
   readonly idle: readonly NodeId[];
@@ -34,9 +34,14 @@ export interface Breakdown {
 const maxErrors = 3;
 const maxErrorLength = 100;
 
-export function breakdownOf({ operations, header, faults, endedAt }: History): Breakdown {
+/** @param checkers the names of the run's checkers. An invariant's reads have the name of its checker as their action. */
+export function breakdownOf(
+  { operations, header, faults, endedAt }: History,
+  checkers: readonly string[] = [],
+): Breakdown {
   const load = operations.filter(({ phase }) => phase !== 'final');
   const final = operations.filter(({ phase }) => phase === 'final');
+  const isInvariant = ({ action, input }: Operation): boolean => input === null && checkers.includes(action);
   const nodes = talliesOf(load, ({ node }) => node).filter(({ name }) => name !== unknownNode);
   // The load runs longer than planned if faults wait for recovery, and shorter if a violation stops it.
   const planned = Math.max(header.load?.duration ?? endedAt, load.at(-1)?.calledAt ?? 0);
@@ -45,7 +50,14 @@ export function breakdownOf({ operations, header, faults, endedAt }: History): B
     loadEnd,
     recoveries: recoveriesOf(load, { faults, endedAt: loadEnd }),
     nodes,
-    actions: [...talliesOf(load, ({ action }) => action), ...talliesOf(final, ({ action }) => `${action} (final)`)],
+    actions: [
+      ...talliesOf(
+        load.filter((operation) => !isInvariant(operation)),
+        ({ action }) => action,
+      ),
+      ...talliesOf(load.filter(isInvariant), ({ action }) => `${action} (invariant)`),
+      ...talliesOf(final, ({ action }) => `${action} (final)`),
+    ],
     idle: nodes.length === 0 ? [] : header.nodes.filter((node) => !nodes.some(({ name }) => name === node)),
   };
 }
@@ -80,7 +92,12 @@ function talliesOf(operations: readonly Operation[], nameOf: (operation: Operati
 
 /** Errors that differ only in numbers, such as IDs and ports, count as one. HTTP status codes stay apart. */
 function commonErrors(operations: readonly Operation[]): Tally['errors'] {
-  const errors = operations.flatMap(({ completion }) => (completion.type === 'ok' ? [] : completion.error));
+  const errors = operations.flatMap(({ completion }) => {
+    if (completion.type === 'ok') return [];
+    // The response to a refusal says why, such as "out of stock".
+    const { error, output = null } = completion;
+    return output === null ? error : `${error}: ${jsonText(output, maxErrorLength)}`;
+  });
   const kindOf = (error: string): string =>
     error.slice(0, 2 * maxErrorLength).replace(/(HTTP \d{3})|[\da-f-]{16,}|\d+/g, (_, status = '#') => status);
   return [...groupBy(errors, kindOf).values()]

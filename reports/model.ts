@@ -302,15 +302,19 @@ function flawPage(flaw: FlawFinding, finding: Finding, suite: SuiteResult): Flaw
     ...defined({ resolution: resolutionOf(flaw, finding) }),
     claims: flaw.claims ?? [],
     ...defined({ flawed, fixed }),
-    breakdowns: defined({
-      flawed: flaw.flawed?.history && breakdownOf(flaw.flawed.history),
-      fixed: flaw.fixed?.history && breakdownOf(flaw.fixed.history),
-    }),
+    breakdowns: defined({ flawed: breakdown(flaw.flawed), fixed: breakdown(flaw.fixed) }),
     ...shrunkOf(flaw, finding, suite.id),
     primary,
     ...defined({ divergence, stability: flaw.stability }),
   };
 }
+
+const breakdown = (run: RunResult | undefined): Breakdown | undefined =>
+  run?.history &&
+  breakdownOf(
+    run.history,
+    run.verdicts.map(({ checker }) => checker),
+  );
 
 function resolutionOf({ resolved }: FlawFinding, { pattern }: Finding): FlawPage['resolution'] {
   const { resolution } = pattern;

@@ -12,6 +12,17 @@ describe('a register', () => {
     expect(check([]).valid).toBe('valid');
   });
 
+  test('the earliest anomaly comes first, although its key has more operations and fails again later', () => {
+    const staleRead = (key: string, at: number, value: number) => [
+      ok('write', value, null, at, at + 1, { key }),
+      ok('write', value + 1, null, at + 2, at + 3, { key }),
+      ok('read', null, value, at + 4, at + 5, { key }),
+    ];
+    const verdict = check([...staleRead('k1', 0, 1), ...staleRead('k2', 10, 1), ...staleRead('k1', 20, 3)]);
+    expect(verdict.anomalies.map(({ operations }) => operations[0])).toEqual([2, 5]);
+    expect(verdict.summary).toContain('returned k1 = 1');
+  });
+
   test('a read of the value before the last acknowledged write is a stale read, with its counterexample', () => {
     const stale = [
       ok('write', 1, null, 0, 10, { key: 'k0' }),
@@ -24,14 +35,9 @@ describe('a register', () => {
     const [anomaly] = verdict.anomalies;
     expect(anomaly?.operations).toEqual([2, 1]);
     expect(anomaly?.because).toBe('Stale read: n3 returned k0 = 1 after 2 had replaced it.');
-    const faults = [fault('pause', ['n3'], 5, 8), fault('partition', ['n3'], 30, 60), fault('kill', ['n1'], 45, 60)];
-    const under = (all: typeof faults) =>
-      linearizable({ model: 'cas-register' }).check(historyOf({ operations: stale, faults: all })).anomalies[0]
-        ?.because;
-    expect(under(faults)).toBe('Stale read: n3 returned k0 = 1 after 2 had replaced it, during the fault `partition`.');
-    const cut = { ...fault('partition', ['n3'], 30, 60), what: '{n1 n2} | {n3}' };
-    expect(under([cut])).toContain('after 2 had replaced it, while cut off from n1 and n2.');
-    expect(under(faults.slice(0, 1))).toContain('replaced it, after the fault `pause`.');
+    const faults = [fault('partition', ['n3'], 30, 60, { what: '{n1 n2} | {n3}' })];
+    const partitioned = linearizable({ model: 'cas-register' }).check(historyOf({ operations: stale, faults }));
+    expect(partitioned.anomalies[0]?.because).toBe(anomaly?.because);
     expect(anomaly?.counterexample?.stations.map(({ operation, state }) => [operation, state])).toEqual([
       [0, '1'],
       [1, '2'],

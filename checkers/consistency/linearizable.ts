@@ -5,7 +5,7 @@
  * otherwise. A pattern should expect both names, because a lost write can look like a stale read.
  */
 
-import { type Fault, type History, type Json, type Operation, unknownNode } from '../../harness/core/model/types.ts';
+import { type History, type Json, type Operation, unknownNode } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Watch } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
@@ -79,10 +79,9 @@ function checkKeys(history: History, modelName: string, model: ModelAdapter, opt
   const { except = [] } = options;
   const included = history.operations.filter(({ action }) => !except.includes(action));
   const groups = byKey(included);
-  const anomalies: Anomaly[] = [];
+  const failures: { anomaly: Anomaly; core: Json }[] = [];
   const undecided: string[] = [];
   const orders: Json[] = [];
-  const cores: Json[] = [];
   let remaining = options.configurations ?? defaultConfigurations;
   const budgetOf = (configurations: number) => ({
     configurations,
@@ -94,8 +93,8 @@ function checkKeys(history: History, modelName: string, model: ModelAdapter, opt
     if (result === undefined || result.verdict === 'unknown') {
       undecided.push(`${keyPrefix(key)}${result?.reason ?? 'the budget was spent on other keys'}`);
     } else if (result.verdict === 'invalid') {
-      anomalies.push(anomalyOf(history, modelName, key, result.refutation));
-      cores.push({ ...defined({ key }), operations: result.refutation.core });
+      const core = { ...defined({ key }), operations: result.refutation.core };
+      failures.push({ anomaly: anomalyOf(history, modelName, key, result.refutation), core });
     } else {
       for (const { partition, order } of result.orders) {
         const within = partition ?? key;
@@ -103,6 +102,10 @@ function checkKeys(history: History, modelName: string, model: ModelAdapter, opt
       }
     }
   }
+  // Earliest first, because later anomalies may only be its consequences.
+  failures.sort((a, b) => (a.anomaly.at ?? history.endedAt) - (b.anomaly.at ?? history.endedAt));
+  const anomalies = failures.map(({ anomaly }) => anomaly);
+  const cores = failures.map(({ core }) => core);
   const counted = `${included.length} operations on ${groups.size} ${groups.size === 1 ? 'key' : 'keys'}`;
   const certificate = anomalies.length > 0 ? { cores } : { orders };
   const details = {
@@ -123,7 +126,7 @@ function checkKeys(history: History, modelName: string, model: ModelAdapter, opt
   return valid(name, `${counted}: linearizable as ${modelName}`, details);
 }
 
-/** Smallest group first, because a short counterexample is the easiest to read. Operations without a key form one group. */
+/** Smallest group first, so that one hard key cannot use up the budget of all others. Operations without a key form one group. */
 function byKey(operations: readonly Operation[]): ReadonlyMap<string | undefined, readonly Operation[]> {
   const groups = new Map<string | undefined, Operation[]>();
   for (const operation of operations) append(groups, operation.key, operation);
@@ -138,7 +141,6 @@ const withNode = (message: string, operation: Operation | undefined): string =>
 
 /** Describes a wrong read in plain terms. Returns undefined for other operations. */
 function wrongRead(
-  history: History,
   { possibleStates: states, stale }: Refutation,
   operation: Operation | undefined,
 ): string | undefined {
@@ -150,35 +152,10 @@ function wrongRead(
   const read = `${reader} ${key === undefined ? '' : `${key} = `}${JSON.stringify(completion.output)}`;
   // With many concurrent writes, the list of possible values is too long to print.
   const current = states.length > 6 ? `${states.slice(0, 4).join(' or ')}, among others` : states.join(' or ');
-  const context = faultAt(history, operation);
   if (!stale) {
-    return `Not linearizable: ${read}${context}, though it ${states.length > 1 ? 'could only be' : 'was'} ${current}.`;
+    return `Not linearizable: ${read}, though it ${states.length > 1 ? 'could only be' : 'was'} ${current}.`;
   }
-  return `Stale read: ${read} after ${states.length > 2 ? 'later values' : current} had replaced it${context}.`;
-}
-
-/** Mentions the latest fault on the operation's node. It is usually the cause, but that is not proven. */
-function faultAt({ faults }: History, { node, calledAt, returnedAt = calledAt }: Operation): string {
-  const begun = faults.filter(({ from, skipped }) => skipped === undefined && from <= returnedAt);
-  const isActive = ({ until }: Fault): boolean => until === undefined || until >= calledAt;
-  const missed = begun.filter(isActive).map((fault) => cutOffFrom(fault, node));
-  const others = missed.findLast((nodes) => nodes !== undefined);
-  if (others !== undefined) return `, while cut off from ${others}`;
-  const last = begun
-    .filter(({ nodes }) => nodes.includes(node))
-    .reduce<Fault | undefined>(
-      (latest, fault) => (latest === undefined || fault.from > latest.from ? fault : latest),
-      undefined,
-    );
-  if (last === undefined) return '';
-  return `, ${isActive(last) ? 'during' : 'after'} the fault \`${last.nemesis}\``;
-}
-
-/** The nodes that `node` could not reach during a partition such as `{n1} | {n2 n3}`. */
-function cutOffFrom({ what }: Fault, node: string): string | undefined {
-  const sides = /^\{([^{}]*)\} \| \{([^{}]*)\}/.exec(what)?.slice(1) ?? [];
-  const own = sides.findIndex((side) => side.split(' ').includes(node));
-  return own < 0 ? undefined : sides[1 - own]?.replaceAll(' ', ', ').replace(/, (?=[^,]*$)/, ' and ');
+  return `Stale read: ${read} after ${states.length > 2 ? 'later values' : current} had replaced it.`;
 }
 
 /** For a read of a collection, the acknowledged elements that it lacks. Otherwise the default, the inputs, is right. */
@@ -205,7 +182,7 @@ function anomalyOf(history: History, model: string, key: string | undefined, ref
   const at = operation?.returnedAt;
   return {
     name: stale ? 'stale-read' : 'nonlinearizable',
-    because: wrongRead(history, refutation, operation) ?? `${keyPrefix(key)}${withNode(message, operation)}.`,
+    because: wrongRead(refutation, operation) ?? `${keyPrefix(key)}${withNode(message, operation)}.`,
     operations: [stuck, ...(lastChange && lastChange.operation !== stuck ? [lastChange.operation] : [])],
     ...defined({ at, values: staleValues(history, refutation) }),
     counterexample: {

@@ -13,8 +13,8 @@ export function Head({ page }: { page: FindingPage }): VNode {
     <p class="crumb"><a href=${`./${page.index}`}>All patterns of this run</a></p>
     <h1><span class="word"><span aria-hidden="true">${statusGlyph(page.status)}</span> ${statusLabel(page.status)}</span>
       <span class="name">${page.title}</span> <span class="id">${page.id}</span></h1>
-    <p class="sentence">${page.status === 'reproduced' ? html`<span class="quiet">Expected failure · </span>` : null}${page.sentence}</p>
-    ${page.blame === undefined ? null : html`<p class="meaning">${page.blame.split('`').map((part, position) => (position % 2 === 0 ? part : html`<code>${part}</code>`))}</p>`}
+    <p class="sentence">${page.status === 'reproduced' ? html`<span class="quiet">Expected failure · </span>` : null}${withCode(page.sentence)}</p>
+    ${page.blame === undefined ? null : html`<p class="meaning">${withCode(page.blame)}</p>`}
     ${page.flaws.map((flaw) => html`<${NeverServed} flaw=${flaw} />`)}
     ${page.status === 'held' ? null : html`<p class="meaning">${meaningOf(page)}</p>`}
     ${
@@ -30,6 +30,10 @@ export function Head({ page }: { page: FindingPage }): VNode {
     </div>
   </header>` as VNode;
 }
+
+/** Sets the names in backticks as code. */
+const withCode = (text: string): unknown[] =>
+  text.split(/`([^`]+)`/).map((part, position) => (position % 2 === 0 ? part : html`<code>${part}</code>`));
 
 /** For a violation, how often it happened says more than what a violation is. */
 const meaningOf = ({ status, flaws }: FindingPage): string =>

@@ -122,7 +122,8 @@ export function Lanes(props: LanesProps): VNode {
       picture - 12,
     );
   const tried = levels.map((level) => ({ level, axis: ordered(level) }));
-  const fitting = tried.find(({ axis }) => axis.width <= picture) ?? (tried.at(-1) as (typeof tried)[number]);
+  const fitting =
+    tried.find(({ axis }) => Math.round(axis.width) + 12 <= picture) ?? (tried.at(-1) as (typeof tried)[number]);
   const level = fitting.level;
   const axis = kind === 'time' ? timeAxis(props.from, props.to, picture - 12) : fitting.axis;
   const labels = placeLabels(faults, moments, axis);
