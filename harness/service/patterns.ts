@@ -22,6 +22,7 @@ interface Suite extends Pick<System, 'helpers'> {
   readonly checkers?: readonly Checker[];
   readonly scenario?: Partial<Scenario>;
   readonly reference?: VariantSettings;
+  readonly inspect?: unknown;
   readonly leads?: unknown;
 }
 
@@ -32,9 +33,7 @@ interface Test {
 }
 
 const load = {
-  rate: 100,
   settle: seconds(1),
-  observeEvery: milliseconds(250),
   recoverWithin: seconds(60),
   failover: true,
   checkCoverage: true,
@@ -148,7 +147,7 @@ function inRounds(steps: readonly Step[]): Test {
 }
 
 function patternOf(
-  { name, clients, checkers = [], scenario }: Suite,
+  { name, clients, checkers = [], inspect, scenario }: Suite,
   workload: string,
   test: string,
   plan: Test & Pick<Scenario, 'concurrency'>,
@@ -158,6 +157,10 @@ function patternOf(
     ...(client.actions?.includes('cas') === false ? { casShare: 0 } : {}),
     ...scenario?.workloadOptions,
   };
+  // An action costs more than a read or a write, may be sent twice, and often leaves work for a queue.
+  const rate = workload === `${name}/actions` ? 50 : 100;
+  // Without `inspect`, a sample only shows that the node is up.
+  const observeEvery = inspect === undefined ? seconds(1) : milliseconds(250);
   const isBaseline = plan.faults.length === 0;
   return {
     id: `${name}/${test}`,
@@ -172,7 +175,7 @@ function patternOf(
       {
         name: test,
         about: isBaseline ? 'The workload without faults' : `The workload under ${test}`,
-        scenario: { ...load, ...plan, workload, checkers, ...scenario, workloadOptions },
+        scenario: { ...load, ...plan, rate, observeEvery, workload, checkers, ...scenario, workloadOptions },
       },
     ],
   };

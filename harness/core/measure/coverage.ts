@@ -1,5 +1,6 @@
 /** Finds what a run failed to test although it looks as if it had, and says what its faults did cover (`Scenario.checkCoverage`). */
 import type { Fault, History, NodeId } from '../model/types.ts';
+import { lastChangeOf } from './deaths.ts';
 import { formatCount, formatDuration } from './format.ts';
 import { succeeded } from './outcomes.ts';
 import { injectedFaults } from './phases.ts';
@@ -37,8 +38,8 @@ const holderOf = (history: History, fault: Fault, node: NodeId): Fault | undefin
       fault.from < until,
   );
 
-const hasExited = ({ events }: History, { from }: Fault, node: NodeId): boolean =>
-  events.findLast((event) => event.node === node && event.kind !== 'note' && event.at < from)?.kind === 'crashed';
+const hasExited = (history: History, { from }: Fault, node: NodeId): boolean =>
+  lastChangeOf(history, node, from)?.kind === 'crashed';
 
 const isMiss = (history: History, fault: Fault): boolean =>
   needsProcess.includes(fault.nemesis) &&

@@ -10,7 +10,7 @@
  */
 
 import type { Capability } from '../faults/cluster.ts';
-import type { Fault, History, JsonObject, Nanos, NodeEvent } from '../model/types.ts';
+import type { Fault, History, JsonObject, Nanos, NodeEvent, NodeId } from '../model/types.ts';
 
 export interface Death {
   /** The `crashed` event. */
@@ -67,6 +67,10 @@ const restartCodeOf = ({ data }: NodeEvent) => (data as JsonObject | undefined)?
 
 /** Whether the container's restart policy starts it again after this exit. */
 export const isRestarted = (exit: NodeEvent): boolean => restartCodeOf(exit) !== undefined;
+
+/** The node's last start, exit, pause or resumption before `time`. */
+export const lastChangeOf = ({ events }: Pick<History, 'events'>, id: NodeId, time = Number.POSITIVE_INFINITY) =>
+  events.findLast(({ node, kind, at }) => node === id && kind !== 'note' && at < time);
 
 /** All crashes of the history, in order. A clean exit that is followed by a restart is not a crash. */
 export function deathsOf({ events, faults }: Pick<History, 'events' | 'faults'>): readonly Death[] {

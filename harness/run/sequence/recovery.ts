@@ -1,9 +1,10 @@
 /** Waits until a system has recovered from a fault: its nodes are ready, and clients succeed as they did before. */
 import type { Cluster } from '../../core/faults/cluster.ts';
-import { deathsOf, isRestarted } from '../../core/measure/deaths.ts';
+import { deathsOf, isRestarted, lastChangeOf } from '../../core/measure/deaths.ts';
 import { hasErrorKind, succeeded } from '../../core/measure/outcomes.ts';
 import { commonestError } from '../../core/measure/serving.ts';
 import type { History, Nanos, NodeEvent, NodeId, Operation } from '../../core/model/types.ts';
+import { watchWorkers } from './workers.ts';
 
 export interface RecoveryOptions {
   readonly cluster: Cluster;
@@ -49,6 +50,8 @@ export async function watchRecovery(options: RecoveryOptions): Promise<Recovery>
     return neverReady.length > 0 || serving.length < clientNodes.length ? 'starting' : undefined;
   });
 
+  const untilWorking = await watchWorkers(options);
+
   const untilReady = async (): Promise<string | undefined> => {
     let waiting: readonly NodeId[] = cluster.nodes.filter((node) => !neverReady.includes(node));
     let exit: NodeEvent | undefined;
@@ -58,7 +61,9 @@ export async function watchRecovery(options: RecoveryOptions): Promise<Recovery>
       waiting = await silentAmong(waiting.filter((node) => !expected.includes(node)));
       return waiting.length === 0 || exit !== undefined ? undefined : `${waiting.join(', ')} did not become ready`;
     });
-    return exit === undefined ? problem : `${exit.node} exited and was not restarted (${exit.name ?? 'no output'})`;
+    if (exit !== undefined) return `${exit.node} exited and was not restarted (${exit.name ?? 'no output'})`;
+    if (problem === undefined) await untilWorking();
+    return problem;
   };
 
   const untilServing = async (): Promise<string | undefined> => {
@@ -98,8 +103,7 @@ function isFailing(operations: readonly Operation[], action: string): boolean {
 
 /** The nodes that have exited for good: as expected of a fault that damaged their data, or for no good reason. */
 function finalExitsOf(history: History, now: Nanos) {
-  const isLast = (exit: NodeEvent): boolean =>
-    history.events.findLast(({ node, kind }) => node === exit.node && kind !== 'note') === exit;
+  const isLast = (exit: NodeEvent): boolean => lastChangeOf(history, exit.node) === exit;
   // The fault injector restarts some nodes shortly after their exit.
   const final = deathsOf(history).filter(
     ({ event }) => !isRestarted(event) && now - event.at > patience && isLast(event),
