@@ -16,13 +16,73 @@ import {
   type Target,
   type Varied,
 } from '../core/model/target.ts';
-import type { Changes, Nanos, VariantSettings, WorldKind } from '../core/model/types.ts';
+import type {
+  Changes,
+  HistoryHeader,
+  Nanos,
+  Provenance,
+  ScheduledFault,
+  Script,
+  VariantSettings,
+  WorldKind,
+} from '../core/model/types.ts';
+import type { Fork, World, WorldOptions } from '../core/model/world.ts';
 import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
-import type { NamedFlaw } from './registry.ts';
+import type { NamedFlaw, Registries } from './registry.ts';
 
 /** `flawed` is the buggy variant. */
 export type VariantName = 'flawed' | 'fixed';
+
+/** Creates the world of a run. */
+export interface WorldFactory {
+  (options: WorldOptions): World | Promise<World>;
+  /** Finds the images and variables of a run, for the header of its history. */
+  provenance?(
+    run: Pick<WorldOptions, 'target' | 'variant' | 'roles'> & Pick<HistoryHeader, 'schedule'>,
+  ): Promise<Provenance>;
+}
+
+export interface RunConfig {
+  readonly target: Target;
+  /** Recorded in the header, so that the stored history can be checked and replayed. */
+  readonly pattern?: FailurePattern;
+  /** The flaw that the scenario and the signal belong to, in either variant. */
+  readonly flaw?: Flaw;
+  /** Which variant `settings` describes. Recorded in the header; `flawed` also turns on the flaw's sabotage. */
+  readonly variant?: VariantName;
+  readonly scenario: Scenario;
+  /** The settings that the target's nodes and clients receive. */
+  readonly settings: VariantSettings;
+  readonly seed: number;
+  readonly world: WorldKind;
+  /** Default: the world that `world` names, with its default options. */
+  readonly createWorld?: WorldFactory;
+  readonly registries: Registries;
+  /** A fixed fault schedule. Overrides the one generated from the seed. */
+  readonly schedule?: readonly ScheduledFault[];
+  /** A fixed list of operations. Overrides the workload's generator. */
+  readonly script?: Script;
+  /** How `scenario` differs from the flaw's. Recorded in the header. */
+  readonly changed?: Changes;
+  /** The world that the scenario was written for, if it is not `world`. Recorded in the header. */
+  readonly sourceWorld?: WorldKind;
+  /** Whether nodes occasionally stall in the middle of a handler. Simulator only. Default: true. */
+  readonly stalls?: boolean;
+  /** Switches to different random numbers at a given moment. Simulator only. */
+  readonly fork?: Fork;
+  /** Stops the load as soon as an online checker finds a violation. Default: false. */
+  readonly stopEarly?: boolean;
+  /** Receives each line of the history as it is recorded. */
+  readonly sink?: (line: string) => void;
+  /** Receives, at the end, every mark that the nodes reached, in order. Simulator only. */
+  readonly marked?: (trail: readonly string[]) => void;
+  /** Records the messages between nodes. Default: false. */
+  readonly messages?: boolean;
+  readonly signal?: AbortSignal;
+  /** Path prefix of the node logs: `n1` writes to `<logs>.n1.log`. Docker only. */
+  readonly logs?: string;
+}
 
 /** The user's changes to a pattern's scenario. */
 export interface Overrides extends Changes {

@@ -1,104 +1,33 @@
 /** Performs one run in any world: from a scenario, target settings and a seed to a history and its verdicts. */
 
 import { nemesesOf } from '../core/faults/fault-plan.ts';
-import { validateFaults } from '../core/faults/topology.ts';
 import { whyNoTraffic } from '../core/faults/traffic.ts';
 import { createRecorder } from '../core/history/history.ts';
 import { gapsOf } from '../core/measure/coverage.ts';
 import { deathsOf } from '../core/measure/deaths.ts';
 import { successShare } from '../core/measure/serving.ts';
 import { type RunResult, validityOf } from '../core/model/finding.ts';
-import type {
-  Client,
-  Connection,
-  FailurePattern,
-  Flaw,
-  Scenario,
-  Target,
-  Workload,
-  WorkloadPlan,
-} from '../core/model/target.ts';
-import type {
-  Changes,
-  History,
-  HistoryHeader,
-  Nanos,
-  NodeId,
-  Provenance,
-  ScheduledFault,
-  Script,
-  VariantSettings,
-  WorldKind,
-} from '../core/model/types.ts';
+import type { Client, Connection, Workload, WorkloadPlan } from '../core/model/target.ts';
+import type { History, NodeId, WorldKind } from '../core/model/types.ts';
 import { type Checker, unknown, type Verdict } from '../core/model/verdict.ts';
-import type { Fork, World, WorldOptions } from '../core/model/world.ts';
 import { defined } from '../core/util/defined.ts';
 import { errorMessage, HarnessError } from '../core/util/errors.ts';
-import { createForkingRandom, createRandom } from '../core/util/random.ts';
+import { createForkingRandom } from '../core/util/random.ts';
 import { createSimWorld } from '../sim/world.ts';
+import { prepareHeader } from './header.ts';
 import { interpret } from './interpreter.ts';
 import type { LoadShape } from './load.ts';
 import { refuseMissingActions } from './missing-actions.ts';
 import { createOnlineChecker } from './online-checker.ts';
 import type { Registries } from './registry.ts';
-import type { VariantName } from './run-config.ts';
+import type { RunConfig, WorldFactory } from './run-config.ts';
 import { createSaboteur } from './sabotage.ts';
-import { drawSchedule } from './schedule.ts';
-import { playScript, threadsOf } from './script.ts';
-import { withoutRotation } from './sequence/rotation.ts';
+import { playScript } from './script.ts';
 import { refuseUninstalled } from './uninstalled.ts';
 import { refuseUnreachable, servingVerdicts, vacuityOf, whyNoFault, withCoverage } from './vacuity.ts';
 import { drawVaried } from './varied.ts';
 
-/** Creates the world of a run. */
-export interface WorldFactory {
-  (options: WorldOptions): World | Promise<World>;
-  /** Finds the images and variables of a run, for the header of its history. */
-  provenance?(
-    run: Pick<WorldOptions, 'target' | 'variant' | 'roles'> & Pick<HistoryHeader, 'schedule'>,
-  ): Promise<Provenance>;
-}
-
-export interface RunConfig {
-  readonly target: Target;
-  /** Recorded in the header, so that the stored history can be checked and replayed. */
-  readonly pattern?: FailurePattern;
-  /** The flaw that the scenario and the signal belong to, in either variant. */
-  readonly flaw?: Flaw;
-  /** Which variant `settings` describes. Recorded in the header; `flawed` also turns on the flaw's sabotage. */
-  readonly variant?: VariantName;
-  readonly scenario: Scenario;
-  /** The settings that the target's nodes and clients receive. */
-  readonly settings: VariantSettings;
-  readonly seed: number;
-  readonly world: WorldKind;
-  /** Default: the world that `world` names, with its default options. */
-  readonly createWorld?: WorldFactory;
-  readonly registries: Registries;
-  /** A fixed fault schedule. Overrides the one generated from the seed. */
-  readonly schedule?: readonly ScheduledFault[];
-  /** A fixed list of operations. Overrides the workload's generator. */
-  readonly script?: Script;
-  /** How `scenario` differs from the flaw's. Recorded in the header. */
-  readonly changed?: Changes;
-  /** The world that the scenario was written for, if it is not `world`. Recorded in the header. */
-  readonly sourceWorld?: WorldKind;
-  /** Whether nodes occasionally stall in the middle of a handler. Simulator only. Default: true. */
-  readonly stalls?: boolean;
-  /** Switches to different random numbers at a given moment. Simulator only. */
-  readonly fork?: Fork;
-  /** Stops the load as soon as an online checker finds a violation. Default: false. */
-  readonly stopEarly?: boolean;
-  /** Receives each line of the history as it is recorded. */
-  readonly sink?: (line: string) => void;
-  /** Receives, at the end, every mark that the nodes reached, in order. Simulator only. */
-  readonly marked?: (trail: readonly string[]) => void;
-  /** Records the messages between nodes. Default: false. */
-  readonly messages?: boolean;
-  readonly signal?: AbortSignal;
-  /** Path prefix of the node logs: `n1` writes to `<logs>.n1.log`. Docker only. */
-  readonly logs?: string;
-}
+export type { RunConfig, WorldFactory };
 
 /** A run with its history. */
 export type FullRunResult = RunResult & { readonly history: History; readonly interrupted: boolean };
@@ -272,53 +201,6 @@ function checkHistory(
   const signal = flaw?.signal?.fires(history);
   const all = scenario.checkCoverage === true ? withCoverage(verdicts, history) : verdicts;
   return { verdicts: all, anomalies: [...names].sort(), ...defined({ signal }) };
-}
-
-/** @throws HarnessError if a fault names something that the run does not have. No container has started by then. */
-async function prepareHeader(config: RunConfig, workload: Workload, plan: WorkloadPlan): Promise<HistoryHeader> {
-  const { target, settings: variant, registries, createWorld } = config;
-  const { roles, nodes } = plan;
-  const header = headerOf(config, workload, plan);
-  const { schedule, load } = header;
-  const helpers = Object.keys(target.system?.helpers?.(nodes, variant) ?? {});
-  const faults = load?.recoverWithin === undefined ? schedule : schedule.map(withoutRotation);
-  validateFaults(faults, registries.nemeses, { roles, helpers });
-  return { ...header, ...(await createWorld?.provenance?.({ target, variant, roles, schedule })) };
-}
-
-/** A fault that the end of the load would cut shorter than this has little effect, so a load that can wait lets it go on. */
-const overtime: Nanos = 1_000_000_000;
-
-/** The header is a stored format and keeps the former field names. */
-function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): HistoryHeader {
-  const { target, pattern, flaw, variant, scenario, settings, seed, world, script, stalls = true } = config;
-  const facts = target.facts?.(settings);
-  // A script fixes the time and the node of each operation.
-  const { recoverWithin = 0, failover = false } = script === undefined ? scenario : {};
-  const draws = createRandom(seed).split('schedule');
-  return {
-    pitchpole: 1,
-    target: target.name,
-    ...defined({ pattern: pattern?.id, flaw: flaw?.name, twin: variant }),
-    world,
-    seed,
-    variant: settings,
-    nodes: plan.nodes,
-    concurrency: script === undefined ? scenario.concurrency : threadsOf(script),
-    workload: workload.name,
-    ...(Object.keys(plan.options).length === 0 ? {} : { workloadOptions: plan.options }),
-    ...defined({ model: workload.model }),
-    schedule:
-      config.schedule ?? drawSchedule(scenario.faults, scenario.duration, draws, recoverWithin > 0 ? overtime : 0),
-    load: {
-      duration: plan.duration,
-      rate: plan.rate,
-      ...(recoverWithin > 0 ? { recoverWithin } : {}),
-      ...(failover ? { failover } : {}),
-    },
-    ...defined({ story: script, changed: config.changed, cameFrom: config.sourceWorld, facts }),
-    ...(world === 'sim' && stalls ? { stalls } : {}),
-  };
 }
 
 /** Some systems log a whole stack trace in one line. The history keeps the full text. */
