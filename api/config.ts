@@ -15,6 +15,8 @@ interface WrittenAs {
   availability: number | 'total';
   latency: number | string;
   nemesisInterval: number | string;
+  image: string | readonly string[] | Readonly<Record<string, string>>;
+  against: WrittenAs['image'];
 }
 
 type SettingDefaults = {

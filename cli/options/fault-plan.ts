@@ -8,7 +8,8 @@
  * a config file.
  */
 import { readFileSync } from 'node:fs';
-import { z } from 'zod';
+import { createRequire } from 'node:module';
+import type * as Zod from 'zod';
 import { mapSpans, parseShare, resolveFaultPlan, type SpanInput } from '../../harness/core/model/inputs.ts';
 import type { FaultPlan, Span } from '../../harness/core/model/target.ts';
 import type { Nanos } from '../../harness/core/model/types.ts';
@@ -28,7 +29,7 @@ export function readFaultPlan(text: string, name: string): readonly FaultPlan[] 
   } catch (cause) {
     throw invalidPlan(`${name} is not JSON: ${errorMessage(cause).replace(/\s+/g, ' ')}.`);
   }
-  const parsed = z.array(planSchema).safeParse(Array.isArray(value) ? value : [value]);
+  const parsed = plansSchema().safeParse(Array.isArray(value) ? value : [value]);
   if (parsed.success) return parsed.data.map(resolveFaultPlan);
   const [issue] = parsed.error.issues;
   const path = issue?.path.join('.') ?? '';
@@ -77,64 +78,69 @@ function parseTime(value: unknown): Nanos | undefined {
   return typeof value === 'string' ? parseDuration(value) : undefined;
 }
 
-const sharesSchema = z.strictObject({ share: z.tuple([z.number().min(0), z.number().min(0)]) });
+/** Loads zod on first use, because every command imports this file and zod takes longer to load than Node.js to start. */
+function plansSchema(): Zod.ZodType<FaultPlan[]> {
+  const { z } = createRequire(import.meta.url)('zod') as typeof Zod;
+  const sharesSchema = z.strictObject({ share: z.tuple([z.number().min(0), z.number().min(0)]) });
 
-// Not a union, because the error of a union does not say what is wrong.
-const span = z.unknown().transform((value, context): Span => {
-  const reject = (message: string): never => {
-    context.addIssue({ code: 'custom', message });
-    return z.NEVER;
-  };
-  const shares = sharesSchema.safeParse(value);
-  if (shares.success) return shares.data;
-  const ends: readonly unknown[] = Array.isArray(value) ? value : [value, value];
-  const short = ends.find(isSuspiciouslyShort);
-  if (short !== undefined) {
-    return reject(`${short} has no unit and would mean nanoseconds. Write "${short}ms" or "${short}s"`);
-  }
-  const [min, max] = ends.map(parseTime);
-  const [minShare, maxShare] = ends.map(parseShare);
-  if (ends.length === 2 && min !== undefined && max !== undefined) return Array.isArray(value) ? [min, max] : min;
-  if (ends.length === 2 && minShare !== undefined && maxShare !== undefined) return { share: [minShare, maxShare] };
-  return reject(
-    `\`${JSON.stringify(value)}\` is not a time. Write "500ms", "2s", "10%" or a range such as ["1s", "2s"]`,
-  );
-});
-
-const rule = z.strictObject({
-  nemesis: z.string(),
-  options: z.record(z.string(), z.json()).optional(),
-  first: span.optional(),
-  lasts: span,
-  gap: span.optional(),
-  times: z.int().min(1).optional(),
-});
-
-const planSchema: z.ZodType<FaultPlan> = z.lazy(() =>
-  z.unknown().transform((value, context): FaultPlan => {
-    const keys = typeof value === 'object' && value !== null ? Object.keys(value) : [];
-    const kind = kinds.find(([key]) => keys.includes(key));
-    if (kind === undefined) {
-      context.addIssue({ code: 'custom', message: `expected one of ${kinds.map(([key]) => key).join(', ')}` });
+  // Not a union, because the error of a union does not say what is wrong.
+  const span = z.unknown().transform((value, context): Span => {
+    const reject = (message: string): never => {
+      context.addIssue({ code: 'custom', message });
       return z.NEVER;
+    };
+    const shares = sharesSchema.safeParse(value);
+    if (shares.success) return shares.data;
+    const ends: readonly unknown[] = Array.isArray(value) ? value : [value, value];
+    const short = ends.find(isSuspiciouslyShort);
+    if (short !== undefined) {
+      return reject(`${short} has no unit and would mean nanoseconds. Write "${short}ms" or "${short}s"`);
     }
-    const parsed = kind[1].safeParse(value);
-    if (parsed.success) return parsed.data as FaultPlan;
-    for (const issue of parsed.error.issues) {
-      context.addIssue({ code: 'custom', message: issue.message, path: [...issue.path] });
-    }
-    return z.NEVER;
-  }),
-);
+    const [min, max] = ends.map(parseTime);
+    const [minShare, maxShare] = ends.map(parseShare);
+    if (ends.length === 2 && min !== undefined && max !== undefined) return Array.isArray(value) ? [min, max] : min;
+    if (ends.length === 2 && minShare !== undefined && maxShare !== undefined) return { share: [minShare, maxShare] };
+    return reject(
+      `\`${JSON.stringify(value)}\` is not a time. Write "500ms", "2s", "10%" or a range such as ["1s", "2s"]`,
+    );
+  });
 
-/** Each kind is recognized by its required key, so that errors refer to the kind that the user meant. */
-const kinds: readonly (readonly [key: string, schema: z.ZodType])[] = [
-  ['nemesis', rule],
-  ['at', z.strictObject({ at: span, of: planSchema })],
-  ['every', z.strictObject({ every: span, of: planSchema, times: z.int().min(1).optional() })],
-  ['sequence', z.strictObject({ sequence: z.array(planSchema) })],
-  ['parallel', z.strictObject({ parallel: z.array(planSchema) })],
-  ['mix', z.strictObject({ mix: z.array(z.tuple([z.number().positive(), planSchema])) })],
-  ['during', z.strictObject({ during: z.tuple([span, span]), of: planSchema })],
-  ['swarm', z.strictObject({ swarm: z.array(planSchema), keep: z.number().min(0).max(1).optional() })],
-];
+  const rule = z.strictObject({
+    nemesis: z.string(),
+    options: z.record(z.string(), z.json()).optional(),
+    first: span.optional(),
+    lasts: span,
+    gap: span.optional(),
+    times: z.int().min(1).optional(),
+  });
+
+  const planSchema: Zod.ZodType<FaultPlan> = z.lazy(() =>
+    z.unknown().transform((value, context): FaultPlan => {
+      const keys = typeof value === 'object' && value !== null ? Object.keys(value) : [];
+      const kind = kinds.find(([key]) => keys.includes(key));
+      if (kind === undefined) {
+        context.addIssue({ code: 'custom', message: `expected one of ${kinds.map(([key]) => key).join(', ')}` });
+        return z.NEVER;
+      }
+      const parsed = kind[1].safeParse(value);
+      if (parsed.success) return parsed.data as FaultPlan;
+      for (const issue of parsed.error.issues) {
+        context.addIssue({ code: 'custom', message: issue.message, path: [...issue.path] });
+      }
+      return z.NEVER;
+    }),
+  );
+
+  /** Each kind is recognized by its required key, so that errors refer to the kind that the user meant. */
+  const kinds: readonly (readonly [key: string, schema: Zod.ZodType])[] = [
+    ['nemesis', rule],
+    ['at', z.strictObject({ at: span, of: planSchema })],
+    ['every', z.strictObject({ every: span, of: planSchema, times: z.int().min(1).optional() })],
+    ['sequence', z.strictObject({ sequence: z.array(planSchema) })],
+    ['parallel', z.strictObject({ parallel: z.array(planSchema) })],
+    ['mix', z.strictObject({ mix: z.array(z.tuple([z.number().positive(), planSchema])) })],
+    ['during', z.strictObject({ during: z.tuple([span, span]), of: planSchema })],
+    ['swarm', z.strictObject({ swarm: z.array(planSchema), keep: z.number().min(0).max(1).optional() })],
+  ];
+  return z.array(planSchema);
+}

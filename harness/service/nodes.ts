@@ -12,8 +12,8 @@ export interface ServiceNodes {
    */
   readonly nodes?: number | readonly NodeId[];
   /**
-   * The nodes that clients send requests to, such as the API but not its database. Default: all of `nodes` if that is given, or
-   * else the one Compose service that publishes a port.
+   * The nodes that clients send requests to, such as the API but not its database. Default: all of `nodes`, or the Compose
+   * service that publishes a port, not counting the standard ports of databases and brokers.
    */
   readonly clientNodes?: readonly NodeId[];
   /** Expands a name in `nodes` and `clientNodes` to its replicas. `composeFile` provides it. */
@@ -22,17 +22,22 @@ export interface ServiceNodes {
   describe?(): Readonly<Record<string, { readonly isJob: boolean; readonly publishedPorts: readonly number[] }>>;
 }
 
+type Named = ServiceNodes & { readonly name: string; readonly actions?: object };
+
 interface Layout extends Pick<Target, 'clientRole' | 'defaultNodes' | 'roles'> {
   /** The nodes of each service. */
   readonly services: Readonly<Record<string, readonly NodeId[]>>;
   isClientNode(node: NodeId): boolean;
 }
 
-export function layoutOf(service: ServiceNodes & { readonly name: string }): Layout {
+export function layoutOf(service: Named): Layout {
   const expand = (names: readonly string[]): readonly NodeId[] => [
     ...new Set(names.flatMap((node) => service.replicas?.(node) ?? node)),
   ];
-  const { nodes, clientNodes } = orElse(() => withDefaults(service), { nodes: 1, clientNodes: undefined });
+  const { nodes, clientNodes } = orElse(() => withDefaults(service), {
+    nodes: service.nodes ?? 1,
+    clientNodes: service.nodes === undefined ? undefined : service.clientNodes,
+  });
   const declared = typeof nodes === 'number' ? numbered(nodes) : nodes;
   const all = orElse(() => expand(declared), declared);
   const unknown = clientNodes?.find((node) => !declared.includes(node) && !all.includes(node));
@@ -56,23 +61,34 @@ export function layoutOf(service: ServiceNodes & { readonly name: string }): Lay
   };
 }
 
-function withDefaults({ name, nodes, clientNodes, describe }: ServiceNodes & { readonly name: string }): {
+function withDefaults({ name, nodes, clientNodes, describe, actions }: Named): {
   readonly nodes: number | readonly NodeId[];
   readonly clientNodes: readonly NodeId[] | undefined;
 } {
-  if (nodes !== undefined || describe === undefined) return { nodes: nodes ?? 1, clientNodes };
-  const services = Object.entries(describe()).filter(([, { isJob }]) => !isJob);
-  const names = services.map(([service]) => service);
+  const services = Object.entries(describe?.() ?? {}).filter(([, { isJob }]) => !isJob);
+  const all = services.map(([service]) => service);
   // `n1` has always been the default node.
-  if (names.includes('n1')) return { nodes: 1, clientNodes };
-  const published = services.flatMap(([service, { publishedPorts }]) => (publishedPorts.length > 0 ? [service] : []));
-  if (clientNodes !== undefined || names.length === 1) return { nodes: names, clientNodes };
-  if (published.length === 1) return { nodes: names, clientNodes: published };
+  const names = nodes ?? (all.length === 0 || all.includes('n1') ? 1 : all);
+  if (clientNodes !== undefined || typeof names === 'number' || names.length === 1)
+    return { nodes: names, clientNodes };
+  const candidates = services
+    .filter(([service, { publishedPorts }]) => names.includes(service) && publishedPorts.some(maySpeakHttp))
+    .map(([service]) => service);
+  // Other workloads may speak any protocol, so without actions all listed nodes take requests.
+  if (nodes !== undefined) return { nodes, clientNodes: actions && candidates.length > 0 ? candidates : undefined };
+  if (candidates.length === 1) return { nodes: names, clientNodes: candidates };
   throw mistake(
-    `It is not clear which service of \`${name}\` takes the clients' requests: ${published.length === 0 ? 'none publishes' : `${published.join(', ')} all publish`} a port.`,
-    `Name it, for example \`clientNodes: ['${published[0] ?? names[0]}']\`.`,
+    `It is not clear which service of \`${name}\` takes the clients' requests: ${candidates.length === 0 ? 'none publishes an HTTP' : `${candidates.join(', ')} all publish a`} port.`,
+    `Name it, for example \`clientNodes: ['${candidates[0] ?? names[0]}']\`.`,
   );
 }
+
+/** The standard ports of databases, brokers, mail servers and debuggers. */
+const nonHttpPorts = [
+  25, 1025, 1433, 1883, 2181, 3306, 4222, 5005, 5432, 5672, 5678, 6379, 9042, 9092, 9229, 11_211, 26_257, 27_017,
+];
+
+export const maySpeakHttp = (port: number): boolean => !nonHttpPorts.includes(port);
 
 /** An invalid Compose file must not prevent the config file's other targets from running. `roles` reports it for this one. */
 function orElse<T>(attempt: () => T, fallback: T): T {

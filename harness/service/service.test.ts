@@ -44,3 +44,22 @@ test('a test can combine nemeses and fault plans', () => {
     [expect.objectContaining({ nemesis: 'kill' }), planned],
   ]);
 });
+
+test('with Compose, every service but a job is a node, and clients use the one with an HTTP port', () => {
+  const stack = (ports: Record<string, number[]>) =>
+    defineService({
+      name: 'shop',
+      describe: () =>
+        Object.fromEntries(
+          Object.entries(ports).map(([name, publishedPorts]) => [name, { isJob: name === 'migrate', publishedPorts }]),
+        ),
+      container: () => ({ image: 'shop', ports: [80] }),
+      clients: {},
+    });
+  expect(stack({ api: [80], worker: [], migrate: [], db: [5432] }).roles(3)).toEqual({
+    api: 'node',
+    worker: 'behind',
+    db: 'behind',
+  });
+  expect(() => stack({ api: [80], admin: [81] }).roles(2)).toThrow('api, admin all publish a port');
+});
