@@ -1,6 +1,8 @@
 /** Validates settings and the names in scenarios before anything runs, so that a typo does not waste a run. */
 
 import { nemesesOf, rulesOf } from '../../harness/core/faults/fault-plan.ts';
+import { upgradePlan } from '../../harness/core/faults/upgrade-plan.ts';
+import type { FaultPlan, Target } from '../../harness/core/model/target.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { flawsOf } from '../../harness/run/run-config.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
@@ -76,13 +78,26 @@ export function refuseNemeses(
 }
 
 /** Refuses scenarios that name an unknown nemesis, nemesis option or workload. */
-export function refuseScenarios(chosen: readonly SelectedPattern[], project: Project): void {
+export function refuseScenarios(chosen: readonly SelectedPattern[], project: Project, nodes?: number): void {
   for (const { target, pattern } of chosen) {
     for (const { scenario, inDocker } of flawsOf(pattern)) {
-      refuseNemeses({ faultPlan: [...scenario.faults, ...(inDocker?.faults ?? [])] }, project);
+      const faultPlan = [...scenario.faults, ...(inDocker?.faults ?? [])];
+      refuseNemeses({ faultPlan }, project);
+      refuseUpgrades(faultPlan, target, nodes ?? scenario.nodes);
       refuseWorkload(scenario, [{ target, pattern }], project);
     }
   }
+}
+
+/** Refuses an upgrade that names an unknown service, or whose image may be meant for any of them. */
+function refuseUpgrades(faultPlan: readonly FaultPlan[], target: Target, nodes = target.defaultNodes): void {
+  const { system, reference } = target;
+  const upgrades = faultPlan.flatMap(rulesOf).filter(({ nemesis }) => nemesis === 'upgrade');
+  if (system === undefined || upgrades.length === 0) return;
+  const roles = target.roles(nodes);
+  const ids = Object.keys(roles);
+  const images = Object.fromEntries(ids.map((id) => [id, system.container(id, ids, reference).image]));
+  for (const { options = {} } of upgrades) upgradePlan(options, images, roles);
 }
 
 export function refuseWorkload(

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Target } from '../../harness/core/model/target.ts';
-import type { SelectedPattern } from '../lookup.ts';
+import type { Project, SelectedPattern } from '../lookup.ts';
 import { resolveSettings } from '../options/options.ts';
+import { refuseScenarios } from '../options/validate-options.ts';
 import { baselineImages, imageFlags, onImage } from './against.ts';
 
 type Images = Record<string, string>;
@@ -62,6 +63,14 @@ test.each([
   ['shop:2,postgres:17', 'shop:1', 'postgres:17,shop:1'],
 ])('--image %s --against %s compares with %s', (image, against, baseline) => {
   expect(baselineImages(image, against)).toBe(baseline);
+});
+
+test('an upgrade of an unknown service is refused before anything runs', () => {
+  const target = { roles: () => nodes, system: { container: () => ({ image: 'shop/app' }) } };
+  const scenario = { faults: [{ nemesis: 'upgrade', options: { image: { wroker: 'new:1' } } }] };
+  const chosen = { target, pattern: { flaws: [], controls: [{ scenario }] } } as unknown as SelectedPattern;
+  const project = { registry: { nemeses: { upgrade: {} } } } as unknown as Project;
+  expect(() => refuseScenarios([chosen], project)).toThrow('`upgrade` names `wroker`, which is not a node.');
 });
 
 test('flags, the environment and the config file give images in the same way', () => {
