@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { openProject } from './lookup.ts';
+import { openProject, selectPatterns } from './lookup.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-lookup-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -23,4 +23,12 @@ it.each([
   expect('lock' in registry.targets).toBe(isLoaded);
   expect(url.includes('builtIn=false')).toBe(!isLoaded);
   expect(registry.nemeses).toHaveProperty('figure-eight');
+});
+
+it('`libraries` selects every built-in library and nothing else', { timeout: 120_000 }, async () => {
+  const { registry } = await openProject(folder, 'both.mjs');
+  const libraries = Object.values(registry.targets).filter(({ kind }) => kind === 'library');
+  const selected = new Set(selectPatterns(registry, ['libraries'], undefined).map(({ target }) => target));
+  expect(libraries.length).toBeGreaterThan(0);
+  expect([...selected]).toEqual(libraries);
 });

@@ -19,7 +19,8 @@ const minScores = { lock: '84', 'circuit-breaker': '80' };
 runStages({
   build: () => node('scripts/build.mjs'),
   /** Every pattern in the simulator. Each flaw must be detected, and the reference must pass on all seeds. */
-  patterns: () => pitchpole('run', '--world', 'sim', '--seeds', '200'),
+  patterns: () =>
+    first(...[[], ['libraries']].map((names) => pitchpole('run', ...names, '--world', 'sim', '--seeds', '200'))),
   /** Every reference under the generic fault presets. */
   presets: () =>
     first(

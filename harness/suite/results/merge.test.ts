@@ -98,3 +98,16 @@ test('seeds that depend on each other stay on one shard', () => {
     [0, 10, 0],
   ]);
 });
+
+test('lists the image of each shard if they differ', async () => {
+  const shards = [];
+  for (const index of [1, 2]) {
+    const environment = { host: `host ${index}`, 'image db': 'same', 'image api': `id ${index}` };
+    shards.push(await suite([], { shard: { index, of: 2 }, environment }));
+  }
+  expect(mergeShards(shards, { id: 'merged' }).environment).toEqual({
+    host: 'host 1',
+    'image db': 'same',
+    'image api': 'shard 1: id 1; shard 2: id 2',
+  });
+});

@@ -47,10 +47,24 @@ export function mergeShards(results: readonly SuiteResult[], { id, unfinished }:
     id,
     findings: first.findings.map((finding) => mergeFinding(finding.pattern.id, shards, missing)),
     ...(coverage.length === 0 ? {} : { coverage }),
+    environment: mergeEnvironments(shards),
     milliseconds: Math.max(...shards.map(({ milliseconds }) => milliseconds)),
     interrupted: shards.some(({ interrupted }) => interrupted),
     ...(missing.length === 0 ? {} : { missing }),
   };
+}
+
+/** Describes the first shard's machine. Shards that build their own images have different image IDs, so those are all listed. */
+function mergeEnvironments(shards: readonly ShardResult[]): SuiteResult['environment'] {
+  const names = new Set(shards.flatMap(({ environment }) => Object.keys(environment)));
+  const merged = (name: string): string => {
+    const values = [...new Set(shards.flatMap(({ environment }) => environment[name] ?? []))];
+    if (!name.startsWith('image ') || values.length === 1) return values[0] ?? '';
+    return shards
+      .map(({ shard, environment }) => `shard ${shard.index}: ${environment[name] ?? 'not used'}`)
+      .join('; ');
+  };
+  return Object.fromEntries([...names].map((name) => [name, merged(name)]));
 }
 
 function asShard(suite: SuiteResult): ShardResult {
