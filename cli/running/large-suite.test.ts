@@ -147,7 +147,7 @@ it.each(['0', '-1', '1.5', 'some'])('refuses --keep %s', async (value) => {
   expect(await cli(`run --keep=${value}`)).toMatchObject({ code: 64, err: expect.stringContaining('--keep') });
 });
 
-describe.skipIf(lacksChromium)('in a browser', () => {
+describe.skipIf(lacksChromium('a large suite'))('in a browser', () => {
   it('an abridged page runs the shared script', async () => {
     const browser = await launchChromium();
     try {
