@@ -118,6 +118,14 @@ it.each([
   expect(read(`${field}/a-p0.html`)).toBe(read('large/a-p0.html'));
 });
 
+it('does not regenerate a history if only the values of the replies have changed', async () => {
+  writeFileSync(join(folder, 'changed.config.ts'), config.replace('values.set(key, input)', 'values.set(key, 0)'));
+  expect(await cli('replay large/b-p1.forgets.fixed.jsonl --config changed.config.ts')).toMatchObject({
+    code: 64,
+    err: expect.stringContaining('the code under test has changed'),
+  });
+});
+
 it("merges shards, none of which reports the other's patterns as skipped", async () => {
   for (const index of [1, 2]) {
     const { out } = await cli(`run a b --shard ${index}/2 --results shards/${index} --reporter list --reporter junit`);

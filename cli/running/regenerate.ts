@@ -6,7 +6,7 @@ import type { Finding, RunResult, SuiteResult } from '../../harness/core/model/f
 import type { History } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { errorMessage, HarnessError } from '../../harness/core/util/errors.ts';
-import { readOmitted, suffixes } from '../../harness/histories/compact.ts';
+import { digestOf, readOmitted, suffixes } from '../../harness/histories/compact.ts';
 import { addToManifest } from '../../harness/histories/retention.ts';
 import { mapRuns } from '../../harness/histories/store.ts';
 import type { Registry } from '../../harness/run/registry.ts';
@@ -31,7 +31,7 @@ async function regenerate(
     });
   }
   const { run } = await replay({ ...originOf(header, registry), registries: registry, ...recording });
-  if (run.hash === hash) return run.history;
+  if (digestOf(run) === hash) return run.history;
   throw new HarnessError({
     code: 'bad-input',
     message: `pitchpole cannot regenerate \`${file}\`: its seed now gives a different run, so the code under test has changed.`,

@@ -5,6 +5,7 @@
  * Of a pattern that passed, the run that its page opens with is compressed, unless it is long. The others are omitted: a small
  * file holds what is needed to regenerate them. Of any other pattern, nothing is omitted.
  */
+import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { z } from 'zod';
@@ -39,14 +40,13 @@ export function createCompactStore(store: RunStore, version: string, budget = un
   let left = budget;
   /** Lines may be serialized on demand, so they are read only if the history might be kept. */
   const contentOf = (run: RunResult, finding: Finding, lines: Iterable<string>): [Form, string | Uint8Array] => {
-    const { hash } = run;
-    const isOptional = finding.status === 'reproduced' && hash !== undefined;
+    const isOptional = finding.status === 'reproduced' && run.hash !== undefined;
     const [first] = finding.flaws;
     const isShown = run === (first?.shrunk?.run ?? first?.flawed);
     const text = isOptional && !isShown ? undefined : `${[...lines].join('\n')}\n`;
     if (text === undefined || (isOptional && text.length > longHistory)) {
       const [header] = lines;
-      return ['omittedFile', `${JSON.stringify({ omitted: notice, version, hash, header })}\n`];
+      return ['omittedFile', `${JSON.stringify({ omitted: notice, version, hash: digestOf(run), header })}\n`];
     }
     // The fastest level saves time, and still makes a history six times smaller.
     if (isOptional || text.length > left) return ['compressedFile', gzipSync(text, { level: 1 })];
@@ -79,11 +79,17 @@ export function createCompactStore(store: RunStore, version: string, budget = un
 
 const notice = 'This history was omitted. Pass this file to `pitchpole check`, `convert` or `replay` to regenerate it.';
 
+/** Identifies a run. The simulator's fingerprint covers when things happened, but not the values that the clients saw. */
+export const digestOf = ({ hash, history }: RunResult): string =>
+  createHash('sha256')
+    .update(JSON.stringify([hash, history?.operations.map(({ input, completion }) => [input, completion])]))
+    .digest('hex');
+
 /** What is left of an omitted history. */
 export interface Omitted {
   /** The version of pitchpole that can regenerate it. */
   readonly version: string;
-  /** The simulator's fingerprint, which the regenerated run must have too. */
+  /** The digest that the regenerated run must have. */
   readonly hash: string;
   readonly header: HistoryHeader;
 }
