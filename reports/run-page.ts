@@ -4,8 +4,7 @@
  * The times and outcomes of omitted operations are kept, because rates computed without them would look like an outage.
  */
 
-import { endOfLoad } from '../harness/core/measure/phases.ts';
-import { type Outcome, recoveriesOf } from '../harness/core/measure/series.ts';
+import type { Outcome } from '../harness/core/measure/series.ts';
 import type { FlawFinding, RunResult } from '../harness/core/model/finding.ts';
 import type { Flaw } from '../harness/core/model/target.ts';
 import type { History, Nanos, NodeId, Observation, Operation, WorldKind } from '../harness/core/model/types.ts';
@@ -204,11 +203,3 @@ const indexed = memoize(
   ({ operations }: History): ReadonlyMap<number, Operation> =>
     new Map(operations.map((operation) => [operation.index, operation])),
 );
-
-/** How long each fault affected the clients. The wait for the final reads is not an outage, so only the load counts. */
-export const recoveriesIn = memoize((run: RunPage) => {
-  if (run.history === undefined) return [];
-  const endedAt = endOfLoad(run.history);
-  const load = outcomesOf(run).filter(({ calledAt }) => calledAt <= endedAt);
-  return recoveriesOf(load, { faults: run.history.faults, endedAt });
-});

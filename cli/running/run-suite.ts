@@ -28,10 +28,7 @@ import { describeProvenance } from './provenance.ts';
 import { applyRetention, openStore } from './results.ts';
 import type { Stopped } from './resume.ts';
 
-/**
- * The default number of seeds in the simulator, enough to run every built-in pattern in seconds. The buggy variant gets as
- * many more as it needs.
- */
+/** The default number of seeds in the simulator. The buggy variant gets as many more as it needs. */
 const quickSeeds = 8;
 
 export interface SuiteRequest {
