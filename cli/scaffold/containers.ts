@@ -2,15 +2,12 @@
 import { relative, resolve } from 'node:path';
 import { composeFile } from '../../harness/compose/compose-file.ts';
 import type { SystemContainer } from '../../harness/core/model/container.ts';
+import { maySpeakHttp } from '../../harness/service/nodes.ts';
 import type { Context } from '../context.ts';
 import { noSuch } from '../options/values.ts';
 import { type ContainerSection, quoted } from './templates.ts';
 
 const defaultPort = 8080;
-/** The standard ports of databases, brokers, mail servers and debuggers. The generated requests speak only HTTP. */
-const nonHttpPorts = [
-  25, 1025, 1433, 1883, 2181, 3306, 4222, 5005, 5432, 5672, 5678, 6379, 9042, 9092, 9229, 11_211, 26_257, 27_017,
-];
 /** Names that suggest an application's entry point, the likeliest first. */
 const entryNames = [/(^|[-_])api|gateway/i, /app|backend|server|service/i, /web|front|proxy|nginx/i];
 
@@ -76,7 +73,7 @@ interface Choice {
   readonly remark?: string;
 }
 
-const httpPortOf = ({ ports }: Candidate): number | undefined => ports.find((port) => !nonHttpPorts.includes(port));
+const httpPortOf = ({ ports }: Candidate): number | undefined => ports.find(maySpeakHttp);
 const namesOf = (candidates: readonly Candidate[]): string => candidates.map(({ name }) => name).join(', ');
 const firstNonEmpty = (...groups: readonly (readonly Candidate[])[]) => groups.find(({ length }) => length > 0) ?? [];
 

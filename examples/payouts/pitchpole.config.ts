@@ -26,7 +26,7 @@ const payouts = defineService({
   name: 'payouts',
   ...composeFile(new URL('./compose.yaml', import.meta.url), { ports: { bank: [8000], db: [3306] } }),
   clientNodes: ['api'],
-  scenario: { rate: 30 },
+  scenario: { rate: 15 },
 
   actions: {
     payout: action({

@@ -3,6 +3,7 @@
 import json
 import os
 import socket
+import threading
 import time
 from contextlib import closing
 from urllib.request import Request, urlopen
@@ -19,15 +20,24 @@ if BUG not in SWITCHES:
     raise SystemExit(f'Unknown BUG "{BUG}". Use one of {", ".join(SWITCHES)}.')
 
 NAME = socket.gethostname()
+THREADS = 4
 BANK_ATTEMPTS = 3
 
 
-def consume(db):
-    # Messages that another consumer left unfinished come first.
+def new_messages():
+    streams = broker.xreadgroup(GROUP, NAME, {STREAM: ">"}, count=1, block=1000)
+    return streams[0][1] if streams else []
+
+
+def abandoned_messages():
+    """Takes over a message that a consumer has left unfinished."""
     messages = broker.xautoclaim(STREAM, GROUP, NAME, min_idle_time=3000, count=1)[1]
     if not messages:
-        streams = broker.xreadgroup(GROUP, NAME, {STREAM: ">"}, count=1, block=1000)
-        messages = streams[0][1] if streams else []
+        time.sleep(1)
+    return messages
+
+
+def consume(db, messages):
     for message_id, payout in messages:
         if BUG == "early-ack":
             # Bug: if the consumer fails from here on, the message is not delivered again.
@@ -96,14 +106,20 @@ def connect():
     return pymysql.connect(host="db", user="root", password="example-password", database="payouts", **timeouts)
 
 
+def work(fetch):
+    while True:
+        try:
+            create_group()
+            # Closing the connection rolls back an unfinished transaction.
+            with closing(connect()) as db:
+                while True:
+                    consume(db, fetch())
+        except Exception as error:
+            log("consumer failed", error=repr(error))
+            time.sleep(1)
+
+
 log("started", bug=BUG)
-while True:
-    try:
-        create_group()
-        # Closing the connection rolls back an unfinished transaction.
-        with closing(connect()) as connection:
-            while True:
-                consume(connection)
-    except Exception as error:
-        log("consumer failed", error=repr(error))
-        time.sleep(0.2)
+for _ in range(THREADS):
+    threading.Thread(target=work, args=(new_messages,)).start()
+work(abandoned_messages)
