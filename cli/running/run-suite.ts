@@ -10,7 +10,7 @@ import type { RunGroup } from '../../harness/histories/retention.ts';
 import { createRunId, largeSuite } from '../../harness/histories/store.ts';
 import type { WorldFactory } from '../../harness/run/run.ts';
 import type { Overrides } from '../../harness/run/run-config.ts';
-import { sabotaged } from '../../harness/run/sabotage.ts';
+import { withSabotage } from '../../harness/run/sabotage.ts';
 import { runSuite } from '../../harness/suite/suite.ts';
 import { appName } from '../../reports/html/assets.ts';
 import { type Reporter, type SuiteStart, targetsOf } from '../../reports/reporter.ts';
@@ -55,9 +55,7 @@ export interface SuiteOutput {
 export async function runChosen(context: Context, request: SuiteRequest): Promise<SuiteOutput> {
   const { settings, project, clusters, stopped, program } = request;
   const { world, seeds = world === 'sim' ? quickSeeds : 1, variant, workers, guided, repeat, sabotage } = settings;
-  const chosen = sabotage
-    ? request.chosen.map(({ target, pattern }) => ({ target, pattern: sabotaged(pattern) }))
-    : request.chosen;
+  const chosen = sabotage ? withSabotage(request.chosen, project.registry.workloads) : request.chosen;
   const { version, variables } = context;
   const shard =
     stopped?.progress.shard ?? (settings.shard === undefined ? undefined : shardOf(settings.shard, variables));

@@ -13,8 +13,15 @@ export interface Memory {
   /** An earlier result of the same read, at least two versions old. Undefined if there is none. */
   olderThan(exchange: Exchange, random: Random): Json | undefined;
   recordWrite(exchange: Exchange, latency: Nanos): void;
-  /** The usual acknowledgement of this write and its latency. Undefined if the result cannot be predicted. */
-  predictAcknowledgement(invocation: Invocation): { readonly output: Json; readonly latency: Nanos } | undefined;
+  /**
+   * The usual acknowledgement of this write and its latency. Undefined if the result cannot be predicted.
+   *
+   * @param anyResult use the result of an earlier write, such as the ID of another order, if there is no better one
+   */
+  predictAcknowledgement(
+    invocation: Invocation,
+    anyResult?: boolean,
+  ): { readonly output: Json; readonly latency: Nanos } | undefined;
 }
 
 type Answers = Map<string, { readonly text: string; readonly output: Json }[]>;
@@ -61,12 +68,12 @@ export function createMemory(): Memory {
       const echoesInput = textOf(output) === textOf(input);
       acknowledgements.set(action, { echoesInput, output, latency });
     },
-    predictAcknowledgement({ action, input }) {
+    predictAcknowledgement({ action, input }, anyResult = false) {
       const known = acknowledgements.get(action);
       if (known === undefined) return undefined;
       if (known.echoesInput) return { output: input, latency: known.latency };
       const isPlain = known.output === null || known.output === true;
-      return isPlain ? { output: known.output, latency: known.latency } : undefined;
+      return isPlain || anyResult ? { output: known.output, latency: known.latency } : undefined;
     },
   };
 }

@@ -6,7 +6,17 @@
  * has normal ones, so it is run, stored, replayed and reported like any other flaw.
  */
 import type { Recorder } from '../core/history/history.ts';
-import type { Client, Connection, Effect, FailurePattern, Flaw, Sabotage, Workload } from '../core/model/target.ts';
+import type {
+  Client,
+  Connection,
+  Effect,
+  FailurePattern,
+  Flaw,
+  Sabotage,
+  Scenario,
+  Target,
+  Workload,
+} from '../core/model/target.ts';
 import { type Invocation, type Json, type Nanos, sabotageNote } from '../core/model/types.ts';
 import type { Random } from '../core/util/random.ts';
 import { createMemory, type Exchange, type Memory } from './sabotage-memory.ts';
@@ -26,6 +36,35 @@ export function sabotageText(sabotage: Sabotage, count: number): string {
 /** The pattern with its flaws replaced by every kind of sabotage for each of its scenarios. */
 export function sabotaged(pattern: FailurePattern): FailurePattern {
   return { ...pattern, flaws: sabotagesOf(pattern), controls: [], claims: [] };
+}
+
+/**
+ * The patterns of a suite with sabotage, without the runs that could show nothing new: a kind that the workload rules out, and a
+ * test with faults if the same workload also has one without.
+ */
+export function withSabotage<Chosen extends { readonly target: Target; readonly pattern: FailurePattern }>(
+  chosen: readonly Chosen[],
+  workloads: Readonly<Record<string, Workload>>,
+): readonly Chosen[] {
+  const onlyScenario = ({ pattern: { flaws, controls = [] } }: Chosen): Scenario | undefined =>
+    flaws.length === 0 && controls.length === 1 ? controls[0]?.scenario : undefined;
+  const hasBaseline = (test: Chosen): boolean =>
+    chosen.some((other) => {
+      const scenario = onlyScenario(other);
+      return (
+        other.target === test.target &&
+        scenario?.faults.length === 0 &&
+        scenario.workload === onlyScenario(test)?.workload
+      );
+    });
+  const applies = ({ sabotage, scenario }: Flaw): boolean =>
+    workloads[scenario.workload]?.sabotages?.includes(sabotage as Sabotage) !== false;
+  return chosen
+    .filter((test) => onlyScenario(test)?.faults.length === 0 || !hasBaseline(test))
+    .map((test) => {
+      const pattern = sabotaged(test.pattern);
+      return { ...test, pattern: { ...pattern, flaws: pattern.flaws.filter(applies) } };
+    });
 }
 
 export const isSabotaged = ({ flaws }: FailurePattern): boolean => flaws.some(({ sabotage }) => sabotage !== undefined);
@@ -78,7 +117,7 @@ export function createSaboteur(
   return {
     count: () => count,
     client(inner, connection, open) {
-      const context = { inner, connection, open, memory, random, effectOf, record };
+      const context = { inner, connection, open, memory, random, effectOf, record, workload };
       return { 'stale-read': staleReads, 'lost-write': lostWrites, 'double-write': doubleWrites }[sabotage](context);
     },
   };
@@ -87,6 +126,7 @@ export function createSaboteur(
 interface SabotageContext {
   readonly inner: Client;
   readonly connection: Connection;
+  readonly workload: Workload;
   readonly memory: Memory;
   readonly random: Random;
   open(): Client;
@@ -111,11 +151,13 @@ function staleReads({ inner, connection, memory, random, effectOf, record }: Sab
   };
 }
 
-function lostWrites({ inner, connection, memory, random, effectOf, record }: SabotageContext): Client {
+function lostWrites({ inner, connection, workload, memory, random, effectOf, record }: SabotageContext): Client {
   return {
     invoke(invocation, done) {
       const writes = ['write', 'repeatable-write'].includes(effectOf(invocation));
-      const answer = writes && random.chance(share) ? memory.predictAcknowledgement(invocation) : undefined;
+      // An effect that was only guessed from the name may belong to a result that checkers rely on, such as an offset.
+      const isDeclared = workload.effects?.[invocation.action] !== undefined;
+      const answer = writes && random.chance(share) ? memory.predictAcknowledgement(invocation, isDeclared) : undefined;
       if (answer !== undefined) {
         record(connection, invocation);
         connection.after(answer.latency, () => done({ type: 'ok', output: answer.output }));

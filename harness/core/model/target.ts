@@ -5,7 +5,7 @@ import type { Generator } from '../generators/generator.ts';
 import type { Random } from '../util/random.ts';
 import type { SystemContainer } from './container.ts';
 import type { NodeFactory } from './node.ts';
-import type { FailurePattern } from './pattern.ts';
+import type { FailurePattern, Sabotage } from './pattern.ts';
 import type {
   Completion,
   History,
@@ -267,6 +267,8 @@ export interface Workload {
    * from the action's name (`read`, `get`, `write`, `add` and so on).
    */
   readonly effects?: Readonly<Record<string, Effect>>;
+  /** The kinds of `--sabotage` that make sense for this workload. Default: all. */
+  readonly sabotages?: readonly Sabotage[];
   /** Generates the final reads, which run after all faults are healed and the cluster has settled. */
   final?(plan: WorkloadPlan): Generator;
   /** How long the final reads may take in addition to the usual limit of about a minute, in nanoseconds. Default: 0. */

@@ -67,13 +67,14 @@ function shop(bug?: Bug) {
   });
 }
 
-async function check(bug?: Bug, seed = 1, only: readonly Invariant[] = invariants) {
+async function check(bug?: Bug, seed = 1, only: readonly Invariant[] = invariants, change = {}) {
   const workload = workloadOf('shop', { actions, invariants: only });
   return run({
     seed,
     target: { ...notebook, clients: { shop: shop(bug) } },
     scenario: { ...quiet, workload: 'shop', rate: 60, concurrency: 6, duration: seconds(2), checkers: [] },
     registries: { workloads: { shop: workload }, nemeses: {} },
+    ...change,
   });
 }
 
@@ -163,6 +164,11 @@ describe('custom invariants', () => {
     expect([verdicts[0]?.valid, doubts]).toEqual(['invalid', []]);
   });
 
+  test('`eventually` is inconclusive if the value is still moving at the deadline', async () => {
+    const shipped = eventually('shipped', { read, check: ({ length }) => length > 40, within: '2s' });
+    expect(await verdictOf(shipped, 'slow')).toMatchObject({ valid: 'unknown' });
+  });
+
   test('`sometimes` makes the run inconclusive if it never happens', async () => {
     const soldOut = sometimes('sold out', {
       check: (_, history) => history.requests('order').some(({ outcome }) => outcome === 'rejected'),
@@ -175,6 +181,11 @@ describe('custom invariants', () => {
     const verdict = await verdictOf(always('charged', { read, check: () => undefined as never }));
     expect(verdict).toMatchObject({ valid: 'unknown', summary: expect.stringContaining('returned undefined') });
   });
+});
+
+test('sabotage that drops an accepted request is detected', async () => {
+  const result = await check(undefined, 1, invariants, { variant: 'flawed', flaw: { sabotage: 'lost-write' } });
+  expect(result.anomalies).toContain('lost-effect');
 });
 
 test('only idempotent requests are repeated: concurrently, after an unknown outcome, and later', async () => {

@@ -33,6 +33,7 @@ const readOf = ({ name }: Invariant): Invocation => ({ action: name, input: null
 export function workloadOf(name: string, application: Application): Workload {
   refuseMismatches(application);
   const { actions, invariants } = application;
+  const effects = effectsOf(application);
   const read = invariants.filter((invariant) => invariant.read !== undefined);
   const watched = read.filter(({ always, sometimes }) => always !== undefined || sometimes !== undefined);
   const awaited = read.filter(({ eventually }) => eventually !== undefined);
@@ -41,7 +42,9 @@ export function workloadOf(name: string, application: Application): Workload {
   return {
     name,
     about: `The actions ${[...actions.keys()].join(', ')}, checked against their invariants.`,
-    effects: effectsOf(application),
+    effects,
+    // An old value of an invariant's read is usually a valid one, and so is a second copy of an idempotent request.
+    sabotages: Object.values(effects).includes('write') ? ['lost-write', 'double-write'] : ['lost-write'],
     generator: ({ rate }) =>
       phases(
         // The first reads see the initial state, such as the total that must be conserved.

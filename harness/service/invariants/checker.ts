@@ -54,6 +54,7 @@ function check(invariant: Invariant, operations: readonly Operation[]): Verdict 
   // If the reads cannot be matched with the requests, everything would look lost.
   const late = untested === undefined ? outcomeAtDeadline(invariant, final, attempts, operations) : [];
   const anomalies = [...firstSightings(readings, operations), ...(typeof late === 'string' ? [] : late)];
+  anomalies.sort((a, b) => (a.operations[0] ?? 0) - (b.operations[0] ?? 0));
   const [first] = anomalies;
   if (first !== undefined) {
     const count = anomalies.length === 1 ? '' : ` There are ${formatCount(anomalies.length)} violations in all.`;
@@ -98,11 +99,20 @@ function outcomeAtDeadline(
   }
   const remaining = last.breaches('eventually');
   const earlier = final.findLast((reading) => elapsed(reading) <= 0.75 * within)?.breaches('eventually').length ?? 0;
-  if (remaining.length < earlier) {
-    return `the system was still catching up on \`${name}\` after ${formatDuration(within)} (${formatCount(remaining.length)} left): increase \`within\` or lower the rate`;
+  if (remaining.length < earlier || isMoving(final.filter((reading) => elapsed(reading) >= 0.75 * within))) {
+    return `the system was still catching up on \`${name}\` after ${formatDuration(within)}: increase \`within\` or lower the rate`;
   }
   const limit = `, ${sinceFirst(attempts, last)} after the load and the faults had ended (limit: ${formatDuration(within)}).`;
   return remaining.map((breach) => anomalyOf(breach, `${breach.because}${limit}`, last, operations));
+}
+
+/** Whether a number, or the length of a list, has moved in one direction only, as a backlog does while it drains. */
+function isMoving(readings: readonly Reading[]): boolean {
+  const sizes = readings.map(({ value }) =>
+    Array.isArray(value) ? value.length : typeof value === 'number' ? value : 0,
+  );
+  const directions = new Set(sizes.slice(1).map((size, index) => Math.sign(size - (sizes[index] as number))));
+  return directions.has(1) !== directions.has(-1);
 }
 
 function anomalyOf(breach: Breach, because: string, { operation }: Reading, all: readonly Operation[]): Anomaly {

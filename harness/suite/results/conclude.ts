@@ -131,7 +131,8 @@ function whyNotDetected(sabotage: Sabotage, run: RunResult, tried: number): Conc
 /** What a workload lacks if no operation could be sabotaged. */
 const requirements: Readonly<Record<Sabotage, string>> = {
   'stale-read': 'this needs a `read` effect that is repeated with the same key and input and returns changing results',
-  'lost-write': 'this needs a `write` effect whose result is null, true or its own input',
+  'lost-write':
+    'this needs a `write` in the `effects` of the workload, or one whose result is null, true or its own input',
   'double-write': 'this needs a `write` effect that succeeds when it is sent again',
 };
 
