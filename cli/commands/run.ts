@@ -60,7 +60,7 @@ export async function run(context: Context, filters: readonly string[], flags: F
   const baseline = against === undefined ? undefined : baselineImages(image, against);
   const others = onImage(chosen, baseline, { nodes, flag: '--against' });
   refuseWorkload(settings, runnable, project);
-  refuseScenarios(runnable, project, nodes);
+  refuseScenarios(runnable, project, settings);
   const docker = settings.world === 'docker';
   const log = (text: string): void => context.stderr.write(`${text}\n`);
   const clusters = docker

@@ -1,10 +1,12 @@
 /** Validates settings and the names in scenarios before anything runs, so that a typo does not waste a run. */
 
 import { nemesesOf, rulesOf } from '../../harness/core/faults/fault-plan.ts';
+import { validateFaults } from '../../harness/core/faults/topology.ts';
 import { upgradePlan } from '../../harness/core/faults/upgrade-plan.ts';
-import type { FaultPlan, Target } from '../../harness/core/model/target.ts';
+import type { FaultPlan, Scenario, Target } from '../../harness/core/model/target.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { flawsOf } from '../../harness/run/run-config.ts';
+import { withoutRotation } from '../../harness/run/sequence/rotation.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
 import { programRows } from '../maelstrom/options.ts';
 import { longFlagOf, type Settings, table } from './options.ts';
@@ -77,14 +79,15 @@ export function refuseNemeses(
   }
 }
 
-/** Refuses scenarios that name an unknown nemesis, nemesis option or workload. */
-export function refuseScenarios(chosen: readonly SelectedPattern[], project: Project, nodes?: number): void {
+/** Refuses scenarios that name an unknown nemesis, nemesis option, node or workload. */
+export function refuseScenarios(chosen: readonly SelectedPattern[], project: Project, settings: Settings): void {
   for (const { target, pattern } of chosen) {
     for (const { scenario, inDocker } of flawsOf(pattern)) {
       const faultPlan = [...scenario.faults, ...(inDocker?.faults ?? [])];
       refuseNemeses({ faultPlan }, project);
-      refuseUpgrades(faultPlan, target, nodes ?? scenario.nodes);
+      refuseUpgrades(faultPlan, target, settings.nodes ?? scenario.nodes);
       refuseWorkload(scenario, [{ target, pattern }], project);
+      refuseNames(target, scenario, project, settings);
     }
   }
 }
@@ -98,6 +101,19 @@ function refuseUpgrades(faultPlan: readonly FaultPlan[], target: Target, nodes =
   const ids = Object.keys(roles);
   const images = Object.fromEntries(ids.map((id) => [id, system.container(id, ids, reference).image]));
   for (const { options = {} } of upgrades) upgradePlan(options, images, roles);
+}
+
+/** A run checks the names too, but there a typo in the config file would count as an aborted run. */
+function refuseNames(target: Target, scenario: Scenario, { registry }: Project, settings: Settings): void {
+  if (target.system === undefined || settings.nemesis !== undefined || settings.faultPlan !== undefined) return;
+  const faults = scenario.faults
+    .flatMap(rulesOf)
+    .map(({ nemesis, options = {} }) => withoutRotation({ nemesis, options, at: 0, lasts: 0 }))
+    .filter(({ options }) => Array.isArray(options.between) || 'target' in options || 'node' in options);
+  if (faults.length === 0) return;
+  const roles = target.roles(settings.nodes ?? scenario.nodes ?? target.defaultNodes);
+  const helpers = Object.keys(target.system.helpers?.(Object.keys(roles), target.reference) ?? {});
+  validateFaults(faults, registry.nemeses, { roles, helpers });
 }
 
 export function refuseWorkload(
