@@ -158,11 +158,11 @@ describe('the command line', () => {
     expect(again.out).toMatch(/^invalid: .*(lost-write|forgotten-entry)/m);
   });
 
-  it('skips a limit under a custom fault plan, and says so in `run` and `check`', async () => {
+  it('skips a limit under a custom fault plan, and says so in `run --verbose` and `check`', async () => {
     // On this seed the log of the reference grows to fifteen times what the pattern allows.
     const run =
       'run consensus/log-compaction --fault-plan severe --variant fixed --seeds 1 --seed 2 -j 0 --reporter list';
-    const { code, out } = await type(`${run} --out limits`);
+    const { code, out } = await type(`${run} --verbose --out limits`);
     expect(code).toBe(0);
     const line = /log-growth.*(skipped|not judged)/;
     expect(out).toMatch(line);
