@@ -16,7 +16,7 @@ import { HarnessError } from '../core/util/errors.ts';
 import type { Random } from '../core/util/random.ts';
 
 export interface RunningFault {
-  /** Resolves when the first part of the fault is in place, or when it has been skipped. */
+  /** Resolves when the fault is in place, or when it has been skipped. */
   readonly injected: Promise<void>;
   /** Ends the fault and starts the healing. */
   end(): void;
@@ -199,7 +199,6 @@ async function injectAndHeal(
         },
       };
       unhealed.add(active);
-      course.onInjected();
       return active;
     },
     skip(reason) {

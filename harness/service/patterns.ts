@@ -115,7 +115,8 @@ function roundsOf({ leads, scenario }: Suite, nodes: number): Readonly<Record<st
     step(nemesis, { target: 'next' }),
   ];
   const links = [
-    step('slow', { between: 'next', meanMs: 100, jitterMs: 100 }, brief),
+    // Jitter lets requests overtake each other, which exposes races. A longer delay would only leave fewer requests to race.
+    step('slow', { between: 'next', meanMs: 30, jitterMs: 30 }, [seconds(2), milliseconds(2500)]),
     step('reset', { between: 'next' }, brief),
     step('loss', { between: 'next' }, brief),
   ];
