@@ -180,7 +180,9 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
       (error: unknown) => at(world.now(), () => failed(error)),
     );
   }
-  pool.play(options.generator, 'main');
+  // Faults without a load test little, so the load is extended only while its generator has operations.
+  const onExhausted = (): void => at(Math.max(world.now(), start + duration), endMainPhase);
+  pool.play(options.generator, 'main', recoverWithin === undefined ? undefined : onExhausted);
   signal?.addEventListener('abort', abort);
   try {
     if (signal?.aborted === true) abort();

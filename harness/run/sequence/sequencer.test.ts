@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { nemeses } from '../../../nemeses/index.ts';
+import { timeLimit } from '../../core/generators/generators.ts';
 import { endOfLoad } from '../../core/measure/phases.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { NodeFactory } from '../../core/model/node.ts';
-import type { FaultPlan, Scenario, Target } from '../../core/model/target.ts';
+import type { FaultPlan, Scenario, Target, WorkloadPlan } from '../../core/model/target.ts';
 import type { History } from '../../core/model/types.ts';
 import { defineService } from '../../service/service.ts';
 import { notebook, workloads } from '../notebook.fixture.ts';
@@ -71,6 +72,20 @@ describe('with `recoverWithin`', () => {
     const [long, short] = history.faults;
     expect(short?.until).toBeLessThan(long?.until ?? 0);
     expect(valid).toBe('valid');
+  });
+
+  test('no fault is injected after the generator has run out', async () => {
+    const idle = {
+      ...workloads.idle,
+      generator: (plan: WorkloadPlan) => timeLimit(plan.duration, workloads.idle.generator(plan)),
+    };
+    const { history } = await run({
+      target: { ...notebook, node: slowToStart(seconds(3)) },
+      scenario: { ...quiet, workload: 'idle', rate: 50, duration: seconds(4), faults: kills, ...careful },
+      registries: { workloads: { idle }, nemeses },
+    });
+    expect(history.faults).toHaveLength(1);
+    expect(history.endedAt).toBeLessThan(seconds(5));
   });
 
   test('the same seed gives the same history', async () => {
