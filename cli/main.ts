@@ -16,8 +16,13 @@ import { runProgram } from './program.ts';
 
 // Each thread compiles the simulator and the targets again, which takes a third of the CPU time of a short suite.
 // Less inlining shortens that, and barely slows down long runs.
-setFlagsFromString('--max-inlined-bytecode-size=100');
-setFlagsFromString('--max-inlined-bytecode-size-cumulative=200');
+// Changing a flag disables Node's cache of its own compiled modules, so it is not done for commands that simulate nothing.
+const command = process.argv[2] ?? 'help';
+const readsFiles = command === 'check' || command === 'convert';
+if (!readsFiles && command !== 'help' && !command.startsWith('-')) {
+  setFlagsFromString('--max-inlined-bytecode-size=100');
+  setFlagsFromString('--max-inlined-bytecode-size-cumulative=200');
+}
 
 const interruption = new AbortController();
 const brokenPipeExitCode = 128 + constants.signals.SIGPIPE;
@@ -59,8 +64,8 @@ function onSignal(signal: 'SIGINT' | 'SIGTERM' | 'SIGHUP'): void {
   if (signal === 'SIGHUP' && interruption.signal.aborted) return;
   signalExitCode = 128 + constants.signals[signal];
   if (!interruption.signal.aborted) {
-    // `serve` has no faults to heal.
-    if (process.argv[2] !== 'serve')
+    // These commands have no faults to heal.
+    if (command !== 'serve' && !readsFiles)
       process.stderr.write('\nStopping: healing faults and writing the report. Press Ctrl-C again to stop at once.\n');
     interruption.abort();
     return;

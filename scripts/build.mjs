@@ -53,6 +53,7 @@ for (const file of readdirSync('targets/systems', { recursive: true })) {
   if (file.endsWith('.java')) copyFileSync(`targets/systems/${file}`, `dist/targets/systems/${file}`);
 }
 
+run('scripts/bundle-cli.mjs');
 run('reports/html/build.mjs');
 
 copyFileSync('claims/claims.tsv', 'dist/claims/claims.tsv');

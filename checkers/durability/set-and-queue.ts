@@ -13,11 +13,15 @@ const maxListed = 8;
 
 const textOf = (value: Json): string => JSON.stringify(value);
 
-const anomaly = (name: string, because: string, element: string, ...operations: readonly Operation[]): Anomaly => ({
+/** Equal for equal values, like `textOf`. A number stands for itself, which is several times faster in a Map. */
+type Element = number | string;
+const elementOf = (value: Json): Element => (typeof value === 'number' ? value : textOf(value));
+
+const anomaly = (name: string, because: string, element: Element, ...operations: readonly Operation[]): Anomaly => ({
   name,
   because,
   operations: operations.map(({ index }) => index),
-  values: [JSON.parse(element) as Json],
+  values: [JSON.parse(String(element)) as Json],
 });
 
 function verdictOf(name: string, counts: string, anomalies: readonly Anomaly[]): Verdict {
@@ -33,11 +37,11 @@ function verdictOf(name: string, counts: string, anomalies: readonly Anomaly[]):
 export const setFull = (): Checker => ({ name: 'set-full', check: checkSet });
 
 function checkSet({ operations }: History): Verdict {
-  const adds = new Map<string, Operation>();
+  const adds = new Map<Element, Operation>();
   for (const add of operations) {
     if (add.action !== 'add') continue;
     // If an add was retried, the acknowledged attempt counts.
-    if (adds.get(textOf(add.input))?.completion.type !== 'ok') adds.set(textOf(add.input), add);
+    if (adds.get(elementOf(add.input))?.completion.type !== 'ok') adds.set(elementOf(add.input), add);
   }
   const reads = operations
     .filter(({ action, completion }) => action === 'read' && completion.type === 'ok')
@@ -47,10 +51,10 @@ function checkSet({ operations }: History): Verdict {
 
   const anomalies: Anomaly[] = [];
   /** For each element: the read with it that returned first, and the position of the last read with it. */
-  const present = new Map<string, { first: Operation; last: number }>();
+  const present = new Map<Element, { first: Operation; last: number }>();
   for (const [position, read] of reads.entries()) {
     for (const value of read.completion.type === 'ok' ? list(read.completion.output) : []) {
-      const element = textOf(value);
+      const element = elementOf(value);
       const seen = present.get(element) ?? { first: read, last: -1 };
       if (seen.last === -1 && !adds.has(element)) {
         const because = `Unexpected element: operation ${read.index} read ${element}, which no client added.`;
@@ -60,8 +64,8 @@ function checkSet({ operations }: History): Verdict {
         anomalies.push(anomaly('duplicate-element', because, element, read));
       }
       if (returnOf(read) < returnOf(seen.first)) seen.first = read;
+      if (seen.last === -1) present.set(element, seen);
       seen.last = position;
-      present.set(element, seen);
     }
   }
   // A read that returned before an add was called says nothing about that element.

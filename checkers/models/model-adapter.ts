@@ -30,6 +30,7 @@ interface Order {
 export interface Refutation {
   readonly message: string;
   readonly stuck: number;
+  /** The operations that can be ordered before it. Of more than 10,000, only the last ones. */
   readonly stations: readonly { readonly operation: number; readonly state: string; readonly changed: boolean }[];
   readonly state: string;
   /** The states that the object could be in before the blocked operation returned. */
@@ -64,6 +65,10 @@ interface Definition<S, I, O> {
   translate(operation: Operation): { readonly input: I; readonly output?: O | undefined } | undefined;
   /** The state in which a read would return this output. */
   stateOf?(output: O): S;
+  /**
+   * Whether the object had `state` before one of `inputs`, or after the last. For large states, this avoids building each one.
+   */
+  hadState?(inputs: readonly I[], state: S): boolean;
   /** The model with another initial value. */
   startingWith?(initial: Json): Model<S, I, O>;
 }
@@ -77,7 +82,8 @@ export const adapter = <S, I, O>(definition: Definition<S, I, O>): ModelAdapter 
   };
 };
 
-const withModel = <S, I, O>({ about, actions, model, translate, stateOf }: Definition<S, I, O>): ModelAdapter => {
+const withModel = <S, I, O>(definition: Definition<S, I, O>): ModelAdapter => {
+  const { about, actions, model, translate } = definition;
   // Returns a list instead of taking a callback, because V8 would recompile the loop for each different callback.
   const translateAll = (
     operations: readonly Operation[],
@@ -89,12 +95,10 @@ const withModel = <S, I, O>({ about, actions, model, translate, stateOf }: Defin
       if (translated === undefined) continue;
       const { process, calledAt, returnedAt, completion } = operation;
       const known = completion.type !== 'info' && returnedAt !== undefined;
-      calls.push({
-        process,
-        input: translated.input,
-        call: calledAt,
-        ...(known ? { output: translated.output, return: returnedAt } : {}),
-      });
+      const { input, output } = translated;
+      calls.push(
+        known ? { process, input, call: calledAt, output, return: returnedAt } : { process, input, call: calledAt },
+      );
       indices.push(operation.index);
     }
     return { calls, indices };
@@ -105,7 +109,7 @@ const withModel = <S, I, O>({ about, actions, model, translate, stateOf }: Defin
     check(operations, budget, core = false) {
       const { calls, indices } = translateAll(operations);
       const result = checkOperations(model, calls, { budget, explain: core ? 'core' : 'brief' });
-      return toResult(model, calls, indices, result, stateOf);
+      return toResult(definition, calls, indices, result);
     },
     watch: () => watchModel(model, translate),
     ask(operations, check) {
@@ -148,12 +152,16 @@ function watchModel<S, I, O>(model: Model<S, I, O>, translate: Definition<S, I, 
   };
 }
 
+/** Reports show the end of an order. The states of a whole long one could take gigabytes. */
+const maxStations = 10_000;
+/** The limit on the stations of a longer order, times the characters of its last state. */
+const maxStationText = 200_000;
+
 function toResult<S, I, O>(
-  model: Model<S, I, O>,
+  { model, stateOf, hadState }: Definition<S, I, O>,
   calls: readonly Call<I, O>[],
   indices: readonly number[],
   result: Result<S>,
-  stateOf: ((output: O) => S) | undefined,
 ): ModelResult {
   const indexOf = (operation: number): number => indices[operation] as number;
   if (result.verdict === 'unknown') return result;
@@ -165,17 +173,30 @@ function toResult<S, I, O>(
   const { counterexample, configurations } = result;
   const key = (state: S): string => JSON.stringify(model.key ? model.key(state) : state);
   const describe = (state: S): string => model.describeState?.(state) ?? JSON.stringify(state);
-  const past = [key(model.init)];
-  const steps = counterexample.linearization.map(({ operation, state }) => {
-    const changed = key(state) !== past.at(-1);
-    if (changed) past.push(key(state));
-    return { operation: indexOf(operation), state: describe(state), changed };
-  });
+  const { linearization } = counterexample;
+  const lastKey = key(counterexample.state);
   const stuck = calls[counterexample.stuck];
   const readsState =
     stuck?.output !== undefined && stateOf !== undefined && model.readOnly?.(stuck.input, stuck.output);
-  const seen = readsState ? key(stateOf(stuck.output as O)) : undefined;
-  const stale = seen !== undefined && past.includes(seen) && seen !== key(counterexample.state);
+  const wasEarlier = (seen: S): boolean => {
+    const seenKey = key(seen);
+    if (seenKey === lastKey) return false;
+    if (hadState === undefined) {
+      return key(model.init) === seenKey || linearization.some(({ state }) => key(state) === seenKey);
+    }
+    const inputs = linearization.map(({ operation }) => (calls[operation] as Call<I, O>).input);
+    return hadState(inputs, seen);
+  };
+  const stale = readsState === true && wasEarlier(stateOf(stuck.output as O));
+  const shown = Math.min(maxStations, Math.ceil(maxStationText / lastKey.length));
+  const first = linearization.length <= maxStations ? 0 : linearization.length - shown;
+  let before = key(first === 0 ? model.init : (linearization[first - 1] as { readonly state: S }).state);
+  const steps = linearization.slice(first).map(({ operation, state }) => {
+    const after = key(state);
+    const changed = after !== before;
+    before = after;
+    return { operation: indexOf(operation), state: describe(state), changed };
+  });
   return {
     verdict: 'invalid',
     configurations,

@@ -77,6 +77,7 @@ export const models: Readonly<Record<string, ModelAdapter>> = {
     actions: ['add', 'remove', 'read'],
     model: set<Json>(),
     stateOf: (output) => (typeof output === 'boolean' ? [] : output),
+    hadState: setHadState,
     translate(operation) {
       const { action, input } = operation;
       if (action === 'add' || action === 'remove')
@@ -146,5 +147,28 @@ export const models: Readonly<Record<string, ModelAdapter>> = {
   }),
 };
 
-const sorted = (values: readonly Json[]): readonly Json[] =>
-  [...values].sort((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1));
+function sorted(values: readonly Json[]): readonly Json[] {
+  // The default order compares as text, and the text of a number is its JSON.
+  if (values.every((value) => typeof value === 'number')) return values.map(String).sort().map(Number);
+  const keyed = values.map((value) => ({ value, text: JSON.stringify(value) }));
+  return keyed.sort((a, b) => (a.text < b.text ? -1 : 1)).map(({ value }) => value);
+}
+
+/** Counts the elements by which the set differs from `state` after each input. */
+function setHadState(inputs: readonly SetInput<Json>[], state: readonly Json[]): boolean {
+  const idOf = (value: Json): number | string => (typeof value === 'number' ? value : JSON.stringify(value));
+  const wanted = new Set(state.map(idOf));
+  if (wanted.size < state.length) return false;
+  const present = new Set<number | string>();
+  let differences = wanted.size;
+  for (const input of inputs) {
+    if (differences === 0) break;
+    if (input.action !== 'add' && input.action !== 'remove') continue;
+    const [id, isAdd] = [idOf(input.value), input.action === 'add'];
+    if (present.has(id) === isAdd) continue;
+    if (isAdd) present.add(id);
+    else present.delete(id);
+    differences += wanted.has(id) === isAdd ? -1 : 1;
+  }
+  return differences === 0;
+}

@@ -13,46 +13,61 @@ export type TransactionWorkload = (typeof transactionWorkloads)[number];
 
 /** Returns a string, the reason, if an operation is not such a transaction. */
 export const appendsOf = (operations: readonly Operation[]): Transaction<AppendOp>[] | string =>
-  transactionsOf(operations, ([f, key, value], known) => {
+  transactionsOf(operations, (step, known) => {
+    const { 0: f, 1: key, 2: value } = step;
     if (!isScalar(key)) return undefined;
-    if (f === 'append') return isScalar(value) ? [f, key, value] : undefined;
+    if (f === 'append') return isScalar(value) ? (step as AppendOp) : undefined;
     if (f !== 'r') return undefined;
     if (!known) return [f, key, null];
-    if (value === null) return [f, key, []];
-    return Array.isArray(value) && value.every(isScalar) ? [f, key, value] : undefined;
+    if (value === null) return [f, key, nothing];
+    return Array.isArray(value) && value.every(isScalar) ? (step as AppendOp) : undefined;
   });
 
 export const registersOf = (operations: readonly Operation[]): Transaction<RegisterOp>[] | string =>
-  transactionsOf(operations, ([f, key, value], known) => {
+  transactionsOf(operations, (step, known) => {
+    const { 0: f, 1: key, 2: value } = step;
     if (!isScalar(key)) return undefined;
-    if (f === 'w') return isScalar(value) ? [f, key, value] : undefined;
+    if (f === 'w') return isScalar(value) ? (step as RegisterOp) : undefined;
     if (f !== 'r') return undefined;
     if (!known) return [f, key, null];
-    return value === null || isScalar(value) ? [f, key, value] : undefined;
+    return value === null || isScalar(value) ? (step as RegisterOp) : undefined;
   });
 
-type Translate<Op> = (step: readonly [Json, Json, Json], known: boolean) => Op | undefined;
+const nothing: readonly never[] = [];
+
+type Step = readonly [Json, Json, Json];
+/** Returns the step itself if it needs no change, so that a large history is not held twice. */
+type Translate<Op> = (step: Step, known: boolean) => Op | undefined;
 
 function transactionsOf<Op>(operations: readonly Operation[], translate: Translate<Op>): Transaction<Op>[] | string {
   const transactions: Transaction<Op>[] = [];
-  for (const { index, process, action, input, completion, calledAt, returnedAt } of operations) {
+  for (const { index, process, action, input, completion, calledAt: call, returnedAt } of operations) {
     if (action !== 'txn') return `operation ${index} is not a transaction: its action is \`${action}\``;
-    const answered = completion.type === 'ok' && Array.isArray(completion.output);
+    const { type } = completion;
+    const answered = type === 'ok' && Array.isArray(completion.output);
     const steps = answered ? completion.output : input;
     if (!Array.isArray(steps)) return `operation ${index} is not a transaction: ${shown(steps)} is not a list of steps`;
-    const ops: Op[] = [];
-    for (const step of steps as readonly Json[]) {
-      const [f = null, key = null, value = null] = Array.isArray(step) ? (step as readonly Json[]) : [];
-      if (f === 'r' && completion.type === 'ok' && !answered) continue;
-      const op = translate([f, key, value], answered);
-      if (op === undefined) return `operation ${index} has an unsupported step: ${shown(step)}`;
-      ops.push(op);
+    let changed: Op[] | undefined;
+    for (let at = 0; at < steps.length; at++) {
+      const step: Json = steps[at];
+      const triple = asStep(step);
+      const isDropped = triple[0] === 'r' && type === 'ok' && !answered;
+      const op = isDropped ? undefined : translate(triple, answered);
+      if (op === undefined && !isDropped) return `operation ${index} has an unsupported step: ${shown(step)}`;
+      if (op !== step) changed ??= steps.slice(0, at);
+      if (op !== undefined) changed?.push(op);
     }
+    const ops: readonly Op[] = changed?.slice() ?? steps;
     // A transaction with an unknown outcome may commit at any later time.
-    const returned = completion.type === 'info' || returnedAt === undefined ? {} : { return: returnedAt };
-    transactions.push({ process, type: completion.type, ops, call: calledAt, ...returned });
+    const isOpen = type === 'info' || returnedAt === undefined;
+    transactions.push(isOpen ? { process, type, ops, call } : { process, type, ops, call, return: returnedAt });
   }
   return transactions;
+}
+
+function asStep(step: Json): Step {
+  const parts: readonly Json[] = Array.isArray(step) ? step : [];
+  return parts.length === 3 ? (parts as Step) : [parts[0] ?? null, parts[1] ?? null, parts[2] ?? null];
 }
 
 const isScalar = (value: Json): value is number | string => typeof value === 'number' || typeof value === 'string';

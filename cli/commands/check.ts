@@ -2,18 +2,19 @@
  * `pitchpole check`: checks stored histories and prints one line per file, with the verdict and the consistency levels that
  * still hold. A file that cannot be read to its end gets no verdict.
  */
-import { Chalk } from 'chalk';
+import type { ChalkInstance } from 'chalk';
 import type { Json } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import type { Context } from '../context.ts';
-import { formatNamed, historyAt, readBytes } from '../files.ts';
+import { formatNamed, historyAt } from '../files.ts';
 import type { CheckOptions, CheckResult } from '../history-check/check-history.ts';
-
+import { inputAt } from '../history-check/input.ts';
 import { knownLevel, knownModel } from '../history-check/levels.ts';
 import { parseActionMap } from '../history-check/map-actions.ts';
 import { OutOfMemoryError, runGuarded } from '../history-check/memory-guard.ts';
 import type { Registry } from '../registry.ts';
+import { storedHistory } from '../stored-history.ts';
 
 interface Flags {
   readonly model?: string;
@@ -39,16 +40,18 @@ export async function check(context: Context, paths: readonly string[], flags: F
     opened ??= import('../history-check/jobs.ts').then(({ openRegistry }) => openRegistry(folder, flags.config));
     return opened;
   };
+  const { colors: level } = context.stdout;
+  const chalk = level === 0 ? undefined : new (await import('chalk')).Chalk({ level });
   const results: FileResult[] = [];
   for (const path of paths) {
     let file = path;
     let result: FileResult;
     try {
-      file = historyAt(folder, path);
-      const bytes = readBytes(folder, file);
+      file = historyAt(folder, await storedHistory(context, path, flags.config));
+      const input = inputAt(folder, file);
       result = await runGuarded(
         context,
-        { kind: 'check', bytes, file, folder, config: flags.config, options },
+        { kind: 'check', input, file, folder, config: flags.config, options },
         registry,
       );
       if (result.torn !== undefined) context.stderr.write(`${file}: ${result.torn}\n`);
@@ -59,7 +62,7 @@ export async function check(context: Context, paths: readonly string[], flags: F
       result = { file, verdict, because: `${error.message} ${error.hint}` };
     }
     results.push(result);
-    if (!flags.json) print(context, result, flags.certificate === true);
+    if (!flags.json) print(context, result, flags.certificate === true, chalk);
   }
   if (flags.json) context.stdout.write(`${JSON.stringify({ files: results }, null, 2)}\n`);
   return exitCodeOf(results);
@@ -77,10 +80,10 @@ function optionsOf({ model, consistency, format, initial, independent, mapAction
 
 const colors = { valid: 'green', unknown: 'yellow', invalid: 'red', unreadable: 'magenta' } as const;
 
-function print({ stdout }: Context, result: FileResult, certificate: boolean): void {
+function print({ stdout }: Context, result: FileResult, certificate: boolean, chalk?: ChalkInstance): void {
   const { file, verdict, because } = result;
-  const chalk = new Chalk({ level: stdout.colors });
-  stdout.write(`${chalk[colors[verdict]](verdict.padEnd(10))} ${file}  ${chalk.dim(because)}\n`);
+  const label = verdict.padEnd(10);
+  stdout.write(`${chalk?.[colors[verdict]](label) ?? label} ${file}  ${chalk?.dim(because) ?? because}\n`);
   if (!certificate || !('verdicts' in result)) return;
   for (const line of certificateLines(result)) stdout.write(`           ${line}\n`);
 }

@@ -1,10 +1,12 @@
 /** `pitchpole convert`: writes a history of any supported format as Jepsen's EDN or as pitchpole's JSON lines. */
 import { defined } from '../../harness/core/util/defined.ts';
 import type { Context } from '../context.ts';
-import { formatNamed, historyAt, readBytes, writeText } from '../files.ts';
+import { formatNamed, historyAt, writeText } from '../files.ts';
+import { inputAt } from '../history-check/input.ts';
 import { parseActionMap } from '../history-check/map-actions.ts';
 import { runGuarded } from '../history-check/memory-guard.ts';
 import { choice } from '../options/values.ts';
+import { storedHistory } from '../stored-history.ts';
 
 interface Flags {
   readonly to: string;
@@ -13,6 +15,7 @@ interface Flags {
   readonly independent?: boolean;
   readonly mapAction?: readonly string[];
   readonly key?: string;
+  readonly config?: string;
 }
 
 export async function convert(context: Context, path: string, flags: Flags): Promise<number> {
@@ -26,9 +29,16 @@ export async function convert(context: Context, path: string, flags: Flags): Pro
       key: flags.key,
     }),
   };
-  const file = historyAt(folder, path);
-  const bytes = readBytes(folder, file);
-  const { text, warnings } = await runGuarded(context, { kind: 'convert', bytes, file, folder, options });
+  const file = historyAt(folder, await storedHistory(context, path, flags.config));
+  const input = inputAt(folder, file);
+  const { text, warnings } = await runGuarded(context, {
+    kind: 'convert',
+    input,
+    file,
+    folder,
+    config: flags.config,
+    options,
+  });
   if (flags.output === undefined) stdout.write(text);
   else writeText(folder, flags.output, text);
   for (const warning of warnings) stderr.write(`${warning}\n`);

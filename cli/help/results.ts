@@ -93,6 +93,7 @@ export const historyCommands: Commands = {
       independent,
       mapAction,
       option('--key <key>', 'Write only the operations on this key, for tools that check one object, such as Knossos'),
+      config,
     ],
     examples: ['pitchpole convert history.jsonl --to edn --output history.edn'],
     load: async () => (await import('../commands/convert.ts')).convert,

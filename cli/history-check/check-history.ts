@@ -12,6 +12,7 @@ import { abstentionsOf, type Checker, together, type Verdict } from '../../harne
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { Format } from '../../harness/histories/formats/detect.ts';
+import type { Bytes } from '../../harness/histories/formats/large-file.ts';
 import { flawsOf, scenarioOf } from '../../harness/run/run-config.ts';
 import { servingVerdicts } from '../../harness/run/vacuity.ts';
 import type { Registry } from '../registry.ts';
@@ -43,7 +44,7 @@ export interface CheckResult extends ModelResult {
  * @throws HarnessError (`bad-input`) with the file and line, if any part of the file is malformed.
  */
 export async function checkHistory(
-  bytes: Uint8Array,
+  bytes: Bytes,
   file: string,
   given: CheckOptions,
   registry: () => Promise<Registry>,

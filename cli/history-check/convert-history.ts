@@ -4,6 +4,7 @@ import { linesOf } from '../../harness/core/history/history.ts';
 import type { History } from '../../harness/core/model/types.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { Format } from '../../harness/histories/formats/detect.ts';
+import type { Bytes } from '../../harness/histories/formats/large-file.ts';
 import { ednLinesOf } from '../../harness/histories/formats/write-edn.ts';
 import { noSuch } from '../options/values.ts';
 import type { Registry } from '../registry.ts';
@@ -23,7 +24,7 @@ export interface Converted {
 }
 
 export async function convertHistory(
-  bytes: Uint8Array,
+  bytes: Bytes,
   file: string,
   options: ConvertOptions,
   registry: () => Promise<Registry>,
@@ -40,7 +41,7 @@ export async function convertHistory(
   const { text, warnings } = toEdn(history, origin);
   if (origin !== 'pitchpole' || options.key !== undefined) return { text, warnings };
   // EDN cannot represent node observations, leases or fault details, and some verdicts depend on them.
-  const verdictOf = (content: Uint8Array): Promise<string> =>
+  const verdictOf = (content: Bytes): Promise<string> =>
     checkHistory(content, file, {}, registry).then(
       ({ verdict }) => verdict,
       () => 'unreadable',

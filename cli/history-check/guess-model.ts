@@ -13,17 +13,21 @@ import type { Format } from '../../harness/histories/formats/detect.ts';
 /** The models that fit, the most likely first. */
 export function modelsOf(format: Format, { operations, header }: History): readonly string[] {
   if (format === 'pitchpole') return header.model === undefined ? [] : [header.model];
-  const actions = new Set(operations.map(({ action }) => action));
+  const actions = new Set<string>();
+  const outputs: Json[] = [];
+  let reads = 0;
+  for (const { action, completion } of operations) {
+    actions.add(action);
+    if (action !== 'read' || completion.type !== 'ok') continue;
+    reads++;
+    if (completion.output !== null) outputs.push(completion.output);
+  }
   const hasOnly = (...names: readonly string[]): boolean => [...actions].every((action) => names.includes(action));
   if (operations.some(isKafkaTransaction)) return ['kafka'];
   if (hasOnly('txn')) return transactionModels(operations);
   if (format === 'jepsen-log' && hasOnly('read', 'write', 'cas')) return ['cas-register-observed'];
   if (format === 'kv-log') return ['key-value'];
 
-  const reads = operations.flatMap(({ action, completion }) =>
-    action === 'read' && completion.type === 'ok' ? [completion.output] : [],
-  );
-  const outputs = reads.filter((output) => output !== null);
   const allReads = (test: (output: Json) => boolean): boolean => outputs.length > 0 && outputs.every(test);
   const isNumber = (output: Json): boolean => typeof output === 'number';
   if (hasOnly('read', 'transfer') && (actions.has('transfer') || allReads(isBalances))) return ['bank'];
@@ -33,7 +37,7 @@ export function modelsOf(format: Format, { operations, header }: History): reado
   if (hasOnly('echo')) return ['echo'];
   if (hasOnly('broadcast', 'read') && actions.has('broadcast')) return ['broadcast'];
   if (hasOnly('send', 'poll', 'assign', 'commit')) return ['kafka'];
-  const readsSets = allReads(Array.isArray) || (reads.length > 0 && outputs.length === 0);
+  const readsSets = allReads(Array.isArray) || (reads > 0 && outputs.length === 0);
   // A workload that marks its final reads is eventually consistent: earlier reads may be stale.
   if (hasOnly('add', 'read') && operations.some(({ phase }) => phase === 'final')) {
     return readsSets ? ['g-set'] : ['pn-counter'];
@@ -41,7 +45,7 @@ export function modelsOf(format: Format, { operations, header }: History): reado
   if (hasOnly('read') && allReads(isNumber)) return ['cas-register', 'counter'];
   if (hasOnly('read', 'write', 'cas')) return registerModels(operations, outputs);
   // If no read succeeded, a set and a counter look alike, and the verdict is unknown for both.
-  if (hasOnly('add', 'read') && actions.has('read') && reads.length === 0) return ['set-full'];
+  if (hasOnly('add', 'read') && actions.has('read') && reads === 0) return ['set-full'];
   if (hasOnly('add', 'read') && readsSets) return ['set', 'set-full'];
   if (hasOnly('add', 'read') && allReads(isNumber)) return ['counter', 'counter-bounds'];
   if (hasOnly('enqueue', 'dequeue')) return ['queue', 'total-queue'];
@@ -80,15 +84,17 @@ function registerModels(operations: readonly Operation[], outputs: readonly Json
 function transactionModels(operations: readonly Operation[]): readonly string[] {
   const verbs = new Set<Json | undefined>();
   let readsLists = false;
-  for (const { input, completion } of operations) {
-    for (const steps of [input, completion.type === 'ok' ? completion.output : null]) {
-      if (!Array.isArray(steps)) continue;
-      for (const step of steps as readonly Json[]) {
-        const [verb, , value] = Array.isArray(step) ? (step as readonly Json[]) : [];
-        verbs.add(verb);
-        readsLists ||= verb === 'r' && Array.isArray(value);
-      }
+  const visit = (steps: Json): void => {
+    if (!Array.isArray(steps)) return;
+    for (const step of steps as readonly Json[]) {
+      const parts: readonly Json[] = Array.isArray(step) ? step : [];
+      verbs.add(parts[0]);
+      readsLists ||= parts[0] === 'r' && Array.isArray(parts[2]);
     }
+  };
+  for (const { input, completion } of operations) {
+    visit(input);
+    if (completion.type === 'ok' && completion.output !== input) visit(completion.output);
   }
   const hasOnly = (...names: readonly (Json | undefined)[]): boolean =>
     [...verbs].every((verb) => names.includes(verb));

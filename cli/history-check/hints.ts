@@ -51,11 +51,17 @@ export function initialValueHint(
     const stuck = operations[anomaly.operations[0] ?? -1];
     if (stuck === undefined) continue;
     const until = stuck.returnedAt ?? stuck.calledAt;
-    const before = operations.filter(({ calledAt, completion }) => calledAt <= until && completion.type !== 'fail');
-    const written = new Set(before.flatMap(valuesWritten).map((value) => JSON.stringify(value)));
+    const isWritten = (value: Json): boolean => {
+      const text = JSON.stringify(value);
+      const isSame = (other: Json): boolean =>
+        other === value || (typeof other === 'object' && JSON.stringify(other) === text);
+      return operations.some(
+        (other) => other.calledAt <= until && other.completion.type !== 'fail' && valuesWritten(other).some(isSame),
+      );
+    };
     const seen = stuck.action === 'cas' ? list(stuck.input).slice(0, 1) : valuesRead(stuck).slice(0, maxReads);
     for (const value of seen) {
-      if (written.has(JSON.stringify(value))) continue;
+      if (isWritten(value)) continue;
       const initial = stuck.action === 'txn' ? (list(value)[1] ?? null) : value;
       candidates.set(JSON.stringify(initial), initial);
     }

@@ -2,21 +2,22 @@
 import type { Registry } from '../registry.ts';
 import { type CheckOptions, checkHistory } from './check-history.ts';
 import { type ConvertOptions, convertHistory } from './convert-history.ts';
+import { type Input, withBytes } from './input.ts';
 
-interface Input {
-  readonly bytes: Uint8Array;
+interface Common {
+  readonly input: Input;
   readonly file: string;
   /** The project, which is opened only for pitchpole's own histories. */
   readonly folder: string;
   readonly config?: string | undefined;
 }
 
-export interface CheckJob extends Input {
+export interface CheckJob extends Common {
   readonly kind: 'check';
   readonly options: CheckOptions;
 }
 
-export interface ConvertJob extends Input {
+export interface ConvertJob extends Common {
   readonly kind: 'convert';
   readonly options: ConvertOptions;
 }
@@ -29,11 +30,16 @@ export type ResultOf<J extends Job> = Awaited<
 export const openRegistry = async (folder: string, config?: string): Promise<Registry> =>
   (await (await import('../lookup.ts')).openProject(folder, config)).registry;
 
-export function runJob<J extends Job>(given: J, registry = () => openRegistry(given.folder, given.config)) {
+export function runJob<J extends Job>(
+  given: J,
+  registry = () => openRegistry(given.folder, given.config),
+  onProgress?: (share: number) => void,
+) {
   const job: Job = given;
-  const result =
+  const result = withBytes<unknown>(job.input, job.file, (bytes) =>
     job.kind === 'check'
-      ? checkHistory(job.bytes, job.file, job.options, registry)
-      : convertHistory(job.bytes, job.file, job.options, registry);
+      ? checkHistory(bytes, job.file, { ...job.options, onProgress }, registry)
+      : convertHistory(bytes, job.file, { ...job.options, onProgress }, registry),
+  );
   return result as Promise<ResultOf<J>>;
 }

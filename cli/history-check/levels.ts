@@ -78,8 +78,10 @@ export function checkModel(history: History, options: ModelOptions): ModelResult
   const hints = [failedWriteHint(history, verdict)];
   const { model, initial } = options;
   if (initial === undefined && (model === 'rw-register' || models[model]?.startingWith !== undefined)) {
+    // Naming the level skips the weaker ones.
+    const consistency = options.consistency ?? (model === 'rw-register' ? undefined : 'linearizable');
     const isValidFrom = (value: Json): boolean =>
-      checkWithoutHints(history, { ...options, initial: value }).verdict === 'valid';
+      checkWithoutHints(history, { ...options, initial: value, consistency }).verdict === 'valid';
     hints.push(initialValueHint(history, verdict, isValidFrom));
   }
   return { ...result, because: [result.because, ...hints.filter((hint) => hint !== undefined)].join(' ') };
@@ -160,7 +162,11 @@ function checkObject(
   const verdict = checkerFor(level).check(history);
   if (verdict.valid === 'valid') return resultOf(verdict, [level]);
   if (verdict.valid === 'unknown' || consistency !== undefined) return resultOf(verdict);
-  const weakerVerdicts = weakerLevels.map((name) => checkerFor(name, weakerLevelBudget).check(history));
+  const weakerVerdicts = weakerLevels.map((name) =>
+    name === 'sequential' && isBeyondBudget(history)
+      ? unknown(name, 'too many updates to search for an order')
+      : checkerFor(name, weakerLevelBudget).check(history),
+  );
   const passed = weakerVerdicts.filter(({ valid }) => valid === 'valid');
   const names = passed.map(({ checker }) => checker);
   // Regular implies safe.
@@ -173,6 +179,15 @@ function checkObject(
         ? ' No weaker level holds either.'
         : '';
   return { verdict: 'invalid', because: `${verdict.summary}${remark}`, holds, verdicts: [verdict, ...passed] };
+}
+
+/** An order needs a configuration for each update. If there are more than the budget, preparing the search is wasted. */
+function isBeyondBudget({ operations }: History): boolean {
+  let updates = 0;
+  for (const { action, completion } of operations) {
+    if (completion.type === 'ok' && action !== 'read' && action !== 'get') updates++;
+  }
+  return updates > 2 * weakerLevelBudget;
 }
 
 const descriptions: Readonly<Record<string, string>> = {

@@ -4,25 +4,31 @@
  * When its heap is full, V8 aborts the whole process, and one large allocation does so even from a worker thread. So a job that
  * might not fit runs in a child process. A job that is small relative to the heap runs in this process and starts no slower.
  */
-import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { getHeapStatistics } from 'node:v8';
 import { type ErrorCode, HarnessError } from '../../harness/core/util/errors.ts';
 import type { Context } from '../context.ts';
+import { overwrite } from '../output/screen.ts';
 import type { Registry } from '../registry.ts';
 import type { Job, ResultOf } from './jobs.ts';
+import { showProgress } from './progress.ts';
 
 export type Reply =
   | { readonly result: unknown }
   | { readonly refusal: { readonly code: ErrorCode; readonly message: string; readonly hint: string } }
   | { readonly error: unknown };
 
+/** The share of the file that the child has read, from 0 to 1. */
+export interface Progress {
+  readonly share: number;
+}
+
 export class OutOfMemoryError extends HarnessError {}
 
 const mebibyte = 2 ** 20;
 /** Even for a small history, the linearizability search may use its whole budget of 1 GB. */
 const searchHeap = 1500 * mebibyte;
-/** Heap bytes per byte of history. Typical files need 10 to 20. */
+/** Heap bytes per byte of history. Typical files need 1 to 3. */
 const worstExpansion = 500;
 /** The highest compression ratio of deflate. */
 const worstCompression = 1032;
@@ -33,9 +39,9 @@ export async function runGuarded<J extends Job>(
   job: J,
   registry?: () => Promise<Registry>,
 ): Promise<ResultOf<J>> {
-  const { bytes } = job;
+  const { input } = job;
   const heap = getHeapStatistics().heap_size_limit;
-  const size = bytes[0] === 0x1f && bytes[1] === 0x8b ? bytes.length * worstCompression : bytes.length;
+  const size = typeof input === 'string' ? Infinity : input.length * (input[0] === 0x1f ? worstCompression : 1);
   try {
     // The import is dynamic so that a process with a tiny heap does not load the checkers.
     if (searchHeap + size * worstExpansion < heap) return await (await import('./jobs.ts')).runJob(job, registry);
@@ -46,12 +52,17 @@ export async function runGuarded<J extends Job>(
   }
 }
 
+/** Nearly everything that the child keeps stays alive, so collecting early or on helper threads only costs CPU time. */
+const collectorFlags = ['--single-threaded-gc', '--no-incremental-marking'];
+
 /** Limits of V8 and of the allocator, which a larger heap does not raise. */
 const sizeLimits = /allocation failed|invalid (string|array|table) (length|size)|invalid size|maximum size exceeded/i;
 
-function runInChild({ stderr, signal }: Context, job: Job, heap: number): Promise<unknown> {
+async function runInChild({ stderr, signal }: Context, job: Job, heap: number): Promise<unknown> {
+  const { fork } = await import('node:child_process');
   return new Promise((resolve, reject) => {
     const child = fork(fileURLToPath(new URL('./job-process.js', import.meta.url)), {
+      execArgv: [...collectorFlags, ...process.execArgv],
       serialization: 'advanced',
       stdio: ['ignore', 'inherit', 'pipe', 'ipc'],
       signal,
@@ -62,11 +73,16 @@ function runInChild({ stderr, signal }: Context, job: Job, heap: number): Promis
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       log += text;
     });
-    child.on('message', (message: Reply) => {
-      reply = message;
+    child.on('message', (message: Reply | Progress) => {
+      if (!('share' in message)) reply = message;
+      else if (!signal.aborted) showProgress(stderr, job.kind, job.file, message.share);
     });
-    child.on('error', (error) => reject(signal.aborted ? interrupted : error));
+    child.on('error', (error) => {
+      overwrite(stderr, '');
+      reject(signal.aborted ? interrupted : error);
+    });
     child.on('close', (code, killedBy) => {
+      if (!signal.aborted) overwrite(stderr, '');
       if (reply !== undefined) {
         stderr.write(log);
         if ('result' in reply) resolve(reply.result);

@@ -2,15 +2,16 @@
 import { type History, type Operation, unknownNode } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import { detectFormat, type Format, formats, readForeign } from '../../harness/histories/formats/detect.ts';
+import { detectFormat, type Format, formats, readers, readForeign } from '../../harness/histories/formats/detect.ts';
 import { withoutDrains } from '../../harness/histories/formats/drains.ts';
-import { refuseDeepJson } from '../../harness/histories/formats/json-survey.ts';
+import { type Bytes, type Chunking, largeTextOf } from '../../harness/histories/formats/large-file.ts';
 import { readOwn } from '../../harness/histories/formats/own.ts';
-import { sourceOf } from '../../harness/histories/formats/source.ts';
+import type { ParsedHistory } from '../../harness/histories/formats/pairing.ts';
+import { isGzip, largest, sourceOf, tooManyBytes, unpacked } from '../../harness/histories/formats/source.ts';
 import { modelNoted } from '../../harness/histories/formats/write-edn.ts';
 import { type ActionMap, mapActions } from './map-actions.ts';
 
-export interface ReadOptions {
+export interface ReadOptions extends Chunking {
   /** Default: detected from the content. */
   readonly format?: Format;
   /** Whether every value in the file is `[key value]`. */
@@ -28,7 +29,7 @@ export interface LoadedHistory {
 }
 
 /** @throws HarnessError (`bad-input`) with the file and line. */
-export function readAnyFormat(bytes: Uint8Array, file: string, options: ReadOptions): LoadedHistory {
+export function readAnyFormat(bytes: Bytes, file: string, options: ReadOptions): LoadedHistory {
   const loaded = parse(bytes, file, options);
   if (options.actionMap === undefined) return loaded;
   const history = mapActions(loaded.history, options.actionMap, file);
@@ -36,8 +37,17 @@ export function readAnyFormat(bytes: Uint8Array, file: string, options: ReadOpti
   return { ...loaded, history: { ...history, operations }, ...defined({ note }) };
 }
 
-function parse(bytes: Uint8Array, file: string, options: ReadOptions): LoadedHistory {
-  const source = sourceOf(bytes, file);
+function parse(given: Bytes, file: string, options: ReadOptions): LoadedHistory {
+  const { independent = false } = options;
+  const isPacked = given.length > 1 && isGzip(given.subarray(0, 2));
+  const bytes = isPacked ? unpacked(whole(given, file), file) : given;
+  const large = largeTextOf(bytes, file, options);
+  if (large !== undefined && (options.format ?? large.format) === large.format) {
+    const { format, head, chunks } = large;
+    if (format === 'pitchpole') return { format, ...readOwn(chunks, file) };
+    return imported(readers[format](chunks, file, { independent }), format, file, head);
+  }
+  const source = sourceOf(whole(bytes, file), file);
   const format = options.format ?? (source.kind === 'text' ? detectFormat(source.text, file) : source.kind);
   if (format === 'pitchpole') {
     if (source.kind !== 'text') {
@@ -47,12 +57,20 @@ function parse(bytes: Uint8Array, file: string, options: ReadOptions): LoadedHis
         hint: 'Omit --format to detect the format.',
       });
     }
-    refuseDeepJson(source.text, file);
     return { format, ...readOwn(source.text, file) };
   }
-  const { independent = false } = options;
-  const { operations, note, timeless } = readForeign(source, format, file, { independent });
-  const model = format === 'edn' && source.kind === 'text' ? modelNoted(source.text) : undefined;
+  const text = source.kind === 'text' ? source.text : '';
+  return imported(readForeign(source, format, file, { independent }), format, file, text);
+}
+
+function whole(bytes: Bytes, file: string): Uint8Array {
+  if (bytes.length > largest) throw tooManyBytes(file);
+  return bytes.subarray(0, bytes.length);
+}
+
+function imported(parsed: ParsedHistory, format: Format, file: string, head: string): LoadedHistory {
+  const { operations, note, timeless } = parsed;
+  const model = format === 'edn' ? modelNoted(head) : undefined;
   const facts = { format, ...(timeless === true ? { timeless } : {}) };
   return { format, history: historyOf(operations, file, { facts, ...defined({ model }) }), ...defined({ note }) };
 }
@@ -73,6 +91,11 @@ function historyOf(
   file: string,
   extra: Pick<History['header'], 'facts' | 'model'>,
 ): History {
+  const [nodes, processes] = [new Set<string>(), new Set<number>()];
+  for (const { node, process } of operations) {
+    if (node !== unknownNode) nodes.add(node);
+    processes.add(process);
+  }
   return {
     header: {
       pitchpole: 1,
@@ -80,8 +103,8 @@ function historyOf(
       world: 'sim',
       seed: 0,
       variant: {},
-      nodes: [...new Set(operations.map(({ node }) => node))].filter((node) => node !== unknownNode),
-      concurrency: new Set(operations.map(({ process }) => process)).size,
+      nodes: [...nodes],
+      concurrency: processes.size,
       workload: 'unknown',
       schedule: [],
       ...extra,

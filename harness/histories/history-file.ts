@@ -7,11 +7,13 @@
 
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { z } from 'zod';
 import { createBuilder, type HistoryLine } from '../core/history/history.ts';
 import type { Fault, History, HistoryHeader, Json } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
+import { excerpt, problemOf } from './line-schema.ts';
+import { createSharing, type Share } from './sharing.ts';
+import { forEachLine, type Text } from './text.ts';
 
 export interface ReadHistory {
   readonly history: History;
@@ -34,44 +36,58 @@ export function readHistory(file: string): ReadHistory {
 
 /**
  * @param file The name to use in error messages.
+ * @param inspect Called with each line before it is parsed, and may throw.
  * @throws HarnessError (`bad-input`) if any line other than a truncated last one is malformed.
  */
-export function parseHistory(text: string, file: string): ReadHistory {
-  const lines = text.split('\n');
-  const first = lines[0] ?? '';
-  if (first.trim() === '') throw refusal(file, 1, 'the file is empty; a history must begin with a header', emptyHint);
-  const head = parseLine(first, file, 1);
-  if (head.t !== 'header')
-    throw refusal(file, 1, `expected the header, found a line of type \`${head.t}\``, headerHint);
-  const { t: _, ...header } = head;
-  const builder = createBuilder(header satisfies HistoryHeader);
+export function parseHistory(text: Text, file: string, inspect?: (raw: string, line: number) => void): ReadHistory {
   const checkOrder = createOrderCheck();
+  const share = createSharing();
+  let builder: Builder | undefined;
+  let operations: History['operations'] = [];
+  let number = 0;
   let torn: string | undefined;
-  for (let index = 1; index < lines.length; index++) {
-    const raw = lines[index] as string;
-    const isLast = index === lines.length - 1;
+  forEachLine(text, (raw, isLast) => {
+    number++;
+    inspect?.(raw, number);
+    if (builder === undefined) {
+      builder = createBuilder(parseHeader(raw, file));
+      operations = builder.history().operations;
+      return;
+    }
     if (raw === '') {
-      if (isLast) break;
-      throw refusal(file, index + 1, 'expected a line of the history, found an empty one');
+      if (isLast) return;
+      throw refusal(file, number, 'expected a line of the history, found an empty one');
     }
     let line: HistoryLine;
     try {
-      line = parseLine(raw, file, index + 1);
+      line = parseLine(raw, file, number);
     } catch (error) {
       // Only a truncated line lacks its newline.
       if (!isLast) throw error;
-      torn = `line ${index + 1} is torn after ${Buffer.byteLength(raw)} bytes and was ignored: the run was interrupted there`;
-      break;
+      torn = `line ${number} is torn after ${Buffer.byteLength(raw)} bytes and was ignored: the run was interrupted there`;
+      return;
     }
     const problem = checkOrder(line);
-    if (problem !== undefined) throw refusal(file, index + 1, problem);
+    if (problem !== undefined) throw refusal(file, number, problem);
+    compact(line, operations, share);
     builder.add(line);
-  }
-  const history = builder.history();
+  });
+  const history = (builder as Builder).history();
   // A fault is written when its injection completes, so faults may be out of order. None may be missing.
   const hole = Array.from<Fault | undefined>(history.faults).indexOf(undefined);
-  if (hole >= 0) throw refusal(file, lines.length, `fault ${hole} is missing, although a later one is present`);
+  if (hole >= 0) throw refusal(file, number, `fault ${hole} is missing, although a later one is present`);
   return { history, ...defined({ torn }) };
+}
+
+type Builder = ReturnType<typeof createBuilder>;
+
+function parseHeader(raw: string, file: string): HistoryHeader {
+  if (raw.trim() === '') throw refusal(file, 1, 'the file is empty; a history must begin with a header', emptyHint);
+  const line = parseLine(raw, file, 1);
+  if (line.t !== 'header')
+    throw refusal(file, 1, `expected the header, found a line of type \`${line.t}\``, headerHint);
+  const { t: _, ...header } = line;
+  return header;
 }
 
 export interface HistoryFile {
@@ -118,33 +134,23 @@ function parseLine(raw: string, file: string, number: number): HistoryLine {
   } catch (cause) {
     throw refusal(file, number, `expected a line of JSON, found \`${excerpt(raw)}\` (${(cause as Error).message})`);
   }
-  const parsed = lineSchema.safeParse(value);
-  if (parsed.success) return value as HistoryLine;
-  throw refusal(file, number, describeIssue(value, parsed.error));
+  const problem = problemOf(value);
+  if (problem !== undefined) throw refusal(file, number, problem);
+  return value as HistoryLine;
 }
 
-const excerpt = (raw: string): string => (raw.length > 60 ? `${raw.slice(0, 60)}…` : raw);
-
-function describeIssue(value: unknown, error: z.ZodError): string {
-  const type = typeof value === 'object' && value !== null && 't' in value ? value.t : undefined;
-  const issue = error.issues[0];
-  if (issue === undefined || !lineTypes.includes(type as string)) {
-    return `expected a line whose \`t\` is one of ${lineTypes.join(', ')}, found ${excerpt(JSON.stringify(value))}`;
+/** Replaces the values of a freshly parsed line with shared ones. */
+function compact(line: HistoryLine, operations: History['operations'], share: Share): void {
+  if (line.t === 'invoke') (line as { input: Json }).input = share(line.input);
+  else if (line.t === 'return' && line.completion.type === 'ok') {
+    (line.completion as { output: Json }).output = share(line.completion.output, operations[line.index]?.input);
   }
-  const field = issue.path.join('.');
-  const found = issue.path.reduce<unknown>(
-    (part, key) => (part as Record<PropertyKey, unknown> | undefined)?.[key],
-    value,
-  );
-  const shown = found === undefined ? 'nothing' : excerpt(JSON.stringify(found));
-  const expected = 'expected' in issue ? `expected ${issue.expected}` : issue.message;
-  return `\`${field}\` of a line of type \`${type}\`: ${expected}, found ${shown}`;
 }
 
 /** Returns a function that describes how a line contradicts the previous ones, or returns undefined if it does not. */
 function createOrderCheck(): (line: HistoryLine) => string | undefined {
+  /** By operation: the time of its call, or NaN once it has returned. */
   const called: number[] = [];
-  const returned = new Set<number>();
   const injected = new Set<number>();
   const healed = new Set<number>();
   let ended = false;
@@ -159,10 +165,10 @@ function createOrderCheck(): (line: HistoryLine) => string | undefined {
         return undefined;
       case 'return':
         if (line.index >= called.length) return `operation ${line.index} returns before it was invoked`;
-        if (returned.has(line.index)) return `operation ${line.index} returns a second time`;
+        if (Number.isNaN(called[line.index])) return `operation ${line.index} returns a second time`;
         if (line.at < (called[line.index] ?? 0))
           return `operation ${line.index} returns before its call, at ${line.at}`;
-        returned.add(line.index);
+        called[line.index] = Number.NaN;
         return undefined;
       case 'strike':
         if (injected.has(line.id)) return `fault ${line.id} is injected a second time`;
@@ -181,133 +187,3 @@ function createOrderCheck(): (line: HistoryLine) => string | undefined {
     }
   };
 }
-
-// The result of JSON.parse is always JSON, so these fields only have to be present.
-const json = z.custom<Json>((value) => value !== undefined, { error: 'expected a value' });
-const object = z.record(z.string(), z.unknown());
-const count = z.int().min(0);
-const time = z.number();
-const evidence = z.array(z.object({ took: z.boolean(), how: z.string(), nothingToDo: z.literal(true).optional() }));
-const completion = z.discriminatedUnion('type', [
-  z.object({ type: z.literal('ok'), output: json }),
-  z.object({ type: z.literal('fail'), error: z.string() }),
-  z.object({ type: z.literal('info'), error: z.string() }),
-]);
-
-const schemas = {
-  header: z.object({
-    t: z.literal('header'),
-    pitchpole: z.literal(1),
-    target: z.string(),
-    pattern: z.string().optional(),
-    flaw: z.string().optional(),
-    twin: z.enum(['flawed', 'fixed']).optional(),
-    world: z.enum(['sim', 'docker', 'process']),
-    seed: z.number(),
-    variant: object,
-    nodes: z.array(z.string()),
-    concurrency: count,
-    workload: z.string(),
-    workloadOptions: object.optional(),
-    model: z.string().optional(),
-    changed: z
-      .object({
-        nodes: count.optional(),
-        duration: time.optional(),
-        rate: time.optional(),
-        concurrency: count.optional(),
-        workload: z.string().optional(),
-        stopEarly: z.boolean().optional(),
-        otherFaults: z.boolean().optional(),
-      })
-      .optional(),
-    cameFrom: z.enum(['sim', 'docker']).optional(),
-    schedule: z.array(
-      z.object({ nemesis: z.string(), options: object, at: time, lasts: time, stream: count.optional() }),
-    ),
-    load: z.object({ duration: time, rate: time }).optional(),
-    story: z
-      .object({
-        duration: time,
-        operations: z.array(
-          z.object({
-            at: time,
-            process: count,
-            action: z.string(),
-            input: json,
-            key: z.string().optional(),
-            node: z.string().optional(),
-            phase: z.enum(['main', 'final']),
-          }),
-        ),
-      })
-      .optional(),
-    facts: object.optional(),
-    stalls: z.literal(true).optional(),
-  }),
-  invoke: z.object({
-    t: z.literal('invoke'),
-    index: count,
-    process: z.int(),
-    node: z.string(),
-    action: z.string(),
-    key: z.string().optional(),
-    input: json,
-    phase: z.enum(['main', 'final']).optional(),
-    at: time,
-    due: time.optional(),
-  }),
-  return: z.object({ t: z.literal('return'), index: count, at: time, completion }),
-  strike: z.object({
-    t: z.literal('strike'),
-    id: count,
-    nemesis: z.string(),
-    options: object,
-    nodes: z.array(z.string()),
-    what: z.string(),
-    mayKill: z.array(z.string()).optional(),
-    from: time,
-    struck: evidence,
-    skipped: z.string().optional(),
-  }),
-  heal: z.object({ t: z.literal('heal'), id: count, until: time, healed: evidence }),
-  observe: z.object({
-    t: z.literal('observe'),
-    at: time,
-    node: z.string(),
-    state: json,
-    metrics: z.record(z.string(), z.number()),
-    leads: z.object({ term: z.number() }).optional(),
-  }),
-  event: z.object({
-    t: z.literal('event'),
-    at: time,
-    node: z.string(),
-    kind: z.enum(['started', 'stopped', 'killed', 'power-cut', 'paused', 'resumed', 'crashed', 'note']),
-    name: z.string().optional(),
-  }),
-  message: z.object({
-    t: z.literal('message'),
-    id: count,
-    from: z.string(),
-    to: z.string(),
-    kind: z.string(),
-    sentAt: time,
-    receivedAt: time.optional(),
-    lost: z.string().optional(),
-  }),
-  end: z.object({ t: z.literal('end'), at: time }),
-};
-
-const lineTypes: readonly string[] = Object.keys(schemas);
-const lineSchema = z.discriminatedUnion('t', [
-  schemas.header,
-  schemas.invoke,
-  schemas.return,
-  schemas.strike,
-  schemas.heal,
-  schemas.observe,
-  schemas.event,
-  schemas.message,
-  schemas.end,
-]);

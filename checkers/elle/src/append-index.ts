@@ -46,27 +46,33 @@ export const ok = 2;
 
 /** Returns the index, or the reason why the history cannot be checked (such as Elle's `duplicate-appends`). */
 export function indexAppends(transactions: Appends): AppendIndex | string {
-  const total = transactions.reduce((sum, { ops }) => sum + ops.length, 0);
+  let [appendCount, readCount] = [0, 0];
+  for (const { ops } of transactions) {
+    for (const op of ops) {
+      if (op[0] === 'append') appendCount++;
+      else readCount++;
+    }
+  }
   const keys: Key[] = [];
   const outcome = new Uint8Array(transactions.length);
   const writes = new Uint8Array(transactions.length);
   const numbers = keyNumbers();
-  const table = valueTable(total);
+  const table = valueTable(appendCount);
   const appends = {
     count: 0,
-    transaction: new Int32Array(total),
-    key: new Int32Array(total),
-    value: new Array<Value>(total),
-    intermediate: new Uint8Array(total),
-    readBefore: new Int32Array(total),
+    transaction: new Int32Array(appendCount),
+    key: new Int32Array(appendCount),
+    value: new Array<Value>(appendCount),
+    intermediate: new Uint8Array(appendCount),
+    readBefore: new Int32Array(appendCount),
   };
   const reads = {
     count: 0,
-    transaction: new Int32Array(total),
-    key: new Int32Array(total),
-    list: new Array<readonly Value[]>(total),
-    length: new Int32Array(total),
-    updates: new Uint8Array(total),
+    transaction: new Int32Array(readCount),
+    key: new Int32Array(readCount),
+    list: new Array<readonly Value[]>(readCount),
+    length: new Int32Array(readCount),
+    updates: new Uint8Array(readCount),
   };
   const internal: { transaction: number; op: number }[] = [];
   // By key: the last transaction that touched it, and that transaction's latest operation, latest append, latest read

@@ -22,18 +22,36 @@ export interface TarjanMemory {
   readonly open: Int32Array;
 }
 
-export function tarjanMemory(size: number): TarjanMemory {
-  return {
-    order: new Int32Array(size),
-    low: new Int32Array(size),
-    cursor: new Int32Array(size),
-    path: new Int32Array(size),
-    open: new Int32Array(size),
-  };
+/** @param spare Arrays that are no longer needed, and are used before any new memory. */
+export function tarjanMemory(size: number, spare: readonly Int32Array[] = []): TarjanMemory {
+  const parts = spare.flatMap((array) =>
+    Array.from({ length: size === 0 ? 0 : Math.min(5, Math.floor(array.length / size)) }, (_, i) =>
+      array.subarray(i * size, (i + 1) * size),
+    ),
+  );
+  const next = (): Int32Array => parts.shift() ?? new Int32Array(size);
+  return { order: next(), low: next(), cursor: next(), path: next(), open: next() };
 }
 
 /** The components of `graph` over the edge types in `mask`. `through` edges are always followed. */
 export function stronglyConnected(graph: Graph, mask: number, memory = tarjanMemory(graph.size)): Components {
+  const { of, count } = numberComponents(graph, mask, memory);
+  return { count, of, ...byComponent(of, count) };
+}
+
+/** Like `cyclic(stronglyConnected(graph, mask))`, with less work and memory if there is no cycle. */
+export function cyclicComponents(graph: Graph, mask: number, memory: TarjanMemory): Int32Array[] {
+  const { of, count } = numberComponents(graph, mask, memory);
+  const sizes = memory.low.fill(0);
+  for (let v = 0; v < of.length; v++) sizes[of[v]!]!++;
+  // The nodes of the larger components, in the order of `Components.nodes`.
+  const members = new Map<number, number[]>();
+  for (let c = 0; c < count; c++) if (sizes[c]! > 1) members.set(c, []);
+  for (let v = 0; v < of.length; v++) if (sizes[of[v]!]! > 1) members.get(of[v]!)!.push(v);
+  return [...members.values()].map((nodes) => Int32Array.from(nodes));
+}
+
+function numberComponents(graph: Graph, mask: number, memory: TarjanMemory): Pick<Components, 'of' | 'count'> {
   const { size, start, to, type } = graph;
   const { order, low, cursor, path, open } = memory;
   const follow = mask | through;
@@ -86,7 +104,7 @@ export function stronglyConnected(graph: Graph, mask: number, memory = tarjanMem
       if (depth >= 0 && lowest < low[path[depth]!]!) low[path[depth]!] = lowest;
     }
   }
-  return { count, of, ...byComponent(of, count) };
+  return { count, of };
 }
 
 /** The components with more than one node. The graph has no self-loops, so only these contain cycles. */

@@ -29,7 +29,7 @@ export function numberNodes(committed: Uint8Array): Nodes {
 }
 
 /**
- * Adds all cycles to `found`, the shortest of each type first, and returns the number of edges in the graph.
+ * Adds all cycles to `found`, the shortest of each type first, and returns the number of edges in the graph. It overwrites `edges`.
  *
  * @param writes By transaction: 1 if it writes.
  */
@@ -45,7 +45,7 @@ export function addCycles(
   addRealtimeOrder(edges, transactions, nodeOf);
   let edgeCount = 0;
   for (let e = 0; e < edges.count; e++) if (edges.type[e] !== through) edgeCount++;
-  const cycles = findCycles(toGraph(edges, transactionOf.length));
+  const cycles = findCycles(toGraph(edges, transactionOf.length), [edges.from, edges.to]);
   cycles.sort((a, b) => a.type - b.type || a.nodes.length - b.nodes.length);
   for (const cycle of cycles) {
     const also = isUpdateCycle(cycle, transactionOf, writes) ? ['G-update'] : [];

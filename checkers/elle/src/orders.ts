@@ -35,14 +35,15 @@ export function addRealtimeOrder(
   const first = edges.nodes;
   edges.nodes += barriers.length;
   for (let b = 1; b < barriers.length; b++) addEdge(edges, first + b - 1, first + b, through);
+  let before = -1;
   for (let index = 0; index < transactions.length; index++) {
     const node = nodeOf[index]!;
     if (node < 0) continue;
     const transaction = transactions[index]!;
-    const before = countBelow(barriers, transaction.call) - 1;
+    before = countBelow(barriers, transaction.call, before + 1) - 1;
     if (before >= 0) addEdge(edges, first + before, node, through);
     if (transaction.type !== 'ok' || transaction.return === undefined) continue;
-    const barrier = countBelow(barriers, transaction.return);
+    const barrier = countBelow(barriers, transaction.return, before + 1);
     if (barrier < barriers.length) addEdge(edges, node, first + barrier, realtime);
   }
 }
@@ -72,10 +73,10 @@ function barrierTimes(transactions: readonly Transaction<unknown>[], nodeOf: Int
   return times.subarray(0, count);
 }
 
-/** The number of elements of the sorted `times` that are less than `time`. */
-function countBelow(times: Float64Array, time: number): number {
-  let low = 0;
-  let high = times.length;
+/** The number of elements of the sorted `times` that are less than `time`. It is usually a little more than `guess`. */
+function countBelow(times: Float64Array, time: number, guess: number): number {
+  let low = guess > 0 && times[guess - 1]! < time ? guess : 0;
+  let high = guess + 16 < times.length && times[guess + 16]! >= time ? guess + 16 : times.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (times[middle]! < time) low = middle + 1;

@@ -2,7 +2,14 @@
 // product graph. Only the length of the example depends on a budget, which counts edges rather than time. As in Elle, a
 // type that is implied by one already found in the same component is skipped.
 import { cycleType, G0, G1c, G2, GNonadjacent, GSingle, impliedTypes, kinds, layers } from './classify.ts';
-import { type Components, cyclic, stronglyConnected, type TarjanMemory, tarjanMemory } from './components.ts';
+import {
+  type Components,
+  cyclic,
+  cyclicComponents,
+  stronglyConnected,
+  type TarjanMemory,
+  tarjanMemory,
+} from './components.ts';
 import { type Graph, process, realtime, rw, subgraph, through, wr, ww } from './graph.ts';
 import { type Cycle, hasAdjacentRw, type PathFinder, pathFinder, simplify } from './paths.ts';
 import { closedAntiDependencies } from './reachability.ts';
@@ -17,9 +24,10 @@ const layerMasks = [0, process, process | realtime];
 /** The number of edges to visit while looking for a shorter example. */
 const budget = 1_000_000;
 
-export function findCycles(graph: Graph): FoundCycle[] {
+/** @param spare Arrays that may be overwritten. */
+export function findCycles(graph: Graph, spare: readonly Int32Array[] = []): FoundCycle[] {
   const found: FoundCycle[] = [];
-  const components = cyclic(stronglyConnected(graph, dependencies | process | realtime));
+  const components = cyclicComponents(graph, dependencies | process | realtime, tarjanMemory(graph.size, spare));
   if (components.length === 0) return found;
   const scratch = new Int32Array(graph.size).fill(-1);
   const largest = components.reduce((size, nodes) => Math.max(size, nodes.length), 0);

@@ -91,6 +91,11 @@ export interface Model<S, I, O> {
   decide?(operations: readonly Operation<I, O>[]): Decision | undefined;
   /** An optimization for growing objects: lets the search drop states that cannot lead to a later read. */
   readonly growth?: Growth<S, I, O>;
+  /**
+   * An optimization for large states: the state after a legal sequence of inputs, starting from `init`. It must equal
+   * the result of applying `step` to each. Counterexamples use it.
+   */
+  replay?(inputs: readonly I[]): S;
   /** Formats an operation for messages, such as `read() → 3`. Default: `describeOperation`. */
   describe?(input: I, output: O | undefined): string;
   /** Formats a state for messages. Default: JSON. */

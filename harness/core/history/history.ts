@@ -168,6 +168,7 @@ export function createBuilder(header: HistoryHeader): { add(line: HistoryLine): 
           break;
         case 'return':
           log.complete(line.index, line.completion, line.at);
+          log.compact(line.index);
           break;
         case 'strike': {
           const { t: _, ...fault } = line;
@@ -242,6 +243,17 @@ function createLog(header: HistoryHeader) {
       advanceTo(at);
       operation.returnedAt = at;
       operation.completion = completion;
+    },
+    /** Fields that were added to an object take extra memory. This replaces a completed operation with a literal. */
+    compact(index: number): void {
+      const { process, node, action, input, calledAt, completion, key, phase, dueAt, returnedAt } = operations[
+        index
+      ] as OpenOperation;
+      if (key !== undefined || dueAt !== undefined || returnedAt === undefined) return;
+      operations[index] =
+        phase === undefined
+          ? { index, process, node, action, input, calledAt, completion, returnedAt }
+          : { index, process, node, action, input, calledAt, completion, phase, returnedAt };
     },
     fault(fault: Omit<Fault, 'healed' | 'until'>): void {
       advanceTo(fault.from);

@@ -58,7 +58,7 @@ export function readDbcopText(text: string, file: string): ParsedHistory {
 
 /** @throws HarnessError (`bad-input`) with the file, the line and what was expected. */
 export function readDbcopJson(text: string, file: string): ParsedHistory {
-  const elements = jsonElements(text, file);
+  const elements = [...jsonElements(text, file)];
   const only = elements[0];
   const wrapped = elements.length === 1 && isObject(only?.value) && 'data' in only.value;
   const sessions = wrapped ? (only.value as { data: Json }).data : elements.map(({ value }) => value);

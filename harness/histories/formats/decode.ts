@@ -13,9 +13,11 @@ import { HarnessError } from '../../core/util/errors.ts';
 export function decodeText(bytes: Uint8Array, file: string): string {
   const text = fromUtf16(bytes, file) ?? (isUtf8(bytes) ? new TextDecoder().decode(bytes) : withStrayBytes(bytes));
   const rest = text.startsWith('\uFEFF') ? text.slice(1) : text;
-  // Classic Mac OS and progress bars end lines with a bare CR. A comment would then swallow the next operation.
-  return rest.includes('\r') ? rest.replace(/\r\n?/g, '\n') : rest;
+  return withNewlines(rest);
 }
+
+/** Classic Mac OS and progress bars end lines with a bare CR. A comment would then swallow the next operation. */
+export const withNewlines = (text: string): string => (text.includes('\r') ? text.replace(/\r\n?/g, '\n') : text);
 
 /** Whether the previous character stands for an invalid byte, and is not the second half of a surrogate pair. */
 export function followsStrayByte(text: string, at: number): boolean {

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
-import { type Form, isTuple, maxDepth, readForms } from './edn-reader.ts';
+import { type Form, maxDepth, readForms } from './edn-reader.ts';
 
 const runs = Number(process.env.PORCUPINE_RUNS ?? 1);
 
@@ -92,8 +92,8 @@ describe('an EDN value', () => {
   });
 
   it('keeps the tag of an independent tuple', () => {
-    expect(isTuple(read('#jepsen.independent/tuple [1 2]'))).toBe(true);
-    expect(isTuple(read('[1 2]'))).toBe(false);
+    const source = '{:value #jepsen.independent/tuple [1 2]} {:value [1 2], :other #jepsen.independent/tuple [1 2]}';
+    expect([...readForms(source, 'x')].map(({ hasTuple }) => hasTuple)).toEqual([true, false]);
   });
 });
 

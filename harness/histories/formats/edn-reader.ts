@@ -2,20 +2,24 @@
  * Parses the EDN of a history: a vector or list of maps, or a sequence of maps. Values become JSON: keywords and symbols become
  * their names, characters become strings, sets become arrays, and tags are dropped.
  *
- * The parser is hand-written because a file may be 50 MB large or 100,000 brackets deep, and errors need line numbers. It makes
- * one pass with an explicit stack. Its tests compare it with the `edn-data` library.
+ * The parser is hand-written because a file may be gigabytes large or 100,000 brackets deep, and errors need line numbers. It makes
+ * one pass with an explicit stack, chunk by chunk. Its tests compare it with the `edn-data` library.
  */
 import { formatCount } from '../../core/measure/format.ts';
-import type { Json } from '../../core/model/types.ts';
+import type { Json, JsonObject } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
+import { createCodeUnits, repeatable, type Text } from '../text.ts';
 import { ambiguousEscape, followsStrayByte } from './decode.ts';
-import { character, unescaped, wordOf } from './edn-words.ts';
+import { character, mapOf, Names, unescaped, wordOf } from './edn-words.ts';
 import { malformed } from './pairing.ts';
+import { plainWord } from './spelling.ts';
 
 export interface Form {
   /** The line on which the form begins. Starts at 1. */
   readonly line: number;
   readonly value: Json;
+  /** Whether its `:value` is a `[key value]` pair that was tagged `#jepsen.independent/tuple`. */
+  readonly hasTuple: boolean;
 }
 
 /** Deeper than any real history, and shallow enough for code that recurses over the values. */
@@ -31,17 +35,13 @@ export const operationTooLarge = (file: string, line: number): HarnessError =>
     hint: 'Split the history by key, or remove the operation.',
   });
 
-/** The `[key value]` pairs that were tagged `#jepsen.independent/tuple`. */
-const tuples = new WeakSet<object>();
-export const isTuple = (value: Json): value is readonly [Json, Json] =>
-  typeof value === 'object' && value !== null && tuples.has(value);
-
-/** An open bracket and the values read inside it so far. */
+/** An open bracket. */
 interface Frame {
   readonly close: number;
   readonly line: number;
   readonly kind: 'list' | 'map' | 'set' | 'file';
-  readonly items: Json[];
+  /** The position of its first value among the parser's items. */
+  readonly from: number;
   /** The number of following values that `#_` discards. */
   discards: number;
   /** The tag of the next value. */
@@ -58,19 +58,41 @@ const [openRound, closeRound, openSquare, closeSquare, openCurly, closeCurly] = 
 const printedObject = /^#(?:"(?:[^"\\\n]|\\.)*"|'[^\s,()[\]{}]+|<[^\n]*?>(?=,|\s*(?:[)\]}#:]|$)))/;
 
 /** The characters that end a word: white space, brackets, quotes and comments. */
-const delimiters = new Uint8Array(128);
+const delimiters = new Uint8Array(2 ** 16);
 for (const code of [9, 10, 11, 12, 13, 28, 29, 30, 31, space, comma, quote, semicolon]) delimiters[code] = 1;
 for (const code of [openRound, closeRound, openSquare, closeSquare, openCurly, closeCurly]) delimiters[code] = 1;
 
 /** @throws HarnessError (`bad-input`) with the file, the line and the expected syntax. */
-export const readForms = (text: string, file: string): Form[] => new Parser(text, file).parse();
+export const readForms = (text: Text, file: string): Iterable<Form> =>
+  typeof text === 'string' ? [...formsOf([text], file)] : repeatable(() => formsOf(text, file));
+
+function* formsOf(chunks: Iterable<string>, file: string): Generator<Form> {
+  const rest = chunks[Symbol.iterator]();
+  const parser = new Parser(rest, file);
+  try {
+    while (parser.advance()) yield* parser.parseChunk();
+    parser.finish();
+  } finally {
+    rest.return?.();
+  }
+}
 
 class Parser {
-  private readonly text: string;
+  private readonly chunks: Iterator<string>;
   private readonly file: string;
-  private readonly forms: Form[] = [];
-  private readonly root = frame('file', 0, 1);
+  private readonly names = new Names();
+  private readonly codeUnitsOf = createCodeUnits();
+  private readonly root = frame('file', 0, 1, 0);
   private readonly stack = [this.root];
+  /** The values of all open collections are the first `size` items. */
+  private readonly items: Json[] = [null];
+  private size = 0;
+  private text = '';
+  private codes: Uint16Array = new Uint16Array(1);
+  private forms: Form[] = [];
+  private hasForms = false;
+  /** The tagged pairs of the current operation. */
+  private tuples: Json[] | undefined;
   private top = this.root;
   private line = 1;
   private at = 0;
@@ -80,36 +102,55 @@ class Parser {
   private wrapped = false;
   private ended = false;
 
-  constructor(text: string, file: string) {
-    this.text = text;
+  constructor(chunks: Iterator<string>, file: string) {
+    this.chunks = chunks;
     this.file = file;
   }
 
-  parse(): Form[] {
-    const { text, root } = this;
-    while (this.at < text.length) {
-      const code = text.charCodeAt(this.at);
-      if (code === space || code === comma || (code >= 9 && code <= 13)) {
+  /** Moves to the next chunk. Returns false at the end of the file. */
+  advance(): boolean {
+    const { done, value } = this.chunks.next();
+    this.text = done ? '' : value;
+    this.codes = this.codeUnitsOf(this.text);
+    this.at = 0;
+    return done !== true;
+  }
+
+  /** Returns the forms that end in the current chunk. */
+  parseChunk(): Form[] {
+    this.forms = [];
+    for (;;) {
+      const { codes } = this;
+      let { at } = this;
+      let code = codes[at] as number;
+      while (code === space || code === comma || (code >= 9 && code <= 13)) {
         if (code === newline) this.line++;
-        this.at++;
-      } else if (code === colon) this.keyword();
+        code = codes[++at] as number;
+      }
+      this.at = at;
+      if (code === 0 && at >= this.text.length) break;
+      if (code === colon) this.keyword();
+      else if (code >= 48 && code <= 57) this.word(code);
       else if (code === openCurly) this.open('map', closeCurly);
       else if (code === openSquare) this.open('list', closeSquare);
       else if (code === openRound) this.open('list', closeRound);
       else if (code === closeCurly || code === closeSquare || code === closeRound) this.close(code);
       else if (code === quote) this.string();
       else if (code === hash) this.dispatch();
-      else if (code === semicolon) this.at = lineEnd(text, this.at);
+      else if (code === semicolon) this.comment();
       else if (code === backslash) this.character();
       else this.word(code);
     }
-    const { top } = this;
+    return this.forms;
+  }
+
+  finish(): void {
+    const { root, top } = this;
     if (top !== root) {
       const expected = `\`${String.fromCharCode(top.close)}\` for the \`${opener(top)}\` of this line before the file ends`;
       throw malformed(this.file, top.line, expected);
     }
     if (root.discards > 0 || root.tag !== undefined) this.fail('a value after the tag');
-    return this.forms;
   }
 
   private fail(expected: string, found?: string): never {
@@ -119,25 +160,37 @@ class Parser {
   /** Adds a complete value to the innermost open collection, or to the forms. */
   private emit(value: Json, line: number, start: number): void {
     const { top } = this;
+    if ((top.discards > 0 || top.tag !== undefined) && !this.applyPrefixes(value)) return;
+    if (this.stack.length <= (this.wrapped ? 2 : 1)) this.addForm(value, line, start);
+    else if (++this.values > maxValues) throw operationTooLarge(this.file, top.line);
+    else this.items[this.size++] = value;
+  }
+
+  /** Applies the pending tag or `#_` to a value. Returns false if the value is discarded. */
+  private applyPrefixes(value: Json): boolean {
+    const { top } = this;
+    const { tag } = top;
+    top.tag = undefined;
     if (top.discards > 0) {
       top.discards--;
-      top.tag = undefined;
-      return;
+      return false;
     }
-    if (top.tag !== undefined) {
-      if (top.tag === 'jepsen.independent/tuple' && Array.isArray(value) && value.length === 2) tuples.add(value);
-      top.tag = undefined;
+    if (tag === 'jepsen.independent/tuple' && Array.isArray(value) && value.length === 2) {
+      this.tuples ??= [];
+      this.tuples.push(value);
     }
-    if (this.stack.length > (this.wrapped ? 2 : 1)) {
-      if (++this.values > maxValues) throw operationTooLarge(this.file, top.line);
-      top.items.push(value);
-      return;
-    }
+    return true;
+  }
+
+  private addForm(value: Json, line: number, start: number): void {
     if (this.ended) this.fail('nothing after the vector of operations', excerpt(this.text, start));
     if (typeof value !== 'object' || value === null || Array.isArray(value)) {
       throw malformed(this.file, line, 'a map `{:process …}`', excerpt(this.text, start));
     }
-    this.forms.push({ line, value });
+    const hasTuple = this.tuples?.includes(valueField(value as JsonObject)) === true;
+    this.forms.push({ line, value, hasTuple });
+    this.hasForms = true;
+    this.tuples = undefined;
     this.values = 0;
   }
 
@@ -146,8 +199,8 @@ class Parser {
     if (stack.length > maxDepth) this.fail(`at most ${maxDepth} levels of nesting`);
     if (ended && top.discards === 0) this.fail('nothing after the vector of operations', this.text[this.at]);
     // If the file starts with a list instead of a map, that list encloses the operations.
-    this.wrapped ||= kind === 'list' && stack.length === 1 && this.forms.length === 0 && top.discards === 0 && !ended;
-    this.top = frame(kind, close, this.line);
+    this.wrapped ||= kind === 'list' && stack.length === 1 && !this.hasForms && top.discards === 0 && !ended;
+    this.top = frame(kind, close, this.line, this.size);
     stack.push(this.top);
     this.at += kind === 'set' ? 2 : 1;
   }
@@ -164,25 +217,42 @@ class Parser {
     if (closed.discards > 0 || closed.tag !== undefined) this.fail('a value after the tag', text[at]);
     stack.pop();
     this.top = stack[stack.length - 1] as Frame;
+    const { items, size } = this;
+    this.size = closed.from;
     if (this.wrapped && stack.length === 1 && !this.ended) this.ended = true;
-    else this.emit(closed.kind === 'map' ? mapOf(closed, this.file) : closed.items, closed.line, at);
+    else if (closed.kind === 'map') this.emit(mapOf(items, closed.from, size, this.file, closed.line), closed.line, at);
+    else this.emit(items.slice(closed.from, size), closed.line, at);
     this.at++;
   }
 
+  private comment(): void {
+    let end = this.text.indexOf('\n', this.at);
+    while (end < 0 && this.advance()) end = this.text.indexOf('\n');
+    this.at = Math.max(0, end);
+  }
+
   private string(): void {
-    const { text, file, line, at: start } = this;
-    let end = start + 1;
+    const { file, line } = this;
+    let { text, at: start } = this;
+    let [from, end] = [start + 1, start + 1];
+    let raw = '';
     let hasEscapes = false;
-    for (; text.charCodeAt(end) !== quote; end++) {
-      if (end >= text.length) throw malformed(file, line, 'a `"` that ends the string which begins here');
-      if (text.charCodeAt(end) === backslash) {
+    for (; ; end++) {
+      while (end >= text.length) {
+        raw += text.slice(from);
+        if (!this.advance()) throw malformed(file, line, 'a `"` that ends the string which begins here');
+        [text, start, from, end] = [this.text, 0, 0, 0];
+      }
+      const code = text.charCodeAt(end);
+      if (code === quote) break;
+      if (code === backslash) {
         hasEscapes = true;
         if (followsStrayByte(text, end)) this.fail(ambiguousEscape);
         end++;
       }
       if (text.charCodeAt(end) === newline) this.line++;
     }
-    const raw = text.slice(start + 1, end);
+    raw += this.nameAt(from, end);
     this.at = end + 1;
     this.emit(hasEscapes ? unescaped(raw, file, line) : raw, line, start);
   }
@@ -201,8 +271,8 @@ class Parser {
       this.emit(printed, line, start);
       this.at += printed.length;
     } else {
-      this.at = wordEnd(text, start + 1);
-      const word = text.slice(start + 1, this.at);
+      this.at = this.wordEnd(start + 1);
+      const word = this.nameAt(start + 1, this.at);
       if (word === '') this.fail('a tag, a set or a discarded value after `#`', excerpt(text, start));
       if (word.startsWith('#')) this.emit(word.slice(1), line, start);
       else if (top.tag !== undefined && top.tag !== word && top.kind === 'file') {
@@ -211,75 +281,66 @@ class Parser {
     }
   }
 
+  private nameAt(from: number, to: number): string {
+    return this.names.at(this.text, this.codes, from, to);
+  }
+
+  private wordEnd(from: number): number {
+    const { codes } = this;
+    for (let at = from; ; at++) {
+      const code = codes[at] as number;
+      if (delimiters[code] === 1 || (code === 0 && at >= this.text.length)) return at;
+    }
+  }
+
   private character(): void {
     const { text, line, at: start } = this;
-    this.at = wordEnd(text, start + 2);
+    this.at = this.wordEnd(Math.min(start + 2, text.length));
     this.emit(character(text.slice(start + 1, this.at), this.file, line), line, start);
   }
 
   private keyword(): void {
     const { text, at: start } = this;
-    this.at = wordEnd(text, start + 1);
+    this.at = this.wordEnd(start + 1);
     if (this.at === start + 1) this.fail('a name after `:`', excerpt(text, start));
-    this.emit(text.slice(start + 1, this.at), this.line, start);
+    this.emit(this.nameAt(start + 1, this.at), this.line, start);
   }
 
   private word(first: number): void {
-    const { text, line, at: start } = this;
-    const end = wordEnd(text, start + 1);
-    this.at = end;
+    const { codes, line, at: start } = this;
     // Most words are integers of up to 15 digits, which can be parsed without allocating a string.
+    const digits = first === minus ? start + 1 : start;
     let number = 0;
-    let position = first === minus ? start + 1 : start;
-    const isShort = end - position <= 15 && position < end;
-    for (; isShort && position < end; position++) {
-      const digit = text.charCodeAt(position) - 48;
+    let position = digits;
+    for (; ; position++) {
+      const digit = (codes[position] as number) - 48;
       if (digit < 0 || digit > 9) break;
       number = number * 10 + digit;
     }
-    if (isShort && position === end) this.emit(first === minus ? 0 - number : number, line, start);
-    else this.emit(wordOf(text.slice(start, end), this.file, line), line, start);
+    const end = this.wordEnd(Math.max(position, start + 1));
+    this.at = end;
+    if (position === end && end > digits && end - digits <= 15) {
+      this.emit(smallIfPossible(first === minus ? 0 - number : number), line, start);
+    } else this.emit(wordOf(this.nameAt(start, end), this.file, line), line, start);
   }
 }
 
-const frame = (kind: Frame['kind'], close: number, line: number): Frame => ({
+/** After one large number, V8 would compute all of them as floats and allocate each on the heap. */
+const smallIfPossible = (number: number): number => ((number | 0) === number ? number | 0 : number);
+
+const frame = (kind: Frame['kind'], close: number, line: number, from: number): Frame => ({
   close,
   line,
   kind,
-  items: [],
+  from,
   discards: 0,
   tag: undefined,
 });
+
+const valueField = (map: JsonObject): Json =>
+  map.value ?? Object.entries(map).find(([name]) => plainWord(name) === 'value')?.[1] ?? null;
 
 const opener = ({ close, kind }: Frame): string =>
   kind === 'set' ? '#{' : close === closeCurly ? '{' : close === closeSquare ? '[' : '(';
 
 const excerpt = (text: string, from: number): string => /^\S{1,60}/.exec(text.slice(from, from + 60))?.[0] ?? '';
-
-function lineEnd(text: string, from: number): number {
-  const end = text.indexOf('\n', from);
-  return end < 0 ? text.length : end;
-}
-
-function wordEnd(text: string, from: number): number {
-  let at = from;
-  for (; at < text.length; at++) {
-    const code = text.charCodeAt(at);
-    if (code < 128 && delimiters[code] === 1) break;
-  }
-  return Math.min(at, text.length);
-}
-
-function mapOf({ items, line }: Frame, file: string): Json {
-  if (items.length % 2 !== 0) throw malformed(file, line, 'a value for each key of the map that begins here');
-  const map: Record<string, Json> = {};
-  for (let at = 0; at < items.length; at += 2) {
-    const key = items[at] as Json;
-    const name = typeof key === 'string' ? key : JSON.stringify(key);
-    if (Object.hasOwn(map, name)) throw malformed(file, line, 'each key once in the map that begins here', name);
-    // Assigning `__proto__` would set the prototype.
-    if (name === '__proto__') Object.defineProperty(map, name, { value: items[at + 1], enumerable: true });
-    else map[name] = items[at + 1] as Json;
-  }
-  return map;
-}

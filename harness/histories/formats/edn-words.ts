@@ -6,6 +6,62 @@
 import type { Json } from '../../core/model/types.ts';
 import { malformed } from './pairing.ts';
 
+const [slots, maxNameLength] = [1024, 32];
+
+/** Remembers recent names, because a history repeats a few of them millions of times. */
+export class Names {
+  private readonly names = new Array<string>(slots).fill('');
+  private readonly units = new Uint16Array(slots * maxNameLength);
+  private readonly isInterned = new Uint8Array(slots);
+
+  /** Equals `text.slice(from, to)`. `codes` are the code units of the text. */
+  at(text: string, codes: Uint16Array, from: number, to: number): string {
+    const length = to - from;
+    if (length === 0 || length > maxNameLength) return detached(text.slice(from, to));
+    const { names, units } = this;
+    const slot = ((codes[from] as number) * 61 + (codes[to - 1] as number) * 7 + length * 211) & (slots - 1);
+    const offset = slot * maxNameLength - from;
+    let at = from;
+    while (at < to && units[offset + at] === codes[at]) at++;
+    const known = names[slot] as string;
+    if (at === to && known.length === length) return this.isInterned[slot] === 1 ? known : this.intern(slot);
+    for (; at < to; at++) units[offset + at] = codes[at] as number;
+    this.isInterned[slot] = 0;
+    names[slot] = detached(text.slice(from, to));
+    return names[slot];
+  }
+
+  /** V8 compares the name of a property by its address, and other strings by their characters. */
+  private intern(slot: number): string {
+    this.isInterned[slot] = 1;
+    this.names[slot] = Object.keys({ [this.names[slot] as string]: null })[0] as string;
+    return this.names[slot];
+  }
+}
+
+/** A long slice refers to the chunk that it came from, and would keep it in memory. This copies it. */
+const detached = (slice: string): string => (slice.length < 13 ? slice : ` ${slice}`.slice(1));
+
+/** The map whose keys and values alternate in `items`, from `from` up to `to`. */
+export function mapOf(items: readonly Json[], from: number, to: number, file: string, line: number): Json {
+  if ((to - from) % 2 !== 0) throw malformed(file, line, 'a value for each key of the map that begins here');
+  const map: Record<string, Json> = {};
+  let isAllText = true;
+  for (let at = from; at < to; at += 2) {
+    const key = items[at] as Json;
+    const name = typeof key === 'string' ? key : JSON.stringify(key);
+    // Comparing with a few earlier keys is faster than a lookup.
+    let isRepeated = (at - from > 16 || !isAllText) && Object.hasOwn(map, name);
+    if (at - from <= 16) for (let other = from; other < at; other += 2) isRepeated ||= items[other] === name;
+    if (isRepeated) throw malformed(file, line, 'each key once in the map that begins here', name);
+    isAllText &&= typeof key === 'string';
+    // Assigning `__proto__` would set the prototype.
+    if (name === '__proto__') Object.defineProperty(map, name, { value: items[at + 1], enumerable: true });
+    else map[name] = items[at + 1] as Json;
+  }
+  return map;
+}
+
 export function wordOf(word: string, file: string, line: number): Json {
   if (word === 'nil') return null;
   if (word === 'true') return true;

@@ -4,6 +4,7 @@
  * cause a wrong verdict.
  */
 import type { Json } from '../../core/model/types.ts';
+import { createCodeUnits, repeatable, type Text } from '../text.ts';
 import { ambiguousEscape, followsStrayByte } from './decode.ts';
 import { maxDepth, maxValues, operationTooLarge } from './edn-reader.ts';
 import { malformed } from './pairing.ts';
@@ -17,19 +18,53 @@ export interface Surveyed {
  * Parses a file that is one JSON array, or a sequence of JSON values.
  * @throws HarnessError (`bad-input`) with the file and line.
  */
-export function jsonElements(given: string, file: string): Surveyed[] {
-  const text = withoutComments(given);
-  const { exact, lines, starts, wrapped } = survey(text, file);
-  if (wrapped) {
-    const all = parse(exact, file, 1) as Json[];
-    return all.map((value, at) => ({ value, line: lines[at] ?? 1 }));
+export const jsonElements = (text: Text, file: string): Iterable<Surveyed> =>
+  typeof text === 'string' ? [...elementsOf([text], file)] : repeatable(() => elementsOf(text, file));
+
+function* elementsOf(chunks: Iterable<string>, file: string): Generator<Surveyed> {
+  let text = '';
+  let line = 1;
+  let wrapped: boolean | undefined;
+  /** The length of the element that was left over. Waiting for as much text again keeps the time linear if it is huge. */
+  let leftOver = 0;
+  const codeUnitsOf = createCodeUnits();
+  const take = (isLast: boolean): Surveyed[] => {
+    if (wrapped === undefined) text = withoutComments(text);
+    wrapped ??= /^\s*\[/.test(text);
+    const { exact, lines, starts } = survey(text, codeUnitsOf(text), file, line, wrapped);
+    // The last element may continue in the next chunk.
+    const count = isLast ? starts.length : starts.length - 1;
+    leftOver = text.length;
+    if (!isLast && count <= 0) return [];
+    const end = starts[count] ?? exact.length;
+    if (!wrapped && text.slice(0, starts[0]).trim() !== '') {
+      throw malformed(file, 1, 'a JSON array or object', text.trim());
+    }
+    // The array is closed with a dummy element, so that the commas before it are checked as usual.
+    const all = wrapped ? (parse(isLast ? exact : `${exact.slice(0, end)}0]`, file, line) as Json[]) : undefined;
+    if (!isLast) all?.pop();
+    const elements =
+      all?.map((value, at) => ({ line: lines[at] ?? line, value })) ??
+      starts.slice(0, count).map((start, at) => {
+        const first = lines[at] as number;
+        return { line: first, value: parse(withoutSeparator(exact, start, starts[at + 1] ?? end), file, first) };
+      });
+    text = `${wrapped ? '[' : ''}${exact.slice(end)}`;
+    line = lines[count] ?? line;
+    leftOver = text.length;
+    return elements;
+  };
+  for (const chunk of chunks) {
+    if (text !== '' && text.length >= 2 * leftOver) yield* take(false);
+    text += chunk;
   }
-  if (text.slice(0, starts[0]).trim() !== '') throw malformed(file, 1, 'a JSON array or object', text.trim());
-  return starts.map((start, at) => {
-    const line = lines[at] ?? 1;
-    const element = exact.slice(start, starts[at + 1] ?? exact.length);
-    return { line, value: parse(element.replace(/,\s*$/, ''), file, line) };
-  });
+  yield* take(true);
+}
+
+/** The text of an element of a sequence, without the comma that may follow it. */
+function withoutSeparator(text: string, start: number, end: number): string {
+  const element = text.slice(start, end).trimEnd();
+  return element.endsWith(',') ? element.slice(0, -1) : text.slice(start, end);
 }
 
 /** Blanks out `//` comments at the top of the file, which are common although JSON forbids them. */
@@ -38,9 +73,19 @@ function withoutComments(text: string): string {
   return top === undefined ? text : `${top.replace(/[^\n]/g, '')}${text.slice(top.length)}`;
 }
 
-/** Throws a HarnessError for JSON that is nested deeply enough to overflow the stack of code that recurses over it. */
-export function refuseDeepJson(text: string, file: string): void {
-  survey(text, file);
+/** Throws a HarnessError for a line that is too large, ambiguous, or deep enough to overflow the stack of code that recurses. */
+export function refuseDeepJson(raw: string, file: string, line: number): void {
+  // Valid JSON needs two characters per level, so most lines are too short.
+  if ((raw.length > 2 * maxDepth && mayBeTooLarge(raw)) || /[\udc80-\udcff]\\/.test(raw))
+    survey(raw, createCodeUnits()(raw), file, line, false);
+}
+
+function mayBeTooLarge(raw: string): boolean {
+  let brackets = 0;
+  for (const bracket of '[{') {
+    for (let at = raw.indexOf(bracket); at >= 0 && brackets <= maxDepth; at = raw.indexOf(bracket, at + 1)) brackets++;
+  }
+  return brackets > maxDepth || raw.length > maxValues;
 }
 
 interface Survey {
@@ -49,24 +94,23 @@ interface Survey {
   /** The line of each element, and its start in `exact`. Top-level scalars outside an array are not listed. */
   readonly lines: readonly number[];
   readonly starts: readonly number[];
-  /** Whether one array encloses all elements. */
-  readonly wrapped: boolean;
 }
 
 const [newline, quote, backslash, comma, minus] = [10, 34, 92, 44, 45] as const;
 
-function survey(text: string, file: string): Survey {
+/** @param wrapped Whether one array encloses all elements. */
+function survey(text: string, codes: Uint16Array, file: string, firstLine: number, wrapped: boolean): Survey {
   const lines: number[] = [];
   const starts: number[] = [];
   const rounded: { from: number; to: number }[] = [];
-  const wrapped = /^\s*\[/.test(text);
   const level = wrapped ? 1 : 0;
   let depth = 0;
-  let line = 1;
+  let line = firstLine;
   let expectsElement = true;
   let values = 0;
-  for (let at = 0; at < text.length; at++) {
-    const code = text.charCodeAt(at);
+  const { length } = text;
+  for (let at = 0; at < length; at++) {
+    const code = codes[at] as number;
     if (code === newline) {
       line++;
       continue;
@@ -91,21 +135,23 @@ function survey(text: string, file: string): Survey {
       if (depth > maxDepth) throw malformed(file, line, `at most ${maxDepth} levels of nesting`);
     } else if (code === 125 || code === 93) depth--;
     else if (code === quote) {
-      for (at++; at < text.length && text.charCodeAt(at) !== quote; at++) {
-        if (text.charCodeAt(at) === backslash) {
+      for (at++; at < length; at++) {
+        const inner = codes[at];
+        if (inner === quote) break;
+        if (inner === newline) line++;
+        else if (inner === backslash) {
           if (followsStrayByte(text, at)) throw malformed(file, line, ambiguousEscape);
-          at++;
+          if (text.charCodeAt(++at) === newline) line++;
         }
-        if (text.charCodeAt(at) === newline) line++;
       }
     } else if (code === minus || (code >= 48 && code <= 57)) {
       const from = at;
       let hasExponent = false;
-      for (; isNumeric(text.charCodeAt(at + 1)); at++) hasExponent ||= (text.charCodeAt(at + 1) | 32) === 101;
+      for (; isNumeric(codes[at + 1] as number); at++) hasExponent ||= ((codes[at + 1] as number) | 32) === 101;
       if ((hasExponent || at - from >= 15) && isRounded(text.slice(from, at + 1))) rounded.push({ from, to: at + 1 });
     }
   }
-  if (rounded.length === 0) return { exact: text, lines, starts, wrapped };
+  if (rounded.length === 0) return { exact: text, lines, starts };
   const parts: string[] = [];
   let done = 0;
   for (const { from, to } of rounded) {
@@ -118,7 +164,7 @@ function survey(text: string, file: string): Survey {
     while ((rounded[before]?.from ?? Number.POSITIVE_INFINITY) < start) before++;
     return start + 2 * before;
   });
-  return { exact: parts.join(''), lines, starts: moved, wrapped };
+  return { exact: parts.join(''), lines, starts: moved };
 }
 
 /** The characters of a JSON number: digits and `+ - . e E`. */

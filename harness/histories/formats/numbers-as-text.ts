@@ -5,6 +5,7 @@
  * Keys are not converted, because many clients write them as strings.
  */
 import type { Json } from '../../core/model/types.ts';
+import { repeatable } from '../text.ts';
 import type { OpMap } from './op-maps.ts';
 import { malformed } from './pairing.ts';
 import { wholeNumber } from './spelling.ts';
@@ -20,8 +21,8 @@ export function hasText(value: Json): boolean {
   return false;
 }
 
-/** @throws HarnessError (`bad-input`) with the line of a string that appears as a number elsewhere. */
-export function settleNumbers(maps: readonly OpMap[], file: string): readonly OpMap[] {
+/** @throws HarnessError (`bad-input`) with the line of a string that appears as a number elsewhere. Returns `maps` itself if nothing is converted. */
+export function settleNumbers(maps: Iterable<OpMap>, file: string): Iterable<OpMap> {
   const texts = new Map<number, number>(); // the first line of each value
   const numbers = new Map<number, number>();
   let isAnyNumber = false;
@@ -40,9 +41,11 @@ export function settleNumbers(maps: readonly OpMap[], file: string): readonly Op
     throw malformed(file, line, `${number} written as on line ${other}, where it is a number`, `"${number}"`);
   }
   if (isAnyNumber) return maps;
-  return maps.map(({ line, value: map }) => {
-    const value = valueIn(map);
-    return { line, value: value === null ? map : { ...(map as object), value: withNumbers(value) } };
+  return repeatable(function* () {
+    for (const map of maps) {
+      const value = valueIn(map.value);
+      yield value === null ? map : { ...map, value: { ...(map.value as object), value: withNumbers(value) } };
+    }
   });
 }
 

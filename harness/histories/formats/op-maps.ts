@@ -7,10 +7,9 @@
  */
 
 import type { Json, Operation } from '../../core/model/types.ts';
-import { defined } from '../../core/util/defined.ts';
 import { HarnessError } from '../../core/util/errors.ts';
+import { repeatable } from '../text.ts';
 import { withoutDrains } from './drains.ts';
-import { isTuple } from './edn-reader.ts';
 import { hasText, settleNumbers } from './numbers-as-text.ts';
 import { type LogEvent, malformed, type ParsedHistory, pairEvents, unsupportedRecords } from './pairing.ts';
 import { pairWithoutCalls, pairWithoutProcesses } from './partial-logs.ts';
@@ -20,6 +19,8 @@ export interface OpMap {
   /** The line on which the map begins. Starts at 1. */
   readonly line: number;
   readonly value: Json;
+  /** Whether its `:value` was tagged `#jepsen.independent/tuple`. */
+  readonly hasTuple?: boolean;
 }
 
 export interface Reading {
@@ -31,43 +32,84 @@ type OperationMap = { readonly [key: string]: Json };
 
 const types = ['invoke', 'ok', 'fail', 'info'] as const;
 
-/** @throws HarnessError (`bad-input`) with the file, the line and what was expected. */
-export function fromOpMaps(
-  given: readonly OpMap[],
+/**
+ * @param maps Iterated more than once. For most files, all iterations but one end after a few maps.
+ * @throws HarnessError (`bad-input`) with the file, the line and what was expected.
+ */
+export function fromOpMaps(maps: Iterable<OpMap>, file: string, { independent = false }: Reading = {}): ParsedHistory {
+  const layout = layoutOf(maps, file);
+  const found: Found = { hasNumberAsText: false, isAllTransactions: true };
+  const read = (from: Iterable<OpMap>) => pair(eventsOf(from, file, independent, layout, found), file, layout);
+  let operations = read(maps);
+  if (found.hasNumberAsText) {
+    const plain = repeatable(function* () {
+      for (const map of maps) yield { ...map, value: withPlainKeys(map.value) };
+    });
+    const settled = settleNumbers(plain, file);
+    if (settled !== plain) operations = read(settled);
+  }
+  return found.isAllTransactions ? { operations } : withoutDrains(operations.map(asTransaction));
+}
+
+/** The properties of a file that decide how each of its maps is read. */
+interface Layout {
+  /** The numbers of the clients, if all of them have names, usually those of their nodes. */
+  readonly clients: ReadonlyMap<string, number>;
+  /** Elle's and elle-cli's examples omit the process. If one client operation has it, all must. */
+  readonly withoutProcesses: boolean;
+  readonly hasCalls: boolean;
+}
+
+function layoutOf(maps: Iterable<OpMap>, file: string): Layout {
+  const clients = new Map<string, number>();
+  let first: OpMap | undefined;
+  let [count, hasOperation, hasNumbers, hasCalls, isAllMaps] = [0, false, false, false, true];
+  for (const given of maps) {
+    first ??= given;
+    count++;
+    const map = withPlainKeys(given.value);
+    isAllMaps &&= isMap(map);
+    if (!isMap(map)) continue;
+    const [type, process] = [knownType(map), processIn(map)];
+    hasOperation ||= map.f !== undefined || (type !== undefined && map.value !== undefined);
+    hasNumbers ||= typeof process === 'number';
+    hasCalls ||= type === 'invoke' && process !== 'nemesis';
+    if (hasOperation && hasNumbers && hasCalls && count > 1) break;
+    if (typeof process !== 'string' || process === 'nemesis' || process === 'unnamed' || type === 'info') continue;
+    if (!clients.has(process)) clients.set(process, clients.size);
+  }
+  if (first === undefined) {
+    throw malformed(file, 1, 'at least one operation `{:process 0, :type :invoke, :f :read, …}`');
+  }
+  if (count === 1) refuseResults(first, file);
+  if (!hasOperation) refuseOtherRecords(first, file);
+  // A mix of names and numbers is an error.
+  if (hasNumbers) clients.clear();
+  return { clients, withoutProcesses: isAllMaps && !hasNumbers && clients.size === 0, hasCalls };
+}
+
+/** Two properties of the file that are found while its events are read. */
+interface Found {
+  hasNumberAsText: boolean;
+  isAllTransactions: boolean;
+}
+
+function* eventsOf(
+  maps: Iterable<OpMap>,
   file: string,
-  { independent = false }: Reading = {},
-): ParsedHistory {
-  if (given.length === 0) throw malformed(file, 1, 'at least one operation `{:process 0, :type :invoke, :f :read, …}`');
-  refuseResults(given, file);
-  const maps = withNumberedClients(given.some(lacksType) ? given.map(withPlainKeys) : given);
-  refuseOtherRecords(given, maps, file);
-  // Elle's and elle-cli's examples omit the process. If one client operation has it, all must.
-  const withoutProcesses = maps.every(({ value }) => isMap(value) && typeof processIn(value) !== 'number');
-  const first = eventsOf(maps, file, independent, withoutProcesses);
-  const { events, isAllTransactions } = first.hasNumberAsText
-    ? eventsOf(settleNumbers(maps, file), file, independent, withoutProcesses)
-    : first;
-  const operations = pair(events, file, withoutProcesses);
-  return isAllTransactions ? { operations } : withoutDrains(operations.map(asTransaction));
-}
-
-/** The events, and two properties of the file that are found in the same pass. */
-interface Events {
-  readonly events: readonly LogEvent[];
-  readonly hasNumberAsText: boolean;
-  readonly isAllTransactions: boolean;
-}
-
-function eventsOf(maps: readonly OpMap[], file: string, independent: boolean, withoutProcesses: boolean): Events {
+  independent: boolean,
+  { clients, withoutProcesses }: Layout,
+  found: Found,
+): Generator<LogEvent> {
   const nameKey = keyNames();
-  const events: LogEvent[] = [];
-  let isAllTransactions = true;
-  let hasNumberAsText = false;
-  for (const { line, value: map } of maps) {
+  const actions = new Map<string, string>();
+  for (const { line, value: given, hasTuple } of maps) {
+    const map = withPlainKeys(given);
     if (!isMap(map)) throw malformed(file, line, 'a map', JSON.stringify(map));
     const { f: action, error } = map;
     const type = knownType(map);
-    const process = processIn(map) ?? (withoutProcesses ? 0 : undefined);
+    const name = processIn(map) ?? (withoutProcesses ? 0 : undefined);
+    const process = typeof name === 'string' ? (clients.get(name) ?? name) : name;
     if (process === undefined) throw malformed(file, line, 'a :process in the operation', JSON.stringify(map));
     if (typeof process !== 'number') {
       if (type === 'info' || process === 'nemesis') continue;
@@ -78,7 +120,7 @@ function eventsOf(maps: readonly OpMap[], file: string, independent: boolean, wi
     let value = map.value ?? null;
     let key: string | undefined;
     if (map.key !== undefined) key = nameKey(map.key);
-    else if (independent || map.independent === true || isTuple(value)) {
+    else if (independent || map.independent === true || hasTuple === true) {
       if (!Array.isArray(value) || value.length !== 2) {
         throw malformed(file, line, '`[key value]` as the :value', JSON.stringify(map));
       }
@@ -97,70 +139,53 @@ function eventsOf(maps: readonly OpMap[], file: string, independent: boolean, wi
     ) {
       throw malformed(file, line, '`[from to]` as the :value of a cas', JSON.stringify(map));
     }
-    isAllTransactions &&= verb === 'txn';
-    hasNumberAsText ||= hasText(value);
+    found.isAllTransactions &&= verb === 'txn';
+    found.hasNumberAsText ||= hasText(value);
     const isError = type === 'fail' || type === 'info';
     const reason = error ?? (isError && typeof value === 'string' ? value : undefined);
-    events.push({
+    if (!actions.has(verb)) actions.set(verb, plainAction(verb));
+    yield {
       line,
       process,
       type,
-      action: plainAction(verb),
-      ...defined({ key, node: typeof map.node === 'string' ? map.node : undefined, moved: movedKeys(map) }),
-      ...(map['final?'] === true ? { isFinal: true } : {}),
+      action: actions.get(verb) as string,
+      key,
+      node: typeof map.node === 'string' ? map.node : undefined,
+      moved: movedKeys(map),
+      isFinal: map['final?'] === true,
       value: withPlainSteps(value),
-      ...(reason === undefined ? {} : { error: typeof reason === 'string' ? reason : JSON.stringify(reason) }),
-    });
+      error: reason === undefined || typeof reason === 'string' ? reason : JSON.stringify(reason),
+    };
   }
-  return { events, hasNumberAsText, isAllTransactions };
 }
+
+const listOf = (value: Json | undefined): readonly Json[] => (Array.isArray(value) ? value : []);
 
 /** The Kafka keys whose consumer position was moved by a seek to the beginning or by a rebalance. */
 function movedKeys(map: OperationMap): readonly Json[] | undefined {
-  const listOf = (value: Json | undefined): readonly Json[] => (Array.isArray(value) ? value : []);
   if (map['seek-to-beginning?'] === true) return listOf(map.value);
   if (map['rebalance-log'] === undefined) return undefined;
   return listOf(map['rebalance-log']).flatMap((entry) => (isMap(entry) ? listOf(entry.keys) : []));
 }
 
-function pair(events: readonly LogEvent[], file: string, withoutProcesses: boolean): Operation[] {
-  if (events.every(({ type }) => type !== 'invoke')) return pairWithoutCalls(events, withoutProcesses);
-  return withoutProcesses ? pairWithoutProcesses(events, file) : pairEvents(events, file).operations;
+function pair(events: Iterable<LogEvent>, file: string, { hasCalls, withoutProcesses }: Layout): Operation[] {
+  if (!hasCalls) return pairWithoutCalls([...events], withoutProcesses);
+  return withoutProcesses ? pairWithoutProcesses([...events], file) : pairEvents(events, file).operations;
 }
 
 const isMap = (value: Json): value is OperationMap =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-const lacksType = ({ value }: OpMap): boolean => isMap(value) && value.type === undefined;
-
 /** Normalizes field names: `{"Type": …}` becomes `{"type": …}`. */
-function withPlainKeys(map: OpMap): OpMap {
-  const { line, value } = map;
-  if (!isMap(value) || !lacksType(map)) return map;
-  return { line, value: Object.fromEntries(Object.entries(value).map(([name, field]) => [plainWord(name), field])) };
+function withPlainKeys(map: Json): Json {
+  if (!isMap(map) || map.type !== undefined) return map;
+  return Object.fromEntries(Object.entries(map).map(([name, field]) => [plainWord(name), field]));
 }
 
-/** Numbers the clients if all of them have names, usually those of their nodes. A mix of names and numbers is an error. */
-function withNumberedClients(maps: readonly OpMap[]): readonly OpMap[] {
-  const clients = new Map<string, number>();
-  for (const { value } of maps) {
-    if (!isMap(value)) continue;
-    const process = processIn(value);
-    if (typeof process === 'number') return maps;
-    if (process === undefined || process === 'nemesis' || process === 'unnamed' || clients.has(process)) continue;
-    if (knownType(value) !== 'info') clients.set(process, clients.size);
-  }
-  if (clients.size === 0) return maps;
-  return maps.map((map) => {
-    const process = isMap(map.value) ? processIn(map.value) : undefined;
-    const number = typeof process === 'string' ? clients.get(process) : undefined;
-    return number === undefined ? map : { ...map, value: { ...(map.value as OperationMap), process: number } };
-  });
+function knownType({ type }: OperationMap): LogEvent['type'] | undefined {
+  if (type === 'invoke' || type === 'ok' || type === 'fail' || type === 'info') return type;
+  return typeof type === 'string' ? types.find((known) => known === plainWord(type)) : undefined;
 }
-
-const knownType = ({ type }: OperationMap): (typeof types)[number] | undefined =>
-  types.find((known) => known === type) ??
-  (typeof type === 'string' ? types.find((known) => known === plainWord(type)) : undefined);
 
 /** Returns a client's number, or the name of another process such as the nemesis. */
 function processIn({ process }: OperationMap): number | string | undefined {
@@ -169,19 +194,16 @@ function processIn({ process }: OperationMap): number | string | undefined {
 }
 
 /** Rejects the records of another tool. Blaming their first line for a missing `:type` would be misleading. */
-function refuseOtherRecords([first]: readonly OpMap[], maps: readonly OpMap[], file: string): void {
-  const isOperation = ({ value }: OpMap): boolean =>
-    isMap(value) && (value.f !== undefined || (knownType(value) !== undefined && value.value !== undefined));
-  if (first === undefined || !isMap(first.value) || maps.some(isOperation)) return;
+function refuseOtherRecords(first: OpMap, file: string): void {
+  if (!isMap(first.value)) return;
   const fields = Object.keys(first.value);
   if (!fields.every((name) => name === 'process' || name === 'type'))
     throw unsupportedRecords(file, first.line, fields);
 }
 
 /** Rejects Jepsen's `results.edn`, which is a single map with the analysis. */
-function refuseResults(maps: readonly OpMap[], file: string): void {
-  const [only] = maps;
-  if (maps.length !== 1 || only === undefined || !isMap(only.value) || only.value['valid?'] === undefined) return;
+function refuseResults(only: OpMap, file: string): void {
+  if (!isMap(only.value) || only.value['valid?'] === undefined) return;
   throw new HarnessError({
     code: 'bad-input',
     message: `${file}:${only.line}: this is the result of an analysis (\`:valid?\`), not a history.`,

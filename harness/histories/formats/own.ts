@@ -9,22 +9,26 @@
 import type { Json } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import { parseHistory, type ReadHistory } from '../history-file.ts';
-import { jsonElements } from './json-survey.ts';
+import type { Text } from '../text.ts';
+import { jsonElements, refuseDeepJson } from './json-survey.ts';
 import { plainWord, wholeNumber } from './spelling.ts';
 
 /** Throws a HarnessError (`bad-input`) that names file and line. */
-export function readOwn(text: string, file: string): ReadHistory {
+export function readOwn(text: Text, file: string): ReadHistory {
   try {
-    return parseHistory(text, file);
+    return parseHistory(text, file, (raw, line) => refuseDeepJson(raw, file, line));
   } catch (refusal) {
     if (!(refusal instanceof HarnessError)) throw refusal;
     try {
-      const lines = jsonElements(text, file).map(({ value }) => JSON.stringify(tidy(value)));
-      return parseHistory(`${lines.join('\n')}\n`, file);
+      return parseHistory(tidyLines(text, file), file);
     } catch {
       throw refusal;
     }
   }
+}
+
+function* tidyLines(text: Text, file: string): Generator<string> {
+  for (const { value } of jsonElements(text, file)) yield `${JSON.stringify(tidy(value))}\n`;
 }
 
 const words: readonly string[] = ['t', 'type', 'phase', 'world', 'twin', 'kind'];

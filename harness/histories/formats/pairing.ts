@@ -5,6 +5,7 @@
 
 import { type Completion, type Json, type Operation, unknownNode } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
+import { createSharing } from '../sharing.ts';
 
 /** The result of every reader of an imported format. */
 export interface ParsedHistory {
@@ -22,17 +23,17 @@ export interface LogEvent {
   readonly process: number;
   readonly type: 'invoke' | 'ok' | 'fail' | 'info';
   readonly action: string;
-  readonly key?: string;
+  readonly key?: string | undefined;
   /** The argument of an `invoke`, or the output of an `ok`. */
   readonly value: Json;
   /** The error of a `fail` or `info`. */
-  readonly error?: string;
+  readonly error?: string | undefined;
   /** The node that received the request, if the log records it. */
-  readonly node?: string;
+  readonly node?: string | undefined;
   /** Whether this is a final read. */
   readonly isFinal?: boolean;
   /** Kafka keys whose consumer position a rebalance or a seek moved during the operation. */
-  readonly moved?: readonly Json[];
+  readonly moved?: readonly Json[] | undefined;
 }
 
 /** What the Kafka checker needs from a completion in addition to its outcome. */
@@ -42,21 +43,19 @@ export interface KafkaEvidence {
   readonly moved?: readonly Json[];
 }
 
+const defaultErrors = { fail: ':fail in the log', info: ':info in the log' } as const;
+
 const isKafkaStep = (step: Json): boolean => Array.isArray(step) && (step[0] === 'send' || step[0] === 'poll');
 
 export const hasKafkaSteps = (value: Json): value is readonly Json[] =>
   Array.isArray(value) && value.length > 0 && value.every(isKafkaStep);
 
-export function completionOf({
-  type,
-  value,
-  error = `:${type} in the log`,
-  moved,
-}: LogEvent): Completion & KafkaEvidence {
+export function completionOf({ type, value, error, moved }: LogEvent, output = value): Completion & KafkaEvidence {
   const completion: Completion & KafkaEvidence =
     type === 'ok'
-      ? { type, output: value }
-      : { type: type === 'fail' ? type : 'info', error, ...(hasKafkaSteps(value) ? { output: value } : {}) };
+      ? { type, output }
+      : { type: type === 'fail' ? type : 'info', error: error ?? defaultErrors[type === 'fail' ? type : 'info'] };
+  if (type !== 'ok' && hasKafkaSteps(value)) Object.assign(completion, { output });
   return moved === undefined ? completion : { ...completion, moved };
 }
 
@@ -76,31 +75,57 @@ export function openOperation(event: LogEvent, index: number, calledAt: number):
   };
 }
 
+/** The same fields as `openOperation`, with a completion. Object literals take a fraction of the time and memory of a spread. */
+function completedOperation({ event, index, calledAt }: Call, returnedAt: number, completion: Completion): Operation {
+  const { process, action, value: input, key, node = unknownNode, isFinal } = event;
+  const operation: Operation =
+    key === undefined
+      ? { index, process, action, input, calledAt, completion, node, returnedAt }
+      : { index, process, action, input, calledAt, completion, node, key, returnedAt };
+  return isFinal === true ? { ...operation, phase: 'final' } : operation;
+}
+
+interface Call {
+  readonly event: LogEvent;
+  readonly index: number;
+  readonly calledAt: number;
+}
+
 /** @throws HarnessError (`bad-input`) for a completion without an invocation, or a second invocation by a busy process. */
-export function pairEvents(events: readonly LogEvent[], file: string): ParsedHistory {
-  const operations: Operation[] = [];
-  const openByProcess = new Map<number, { index: number; line: number }>();
-  events.forEach((event, position) => {
-    const { line, process, type, action } = event;
+export function pairEvents(events: Iterable<LogEvent>, file: string): ParsedHistory {
+  const operations: (Operation | undefined)[] = [];
+  const openByProcess = new Map<number, Call | undefined>();
+  const share = createSharing();
+  let position = -1;
+  for (const event of events) {
+    position++;
+    const { line, process, type, action, value } = event;
     const open = openByProcess.get(process);
     if (type === 'invoke') {
       if (open) {
-        throw malformed(file, line, `a return of process ${process}, whose call on line ${open.line} is still open`);
+        const expected = `a return of process ${process}, whose call on line ${open.event.line} is still open`;
+        throw malformed(file, line, expected);
       }
-      openByProcess.set(process, { index: operations.length, line });
-      operations.push(openOperation(event, operations.length, position));
-      return;
+      share(value);
+      openByProcess.set(process, { event, index: operations.push(undefined) - 1, calledAt: position });
+      continue;
     }
     if (!open) throw malformed(file, line, `a call of process ${process} before its ${type}`);
-    openByProcess.delete(process);
-    const operation = operations[open.index] as Operation;
-    if (operation.action !== action) {
-      const expected = `the ${type} of ${operation.action}, which process ${process} called on line ${open.line}`;
-      throw malformed(file, line, expected);
+    openByProcess.set(process, undefined);
+    const call = open.event;
+    if (call.action !== action) {
+      throw malformed(
+        file,
+        line,
+        `the ${type} of ${call.action}, which process ${process} called on line ${call.line}`,
+      );
     }
-    operations[open.index] = { ...operation, returnedAt: position, completion: completionOf(event) };
-  });
-  return { operations };
+    operations[open.index] = completedOperation(open, position, completionOf(event, share(value, call.value)));
+  }
+  for (const open of openByProcess.values()) {
+    if (open) operations[open.index] = openOperation(open.event, open.index, open.calledAt);
+  }
+  return { operations: operations as Operation[] };
 }
 
 /** The error for a syntax or structure error in an input file. */

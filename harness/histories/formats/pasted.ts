@@ -9,6 +9,9 @@ import { HarnessError } from '../../core/util/errors.ts';
 
 const fence = /^[ \t]*(```|~~~)/;
 
+export const hasFence = (text: string): boolean =>
+  (text.includes('```') || text.includes('~~~')) && new RegExp(fence, 'm').test(text);
+
 /**
  * @param formatOf Detects the format of a text.
  * @throws HarnessError (`bad-input`) if the text has several fenced histories.
@@ -18,7 +21,7 @@ export function withoutSurroundings(
   file: string,
   formatOf: (text: string) => string | undefined,
 ): string {
-  if ((text.includes('```') || text.includes('~~~')) && new RegExp(fence, 'm').test(text)) {
+  if (hasFence(text)) {
     const fenced = insideFence(text, file, formatOf);
     if (fenced !== undefined) return fenced;
   }
@@ -54,7 +57,7 @@ function insideFence(text: string, file: string, formatOf: (text: string) => str
 }
 
 /** Removes trailing prose. */
-function withoutEnd(text: string): string {
+export function withoutEnd(text: string): string {
   let end = text.trimEnd().length;
   for (;;) {
     const start = text.lastIndexOf('\n', end - 1) + 1;

@@ -4,7 +4,7 @@
  * A file is rejected if it expands beyond 400 MB, or if its archive is truncated or followed by other data. Anything that a
  * reader skipped silently could have changed the verdict.
  */
-import { gunzipSync, type InflateRaw } from 'node:zlib';
+import type { InflateRaw } from 'node:zlib';
 import { HarnessError } from '../../core/util/errors.ts';
 import { isDbcopBinary } from './dbcop-binary.ts';
 import { decodeText } from './decode.ts';
@@ -20,8 +20,8 @@ export type Source =
 
 /** Throws a HarnessError (`bad-input`). */
 export function sourceOf(packed: Uint8Array, file: string, maxBytes = largest): Source {
-  const bytes = packed[0] === 0x1f && packed[1] === 0x8b ? unpacked(packed, file, maxBytes) : packed;
-  if (bytes.byteLength > maxBytes) throw refusal(`${file}: it has more than ${maxBytes} bytes.`, 'Check it in parts.');
+  const bytes = isGzip(packed) ? unpacked(packed, file, maxBytes) : packed;
+  if (bytes.byteLength > maxBytes) throw tooManyBytes(file, maxBytes);
   if (isDbcopBinary(bytes)) return { kind: 'dbcop-binary', bytes };
   const archive = archives.find(({ magic, at = 0 }) => magic.every((byte, i) => bytes[at + i] === byte));
   if (archive !== undefined) {
@@ -30,6 +30,11 @@ export function sourceOf(packed: Uint8Array, file: string, maxBytes = largest): 
   const text = withoutSurroundings(decodeText(bytes, file), file, formatOf);
   return { kind: 'text', text };
 }
+
+export const isGzip = (bytes: Uint8Array): boolean => bytes[0] === 0x1f && bytes[1] === 0x8b;
+
+export const tooManyBytes = (file: string, maxBytes = largest): HarnessError =>
+  refusal(`${file}: it has more than ${maxBytes} bytes.`, 'Check it in parts.');
 
 /** Unsupported archive formats that are common in bug reports, by their magic bytes. */
 const archives: readonly {
@@ -50,9 +55,14 @@ const archives: readonly {
   { name: 'tar', magic: [0x75, 0x73, 0x74, 0x61, 0x72], at: 257 },
 ];
 
-function unpacked(packed: Uint8Array, file: string, maxBytes: number): Uint8Array {
+export function unpacked(packed: Uint8Array, file: string, maxBytes = largest): Uint8Array {
+  // Loaded on demand, because most files are not compressed.
+  const { gunzipSync } = process.getBuiltinModule('node:zlib');
   try {
-    const { buffer, engine } = gunzipSync(packed, { maxOutputLength: maxBytes, info: true } as object) as unknown as {
+    // The last four bytes are the unpacked size. With room for all of it, zlib does not have to copy its output.
+    const size = packed.length < 4 ? 0 : Buffer.from(packed.subarray(-4)).readUInt32LE();
+    const options = { chunkSize: Math.min(size, maxBytes) + 16_384, maxOutputLength: maxBytes, info: true };
+    const { buffer, engine } = gunzipSync(packed, options as object) as unknown as {
       readonly buffer: Uint8Array;
       readonly engine: InflateRaw;
     };

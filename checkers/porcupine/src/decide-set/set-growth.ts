@@ -48,8 +48,11 @@ export function placeGrowth(reads: readonly Read[], elements: ReturnType<typeof 
   function placeAdditions(block: readonly Element[], read?: Span): (Span | undefined)[] | undefined {
     const [before, beforeWitness] = [late, witness];
     for (const { add = UNBOUNDED, uses } of block) {
-      const start = uses.filter(({ found }) => !found).reduce<Span>(lastCalled, add);
-      const end = uses.filter(({ found }) => found).reduce<Span>(firstToReturn, add);
+      let [start, end] = [add, add];
+      for (const use of uses) {
+        if (use.found) end = firstToReturn(end, use);
+        else start = lastCalled(start, use);
+      }
       if (end.return < start.call) return [start, end];
       if (end.return < before.call) return [before, end, beforeWitness];
       const moment = Math.max(start.call, before.call);

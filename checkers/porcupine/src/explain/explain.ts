@@ -109,15 +109,21 @@ function buildCounterexample<S, I, O>(
   const { model, partition, operations, indices } = part;
   const index = (op: number): number => indices?.[op] ?? op;
   const order = [...found];
-  const taken = new Set(order);
-  const inFlight = operations.flatMap((operation, op) =>
-    operation.return !== undefined && !taken.has(op) && isInFlight(operations, op, stuck) ? [op] : [],
-  );
+  const inFlight: number[] = [];
+  const taken = new Uint8Array(operations.length);
+  for (const op of order) taken[op] = 1;
+  operations.forEach((operation, op) => {
+    if (operation.return !== undefined && taken[op] === 0 && isInFlight(operations, op, stuck)) inFlight.push(op);
+  });
   const step = (before: S, op: number): S | undefined => {
     const operation = operations[op] as Operation<I, O>;
     return model.step(before, operation.input, outputOf(model, operation));
   };
-  let state = order.reduce((before, op) => step(before, op) as S, model.init);
+  const replay = (ops: readonly number[]): S =>
+    model.replay
+      ? model.replay(ops.map((op) => (operations[op] as Operation<I, O>).input))
+      : ops.reduce((before, op) => step(before, op) as S, model.init);
+  let state = replay(order);
   const states = reached ?? [state];
   // The search skips operations that it does not need. Add every one that is legal, to make the linearization maximal.
   for (let i = 0; i < inFlight.length; i++) {
@@ -137,7 +143,7 @@ function buildCounterexample<S, I, O>(
   const byCall = (a: number, b: number) => (operations[a]?.call as number) - (operations[b]?.call as number) || a - b;
   return {
     partition,
-    linearization: withStates(model.init, order, step, index),
+    linearization: withStates(model.init, order, step, replay, index),
     state,
     stuck: index(stuck),
     blocked: [stuck, ...inFlight.filter((op) => op !== stuck)].map((op) => ({
@@ -156,6 +162,7 @@ function withStates<S>(
   init: S,
   order: readonly number[],
   step: (state: S, op: number) => S | undefined,
+  replay: (ops: readonly number[]) => S,
   index: (op: number) => number,
 ): Counterexample<S>['linearization'] {
   if (order.length <= MAX_STORED_STATES) {
@@ -165,10 +172,21 @@ function withStates<S>(
       return { operation: index(op), state };
     });
   }
-  return order.map((op, i) => ({
-    operation: index(op),
-    get state() {
-      return order.slice(0, i + 1).reduce((before, earlier) => step(before, earlier) as S, init);
+  // The last state is remembered, so reading the steps in order takes one call of `step` each.
+  let [position, state] = [-1, init];
+  const property = {
+    enumerable: true,
+    get(this: (typeof steps)[number]): S {
+      if (steps[position + 1] === this) state = step(state, order[++position] as number) as S;
+      else if (steps[position] !== this) {
+        position = steps.indexOf(this);
+        state = replay(order.slice(0, position + 1));
+      }
+      return state;
     },
-  }));
+  };
+  const steps: Counterexample<S>['linearization'] = order.map(
+    (op) => Object.defineProperty({ operation: index(op) }, 'state', property) as { operation: number; state: S },
+  );
+  return steps;
 }

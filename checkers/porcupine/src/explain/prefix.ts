@@ -66,7 +66,10 @@ interface Cut {
 /** The prefix that ends with the return of `last`. */
 export function cut<S, I, O>({ operations }: Partition<S, I, O>, last: number): Cut {
   const end = operations[last]?.return as number;
-  const kept = operations.flatMap(({ call }, op) => (call <= end ? [op] : []));
+  const kept: number[] = [];
+  operations.forEach(({ call }, op) => {
+    if (call <= end) kept.push(op);
+  });
   return { kept, isCut: (op) => op !== last && isInFlight(operations, op, last) };
 }
 

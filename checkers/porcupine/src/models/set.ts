@@ -2,6 +2,7 @@
 import { decideSet } from '../decide-set/set.ts';
 import { defineModel } from '../model.ts';
 import { canonicalKey } from '../util/key.ts';
+import { countWhile } from '../util/lists.ts';
 
 /** An operation of `set`. */
 export type SetInput<V> =
@@ -19,15 +20,27 @@ export function set<V>() {
     step(state, input, output) {
       if (input.action === 'read') return output === undefined || sameSet(state, output) ? state : undefined;
       const key = canonicalKey(input.value);
-      const has = state.some((value) => canonicalKey(value) === key);
+      const at = countWhile(state, (value) => canonicalKey(value) < key);
+      const has = at < state.length && canonicalKey(state[at]) === key;
       const expected = input.action === 'add' ? !has : has;
       if (output !== undefined && output !== expected) return undefined;
-      if (input.action === 'add' && !has) return sorted([...state, input.value]);
-      if (input.action === 'remove' && has) return state.filter((value) => canonicalKey(value) !== key);
+      if (input.action === 'add' && !has) return state.toSpliced(at, 0, input.value);
+      if (input.action === 'remove' && has) return state.toSpliced(at, 1);
       return state;
     },
     readOnly: (input) => input.action === 'read' || input.action === 'contains',
     decide: decideSet,
+    replay(inputs) {
+      const elements = new Map<string, V>();
+      for (const input of inputs) {
+        if (input.action === 'remove') elements.delete(canonicalKey(input.value));
+        else if (input.action === 'add') {
+          const key = canonicalKey(input.value);
+          if (!elements.has(key)) elements.set(key, input.value);
+        }
+      }
+      return [...elements.keys()].sort().map((key) => elements.get(key) as V);
+    },
     growth: {
       leadsTo(state, input, output) {
         if (output === undefined) return true;
@@ -45,12 +58,7 @@ function keysOf(values: readonly unknown[]): Set<string> {
 }
 
 function sameSet<V>(state: readonly V[], output: readonly V[] | boolean): boolean {
-  if (typeof output === 'boolean') return false;
+  if (typeof output === 'boolean' || output.length !== state.length) return false;
   const seen = keysOf(output);
   return seen.size === state.length && output.length === seen.size && state.every((v) => seen.has(canonicalKey(v)));
-}
-
-function sorted<V>(values: readonly V[]): readonly V[] {
-  const keyed = values.map((value) => ({ value, key: canonicalKey(value) }));
-  return keyed.sort((a, b) => (a.key < b.key ? -1 : 1)).map(({ value }) => value);
 }

@@ -1,0 +1,203 @@
+/**
+ * Validates the lines of a history file. Fields that are not listed are allowed and kept.
+ *
+ * This does not use zod, which copies every line that it validates and takes longer to load than a small history takes to check.
+ */
+import type { HistoryLine } from '../core/history/history.ts';
+
+/** Describes what is wrong with a parsed line, or returns undefined if it is a `HistoryLine`. */
+export function problemOf(line: unknown): string | undefined {
+  const type = isRecord(line) ? line.t : undefined;
+  const schema = schemaByType.get(type);
+  if (schema === undefined) {
+    const types = Object.keys(schemas).join(', ');
+    return `expected a line whose \`t\` is one of ${types}, found ${excerpt(JSON.stringify(line))}`;
+  }
+  const issue = schema(line as Fields);
+  if (issue === undefined) return undefined;
+  const found = issue.found === undefined ? 'nothing' : excerpt(JSON.stringify(issue.found));
+  return `\`${issue.path.join('.')}\` of a line of type \`${type}\`: expected ${issue.expected}, found ${found}`;
+}
+
+export const excerpt = (raw: string): string => (raw.length > 60 ? `${raw.slice(0, 60)}…` : raw);
+
+interface Issue {
+  readonly path: readonly string[];
+  readonly expected: string;
+  readonly found: unknown;
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+type Schema = (value: unknown) => Issue | undefined;
+type LineSchema = (line: Fields) => Issue | undefined;
+
+const mismatch = (expected: string, found: unknown): Issue => ({ path: [], expected, found });
+const within = (name: string, issue: Issue): Issue => ({ ...issue, path: [name, ...issue.path] });
+
+const isRecord = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+// The result of JSON.parse is always JSON, so such a field only has to be present.
+const json: Schema = (value) => (value === undefined ? mismatch('a value', value) : undefined);
+const string: Schema = (value) => (typeof value === 'string' ? undefined : mismatch('string', value));
+const boolean: Schema = (value) => (typeof value === 'boolean' ? undefined : mismatch('boolean', value));
+const number: Schema = (value) => (Number.isFinite(value) ? undefined : mismatch('number', value));
+const integer: Schema = (value) => (Number.isSafeInteger(value) ? undefined : mismatch('a whole number', value));
+const count: Schema = (value) => integer(value) ?? ((value as number) < 0 ? mismatch('0 or more', value) : undefined);
+const record: Schema = (value) => (isRecord(value) ? undefined : mismatch('object', value));
+const time = number;
+
+function optional(schema: Schema): Schema {
+  return (value) => (value === undefined ? undefined : schema(value));
+}
+
+function oneOf(...allowed: readonly unknown[]): Schema {
+  const expected = allowed.map((value) => JSON.stringify(value)).join(' or ');
+  return (value) => (allowed.includes(value) ? undefined : mismatch(expected, value));
+}
+
+function object(fields: Readonly<Record<string, Schema>>): Schema {
+  const [names, all] = [Object.keys(fields), Object.values(fields)];
+  return (value) => {
+    if (!isRecord(value)) return mismatch('object', value);
+    for (let at = 0; at < names.length; at++) {
+      const issue = field(names[at] as string, (all[at] as Schema)(value[names[at] as string]));
+      if (issue !== undefined) return issue;
+    }
+    return undefined;
+  };
+}
+
+const field = (name: string, issue: Issue | undefined): Issue | undefined => issue && within(name, issue);
+
+function firstIssue(values: object, schema: Schema): Issue | undefined {
+  for (const [name, value] of Object.entries(values)) {
+    const issue = schema(value);
+    if (issue !== undefined) return within(name, issue);
+  }
+  return undefined;
+}
+
+function listOf(schema: Schema): Schema {
+  return (value) => (Array.isArray(value) ? firstIssue(value, schema) : mismatch('array', value));
+}
+
+function recordOf(schema: Schema): Schema {
+  return (value) => (isRecord(value) ? firstIssue(value, schema) : mismatch('object', value));
+}
+
+const evidence = listOf(
+  object({ took: boolean, how: string, nothingToDo: optional(oneOf(true)), affected: optional(count) }),
+);
+
+// Nearly all lines are invocations and returns. Spelled out, their checks take a fifth of the time.
+const failure = object({ type: oneOf('ok', 'fail', 'info'), error: string });
+const phase = oneOf('main', 'final');
+
+const completion: Schema = (value) =>
+  isRecord(value) && value.type === 'ok' ? field('output', json(value.output)) : failure(value);
+
+const invocation = (line: Fields): Issue | undefined =>
+  field('index', count(line.index)) ??
+  field('process', integer(line.process)) ??
+  field('node', string(line.node)) ??
+  field('action', string(line.action)) ??
+  (line.key === undefined ? undefined : field('key', string(line.key))) ??
+  field('input', json(line.input)) ??
+  (line.phase === undefined ? undefined : field('phase', phase(line.phase))) ??
+  field('at', time(line.at)) ??
+  (line.due === undefined ? undefined : field('due', time(line.due)));
+
+const completed = (line: Fields): Issue | undefined =>
+  field('index', count(line.index)) ?? field('at', time(line.at)) ?? field('completion', completion(line.completion));
+
+const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
+  header: object({
+    pitchpole: oneOf(1),
+    target: string,
+    pattern: optional(string),
+    flaw: optional(string),
+    twin: optional(oneOf('flawed', 'fixed')),
+    world: oneOf('sim', 'docker', 'process'),
+    seed: number,
+    variant: record,
+    nodes: listOf(string),
+    concurrency: count,
+    workload: string,
+    workloadOptions: optional(record),
+    model: optional(string),
+    changed: optional(
+      object({
+        nodes: optional(count),
+        duration: optional(time),
+        rate: optional(time),
+        concurrency: optional(count),
+        workload: optional(string),
+        stopEarly: optional(boolean),
+        otherFaults: optional(boolean),
+      }),
+    ),
+    cameFrom: optional(oneOf('sim', 'docker')),
+    schedule: listOf(object({ nemesis: string, options: record, at: time, lasts: time, stream: optional(count) })),
+    load: optional(
+      object({ duration: time, rate: time, recoverWithin: optional(time), failover: optional(oneOf(true)) }),
+    ),
+    story: optional(
+      object({
+        duration: time,
+        operations: listOf(
+          object({
+            at: time,
+            process: count,
+            action: string,
+            input: json,
+            key: optional(string),
+            node: optional(string),
+            phase: oneOf('main', 'final'),
+          }),
+        ),
+      }),
+    ),
+    facts: optional(record),
+    stalls: optional(oneOf(true)),
+  }),
+  invoke: invocation,
+  return: completed,
+  strike: object({
+    id: count,
+    nemesis: string,
+    options: record,
+    nodes: listOf(string),
+    what: string,
+    mayKill: optional(listOf(string)),
+    from: time,
+    struck: evidence,
+    skipped: optional(string),
+  }),
+  heal: object({ id: count, until: time, healed: evidence }),
+  observe: object({
+    at: time,
+    node: string,
+    state: json,
+    metrics: recordOf(number),
+    leads: optional(object({ term: number })),
+  }),
+  event: object({
+    at: time,
+    node: string,
+    kind: oneOf('started', 'stopped', 'killed', 'power-cut', 'paused', 'resumed', 'crashed', 'note'),
+    name: optional(string),
+  }),
+  message: object({
+    id: count,
+    from: string,
+    to: string,
+    kind: string,
+    sentAt: time,
+    receivedAt: optional(time),
+    lost: optional(string),
+  }),
+  end: object({ at: time }),
+};
+
+const schemaByType = new Map<unknown, LineSchema>(Object.entries(schemas));
