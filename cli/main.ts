@@ -23,6 +23,7 @@ if (!readsFiles && command !== 'help' && !command.startsWith('-')) {
   setFlagsFromString('--max-inlined-bytecode-size=100');
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=200');
 }
+if (command === 'run') (await import('./tune-v8.ts')).tuneForSuites();
 
 const interruption = new AbortController();
 const brokenPipeExitCode = 128 + constants.signals.SIGPIPE;

@@ -52,8 +52,11 @@ export async function runGuarded<J extends Job>(
   }
 }
 
-/** Nearly everything that the child keeps stays alive, so collecting early or on helper threads only costs CPU time. */
-const collectorFlags = ['--single-threaded-gc', '--no-incremental-marking'];
+/**
+ * Nearly everything that the child keeps stays alive, so collecting early or on helper threads only costs CPU time. Beyond 600 MB
+ * the heap grows slowly, because V8 would otherwise let garbage quadruple it.
+ */
+const collectorFlags = ['--single-threaded-gc', '--initial-old-space-size=600', '--heap-growing-percent=25'];
 
 /** Limits of V8 and of the allocator, which a larger heap does not raise. */
 const sizeLimits = /allocation failed|invalid (string|array|table) (length|size)|invalid size|maximum size exceeded/i;
