@@ -41,7 +41,8 @@ const holderOf = (history: History, fault: Fault, node: NodeId): Fault | undefin
 const hasExited = (history: History, { from }: Fault, node: NodeId): boolean =>
   lastChangeOf(history, node, from)?.kind === 'crashed';
 
-const isMiss = (history: History, fault: Fault): boolean =>
+/** Whether the fault was aimed at processes, none of which was up. */
+export const isMiss = (history: History, fault: Fault): boolean =>
   needsProcess.includes(fault.nemesis) &&
   fault.nodes.length > 0 &&
   fault.nodes.every((node) => holderOf(history, fault, node) !== undefined || hasExited(history, fault, node));

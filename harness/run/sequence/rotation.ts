@@ -10,8 +10,10 @@
 import type { Cluster } from '../../core/faults/cluster.ts';
 import { linksLeft } from '../../core/faults/link-rotation.ts';
 import { membersNamed, serviceOf } from '../../core/faults/topology.ts';
+import { isMiss } from '../../core/measure/coverage.ts';
 import type { Nanos, NodeId, ScheduledFault } from '../../core/model/types.ts';
 import type { Random } from '../../core/util/random.ts';
+import type { RecoveryOptions } from './recovery.ts';
 
 export interface Rotation {
   /** The fault with its victim filled in, or undefined if it applies to nothing. */
@@ -30,7 +32,7 @@ export function withoutRotation(fault: ScheduledFault): ScheduledFault {
   return target === 'next' ? { ...fault, options: others } : fault;
 }
 
-export function createRotation(cluster: Cluster, clientNodes: readonly NodeId[], random: Random): Rotation {
+export function createRotation({ cluster, clientNodes, soFar }: RecoveryOptions, random: Random): Rotation {
   const rules = new Map<string, { fault: ScheduledFault; turns: number; choices: number }>();
   const services = random.shuffle(
     [...new Set(cluster.nodes.map(serviceOf))].map((name) =>
@@ -38,6 +40,19 @@ export function createRotation(cluster: Cluster, clientNodes: readonly NodeId[],
     ),
   );
   let extraSince: Nanos | undefined;
+  let unchecked: ScheduledFault[] = [];
+
+  /** A node that restarts by itself may exit just before its turn. It gets that fault once more. */
+  const missedTurns = (): ScheduledFault[] => {
+    const history = soFar();
+    const missed = unchecked.filter(({ nemesis, options }) =>
+      history.faults
+        .filter((fault) => fault.nemesis === nemesis && fault.options.target === options.target)
+        .every((fault) => isMiss(history, fault)),
+    );
+    unchecked = [];
+    return missed;
+  };
 
   /** Counts a turn of the fault's rule, and returns how many came before. */
   const takeTurn = (fault: ScheduledFault, choices: number): number => {
@@ -55,7 +70,9 @@ export function createRotation(cluster: Cluster, clientNodes: readonly NodeId[],
         const turn = takeTurn(fault, services.length);
         const replicas = services[turn % services.length] as NodeId[];
         const target = replicas[Math.floor(turn / services.length) % replicas.length] as NodeId;
-        return { ...fault, options: { ...options, target } };
+        const resolved = { ...fault, options: { ...options, target } };
+        unchecked.push(resolved);
+        return resolved;
       }
       if (options.role !== 'peers' || membersNamed('peers', cluster).length > 0) return fault;
       const groups = await peerGroups(cluster, clientNodes, smallestGroup[String(options.shape)] ?? 2);
@@ -69,9 +86,8 @@ export function createRotation(cluster: Cluster, clientNodes: readonly NodeId[],
       const isDue = ({ nemesis, options: { between, direction = 'both' } }: ScheduledFault): boolean =>
         between === 'next' &&
         left.some(({ faults }) => faults.includes(direction === 'both' ? nemesis : `${nemesis} (${direction})`));
-      return [...rules.values()]
-        .filter(({ fault, turns, choices }) => turns < choices || isDue(fault))
-        .map(({ fault }) => fault);
+      const due = [...rules.values()].filter(({ fault, turns, choices }) => turns < choices || isDue(fault));
+      return [...missedTurns(), ...due.map(({ fault }) => fault)];
     },
   };
 }

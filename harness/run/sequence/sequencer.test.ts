@@ -74,6 +74,13 @@ describe('with `recoverWithin`', () => {
     expect(valid).toBe('valid');
   });
 
+  test("a service that was down at its turn of `target: 'next'` gets another", async () => {
+    const pause = { nemesis: 'pause', options: { target: 'next' }, first: seconds(2), lasts: milliseconds(100) };
+    const { verdicts, valid } = await runWith([kill('all', { lasts: seconds(2) }), pause]);
+    expect(verdicts.at(-1)?.summary).toBe('Covered n1, n2, n3 (kill, pause).');
+    expect(valid).toBe('valid');
+  });
+
   test('no fault is injected after the generator has run out', async () => {
     const idle = {
       ...workloads.idle,
@@ -161,12 +168,13 @@ describe('with `failover`', () => {
 });
 
 describe('the default suite of a service', () => {
-  const { patterns } = defineService({
+  const service = {
     name: 'shop',
     nodes: 3,
     container: () => ({ image: 'shop', ports: [80] }),
     clients: { adds: () => ({}) as never },
-  });
+  };
+  const { patterns } = defineService(service);
   const covered = async (test: string, ids: Record<string, string>, duration?: number) => {
     const scenario = patterns.find(({ id }) => id === `shop/${test}`)?.controls?.[0]?.scenario as Scenario;
     const target = { roles: () => ids, clientRole: 'node' };
@@ -195,6 +203,14 @@ describe('the default suite of a service', () => {
   test('breaks every link that carries traffic, and no other', async () => {
     expect(await covered('partition', stack)).toBe('Covered api ↔ db, db ↔ web (one-way partition, partition).');
     expect(await covered('links', stack)).toBe('Covered api ↔ db, db ↔ web (loss, reset, slow).');
+  });
+
+  test.each(['kill', 'pause', 'partition'])('with `leads`, %s reaches the leader', async (fault) => {
+    const clustered = defineService({ ...service, inspect: async () => ({}), leads: () => true }).patterns;
+    const scenario = clustered.find(({ id }) => id === `shop/${fault}`)?.controls?.[0]?.scenario as Scenario;
+    const { verdicts, valid } = await runWith(scenario.faults, { ...scenario, rate: 30 });
+    expect(verdicts.at(-1)?.summary).toMatch(new RegExp(`the leader \\(${fault}\\)`));
+    expect(valid).toBe('valid');
   });
 
   test('splits replicas that talk to each other', async () => {

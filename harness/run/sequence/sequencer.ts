@@ -30,7 +30,7 @@ const extraGap: Nanos = 500_000_000;
 export async function playInSequence(options: SequenceOptions): Promise<string | undefined> {
   const { cluster, schedule, duration, injector, recoverWithin, isOver } = options;
   const start = cluster.now();
-  const rotation = createRotation(cluster, options.clientNodes, options.random.split('rotation'));
+  const rotation = createRotation(options, options.random.split('rotation'));
   /** The world time at which the schedule's clock was 0. */
   let origin = start;
   let recovery: Recovery | undefined;
