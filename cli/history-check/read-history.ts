@@ -92,9 +92,11 @@ function historyOf(
   extra: Pick<History['header'], 'facts' | 'model'>,
 ): History {
   const [nodes, processes] = [new Set<string>(), new Set<number>()];
-  for (const { node, process } of operations) {
+  let endedAt = 0;
+  for (const { node, process, calledAt, returnedAt } of operations) {
     if (node !== unknownNode) nodes.add(node);
     processes.add(process);
+    endedAt = Math.max(endedAt, returnedAt ?? calledAt);
   }
   return {
     header: {
@@ -114,7 +116,7 @@ function historyOf(
     observations: [],
     events: [],
     messages: [],
-    endedAt: operations.reduce((latest, { calledAt, returnedAt }) => Math.max(latest, returnedAt ?? calledAt), 0),
+    endedAt,
     complete: true,
   };
 }

@@ -10,7 +10,7 @@ import type { Json, JsonObject } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import { createCodeUnits, repeatable, type Text } from '../text.ts';
 import { ambiguousEscape, followsStrayByte } from './decode.ts';
-import { character, mapOf, Names, unescaped, wordOf } from './edn-words.ts';
+import { character, Maps, Names, unescaped, wordOf } from './edn-words.ts';
 import { malformed } from './pairing.ts';
 import { plainWord } from './spelling.ts';
 
@@ -42,6 +42,8 @@ interface Frame {
   readonly kind: 'list' | 'map' | 'set' | 'file';
   /** The position of its first value among the parser's items. */
   readonly from: number;
+  /** Whether its values are operations: it is the file, or the vector that encloses them. */
+  readonly holdsForms: boolean;
   /** The number of following values that `#_` discards. */
   discards: number;
   /** The tag of the next value. */
@@ -70,7 +72,7 @@ function* formsOf(chunks: Iterable<string>, file: string): Generator<Form> {
   const rest = chunks[Symbol.iterator]();
   const parser = new Parser(rest, file);
   try {
-    while (parser.advance()) yield* parser.parseChunk();
+    while (parser.advance()) for (const form of parser.parseChunk()) yield form;
     parser.finish();
   } finally {
     rest.return?.();
@@ -81,8 +83,9 @@ class Parser {
   private readonly chunks: Iterator<string>;
   private readonly file: string;
   private readonly names = new Names();
+  private readonly maps = new Maps();
   private readonly codeUnitsOf = createCodeUnits();
-  private readonly root = frame('file', 0, 1, 0);
+  private readonly root = frame('file', 0, 1, 0, true);
   private readonly stack = [this.root];
   /** The values of all open collections are the first `size` items. */
   private readonly items: Json[] = [null];
@@ -161,7 +164,7 @@ class Parser {
   private emit(value: Json, line: number, start: number): void {
     const { top } = this;
     if ((top.discards > 0 || top.tag !== undefined) && !this.applyPrefixes(value)) return;
-    if (this.stack.length <= (this.wrapped ? 2 : 1)) this.addForm(value, line, start);
+    if (top.holdsForms) this.addForm(value, line, start);
     else if (++this.values > maxValues) throw operationTooLarge(this.file, top.line);
     else this.items[this.size++] = value;
   }
@@ -200,7 +203,7 @@ class Parser {
     if (ended && top.discards === 0) this.fail('nothing after the vector of operations', this.text[this.at]);
     // If the file starts with a list instead of a map, that list encloses the operations.
     this.wrapped ||= kind === 'list' && stack.length === 1 && !this.hasForms && top.discards === 0 && !ended;
-    this.top = frame(kind, close, this.line, this.size);
+    this.top = frame(kind, close, this.line, this.size, this.wrapped && stack.length === 1);
     stack.push(this.top);
     this.at += kind === 'set' ? 2 : 1;
   }
@@ -220,7 +223,8 @@ class Parser {
     const { items, size } = this;
     this.size = closed.from;
     if (this.wrapped && stack.length === 1 && !this.ended) this.ended = true;
-    else if (closed.kind === 'map') this.emit(mapOf(items, closed.from, size, this.file, closed.line), closed.line, at);
+    else if (closed.kind === 'map')
+      this.emit(this.maps.of(items, closed.from, size, this.file, closed.line), closed.line, at);
     else this.emit(items.slice(closed.from, size), closed.line, at);
     this.at++;
   }
@@ -328,11 +332,12 @@ class Parser {
 /** After one large number, V8 would compute all of them as floats and allocate each on the heap. */
 const smallIfPossible = (number: number): number => ((number | 0) === number ? number | 0 : number);
 
-const frame = (kind: Frame['kind'], close: number, line: number, from: number): Frame => ({
+const frame = (kind: Frame['kind'], close: number, line: number, from: number, holdsForms: boolean): Frame => ({
   close,
   line,
   kind,
   from,
+  holdsForms,
   discards: 0,
   tag: undefined,
 });

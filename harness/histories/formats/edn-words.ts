@@ -42,24 +42,31 @@ export class Names {
 /** A long slice refers to the chunk that it came from, and would keep it in memory. This copies it. */
 const detached = (slice: string): string => (slice.length < 13 ? slice : ` ${slice}`.slice(1));
 
-/** The map whose keys and values alternate in `items`, from `from` up to `to`. */
-export function mapOf(items: readonly Json[], from: number, to: number, file: string, line: number): Json {
-  if ((to - from) % 2 !== 0) throw malformed(file, line, 'a value for each key of the map that begins here');
-  const map: Record<string, Json> = {};
-  let isAllText = true;
-  for (let at = from; at < to; at += 2) {
-    const key = items[at] as Json;
-    const name = typeof key === 'string' ? key : JSON.stringify(key);
-    // Comparing with a few earlier keys is faster than a lookup.
-    let isRepeated = (at - from > 16 || !isAllText) && Object.hasOwn(map, name);
-    if (at - from <= 16) for (let other = from; other < at; other += 2) isRepeated ||= items[other] === name;
-    if (isRepeated) throw malformed(file, line, 'each key once in the map that begins here', name);
-    isAllText &&= typeof key === 'string';
-    // Assigning `__proto__` would set the prototype.
-    if (name === '__proto__') Object.defineProperty(map, name, { value: items[at + 1], enumerable: true });
-    else map[name] = items[at + 1] as Json;
+/** Builds maps. The maps of a history have the same keys again and again, which then need no second check. */
+export class Maps {
+  /** The first `size` keys of the previous map, which are distinct. */
+  private readonly names: string[] = [];
+  private size = 0;
+
+  /** The map whose keys and values alternate in `items`, from `from` up to `to`. */
+  of(items: readonly Json[], from: number, to: number, file: string, line: number): Json {
+    if ((to - from) % 2 !== 0) throw malformed(file, line, 'a value for each key of the map that begins here');
+    const { names } = this;
+    const map: Record<string, Json> = {};
+    for (let at = from, count = 0; at < to; at += 2, count++) {
+      const key = items[at] as Json;
+      const name = typeof key === 'string' ? key : JSON.stringify(key);
+      if (count >= this.size || names[count] !== name) {
+        if (Object.hasOwn(map, name)) throw malformed(file, line, 'each key once in the map that begins here', name);
+        names[count] = name;
+        this.size = count + 1;
+      }
+      // Assigning `__proto__` would set the prototype.
+      if (name === '__proto__') Object.defineProperty(map, name, { value: items[at + 1], enumerable: true });
+      else map[name] = items[at + 1] as Json;
+    }
+    return map;
   }
-  return map;
 }
 
 export function wordOf(word: string, file: string, line: number): Json {

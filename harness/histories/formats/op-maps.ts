@@ -143,12 +143,16 @@ function* eventsOf(
     found.hasNumberAsText ||= hasText(value);
     const isError = type === 'fail' || type === 'info';
     const reason = error ?? (isError && typeof value === 'string' ? value : undefined);
-    if (!actions.has(verb)) actions.set(verb, plainAction(verb));
+    let plain = actions.get(verb);
+    if (plain === undefined) {
+      plain = plainAction(verb);
+      actions.set(verb, plain);
+    }
     yield {
       line,
       process,
       type,
-      action: actions.get(verb) as string,
+      action: plain,
       key,
       node: typeof map.node === 'string' ? map.node : undefined,
       moved: movedKeys(map),

@@ -94,24 +94,29 @@ interface Call {
 /** @throws HarnessError (`bad-input`) for a completion without an invocation, or a second invocation by a busy process. */
 export function pairEvents(events: Iterable<LogEvent>, file: string): ParsedHistory {
   const operations: (Operation | undefined)[] = [];
-  const openByProcess = new Map<number, Call | undefined>();
+  const processes = new Map<number, { open: Call | undefined }>();
   const share = createSharing();
   let position = -1;
   for (const event of events) {
     position++;
     const { line, process, type, action, value } = event;
-    const open = openByProcess.get(process);
+    let client = processes.get(process);
+    if (client === undefined) {
+      client = { open: undefined };
+      processes.set(process, client);
+    }
+    const { open } = client;
     if (type === 'invoke') {
       if (open) {
         const expected = `a return of process ${process}, whose call on line ${open.event.line} is still open`;
         throw malformed(file, line, expected);
       }
       share(value);
-      openByProcess.set(process, { event, index: operations.push(undefined) - 1, calledAt: position });
+      client.open = { event, index: operations.push(undefined) - 1, calledAt: position };
       continue;
     }
     if (!open) throw malformed(file, line, `a call of process ${process} before its ${type}`);
-    openByProcess.set(process, undefined);
+    client.open = undefined;
     const call = open.event;
     if (call.action !== action) {
       throw malformed(
@@ -122,7 +127,7 @@ export function pairEvents(events: Iterable<LogEvent>, file: string): ParsedHist
     }
     operations[open.index] = completedOperation(open, position, completionOf(event, share(value, call.value)));
   }
-  for (const open of openByProcess.values()) {
+  for (const { open } of processes.values()) {
     if (open) operations[open.index] = openOperation(open.event, open.index, open.calledAt);
   }
   return { operations: operations as Operation[] };
