@@ -31,10 +31,25 @@ it.each([
   ['shop', 'oversell', 'actions-none', /Out of bounds: `stock`/],
   ['shop', 'cache', 'register-none', /Stale read/],
   ['shop', 'outbox', 'actions-kill', /Lost effect: order-\d+/],
-  ['payouts', 'early-ack', 'kill', /Lost effect: payout-\d+/],
-  ['payouts', 'retry-key', 'pause', /Duplicate effect: payout-\d+/],
 ] as const)('%s with BUG=%s fails %s', async (example, bug, test, anomaly) => {
   const { code, out, err } = await runWith(example, bug, `${example}/${test}`);
+  expect([code, out], err).toEqual([1, expect.stringMatching(anomaly)]);
+});
+
+const fault = (nemesis: string, first: string, lasts: string, options: object) => ({ nemesis, first, lasts, options });
+const pauseBank = fault('pause', '1s', '4s', { target: 'bank' });
+const slowDatabase = fault('slow', '1s', '8s', { between: ['consumer', 'db'], meanMs: 50 });
+const kills = ['3s', '5s', '7s'].map((first, index) =>
+  fault('kill', first, '500ms', { target: `consumer-${1 + (index % 2)}` }),
+);
+
+// A fault at a random time rarely hits these windows, so each plan holds the consumers in one.
+it.each([
+  ['early-ack', [pauseBank, fault('kill', '3s', '1s', { target: 'consumer' })], /Lost effect: payout-\d+/],
+  ['retry-key', [pauseBank], /Duplicate effect: payout-\d+/],
+  ['split-commit', [slowDatabase, ...kills], /Total not conserved: `money`/],
+])('payouts with BUG=%s fails if a fault hits its window', async (bug, plan, anomaly) => {
+  const { code, out, err } = await runWith('payouts', bug, 'payouts/kill', '--fault-plan', JSON.stringify(plan));
   expect([code, out], err).toEqual([1, expect.stringMatching(anomaly)]);
 });
 

@@ -40,7 +40,7 @@ def abandoned_messages():
 def consume(db, messages):
     for message_id, payout in messages:
         if BUG == "early-ack":
-            # Bug: if the consumer fails from here on, the message is not delivered again.
+            # Bug: if the consumer dies from here on, the message is not delivered again.
             acknowledge(message_id)
             pay(db, payout)
         else:
@@ -107,13 +107,17 @@ def connect():
 
 
 def work(fetch):
+    messages = []
     while True:
         try:
             create_group()
             # Closing the connection rolls back an unfinished transaction.
             with closing(connect()) as db:
                 while True:
-                    consume(db, fetch())
+                    # After an error, the same messages are tried again.
+                    messages = messages or fetch()
+                    consume(db, messages)
+                    messages = []
         except Exception as error:
             log("consumer failed", error=repr(error))
             time.sleep(1)
