@@ -11,7 +11,7 @@ import type { Cluster } from '../../core/faults/cluster.ts';
 import { linksLeft } from '../../core/faults/link-rotation.ts';
 import { membersNamed, serviceOf } from '../../core/faults/topology.ts';
 import { isMiss } from '../../core/measure/coverage.ts';
-import type { Nanos, NodeId, ScheduledFault } from '../../core/model/types.ts';
+import type { NodeId, ScheduledFault } from '../../core/model/types.ts';
 import type { Random } from '../../core/util/random.ts';
 import type { RecoveryOptions } from './recovery.ts';
 
@@ -22,8 +22,8 @@ export interface Rotation {
   nextRound(): Promise<readonly ScheduledFault[]>;
 }
 
-/** A large system has too many links to give each one every fault. After this much extra time, one fault for each is enough. */
-const extraTime: Nanos = 90_000_000_000;
+/** A large system has too many links to give each one every fault. After this many extra faults, one for each is enough. */
+const maxExtraFaults = 30;
 const smallestGroup: Readonly<Record<string, number>> = { bridge: 3, 'majorities-ring': 4 };
 
 /** The fault without the options that `resolve` fills in, which its nemesis would refuse. */
@@ -39,7 +39,7 @@ export function createRotation({ cluster, clientNodes, soFar }: RecoveryOptions,
       random.shuffle(cluster.nodes.filter((node) => serviceOf(node) === name)),
     ),
   );
-  let extraSince: Nanos | undefined;
+  let extraFaults = 0;
   let unchecked: ScheduledFault[] = [];
 
   /** A node that restarts by itself may exit just before its turn. It gets that fault once more. */
@@ -80,13 +80,13 @@ export function createRotation({ cluster, clientNodes, soFar }: RecoveryOptions,
       return role === undefined ? undefined : { ...fault, options: { ...options, role } };
     },
     async nextRound() {
-      extraSince ??= cluster.now();
-      const hasTime = cluster.now() - extraSince < extraTime;
+      const hasTime = extraFaults < maxExtraFaults;
       const left = (await linksLeft(cluster)).filter(({ isUntouched }) => hasTime || isUntouched);
       const isDue = ({ nemesis, options: { between, direction = 'both' } }: ScheduledFault): boolean =>
         between === 'next' &&
         left.some(({ faults }) => faults.includes(direction === 'both' ? nemesis : `${nemesis} (${direction})`));
       const due = [...rules.values()].filter(({ fault, turns, choices }) => turns < choices || isDue(fault));
+      extraFaults += due.length;
       return [...missedTurns(), ...due.map(({ fault }) => fault)];
     },
   };
