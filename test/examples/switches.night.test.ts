@@ -38,6 +38,7 @@ it.each([
 
 const fault = (nemesis: string, first: string, lasts: string, options: object) => ({ nemesis, first, lasts, options });
 const pauseBank = fault('pause', '1s', '4s', { target: 'bank' });
+const killBank = fault('kill', '1s', '4s', { target: 'bank' });
 const slowDatabase = fault('slow', '1s', '8s', { between: ['consumer', 'db'], meanMs: 50 });
 const kills = ['3s', '5s', '7s'].map((first, index) =>
   fault('kill', first, '500ms', { target: `consumer-${1 + (index % 2)}` }),
@@ -45,7 +46,7 @@ const kills = ['3s', '5s', '7s'].map((first, index) =>
 
 // A fault at a random time rarely hits these windows, so each plan holds the consumers in one.
 it.each([
-  ['early-ack', [pauseBank, fault('kill', '3s', '1s', { target: 'consumer' })], /Lost effect: payout-\d+/],
+  ['early-ack', [killBank, fault('kill', '3s', '1s', { target: 'consumer' })], /Lost effect: payout-\d+/],
   ['retry-key', [pauseBank], /Duplicate effect: payout-\d+/],
   ['split-commit', [slowDatabase, ...kills], /Total not conserved: `money`/],
 ])('payouts with BUG=%s fails if a fault hits its window', async (bug, plan, anomaly) => {
