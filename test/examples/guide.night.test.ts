@@ -44,14 +44,7 @@ describe.skipIf(!hasCompose('the application guide'))('the application guide', (
 
   afterAll(() => {
     rmSync(parent, { recursive: true, force: true });
-    spawnSync('docker', [
-      'image',
-      'prune',
-      '--all',
-      '--force',
-      '--filter',
-      `label=com.docker.compose.project=${project}`,
-    ]);
+    spawnSync('docker', ['rmi', ...['api', 'worker', 'migrate'].map((service) => `${project}-${service}`)]);
   });
 
   it('finds the double charge, and passes once it is fixed', { timeout: 1_200_000 }, () => {
