@@ -197,6 +197,20 @@ const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
     receivedAt: optional(time),
     lost: optional(string),
   }),
+  call: object({
+    id: count,
+    from: string,
+    to: string,
+    connection: count,
+    protocol: oneOf('postgres', 'mysql', 'redis', 'http', 'tls', 'tcp'),
+    label: string,
+    request: string,
+    reply: optional(string),
+    isEmpty: optional(oneOf(true)),
+    isError: optional(oneOf(true)),
+    sentAt: time,
+    answeredAt: optional(time),
+  }),
   end: object({ at: time }),
 };
 

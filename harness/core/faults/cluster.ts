@@ -5,7 +5,7 @@
  * The methods are asynchronous in every world. In the simulator, only `sleep` advances virtual time.
  */
 
-import type { Evidence, Json, JsonObject, Nanos, NodeId, WorldKind } from '../model/types.ts';
+import type { Call, Evidence, Json, JsonObject, Nanos, NodeId, WorldKind } from '../model/types.ts';
 import type { Random } from '../util/random.ts';
 import type { ClusterMethods } from './cluster-methods.ts';
 import type { Capability, FaultSpec } from './faults.ts';
@@ -47,6 +47,61 @@ export interface Trap {
   readonly sprung: Promise<ActiveFault>;
   /** Removes the trap and returns the number of operations that it counted. */
   disarm(): number;
+}
+
+/**
+ * What happens to a call.
+ *
+ * - `kill-before`: The caller is killed. The callee never receives the request.
+ * - `kill-after`: The request takes effect and is answered. The caller is killed before it sends anything else.
+ * - `lose-reply`: The request takes effect, but the caller's connection is reset instead of answered.
+ * - `hold`: The request is delayed until the fault is healed. Other connections are not affected.
+ */
+export const callFaults = ['kill-before', 'kill-after', 'lose-reply', 'hold'] as const;
+export type CallFault = (typeof callFaults)[number];
+
+/**
+ * The call at which `Calls.trap` injects a fault. `kill-before` and `hold` count requests. `kill-after` and `lose-reply`
+ * count replies, including the reply to a blocking request that was sent before the trap was set.
+ */
+export interface CallPoint {
+  /** The caller: a node, a helper, or a service with replicas. */
+  readonly from: string;
+  /** The callee: a node, a helper, or a service with replicas. */
+  readonly to: string;
+  /** The `label` of the call. */
+  readonly label: string;
+  /** Inject at the Nth matching call after the trap is set. Counted from 1, across replicas. */
+  readonly occurrence: number;
+  /** Only count calls whose request has this text, or whose reply has it if replies are counted. */
+  readonly contains?: string;
+  /** Do not count empty replies, such as those of a poll that found no work. Ignored if requests are counted. */
+  readonly skipEmpty?: boolean;
+  readonly fault: CallFault;
+}
+
+/** An armed call point. */
+export interface CallTrap {
+  /**
+   * Resolves with the fault and the call that it hit. Healing restarts the caller or releases the request. Stays pending
+   * if no call matches.
+   */
+  readonly sprung: Promise<ActiveFault & { readonly call: Call }>;
+  /**
+   * Removes the trap. It does not heal the fault. If `isSprung` is true, `sprung` resolves even if it has not yet.
+   * `matches` is the number of calls that the trap counted.
+   */
+  disarm(): Promise<{ readonly matches: number; readonly isSprung: boolean }>;
+}
+
+/** The calls between the nodes and helpers of a run. */
+export interface Calls {
+  /** Passes each call to `listener` soon after it is answered or its connection closes. Returns a function that stops this. */
+  watch(listener: (call: Call) => void): () => void;
+  /** Resolves once listeners have received every call that has ended, with the calls that still await their reply. */
+  flush(): Promise<readonly Call[]>;
+  /** Sets a trap. Several may be set at once, such as a `hold` and a `kill-after`. */
+  trap(point: CallPoint): Promise<CallTrap>;
 }
 
 /** A fault that has been injected and not yet healed. */
@@ -150,6 +205,8 @@ export interface Cluster extends ClusterMethods {
    * `undefined` if the node writes nothing for 2 s.
    */
   tearWrite(node: NodeId): Promise<ActiveFault | undefined>;
+  /** Watches and intercepts the calls between nodes and helpers. Only present if this run records calls. */
+  readonly calls?: Calls;
   /** Membership changes. Only present if `can` has `membership`. */
   readonly administration?: Administration;
   /** The services that nodes call, and the network in between. Only present in the `process` world. */

@@ -6,6 +6,7 @@
  * run and can still be checked.
  */
 import type {
+  Call,
   Completion,
   Fault,
   History,
@@ -31,6 +32,7 @@ export type HistoryLine =
   | ({ readonly t: 'observe' } & Observation)
   | ({ readonly t: 'event' } & NodeEvent)
   | ({ readonly t: 'message' } & Message)
+  | ({ readonly t: 'call' } & Call)
   | { readonly t: 'end'; readonly at: Nanos };
 
 export interface Recorder {
@@ -51,6 +53,7 @@ export interface Recorder {
   observe(observation: Observation): void;
   event(event: NodeEvent): void;
   message(message: Message): void;
+  call(call: Call): void;
   /** A live view of the history recorded so far. */
   soFar(): History;
   /** Ends the recording. Nothing may be recorded afterwards. */
@@ -101,6 +104,10 @@ export function createRecorder(header: HistoryHeader, sink?: (line: string) => v
       log.message(message);
       write?.({ t: 'message', ...message });
     },
+    call(call) {
+      log.call(call);
+      write?.({ t: 'call', ...call });
+    },
     soFar: log.history,
     end(at) {
       log.end(at);
@@ -140,6 +147,7 @@ export function* linesOf(history: History): Generator<string> {
   for (const observation of history.observations) put(observation.at, 3, { t: 'observe', ...observation });
   for (const event of history.events) put(event.at, 3, { t: 'event', ...event });
   for (const message of history.messages) put(message.sentAt, 4, { t: 'message', ...message });
+  for (const call of history.calls ?? []) put(history.endedAt, 5, { t: 'call', ...call });
   lines.sort((a, b) => a.at - b.at || a.order - b.order);
   for (const { line } of lines) yield JSON.stringify(line);
   if (history.complete) yield JSON.stringify({ t: 'end', at: history.endedAt });
@@ -193,6 +201,11 @@ export function createBuilder(header: HistoryHeader): { add(line: HistoryLine): 
           log.message(message);
           break;
         }
+        case 'call': {
+          const { t: _, ...call } = line;
+          log.call(call);
+          break;
+        }
         case 'end':
           log.end(line.at);
           break;
@@ -213,6 +226,7 @@ function createLog(header: HistoryHeader) {
   const observations: Observation[] = [];
   const events: NodeEvent[] = [];
   const messages: Message[] = [];
+  const calls: Call[] = [];
   let latest: Nanos = 0;
   let complete = false;
   const advanceTo = (at: Nanos): void => {
@@ -276,6 +290,9 @@ function createLog(header: HistoryHeader) {
     message(message: Message): void {
       messages.push(message);
     },
+    call(call: Call): void {
+      calls.push(call);
+    },
     end(at: Nanos): void {
       advanceTo(at);
       complete = true;
@@ -288,6 +305,7 @@ function createLog(header: HistoryHeader) {
       // Events from containers can arrive out of order.
       events: events.sort((a, b) => a.at - b.at),
       messages,
+      ...(calls.length === 0 ? {} : { calls }),
       endedAt: latest,
       complete,
     }),

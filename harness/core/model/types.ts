@@ -129,6 +129,39 @@ export interface Message {
   readonly lost?: string;
 }
 
+/** The protocol of a call. With `tls` and `tcp` the content is unknown, and calls are numbered. */
+export type CallProtocol = 'postgres' | 'mysql' | 'redis' | 'http' | 'tls' | 'tcp';
+
+/** A request from one node or helper to another, with its reply. Logins and authorization headers are never recorded. */
+export interface Call {
+  /** Unique in the run. Calls are recorded when they end, so neither the list nor the IDs are in order of `sentAt`. */
+  readonly id: number;
+  /** The caller, which opened the connection. */
+  readonly from: NodeId;
+  /** The callee. */
+  readonly to: NodeId;
+  /** The number of the connection, unique in the run. */
+  readonly connection: number;
+  readonly protocol: CallProtocol;
+  /** The kind of request, without its values, such as `COMMIT`, `INSERT orders`, `LPUSH` or `POST /orders/:id`. */
+  readonly label: string;
+  /** The start of the request as text, with its values. Secrets are masked. */
+  readonly request: string;
+  /** The start of the reply as text. Absent if no reply was seen. */
+  readonly reply?: string;
+  /** The reply found nothing or changed nothing: no rows, or nil. */
+  readonly isEmpty?: true;
+  /** The reply was an error: an SQL or Redis error, or an HTTP status of 400 or more. */
+  readonly isError?: true;
+  /** When the caller sent the request. */
+  readonly sentAt: Nanos;
+  /** When the callee sent the reply. A fault may have kept it from the caller. */
+  readonly answeredAt?: Nanos;
+}
+
+/** The note that explains why calls are missing from the history, such as a size limit. Data: a string. */
+export const missingCallsNote = 'calls-missing';
+
 /** A sample of a node's state, from the node itself or from the system's status endpoint. */
 export interface Observation {
   readonly at: Nanos;
@@ -282,6 +315,8 @@ export interface History {
   readonly observations: readonly Observation[];
   readonly events: readonly NodeEvent[];
   readonly messages: readonly Message[];
+  /** The calls between the containers of a service. Absent if none were recorded. */
+  readonly calls?: readonly Call[];
   /** When the run ended or, if it was cut short, the time of the last record. */
   readonly endedAt: Nanos;
   /** False if the end line is missing because pitchpole was killed. */

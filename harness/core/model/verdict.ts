@@ -146,7 +146,9 @@ export const measuresOf = (verdicts: readonly Verdict[]): readonly string[] =>
 
 /** One sentence per skipped checker, without a full stop. */
 export const abstentionsOf = (verdicts: readonly Verdict[]): readonly string[] =>
-  verdicts.filter(({ abstained }) => abstained).map(({ checker, summary }) => `${checker} was skipped: ${summary.replace(/^skipped: /, '')}`);
+  verdicts
+    .filter(({ abstained }) => abstained)
+    .map(({ checker, summary }) => `${checker} was skipped: ${summary.replace(/^skipped: /, '')}`);
 
 function verdict(
   checker: string,
