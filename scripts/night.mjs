@@ -61,6 +61,8 @@ runStages({
   },
   /** Differential tests of the checkers on random histories. */
   differential: () => tsx('bench/differential.ts'),
+  /** Installs Docker Compose, which the guides' tests need. */
+  compose: () => node('scripts/compose-needs.mjs'),
   /** Every mechanism on containers, three runs of each flaw. */
   containers() {
     const needs = node('scripts/container-needs.mjs');
