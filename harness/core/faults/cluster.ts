@@ -53,7 +53,7 @@ export interface Trap {
  * What happens to a call.
  *
  * - `kill-before`: The caller is killed. The callee never receives the request.
- * - `kill-after`: The request takes effect and is answered. The caller is killed before it sends anything else.
+ * - `kill-after`: The request takes effect and is answered. The caller is killed before it can act on the reply.
  * - `lose-reply`: The request takes effect, but the caller's connection is reset instead of answered.
  * - `hold`: The request is delayed until the fault is healed. Other connections are not affected.
  */
@@ -77,6 +77,8 @@ export interface CallPoint {
   readonly contains?: string;
   /** Do not count empty replies, such as those of a poll that found no work. Ignored if requests are counted. */
   readonly skipEmpty?: boolean;
+  /** Only count calls on a connection on which such a call has been answered since the trap was set. */
+  readonly after?: Pick<CallPoint, 'label' | 'contains' | 'skipEmpty'>;
   readonly fault: CallFault;
 }
 

@@ -1,0 +1,52 @@
+/** Decides which calls a trap counts, in any world. */
+import type { CallFault, CallPoint } from '../faults/cluster.ts';
+import type { Call } from '../model/types.ts';
+
+export type Side = 'request' | 'reply';
+
+/** Whether the fault acts on a call's request or on its reply. */
+export const sideOf = (fault: CallFault): Side => (fault === 'kill-before' || fault === 'hold' ? 'request' : 'reply');
+
+type Content = Pick<Call, 'label' | 'request' | 'reply' | 'isEmpty'>;
+
+export interface CallCounter {
+  /**
+   * Takes each request and each reply on the point's link, in order. Returns true for the one to inject the fault at.
+   *
+   * @param call The same object for a request and its reply. It is counted at most once.
+   * @param connection The same object for all calls on a connection.
+   */
+  see(side: Side, call: Content, connection: object): boolean;
+  matches(): number;
+}
+
+export function createCallCounter(point: Omit<CallPoint, 'from' | 'to'>): CallCounter {
+  const counted = new WeakSet<Content>();
+  /** By connection: the first call that matched `after`. */
+  const predecessors = new WeakMap<object, Content>();
+  let matches = 0;
+  return {
+    see(side, call, connection) {
+      const { after } = point;
+      if (after !== undefined && (predecessors.get(connection) ?? call) === call) {
+        if (side === 'reply' && isMatch(after, side, call)) predecessors.set(connection, call);
+        return false;
+      }
+      if (side !== sideOf(point.fault) || counted.has(call) || !isMatch(point, side, call)) return false;
+      counted.add(call);
+      return ++matches === point.occurrence;
+    },
+    matches: () => matches,
+  };
+}
+
+function isMatch(
+  { label, contains = '', skipEmpty }: NonNullable<CallPoint['after']>,
+  side: Side,
+  call: Content,
+): boolean {
+  if (call.label !== label) return false;
+  if (side === 'request') return call.request.includes(contains);
+  if (skipEmpty === true && call.isEmpty === true) return false;
+  return call.request.includes(contains) || call.reply?.includes(contains) === true;
+}

@@ -1,0 +1,134 @@
+/** PostgreSQL's protocol, version 3. A call is a simple query or the execution of a prepared statement. */
+import { type Bytes, bigEndian, type Parser, showBytes, textOf } from './bytes.ts';
+import { type Exchange, type Exchanges, maxPending, type Parsers, remember } from './protocol.ts';
+import {
+  addRow,
+  emptyResult,
+  openStatement,
+  parseStatement,
+  replyOf,
+  type Statement,
+  unknownStatement,
+} from './sql.ts';
+
+interface Prepared {
+  readonly statement: Statement;
+  /** Known once the client has asked for a description. */
+  columns: readonly string[];
+}
+
+/** A message that awaits its response. `sync` and `query` end with ReadyForQuery. */
+interface Pending {
+  readonly kind: 'query' | 'execute' | 'describe' | 'sync';
+  readonly prepared: Prepared;
+  readonly exchange?: Exchange | undefined;
+}
+
+const maxMessage = 2 ** 30;
+const unknown = (): Prepared => ({ statement: unknownStatement, columns: [] });
+
+export function postgres(exchanges: Exchanges, isMidway: boolean): Parsers {
+  const pending: Pending[] = [];
+  return { requests: requests(exchanges, pending, isMidway), replies: replies(exchanges, pending) };
+}
+
+function* requests(exchanges: Exchanges, pending: Pending[], isMidway: boolean): Parser {
+  const sync: Pending = { kind: 'sync', prepared: unknown() };
+  if (!isMidway) {
+    const startup = yield Math.max(0, bigEndian(yield 4, 0, 4) - 4);
+    // After a request for encryption, the connection starts again, with TLS or without.
+    if (bigEndian(startup, 0, 2) !== 3) return;
+    pending.push(sync);
+  }
+  const statements = new Map<Bytes, Prepared>();
+  const portals = new Map<Bytes, { readonly prepared: Prepared; readonly parameters: readonly string[] }>();
+  const prepare = (sql = ''): Prepared => ({ statement: parseStatement(textOf(sql), 'postgres'), columns: [] });
+  while (pending.length < maxPending) {
+    const header = yield 5;
+    const [type, length] = [header.charAt(0), bigEndian(header, 1, 4)];
+    if (!'QPBEDCSHFXpdcf'.includes(type) || length < 4 || length > maxMessage) return;
+    const body = yield length - 4;
+    const [first = '', second = ''] = body.split('\0', 2);
+    if (type === 'Q') {
+      const prepared = prepare(first);
+      pending.push({ kind: 'query', prepared, exchange: openStatement(exchanges, prepared.statement) });
+    } else if (type === 'P') remember(statements, first, prepare(second));
+    else if (type === 'B') {
+      const formatsAt = first.length + second.length + 2;
+      const parameters = valuesOf(body, formatsAt + 2 + 2 * bigEndian(body, formatsAt, 2));
+      remember(portals, first, { prepared: statements.get(second) ?? unknown(), parameters });
+    } else if (type === 'D') {
+      const prepared = first[0] === 'S' ? statements.get(first.slice(1)) : portals.get(first.slice(1))?.prepared;
+      pending.push({ kind: 'describe', prepared: prepared ?? unknown() });
+    } else if (type === 'E') {
+      const { prepared = unknown(), parameters = [] } = portals.get(first) ?? {};
+      pending.push({ kind: 'execute', prepared, exchange: openStatement(exchanges, prepared.statement, parameters) });
+    } else if (type === 'C') (first[0] === 'S' ? statements : portals).delete(first.slice(1));
+    else if (type === 'S' || type === 'F') pending.push(sync);
+    // The server ignores a Sync that arrives during a COPY.
+    else if ((type === 'c' || type === 'f') && pending.at(-1) === sync) pending.pop();
+  }
+}
+
+function* replies(exchanges: Exchanges, pending: Pending[]): Parser {
+  let result = emptyResult();
+  const finish = ({ exchange, prepared }: Pending): void => {
+    exchanges.end(exchange, replyOf(result, prepared.statement));
+    result = emptyResult();
+  };
+  for (;;) {
+    const header = yield 5;
+    const [type, length] = [header.charAt(0), bigEndian(header, 1, 4)];
+    if (!/[1-3A-Za-z]/.test(type) || length < 4 || length > maxMessage) return;
+    const body = yield length - 4;
+    const [oldest] = pending;
+    if (oldest === undefined) continue;
+    if (type === 'T' || type === 'n') {
+      oldest.prepared.columns = columnsOf(body);
+      if (oldest.kind === 'describe') pending.shift();
+    } else if (type === 'D') addRow(result, oldest.prepared.columns, () => valuesOf(body, 0));
+    else if (type === 'C' || type === 's' || type === 'I') {
+      result.status = type === 's' ? 'more rows follow' : body.slice(0, -1);
+      const count = /\d+$/.exec(result.status)?.[0];
+      if (count !== undefined) result.rows = Math.max(result.rows ?? 0, Number(count));
+      if (oldest.kind === 'execute') finish(pending.shift() as Pending);
+    } else if (type === 'E') {
+      const field = (code: string) =>
+        body
+          .split('\0')
+          .find((text) => text[0] === code)
+          ?.slice(1) ?? '';
+      result.error = textOf(`${field('S')} ${field('C')}: ${field('M')}`);
+      // Answer at once, because a fatal error is not followed by ReadyForQuery.
+      const failed = pending.find(({ kind }) => kind !== 'describe');
+      if (failed !== undefined) finish(failed);
+    } else if (type === 'Z') {
+      // After an error, the server skips all messages up to the next Sync.
+      while (pending[0]?.kind === 'execute' || pending[0]?.kind === 'describe')
+        exchanges.end(pending.shift()?.exchange);
+      if (pending.length > 0) finish(pending.shift() as Pending);
+    }
+  }
+}
+
+/** The parameters of a Bind or the fields of a DataRow: a count, then each value after its length. */
+function valuesOf(body: Bytes, start: number): string[] {
+  const values: string[] = [];
+  const count = Math.min(100, bigEndian(body, start, 2));
+  for (let at = start + 2; values.length < count && at + 4 <= body.length; ) {
+    const length = bigEndian(body, at, 4);
+    const isNull = length === 0xffffffff;
+    values.push(isNull ? 'NULL' : showBytes(body.slice(at + 4, at + 4 + Math.min(length, 300)), "'"));
+    at += 4 + (isNull ? 0 : length);
+  }
+  return values;
+}
+
+function columnsOf(body: Bytes): string[] {
+  const names: string[] = [];
+  // Each name is followed by 18 bytes that describe its type.
+  for (let at = 2, end = body.indexOf('\0', at); end >= 0; at = end + 19, end = body.indexOf('\0', at)) {
+    names.push(textOf(body.slice(at, end)));
+  }
+  return names;
+}
