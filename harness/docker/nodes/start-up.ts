@@ -31,6 +31,8 @@ export interface StartUpOptions extends Pick<WorldOptions, 'target' | 'variant' 
   isOver(): boolean;
   /** Called as soon as the agent runs, so that the caller can stop it even if start-up fails. */
   onAgent(agent: AgentLink): void;
+  /** Called when the network exists. No container starts until it resolves. */
+  readonly onNetwork?: ((agent: AgentLink, addresses: Readonly<Record<NodeId, string>>) => Promise<void>) | undefined;
 }
 
 export interface Started {
@@ -44,13 +46,14 @@ type ExaminedAgent = Pick<Started, 'agent' | 'abilities'>;
 
 export async function startUp(options: StartUpOptions): Promise<Started> {
   const { engine, run, prepared, disks } = options;
-  const examined = startAgent({ engine, run, image: prepared.base, disks }).then(async (agent) => {
+  const started = startAgent({ engine, run, image: prepared.base, disks });
+  const examined = started.then(async (agent) => {
     options.onAgent(agent);
     const { abilities } = await agent.ask({ do: 'examine' });
     if (abilities === undefined) throw new Error('the fault agent did not report its abilities');
     return { agent, abilities };
   });
-  const launching = launch(options, examined);
+  const launching = launch(options, started, examined);
   // Wait for both even if one fails: nothing may appear after the run has been removed.
   await Promise.allSettled([examined, launching]);
   const [{ agent, abilities }, containers] = [await examined, await launching];
@@ -68,7 +71,11 @@ export async function startUp(options: StartUpOptions): Promise<Started> {
 }
 
 /** Resolves when all containers have started and the helpers are ready. */
-async function launch(options: StartUpOptions, examined: Promise<ExaminedAgent>): Promise<ContainerNode[]> {
+async function launch(
+  options: StartUpOptions,
+  agent: Promise<AgentLink>,
+  examined: Promise<ExaminedAgent>,
+): Promise<ContainerNode[]> {
   const { engine, run, labels, target, variant, roles, seed, prepared } = options;
   const { name: network, prefix } = await createNetwork(engine, `pitchpole-${run}`, labels);
   const addresses = Object.fromEntries(prepared.all.map((id, index) => [id, `${prefix}.${index + 11}`]));
@@ -80,6 +87,7 @@ async function launch(options: StartUpOptions, examined: Promise<ExaminedAgent>)
   const program = target.node === undefined ? undefined : await nodeProgram(options.entry);
   const disks = options.disks ? disksOf(await examined, Object.keys(roles)) : undefined;
   const binds = await createVolumes({ ...options, image: prepared.base, settings, disks });
+  await options.onNetwork?.(await agent, addresses);
 
   const waits = new Map<string, Promise<void>>();
   const untilDependencyReady = (node: ContainerNode, condition?: 'healthy'): Promise<void> => {
