@@ -77,7 +77,8 @@ const defaultConfigurations = 4_000_000;
 
 function checkKeys(history: History, modelName: string, model: ModelAdapter, options: LinearizableOptions) {
   const { except = [] } = options;
-  const included = history.operations.filter(({ action }) => !except.includes(action));
+  const { operations: all } = history;
+  const included = except.length === 0 ? all : all.filter(({ action }) => !except.includes(action));
   const groups = byKey(included);
   const failures: { anomaly: Anomaly; core: Json }[] = [];
   const undecided: string[] = [];
@@ -128,6 +129,9 @@ function checkKeys(history: History, modelName: string, model: ModelAdapter, opt
 
 /** Smallest group first, so that one hard key cannot use up the budget of all others. Operations without a key form one group. */
 function byKey(operations: readonly Operation[]): ReadonlyMap<string | undefined, readonly Operation[]> {
+  const key = operations[0]?.key;
+  if (operations.length > 0 && operations.every((operation) => operation.key === key))
+    return new Map([[key, operations]]);
   const groups = new Map<string | undefined, Operation[]>();
   for (const operation of operations) append(groups, operation.key, operation);
   return new Map([...groups].sort(([, a], [, b]) => a.length - b.length));

@@ -76,14 +76,17 @@ export const models: Readonly<Record<string, ModelAdapter>> = {
     about: 'a set of values; initially empty',
     actions: ['add', 'remove', 'read'],
     model: set<Json>(),
-    stateOf: (output) => (typeof output === 'boolean' ? [] : output),
+    stateOf: (output) => (typeof output === 'boolean' ? [] : sorted(output)),
     hadState: setHadState,
     translate(operation) {
       const { action, input } = operation;
       if (action === 'add' || action === 'remove')
         return failed(operation) ? undefined : { input: { action, value: input } };
       const read = readOf({ action: 'read' as const }, operation);
-      return read && { input: read.input, output: sorted(list(read.output)) };
+      if (read === undefined) return undefined;
+      // The order matters only in messages, which cut a long list short.
+      const values = list(read.output);
+      return { input: read.input, output: values.length > 10_000 ? values : sorted(values) };
     },
   }),
   'key-value': adapter<string, KeyValueInput, string>({

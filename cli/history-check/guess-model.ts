@@ -83,12 +83,15 @@ function registerModels(operations: readonly Operation[], outputs: readonly Json
 /** Decides by the verbs of the steps: `append` and `r`, `w` and `r`, or `read` and `write`. */
 function transactionModels(operations: readonly Operation[]): readonly string[] {
   const verbs = new Set<Json | undefined>();
-  let readsLists = false;
+  let [reads, readsLists] = [false, false];
+  let lastVerb: Json | undefined;
   const visit = (steps: Json): void => {
     if (!Array.isArray(steps)) return;
     for (const step of steps as readonly Json[]) {
       const parts: readonly Json[] = Array.isArray(step) ? step : [];
-      verbs.add(parts[0]);
+      if (parts[0] === 'r') reads = true;
+      else if (parts[0] !== lastVerb || verbs.size === 0) verbs.add(parts[0]);
+      if (parts[0] !== 'r') lastVerb = parts[0];
       readsLists ||= parts[0] === 'r' && Array.isArray(parts[2]);
     }
   };
@@ -96,6 +99,7 @@ function transactionModels(operations: readonly Operation[]): readonly string[] 
     visit(input);
     if (completion.type === 'ok' && completion.output !== input) visit(completion.output);
   }
+  if (reads) verbs.add('r');
   const hasOnly = (...names: readonly (Json | undefined)[]): boolean =>
     [...verbs].every((verb) => names.includes(verb));
   if (hasOnly('append', 'r')) return [verbs.has('append') || readsLists ? 'list-append' : 'rw-register'];

@@ -152,7 +152,8 @@ function checkObject(
   if (!objectLevels.includes(level)) {
     return resultOf(unknown(level, `${level} applies to transactions, but ${model} is a single object: pass --model`));
   }
-  const extra = history.operations.find(({ action }) => !actionsOf(model).includes(action));
+  const actions = actionsOf(model);
+  const extra = history.operations.find(({ action }) => !actions.includes(action));
   if (extra !== undefined && Object.hasOwn(models, model)) return unknownAction(model, extra.action);
   const start = initial === undefined ? {} : { initial };
   const checkerFor = (name: string, configurations?: number): Checker =>

@@ -54,9 +54,14 @@ export async function runGuarded<J extends Job>(
 
 /**
  * Nearly everything that the child keeps stays alive, so collecting early or on helper threads only costs CPU time. Beyond 600 MB
- * the heap grows slowly, because V8 would otherwise let garbage quadruple it.
+ * the heap grows slowly, because V8 would otherwise let garbage quadruple it. A larger young generation would only add to the peak.
  */
-const collectorFlags = ['--single-threaded-gc', '--initial-old-space-size=600', '--heap-growing-percent=25'];
+const collectorFlags = [
+  '--single-threaded-gc',
+  '--initial-old-space-size=600',
+  '--heap-growing-percent=25',
+  '--max-semi-space-size=8',
+];
 
 /** Limits of V8 and of the allocator, which a larger heap does not raise. */
 const sizeLimits = /allocation failed|invalid (string|array|table) (length|size)|invalid size|maximum size exceeded/i;

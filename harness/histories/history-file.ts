@@ -11,9 +11,10 @@ import { createBuilder, type HistoryLine } from '../core/history/history.ts';
 import type { Fault, History, HistoryHeader, Json } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
+import { forEachLine } from './json-lines.ts';
 import { excerpt, problemOf } from './line-schema.ts';
 import { createSharing, type Share } from './sharing.ts';
-import { forEachLine, type Text } from './text.ts';
+import type { Text } from './text.ts';
 
 export interface ReadHistory {
   readonly history: History;
@@ -36,7 +37,7 @@ export function readHistory(file: string): ReadHistory {
 
 /**
  * @param file The name to use in error messages.
- * @param inspect Called with each line before it is parsed, and may throw.
+ * @param inspect Called before a line goes to `JSON.parse`, and may throw.
  * @throws HarnessError (`bad-input`) if any line other than a truncated last one is malformed.
  */
 export function parseHistory(text: Text, file: string, inspect?: (raw: string, line: number) => void): ReadHistory {
@@ -46,7 +47,13 @@ export function parseHistory(text: Text, file: string, inspect?: (raw: string, l
   let operations: History['operations'] = [];
   let number = 0;
   let torn: string | undefined;
-  forEachLine(text, (raw, isLast) => {
+  const add = (line: HistoryLine): void => {
+    const problem = checkOrder(line);
+    if (problem !== undefined) throw refusal(file, number, problem);
+    compact(line, operations, share);
+    builder?.add(line);
+  };
+  const visitText = (raw: string, isLast: boolean): void => {
     number++;
     inspect?.(raw, number);
     if (builder === undefined) {
@@ -67,11 +74,9 @@ export function parseHistory(text: Text, file: string, inspect?: (raw: string, l
       torn = `line ${number} is torn after ${Buffer.byteLength(raw)} bytes and was ignored: the run was interrupted there`;
       return;
     }
-    const problem = checkOrder(line);
-    if (problem !== undefined) throw refusal(file, number, problem);
-    compact(line, operations, share);
-    builder.add(line);
-  });
+    add(line);
+  };
+  forEachLine(text, visitText, (value) => add(validated(value, file, ++number)));
   const history = (builder as Builder).history();
   // A fault is written when its injection completes, so faults may be out of order. None may be missing.
   const hole = Array.from<Fault | undefined>(history.faults).indexOf(undefined);
@@ -134,6 +139,10 @@ function parseLine(raw: string, file: string, number: number): HistoryLine {
   } catch (cause) {
     throw refusal(file, number, `expected a line of JSON, found \`${excerpt(raw)}\` (${(cause as Error).message})`);
   }
+  return validated(value, file, number);
+}
+
+function validated(value: unknown, file: string, number: number): HistoryLine {
   const problem = problemOf(value);
   if (problem !== undefined) throw refusal(file, number, problem);
   return value as HistoryLine;

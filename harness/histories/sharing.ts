@@ -4,31 +4,46 @@
  */
 import type { Json } from '../core/model/types.ts';
 
-/** The number of recent steps that are remembered. A collision only loses a chance to share. */
-const slots = 2 ** 14;
+/** The number of recent reads that are remembered. A collision only loses a chance to share. */
+const slots = 2 ** 12;
 
 /** Returns a value that equals `value`, which it may modify: `input` itself if possible, or else one with shared steps. */
 export type Share = (value: Json, input?: Json) => Json;
 
 export function createSharing(): Share {
   let recent: (readonly Json[] | undefined)[] | undefined;
-  const shareStep = (step: readonly Json[]): readonly Json[] => {
+  const shareStep = (step: readonly Json[], invoked: Json | undefined): readonly Json[] => {
+    if (Array.isArray(invoked) && isSame(step, invoked)) return invoked;
+    const { 0: verb = null, 1: key = null, 2: value = null } = step;
+    // V8 notices that the arrays of a literal stay alive, and then spares the collector from copying them twice.
+    if (value !== null && !Array.isArray(value)) return [verb, key, value];
     recent ??= new Array(slots).fill(undefined);
-    const slot = (Math.imul(Math.imul(hashOf(step[1]), 0x9e3779b1) ^ hashOf(step[2]), 0x85ebca6b) >>> 16) % slots;
+    const slot = (Math.imul(Math.imul(hashOf(key), 0x9e3779b1) ^ hashOf(value), 0x85ebca6b) >>> 16) % slots;
     const known = recent[slot];
-    if (known !== undefined && known[0] === step[0] && known[1] === step[1] && isSame(known[2], step[2])) return known;
-    recent[slot] = step;
-    return step;
+    if (known !== undefined && known[0] === verb && known[1] === key && isSame(known[2], value)) return known;
+    recent[slot] = [verb, key, value];
+    return recent[slot];
   };
   return (value, input) => {
     if (!Array.isArray(value)) return value;
-    for (let at = 0; at < value.length; at++) {
+    let at = 0;
+    for (; at < value.length; at++) {
       const step: Json = value[at];
       if (!Array.isArray(step) || step.length !== 3) break;
-      value[at] = shareStep(step);
+      value[at] = shareStep(step, Array.isArray(input) && at < input.length ? input[at] : undefined);
     }
-    return isSame(value, input) ? (input as Json) : value;
+    if (isSame(value, input)) return input as Json;
+    return at === 0 ? value : asLiteral(value);
   };
+}
+
+/** Copies a short list of steps, for the same reason. */
+function asLiteral(steps: readonly Json[]): readonly Json[] {
+  const { length } = steps;
+  if (length === 1) return [steps[0] as Json];
+  if (length === 2) return [steps[0] as Json, steps[1] as Json];
+  if (length === 3) return [steps[0] as Json, steps[1] as Json, steps[2] as Json];
+  return length === 4 ? [steps[0] as Json, steps[1] as Json, steps[2] as Json, steps[3] as Json] : steps;
 }
 
 /** Whether two values are identical, or are lists of identical elements. */

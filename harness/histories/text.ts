@@ -28,18 +28,3 @@ export function createCodeUnits(): (text: string) => Uint16Array {
 }
 
 const isBigEndian = new Uint8Array(Uint16Array.of(1).buffer)[0] === 0;
-
-/** Calls `visit` for each part of `text.split('\n')`. The last part is the one without a newline. */
-export function forEachLine(text: Text, visit: (line: string, isLast: boolean) => void): void {
-  let rest = '';
-  for (const chunk of chunksOf(text)) {
-    let from = 0;
-    for (let end = chunk.indexOf('\n'); end >= 0; end = chunk.indexOf('\n', from)) {
-      visit(rest + chunk.slice(from, end), false);
-      rest = '';
-      from = end + 1;
-    }
-    rest += chunk.slice(from);
-  }
-  visit(rest, true);
-}

@@ -54,15 +54,19 @@ function barrierTimes(transactions: readonly Transaction<unknown>[], nodeOf: Int
   const returns = new Float64Array(transactions.length);
   let called = 0;
   let returned = 0;
+  let areCallsSorted = true;
   for (let index = 0; index < transactions.length; index++) {
     if (nodeOf[index]! < 0) continue;
     const transaction = transactions[index]!;
+    if (called > 0 && !(transaction.call >= calls[called - 1]!)) areCallsSorted = false;
     calls[called++] = transaction.call;
     if (transaction.type === 'ok' && transaction.return !== undefined) returns[returned++] = transaction.return;
   }
-  const sortedCalls = calls.subarray(0, called).sort();
+  const sortedCalls = calls.subarray(0, called);
+  if (!areCallsSorted) sortedCalls.sort();
   const sortedReturns = returns.subarray(0, returned).sort();
-  const times = new Float64Array(returned);
+  // There are never more barriers than calls that have been passed, so they can replace those.
+  const times = calls;
   let count = 0;
   let passed = 0;
   for (let c = 0; c < called; c++) {

@@ -263,11 +263,18 @@ function createLog(header: HistoryHeader) {
       const { process, node, action, input, calledAt, completion, key, phase, dueAt, returnedAt } = operations[
         index
       ] as OpenOperation;
-      if (key !== undefined || dueAt !== undefined || returnedAt === undefined) return;
-      operations[index] =
-        phase === undefined
-          ? { index, process, node, action, input, calledAt, completion, returnedAt }
-          : { index, process, node, action, input, calledAt, completion, phase, returnedAt };
+      if (dueAt !== undefined || returnedAt === undefined) return;
+      if (key === undefined) {
+        operations[index] =
+          phase === undefined
+            ? { index, process, node, action, input, calledAt, completion, returnedAt }
+            : { index, process, node, action, input, calledAt, completion, phase, returnedAt };
+      } else {
+        operations[index] =
+          phase === undefined
+            ? { index, process, node, action, input, calledAt, completion, key, returnedAt }
+            : { index, process, node, action, input, calledAt, completion, key, phase, returnedAt };
+      }
     },
     fault(fault: Omit<Fault, 'healed' | 'until'>): void {
       advanceTo(fault.from);

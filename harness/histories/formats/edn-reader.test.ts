@@ -4,7 +4,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
-import { type Form, maxDepth, readForms } from './edn-reader.ts';
+import { type Form, readForms } from './edn-reader.ts';
+import { maxDepth } from './pairing.ts';
 
 const runs = Number(process.env.PORCUPINE_RUNS ?? 1);
 

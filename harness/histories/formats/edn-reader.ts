@@ -5,14 +5,26 @@
  * The parser is hand-written because a file may be gigabytes large or 100,000 brackets deep, and errors need line numbers. It makes
  * one pass with an explicit stack, chunk by chunk. Its tests compare it with the `edn-data` library.
  */
-import { formatCount } from '../../core/measure/format.ts';
 import type { Json, JsonObject } from '../../core/model/types.ts';
-import { HarnessError } from '../../core/util/errors.ts';
+import { Names, smallIfPossible } from '../names.ts';
+import { Shapes } from '../shapes.ts';
 import { createCodeUnits, repeatable, type Text } from '../text.ts';
 import { ambiguousEscape, followsStrayByte } from './decode.ts';
-import { character, Maps, Names, unescaped, wordOf } from './edn-words.ts';
-import { malformed } from './pairing.ts';
-import { plainWord } from './spelling.ts';
+import {
+  character,
+  delimiters,
+  excerpt,
+  type Frame,
+  frame,
+  Maps,
+  opener,
+  printedObject,
+  unescaped,
+  valueField,
+  wordOf,
+} from './edn-words.ts';
+import { opLayout } from './op-maps.ts';
+import { malformed, maxDepth, maxValues, operationTooLarge } from './pairing.ts';
 
 export interface Form {
   /** The line on which the form begins. Starts at 1. */
@@ -22,55 +34,21 @@ export interface Form {
   readonly hasTuple: boolean;
 }
 
-/** Deeper than any real history, and shallow enough for code that recurses over the values. */
-export const maxDepth = 200;
-
-/** The most values in one operation. This rejects a huge vector in about a second, before it fills the heap. */
-export const maxValues = 10_000_000;
-
-export const operationTooLarge = (file: string, line: number): HarnessError =>
-  new HarnessError({
-    code: 'bad-input',
-    message: `${file}:${line}: this operation has more than ${formatCount(maxValues)} values.`,
-    hint: 'Split the history by key, or remove the operation.',
-  });
-
-/** An open bracket. */
-interface Frame {
-  readonly close: number;
-  readonly line: number;
-  readonly kind: 'list' | 'map' | 'set' | 'file';
-  /** The position of its first value among the parser's items. */
-  readonly from: number;
-  /** Whether its values are operations: it is the file, or the vector that encloses them. */
-  readonly holdsForms: boolean;
-  /** The number of following values that `#_` discards. */
-  discards: number;
-  /** The tag of the next value. */
-  tag: string | undefined;
-}
-
 const [newline, space, comma, quote, hash, semicolon, backslash, colon, underscore] = [
   10, 32, 44, 34, 35, 59, 92, 58, 95,
 ] as const;
 const [less, apostrophe, minus] = [60, 39, 45] as const;
 const [openRound, closeRound, openSquare, closeSquare, openCurly, closeCurly] = [40, 41, 91, 93, 123, 125] as const;
 
-/** Clojure prints these in errors although they are not EDN: a regular expression, a var, or an old-style `#<object>`. */
-const printedObject = /^#(?:"(?:[^"\\\n]|\\.)*"|'[^\s,()[\]{}]+|<[^\n]*?>(?=,|\s*(?:[)\]}#:]|$)))/;
-
-/** The characters that end a word: white space, brackets, quotes and comments. */
-const delimiters = new Uint8Array(2 ** 16);
-for (const code of [9, 10, 11, 12, 13, 28, 29, 30, 31, space, comma, quote, semicolon]) delimiters[code] = 1;
-for (const code of [openRound, closeRound, openSquare, closeSquare, openCurly, closeCurly]) delimiters[code] = 1;
-
 /** @throws HarnessError (`bad-input`) with the file, the line and the expected syntax. */
 export const readForms = (text: Text, file: string): Iterable<Form> =>
-  typeof text === 'string' ? [...formsOf([text], file)] : repeatable(() => formsOf(text, file));
+  typeof text === 'string'
+    ? [...formsOf([text], file)]
+    : repeatable(() => formsOf(text, file, new Shapes('edn', opLayout)));
 
-function* formsOf(chunks: Iterable<string>, file: string): Generator<Form> {
+function* formsOf(chunks: Iterable<string>, file: string, shapes?: Shapes): Generator<Form> {
   const rest = chunks[Symbol.iterator]();
-  const parser = new Parser(rest, file);
+  const parser = new Parser(rest, file, shapes);
   try {
     while (parser.advance()) for (const form of parser.parseChunk()) yield form;
     parser.finish();
@@ -82,6 +60,7 @@ function* formsOf(chunks: Iterable<string>, file: string): Generator<Form> {
 class Parser {
   private readonly chunks: Iterator<string>;
   private readonly file: string;
+  private readonly shapes: Shapes | undefined;
   private readonly names = new Names();
   private readonly maps = new Maps();
   private readonly codeUnitsOf = createCodeUnits();
@@ -105,7 +84,8 @@ class Parser {
   private wrapped = false;
   private ended = false;
 
-  constructor(chunks: Iterator<string>, file: string) {
+  constructor(chunks: Iterator<string>, file: string, shapes: Shapes | undefined) {
+    this.shapes = shapes;
     this.chunks = chunks;
     this.file = file;
   }
@@ -115,6 +95,7 @@ class Parser {
     const { done, value } = this.chunks.next();
     this.text = done ? '' : value;
     this.codes = this.codeUnitsOf(this.text);
+    this.shapes?.use(this.text, this.codes);
     this.at = 0;
     return done !== true;
   }
@@ -134,7 +115,7 @@ class Parser {
       if (code === 0 && at >= this.text.length) break;
       if (code === colon) this.keyword();
       else if (code >= 48 && code <= 57) this.word(code);
-      else if (code === openCurly) this.open('map', closeCurly);
+      else if (code === openCurly) this.map();
       else if (code === openSquare) this.open('list', closeSquare);
       else if (code === openRound) this.open('list', closeRound);
       else if (code === closeCurly || code === closeSquare || code === closeRound) this.close(code);
@@ -195,6 +176,16 @@ class Parser {
     this.hasForms = true;
     this.tuples = undefined;
     this.values = 0;
+  }
+
+  private map(): void {
+    const { shapes, top, at } = this;
+    const map = top.holdsForms && top.discards === 0 && !this.ended ? shapes?.read(at) : undefined;
+    if (shapes === undefined || map === undefined) this.open('map', closeCurly);
+    else {
+      this.at = shapes.at;
+      this.emit(map, this.line, at);
+    }
   }
 
   private open(kind: Frame['kind'], close: number): void {
@@ -328,24 +319,3 @@ class Parser {
     } else this.emit(wordOf(this.nameAt(start, end), this.file, line), line, start);
   }
 }
-
-/** After one large number, V8 would compute all of them as floats and allocate each on the heap. */
-const smallIfPossible = (number: number): number => ((number | 0) === number ? number | 0 : number);
-
-const frame = (kind: Frame['kind'], close: number, line: number, from: number, holdsForms: boolean): Frame => ({
-  close,
-  line,
-  kind,
-  from,
-  holdsForms,
-  discards: 0,
-  tag: undefined,
-});
-
-const valueField = (map: JsonObject): Json =>
-  map.value ?? Object.entries(map).find(([name]) => plainWord(name) === 'value')?.[1] ?? null;
-
-const opener = ({ close, kind }: Frame): string =>
-  kind === 'set' ? '#{' : close === closeCurly ? '{' : close === closeSquare ? '[' : '(';
-
-const excerpt = (text: string, from: number): string => /^\S{1,60}/.exec(text.slice(from, from + 60))?.[0] ?? '';

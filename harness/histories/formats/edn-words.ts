@@ -3,44 +3,9 @@
  *
  * An integer that a JavaScript number cannot hold exactly becomes a string of its digits, so that distinct values stay distinct.
  */
-import type { Json } from '../../core/model/types.ts';
+import type { Json, JsonObject } from '../../core/model/types.ts';
 import { malformed } from './pairing.ts';
-
-const [slots, maxNameLength] = [1024, 32];
-
-/** Remembers recent names, because a history repeats a few of them millions of times. */
-export class Names {
-  private readonly names = new Array<string>(slots).fill('');
-  private readonly units = new Uint16Array(slots * maxNameLength);
-  private readonly isInterned = new Uint8Array(slots);
-
-  /** Equals `text.slice(from, to)`. `codes` are the code units of the text. */
-  at(text: string, codes: Uint16Array, from: number, to: number): string {
-    const length = to - from;
-    if (length === 0 || length > maxNameLength) return detached(text.slice(from, to));
-    const { names, units } = this;
-    const slot = ((codes[from] as number) * 61 + (codes[to - 1] as number) * 7 + length * 211) & (slots - 1);
-    const offset = slot * maxNameLength - from;
-    let at = from;
-    while (at < to && units[offset + at] === codes[at]) at++;
-    const known = names[slot] as string;
-    if (at === to && known.length === length) return this.isInterned[slot] === 1 ? known : this.intern(slot);
-    for (; at < to; at++) units[offset + at] = codes[at] as number;
-    this.isInterned[slot] = 0;
-    names[slot] = detached(text.slice(from, to));
-    return names[slot];
-  }
-
-  /** V8 compares the name of a property by its address, and other strings by their characters. */
-  private intern(slot: number): string {
-    this.isInterned[slot] = 1;
-    this.names[slot] = Object.keys({ [this.names[slot] as string]: null })[0] as string;
-    return this.names[slot];
-  }
-}
-
-/** A long slice refers to the chunk that it came from, and would keep it in memory. This copies it. */
-const detached = (slice: string): string => (slice.length < 13 ? slice : ` ${slice}`.slice(1));
+import { plainWord } from './spelling.ts';
 
 /** Builds maps. The maps of a history have the same keys again and again, which then need no second check. */
 export class Maps {
@@ -139,3 +104,43 @@ export function unescaped(raw: string, file: string, line: number): string {
     return known;
   });
 }
+
+/** An open bracket. */
+export interface Frame {
+  readonly close: number;
+  readonly line: number;
+  readonly kind: 'list' | 'map' | 'set' | 'file';
+  /** The position of its first value among the parser's items. */
+  readonly from: number;
+  /** Whether its values are operations: it is the file, or the vector that encloses them. */
+  readonly holdsForms: boolean;
+  /** The number of following values that `#_` discards. */
+  discards: number;
+  /** The tag of the next value. */
+  tag: string | undefined;
+}
+
+/** Clojure prints these in errors although they are not EDN: a regular expression, a var, or an old-style `#<object>`. */
+export const printedObject = /^#(?:"(?:[^"\\\n]|\\.)*"|'[^\s,()[\]{}]+|<[^\n]*?>(?=,|\s*(?:[)\]}#:]|$)))/;
+
+/** The characters that end a word: white space, brackets, quotes and comments. */
+export const delimiters = new Uint8Array(2 ** 16);
+for (const character of '\t\n\v\f\r\x1c\x1d\x1e\x1f ,";()[]{}') delimiters[character.charCodeAt(0)] = 1;
+
+export const frame = (kind: Frame['kind'], close: number, line: number, from: number, holdsForms: boolean): Frame => ({
+  close,
+  line,
+  kind,
+  from,
+  holdsForms,
+  discards: 0,
+  tag: undefined,
+});
+
+export const valueField = (map: JsonObject): Json =>
+  map.value ?? Object.entries(map).find(([name]) => plainWord(name) === 'value')?.[1] ?? null;
+
+export const opener = ({ close, kind }: Frame): string =>
+  kind === 'set' ? '#{' : close === closeCurly ? '{' : close === closeSquare ? '[' : '(';
+
+export const excerpt = (text: string, from: number): string => /^\S{1,60}/.exec(text.slice(from, from + 60))?.[0] ?? '';

@@ -4,10 +4,11 @@
  * cause a wrong verdict.
  */
 import type { Json } from '../../core/model/types.ts';
+import { Shapes } from '../shapes.ts';
 import { createCodeUnits, repeatable, type Text } from '../text.ts';
 import { ambiguousEscape, followsStrayByte } from './decode.ts';
-import { maxDepth, maxValues, operationTooLarge } from './edn-reader.ts';
-import { malformed } from './pairing.ts';
+import { opLayout } from './op-maps.ts';
+import { malformed, maxDepth, maxValues, operationTooLarge } from './pairing.ts';
 
 export interface Surveyed {
   readonly value: Json;
@@ -28,6 +29,7 @@ function* elementsOf(chunks: Iterable<string>, file: string): Generator<Surveyed
   /** The length of the element that was left over. Waiting for as much text again keeps the time linear if it is huge. */
   let leftOver = 0;
   const codeUnitsOf = createCodeUnits();
+  const shapes = new Shapes('json', opLayout);
   const take = (isLast: boolean): Surveyed[] => {
     if (wrapped === undefined) text = withoutComments(text);
     wrapped ??= /^\s*\[/.test(text);
@@ -54,8 +56,35 @@ function* elementsOf(chunks: Iterable<string>, file: string): Generator<Surveyed
     leftOver = text.length;
     return elements;
   };
+  /** Takes the first elements by their shape. Returns whether more than the last line is left for `take`. */
+  const takeShaped = (elements: Surveyed[]): boolean => {
+    if (wrapped === undefined || (wrapped && !text.startsWith('['))) return true;
+    const codes = codeUnitsOf(text);
+    shapes.use(text, codes);
+    let from = wrapped ? 1 : 0;
+    for (let value = shapes.read(from); value !== undefined; value = shapes.read(from)) {
+      let { at } = shapes;
+      const hasComma = codes[at] === comma;
+      if (hasComma) at++;
+      let next = line;
+      for (; codes[at] === newline || codes[at] === 32 || codes[at] === 9; at++) if (codes[at] === newline) next++;
+      if (codes[at] !== 123 || (wrapped && !hasComma)) break;
+      elements.push({ line, value });
+      line = next;
+      from = at;
+    }
+    if (elements.length === 0) return true;
+    text = `${wrapped ? '[' : ''}${text.slice(from)}`;
+    leftOver = text.length;
+    return text.indexOf('\n') < text.length - 1;
+  };
   for (const chunk of chunks) {
-    if (text !== '' && text.length >= 2 * leftOver) yield* take(false);
+    if (text !== '' && text.length >= 2 * leftOver) {
+      const elements: Surveyed[] = [];
+      const hasMore = takeShaped(elements);
+      for (const element of elements) yield element;
+      if (hasMore) yield* take(false);
+    }
     text += chunk;
   }
   yield* take(true);

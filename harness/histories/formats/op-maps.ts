@@ -8,6 +8,7 @@
 
 import type { Json, Operation } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
+import { placesOf, type Layout as ShapeLayout } from '../shapes.ts';
 import { repeatable } from '../text.ts';
 import { withoutDrains } from './drains.ts';
 import { hasText, settleNumbers } from './numbers-as-text.ts';
@@ -255,3 +256,25 @@ function keyNames(): (key: Json) => string {
     return name;
   };
 }
+
+const usual = ['index', 'time', 'type', 'process', 'f', 'value'] as const;
+
+/** Gives every operation map the usual fields, so that the code above sees one kind of object. */
+export const opLayout: ShapeLayout = (keys) => {
+  if (!keys.includes('type') || !keys.includes('f')) return undefined;
+  const { index, time, type, process, f, value } = placesOf(keys, usual);
+  const others = keys.filter((key) => !usual.some((field) => field === key));
+  const places = others.map((key) => keys.indexOf(key) + 1);
+  return (items, from) => {
+    const map: Record<string, Json> = {
+      index: items[from + index] as Json,
+      time: items[from + time] as Json,
+      type: items[from + type] as Json,
+      process: items[from + process] as Json,
+      f: items[from + f] as Json,
+      value: items[from + value] as Json,
+    };
+    for (let i = 0; i < others.length; i++) map[others[i] as string] = items[from + (places[i] as number)] as Json;
+    return map;
+  };
+};

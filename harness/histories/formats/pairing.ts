@@ -3,6 +3,7 @@
  * timestamps and others have them out of order. The times of an operation are therefore the positions of its lines.
  */
 
+import { formatCount } from '../../core/measure/format.ts';
 import { type Completion, type Json, type Operation, unknownNode } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import { createSharing } from '../sharing.ts';
@@ -76,8 +77,12 @@ export function openOperation(event: LogEvent, index: number, calledAt: number):
 }
 
 /** The same fields as `openOperation`, with a completion. Object literals take a fraction of the time and memory of a spread. */
-function completedOperation({ event, index, calledAt }: Call, returnedAt: number, completion: Completion): Operation {
-  const { process, action, value: input, key, node = unknownNode, isFinal } = event;
+function completedOperation(
+  { event, input, index, calledAt }: Call,
+  returnedAt: number,
+  completion: Completion,
+): Operation {
+  const { process, action, key, node = unknownNode, isFinal } = event;
   const operation: Operation =
     key === undefined
       ? { index, process, action, input, calledAt, completion, node, returnedAt }
@@ -87,6 +92,7 @@ function completedOperation({ event, index, calledAt }: Call, returnedAt: number
 
 interface Call {
   readonly event: LogEvent;
+  readonly input: Json;
   readonly index: number;
   readonly calledAt: number;
 }
@@ -111,8 +117,7 @@ export function pairEvents(events: Iterable<LogEvent>, file: string): ParsedHist
         const expected = `a return of process ${process}, whose call on line ${open.event.line} is still open`;
         throw malformed(file, line, expected);
       }
-      share(value);
-      client.open = { event, index: operations.push(undefined) - 1, calledAt: position };
+      client.open = { event, input: share(value), index: operations.push(undefined) - 1, calledAt: position };
       continue;
     }
     if (!open) throw malformed(file, line, `a call of process ${process} before its ${type}`);
@@ -125,7 +130,7 @@ export function pairEvents(events: Iterable<LogEvent>, file: string): ParsedHist
         `the ${type} of ${call.action}, which process ${process} called on line ${call.line}`,
       );
     }
-    operations[open.index] = completedOperation(open, position, completionOf(event, share(value, call.value)));
+    operations[open.index] = completedOperation(open, position, completionOf(event, share(value, open.input)));
   }
   for (const { open } of processes.values()) {
     if (open) operations[open.index] = openOperation(open.event, open.index, open.calledAt);
@@ -150,4 +155,17 @@ export const unsupportedRecords = (file: string, line: number, fields: readonly 
     code: 'bad-input',
     message: `${file}:${line}: records with the fields ${fields.slice(0, 8).join(', ').slice(0, 200)} are not a supported history format.`,
     hint: 'Convert them to Jepsen operations, in time order: {"process": 0, "type": "invoke", "f": "write", "value": 1} for each call, and the same with the type "ok", "fail" or "info" for its result.',
+  });
+
+/** Deeper than any real history, and shallow enough for code that recurses over the values. */
+export const maxDepth = 200;
+
+/** The most values in one operation. This rejects a huge vector in about a second, before it fills the heap. */
+export const maxValues = 10_000_000;
+
+export const operationTooLarge = (file: string, line: number): HarnessError =>
+  new HarnessError({
+    code: 'bad-input',
+    message: `${file}:${line}: this operation has more than ${formatCount(maxValues)} values.`,
+    hint: 'Split the history by key, or remove the operation.',
   });
