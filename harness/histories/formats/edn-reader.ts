@@ -6,38 +6,34 @@
  * one pass with an explicit stack, chunk by chunk. Its tests compare it with the `edn-data` library.
  */
 import type { Json, JsonObject } from '../../core/model/types.ts';
-import { Names, smallIfPossible } from '../names.ts';
+import { Names } from '../names.ts';
 import { Shapes } from '../shapes.ts';
 import { createCodeUnits, repeatable, type Text } from '../text.ts';
 import { ambiguousEscape, followsStrayByte } from './decode.ts';
 import {
   character,
-  delimiters,
   excerpt,
   type Frame,
   frame,
   Maps,
   opener,
   printedObject,
+  shortInteger,
   unescaped,
   valueField,
+  wordEnd,
   wordOf,
 } from './edn-words.ts';
-import { opLayout } from './op-maps.ts';
+import { type OpMap, opLayout } from './op-maps.ts';
 import { malformed, maxDepth, maxValues, operationTooLarge } from './pairing.ts';
 
-export interface Form {
-  /** The line on which the form begins. Starts at 1. */
-  readonly line: number;
-  readonly value: Json;
-  /** Whether its `:value` is a `[key value]` pair that was tagged `#jepsen.independent/tuple`. */
-  readonly hasTuple: boolean;
-}
+/** Its `hasTuple` says whether its `:value` is a `[key value]` pair that was tagged `#jepsen.independent/tuple`. */
+export type Form = Required<OpMap>;
 
 const [newline, space, comma, quote, hash, semicolon, backslash, colon, underscore] = [
   10, 32, 44, 34, 35, 59, 92, 58, 95,
 ] as const;
-const [less, apostrophe, minus] = [60, 39, 45] as const;
+const [less, apostrophe] = [60, 39] as const;
 const [openRound, closeRound, openSquare, closeSquare, openCurly, closeCurly] = [40, 41, 91, 93, 123, 125] as const;
 
 /** @throws HarnessError (`bad-input`) with the file, the line and the expected syntax. */
@@ -114,7 +110,7 @@ class Parser {
       this.at = at;
       if (code === 0 && at >= this.text.length) break;
       if (code === colon) this.keyword();
-      else if (code >= 48 && code <= 57) this.word(code);
+      else if (code >= 48 && code <= 57) this.word();
       else if (code === openCurly) this.map();
       else if (code === openSquare) this.open('list', closeSquare);
       else if (code === openRound) this.open('list', closeRound);
@@ -123,7 +119,7 @@ class Parser {
       else if (code === hash) this.dispatch();
       else if (code === semicolon) this.comment();
       else if (code === backslash) this.character();
-      else this.word(code);
+      else this.word();
     }
     return this.forms;
   }
@@ -266,7 +262,7 @@ class Parser {
       this.emit(printed, line, start);
       this.at += printed.length;
     } else {
-      this.at = this.wordEnd(start + 1);
+      this.at = wordEnd(this.codes, start + 1, this.text.length);
       const word = this.nameAt(start + 1, this.at);
       if (word === '') this.fail('a tag, a set or a discarded value after `#`', excerpt(text, start));
       if (word.startsWith('#')) this.emit(word.slice(1), line, start);
@@ -280,42 +276,22 @@ class Parser {
     return this.names.at(this.text, this.codes, from, to);
   }
 
-  private wordEnd(from: number): number {
-    const { codes } = this;
-    for (let at = from; ; at++) {
-      const code = codes[at] as number;
-      if (delimiters[code] === 1 || (code === 0 && at >= this.text.length)) return at;
-    }
-  }
-
   private character(): void {
     const { text, line, at: start } = this;
-    this.at = this.wordEnd(Math.min(start + 2, text.length));
+    this.at = wordEnd(this.codes, Math.min(start + 2, text.length), this.text.length);
     this.emit(character(text.slice(start + 1, this.at), this.file, line), line, start);
   }
 
   private keyword(): void {
     const { text, at: start } = this;
-    this.at = this.wordEnd(start + 1);
+    this.at = wordEnd(this.codes, start + 1, this.text.length);
     if (this.at === start + 1) this.fail('a name after `:`', excerpt(text, start));
     this.emit(this.nameAt(start + 1, this.at), this.line, start);
   }
 
-  private word(first: number): void {
+  private word(): void {
     const { codes, line, at: start } = this;
-    // Most words are integers of up to 15 digits, which can be parsed without allocating a string.
-    const digits = first === minus ? start + 1 : start;
-    let number = 0;
-    let position = digits;
-    for (; ; position++) {
-      const digit = (codes[position] as number) - 48;
-      if (digit < 0 || digit > 9) break;
-      number = number * 10 + digit;
-    }
-    const end = this.wordEnd(Math.max(position, start + 1));
-    this.at = end;
-    if (position === end && end > digits && end - digits <= 15) {
-      this.emit(smallIfPossible(first === minus ? 0 - number : number), line, start);
-    } else this.emit(wordOf(this.nameAt(start, end), this.file, line), line, start);
+    this.at = wordEnd(codes, start + 1, this.text.length);
+    this.emit(shortInteger(codes, start, this.at) ?? wordOf(this.nameAt(start, this.at), this.file, line), line, start);
   }
 }

@@ -1,9 +1,10 @@
 /**
- * Converts EDN tokens to JSON: `nil`, booleans, numbers such as `-3` and `2.5M`, symbols, characters and string escapes.
+ * Finds EDN tokens and converts them to JSON: `nil`, booleans, numbers such as `-3` and `2.5M`, symbols, characters and string escapes.
  *
  * An integer that a JavaScript number cannot hold exactly becomes a string of its digits, so that distinct values stay distinct.
  */
 import type { Json, JsonObject } from '../../core/model/types.ts';
+import { smallIfPossible } from '../names.ts';
 import { malformed } from './pairing.ts';
 import { plainWord } from './spelling.ts';
 
@@ -124,8 +125,30 @@ export interface Frame {
 export const printedObject = /^#(?:"(?:[^"\\\n]|\\.)*"|'[^\s,()[\]{}]+|<[^\n]*?>(?=,|\s*(?:[)\]}#:]|$)))/;
 
 /** The characters that end a word: white space, brackets, quotes and comments. */
-export const delimiters = new Uint8Array(2 ** 16);
+const delimiters = new Uint8Array(2 ** 16);
 for (const character of '\t\n\v\f\r\x1c\x1d\x1e\x1f ,";()[]{}') delimiters[character.charCodeAt(0)] = 1;
+
+/** @param length The length of the text whose code units are `codes`. */
+export function wordEnd(codes: Uint16Array, from: number, length: number): number {
+  for (let at = from; ; at++) {
+    const code = codes[at] as number;
+    if (delimiters[code] === 1 || (code === 0 && at >= length)) return at;
+  }
+}
+
+/** Most words are integers of up to 15 digits, which can be parsed without allocating a string. */
+export function shortInteger(codes: Uint16Array, from: number, to: number): number | undefined {
+  const isNegative = codes[from] === 45;
+  const digits = isNegative ? from + 1 : from;
+  if (to === digits || to - digits > 15) return undefined;
+  let number = 0;
+  for (let at = digits; at < to; at++) {
+    const digit = (codes[at] as number) - 48;
+    if (digit < 0 || digit > 9) return undefined;
+    number = number * 10 + digit;
+  }
+  return smallIfPossible(isNegative ? 0 - number : number);
+}
 
 export const frame = (kind: Frame['kind'], close: number, line: number, from: number, holdsForms: boolean): Frame => ({
   close,
@@ -141,6 +164,6 @@ export const valueField = (map: JsonObject): Json =>
   map.value ?? Object.entries(map).find(([name]) => plainWord(name) === 'value')?.[1] ?? null;
 
 export const opener = ({ close, kind }: Frame): string =>
-  kind === 'set' ? '#{' : close === closeCurly ? '{' : close === closeSquare ? '[' : '(';
+  kind === 'set' ? '#{' : '{[('.charAt('}])'.indexOf(String.fromCharCode(close)));
 
 export const excerpt = (text: string, from: number): string => /^\S{1,60}/.exec(text.slice(from, from + 60))?.[0] ?? '';
