@@ -124,6 +124,7 @@ function withFiles(suite: SuiteResult, pathOf: (file: string) => string, folder?
       ...result,
       ...(form && { [form]: file }),
       ...(logs.length === 0 ? {} : { logs: Object.fromEntries(logs) }),
+      ...(result.traceFile === undefined ? {} : { traceFile: pathOf(result.traceFile) }),
       ...(result.toldBy === undefined || folder === undefined ? {} : { toldBy: join(folder, file ?? '') }),
     };
   };

@@ -22,6 +22,7 @@ import { z } from 'zod';
 import type { Finding, FlawFinding, RunResult, SuiteResult } from '../core/model/finding.ts';
 import type { FailurePattern, Flaw } from '../core/model/target.ts';
 import type { NodeId } from '../core/model/types.ts';
+import { traceName } from '../core/trace/trace.ts';
 import { HarnessError, isDiskFull } from '../core/util/errors.ts';
 import {
   createHistoryFile,
@@ -43,7 +44,7 @@ export interface RunStore {
   openHistory(name: string): HistoryFile;
   saveHistory(name: string, lines: Iterable<string>): void;
   saveFile(name: string, content: string | Uint8Array): void;
-  /** The names of the files that were written through this store, including the logs of its histories. */
+  /** The names of the files that were written through this store, including the logs and traces of its histories. */
   files(): string[];
   /** Writes `result.json`. Histories are separate files. */
   saveResult(result: SuiteResult): void;
@@ -105,7 +106,8 @@ export function createStore(root: string, wanted: string, options: StoreOptions 
       const prefixes = [...written].map((name) => `${logsName(name)}.`);
       const isLog = (name: string): boolean =>
         name.endsWith('.log') && prefixes.some((prefix) => name.startsWith(prefix));
-      return readdirSync(folder).filter((name) => written.has(name) || isLog(name));
+      const traces = new Set([...written].map((name) => traceName(logsName(name))));
+      return readdirSync(folder).filter((name) => written.has(name) || traces.has(name) || isLog(name));
     },
     saveResult(result) {
       const file = join(folder, resultName);
@@ -183,14 +185,22 @@ export const historyName = ({ id }: FailurePattern, { name }: Flaw, what: string
 /** The common prefix of a history's log files: the output of node `n1` is in `<prefix>.n1.log`. */
 export const logsName = (history: string): string => history.replace(/\.jsonl$/, '');
 
-/** Lists the log files of a history's run, nodes first and then helpers. A process without output has no file. */
-export function listLogs(folder: string, history: string, nodes: readonly NodeId[]): Pick<RunResult, 'logs'> {
+/** Lists the trace and the log files of a history's run, nodes first and then helpers. A process without output has no file. */
+export function listLogs(
+  folder: string,
+  history: string,
+  nodes: readonly NodeId[],
+): Pick<RunResult, 'logs' | 'traceFile'> {
   const [begin, end] = [`${logsName(history)}.`, '.log'];
   const found = readdirSync(folder).filter((file) => file.startsWith(begin) && file.endsWith(end));
   const ids = found.map((file) => file.slice(begin.length, -end.length)).sort();
   const all = [...nodes.filter((node) => ids.includes(node)), ...ids.filter((id) => !nodes.includes(id))];
   const kept = all.map((id) => [id, `${begin}${id}${end}`] as const);
-  return kept.length === 0 ? {} : { logs: Object.fromEntries(kept) };
+  const traceFile = traceName(logsName(history));
+  return {
+    ...(kept.length === 0 ? {} : { logs: Object.fromEntries(kept) }),
+    ...(existsSync(join(folder, traceFile)) ? { traceFile } : {}),
+  };
 }
 
 /** The ID of the latest run that has a result. With `before`, the latest run older than that ID. */

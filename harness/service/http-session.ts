@@ -6,7 +6,9 @@
  */
 import type { Connection } from '../core/model/target.ts';
 import type { Completion, Json, NodeId } from '../core/model/types.ts';
+import type { RequestRecorder } from '../core/trace/trace.ts';
 import { type DurationText, toMillis } from '../core/util/duration.ts';
+import { bodyText, observeResponse } from './http-trace.ts';
 import { refuseUnknownKeys } from './mistakes.ts';
 
 type HttpHeaders = Readonly<Record<string, string>>;
@@ -95,9 +97,9 @@ export async function overHttp(
   perform: (requests: HttpRequests, session: Session) => Promise<Completion>,
 ): Promise<Completion> {
   const { isRead, timeoutMs } = options;
-  const session = openSession(options);
+  const session = openSession(options, connection.traceRequests?.());
   const at: HttpRequests['at'] = (service, port) => ({
-    ...requestsOver((path, request) => session.send(connection.address(service, port), path, request)),
+    ...requestsOver((path, request) => session.send(service, connection.address(service, port), path, request)),
     at,
     address(other, otherPort) {
       session.bypass();
@@ -121,20 +123,37 @@ export async function overHttp(
 }
 
 /** Sends the requests of one operation, and tracks what they may have changed. */
-function openSession({ timeoutMs, headers, trustAccepted, isRead }: SessionOptions) {
+function openSession(
+  { timeoutMs, headers, trustAccepted, isRead }: SessionOptions,
+  record: RequestRecorder | undefined,
+) {
   let pendingWrites = 0;
   let hasWritten = false;
   let uncertainty: string | undefined;
   let endedNotFound = false;
   let isClosed = false;
 
-  async function exchange(url: URL, request: RequestInit, isSafe: boolean): Promise<Response> {
+  const explain = (error: unknown): string => classify(error, timeoutMs)?.message ?? String(error);
+
+  async function exchange(to: string, url: URL, request: RequestInit, isSafe: boolean): Promise<Response> {
     const allHeaders = new Headers(headers);
     for (const [name, value] of new Headers(request.headers)) allHeaders.set(name, value);
     // `fetch` turns a redirected POST into a GET, and a server may apply a write before it redirects.
     const redirect = request.redirect ?? (isRead && isSafe ? 'follow' : 'manual');
     const signal = AbortSignal.timeout(timeoutMs);
-    const response = await fetch(url, { ...request, headers: allHeaders, redirect, signal });
+    const observer = record?.({
+      to,
+      method: (request.method ?? 'GET').toUpperCase(),
+      path: url.pathname + url.search,
+      headers: [...allHeaders],
+      body: bodyText(request.body),
+      configured: headers,
+    });
+    const response = await fetch(url, { ...request, headers: allHeaders, redirect, signal }).catch((error: unknown) => {
+      observer?.failed(explain(error));
+      throw error;
+    });
+    if (observer !== undefined) observeResponse(response, observer, explain);
     endedNotFound = isSafe && response.status === 404;
     // A follower may redirect a read to the leader. Another path, such as a login page, does not hold the value.
     if (response.redirected && request.redirect === undefined && resourceOf(response.url) !== resourceOf(url)) {
@@ -147,14 +166,14 @@ function openSession({ timeoutMs, headers, trustAccepted, isRead }: SessionOptio
     throw new StatusError(response, (location === null ? body : `to ${location}`).slice(0, maxBodyLength));
   }
 
-  const send = async (address: string, path: string, request: RequestInit): Promise<Response> => {
+  const send = async (to: string, address: string, path: string, request: RequestInit): Promise<Response> => {
     // A concurrent branch of the action must not change anything after the outcome has been recorded.
     if (isClosed) return new Promise<never>(() => {});
     const isSafe = safeMethods.includes((request.method ?? 'GET').toUpperCase());
     const isWrite = !isSafe && !isRead;
     if (isWrite) pendingWrites++;
     try {
-      const response = await exchange(new URL(`http://${address}${path}`), request, isSafe);
+      const response = await exchange(to, new URL(`http://${address}${path}`), request, isSafe);
       if (response.status === 202 && !trustAccepted) uncertainty ??= 'HTTP 202: accepted, but not confirmed';
       if (response.status === 207 && isWrite) uncertainty ??= 'HTTP 207: parts of the request may have failed';
       hasWritten ||= isWrite;

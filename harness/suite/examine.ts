@@ -96,4 +96,11 @@ async function chooseFixedRun(
   return fixed === undefined ? { fixed: paired } : { fixed, paired };
 }
 
-const withoutFiles = ({ history: _, file: __, toldBy: ___, logs: ____, ...run }: RunResult): RunResult => run;
+const withoutFiles = ({
+  history: _,
+  file: __,
+  toldBy: ___,
+  logs: ____,
+  traceFile: _____,
+  ...run
+}: RunResult): RunResult => run;

@@ -67,6 +67,8 @@ export interface RunResult {
   readonly omittedFile?: string;
   /** The log file of each node, next to the history. */
   readonly logs?: Readonly<Record<NodeId, string>>;
+  /** The file with the operations' HTTP requests and the log lines on the run's clock, next to the history. */
+  readonly traceFile?: string;
   /** The fault schedule, if it was not drawn from the seed, as in a guided search (`harness/suite/search/corpus.ts`). */
   readonly bred?: readonly ScheduledFault[];
   /** The history file to replay, if the seed alone does not reproduce the run. */

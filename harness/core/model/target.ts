@@ -2,6 +2,7 @@
 
 import type { Nemesis } from '../faults/cluster.ts';
 import type { Generator } from '../generators/generator.ts';
+import type { RequestRecorder } from '../trace/trace.ts';
 import type { Random } from '../util/random.ts';
 import type { SystemContainer } from './container.ts';
 import type { NodeFactory } from './node.ts';
@@ -66,6 +67,8 @@ export interface Connection {
   request(node: NodeId, body: Json, timeout: Nanos, done: (reply: Reply) => void): void;
   /** The loopback `host:port` of a node's published port. Containers only. Default for `port`: the client port. */
   address(node: NodeId, port?: number): string;
+  /** Lets `httpClient` and actions add the requests of the current operation to the trace. Containers only. */
+  traceRequests?(): RequestRecorder | undefined;
 }
 
 /** Performs the workload's operations against the target. */
@@ -113,6 +116,8 @@ export interface System {
   readonly images?: readonly ImageRecipe[];
   /** One cluster saturates a small machine, so a suite never runs two at once. Default: false. */
   readonly isHeavy?: boolean;
+  /** Record the calls between the containers. `defineService` turns this on. Default: false. */
+  readonly recordCalls?: boolean;
   /** Describes a node's container. Node IDs are also the host names on the private network. */
   container(node: NodeId, nodes: readonly NodeId[], variant: VariantSettings): SystemContainer;
   /** Supporting containers by host name, such as a database. They receive no faults and must stay up. */

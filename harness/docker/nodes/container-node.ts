@@ -46,6 +46,8 @@ export interface ContainerNode {
   lastOutput(): string;
   /** The number of lines that the container has written. */
   lines(): number;
+  /** Masks the secrets in the container's environment. */
+  redact(text: string): string;
 }
 
 /** An exit that no fault caused. */
@@ -65,10 +67,9 @@ export interface NodeListener {
   exited(node: NodeId, setting: SystemContainer, exit: Exit): void;
 }
 
-export interface ContainerNodeParts extends Pick<ContainerNode, 'id' | 'setting' | 'address' | 'limits'> {
+export interface ContainerNodeParts extends Pick<ContainerNode, 'id' | 'setting' | 'address' | 'limits' | 'redact'> {
   readonly engine: Engine;
   readonly listener: NodeListener;
-  redact(text: string): string;
   /** Pulls the image if necessary. */
   requireImage(image: string): Promise<unknown>;
   create(image: string): Promise<Docker.Container>;
@@ -185,6 +186,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
     },
     lastOutput: output.summary,
     lines: output.count,
+    redact: parts.redact,
   };
 }
 

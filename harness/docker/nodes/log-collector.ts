@@ -1,8 +1,10 @@
-/** Collects the output of a run's containers. Notes and crashes go into the history, and all output into log files. */
+/** Collects the output of a run's containers. Notes and crashes go into the history, and all output into log files and the trace. */
 import type { Agent } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { Connection } from '../../core/model/target.ts';
 import type { Json, NodeId } from '../../core/model/types.ts';
 import type { WorldOptions } from '../../core/model/world.ts';
+import { traceName } from '../../core/trace/trace.ts';
 import type { HarnessError } from '../../core/util/errors.ts';
 import { ports } from '../entry/settings.ts';
 import type { NodeReport } from '../entry.ts';
@@ -12,6 +14,7 @@ import type { ContainerNode, NodeListener } from './container-node.ts';
 import { helperExitError, mayFinish } from './helpers.ts';
 import { requestNode } from './http.ts';
 import { createNodeLog } from './node-log.ts';
+import { createTraceRecorder } from './trace-recorder.ts';
 
 export interface LogCollector {
   readonly listener: NodeListener;
@@ -19,23 +22,35 @@ export interface LogCollector {
   failure(): HarnessError | undefined;
   /** Waits briefly until all notes that built-in nodes have written so far have been recorded. */
   flushNotes(nodes: readonly ContainerNode[], http: Agent): Promise<void>;
+  /** Returns a connection whose HTTP requests go into the trace. */
+  traced(connection: Connection): Connection;
+  /** Masks the secrets that clients have sent or received so far. */
+  mask(text: string): string;
+  /** Writes the trace. Call this before the containers are removed. */
+  saveTrace(containers: readonly ContainerNode[]): Promise<void>;
   close(): void;
 }
 
 const flushTimeoutMs = 300;
 
 export function createLogCollector(
-  { target, recorder }: Pick<WorldOptions, 'target' | 'recorder'>,
+  { target, recorder, logs: prefix }: Pick<WorldOptions, 'target' | 'recorder' | 'logs'>,
   { helpers, all }: Preparation,
   clock: RunClock,
   logOf: ((node: NodeId) => string) | undefined,
 ): LogCollector {
   const logs = new Map(logOf === undefined ? [] : all.map((id) => [id, createNodeLog(logOf(id))]));
+  // The output of a built-in mechanism is already in the history, as notes.
+  const isTraced = prefix !== undefined && target.system !== undefined;
+  const trace = isTraced ? createTraceRecorder(traceName(prefix), recorder, clock.now) : undefined;
   /** The number of notes received from each node. */
   const noteCounts = new Map<NodeId, number>();
   let failure: HarnessError | undefined;
   const listener: NodeListener = {
-    output: (node, text) => logs.get(node)?.write(text),
+    output(node, text) {
+      logs.get(node)?.write(text);
+      trace?.output(node, text);
+    },
     line(node, text) {
       if (target.system !== undefined || clock.isOver()) return;
       const { at, name, data } = JSON.parse(text) as { at: string; name: string; data: Json };
@@ -74,6 +89,9 @@ export function createLogCollector(
         }),
       );
     },
+    traced: (connection) => ({ ...connection, traceRequests: () => trace?.requestsOf(connection.process) }),
+    mask: (text) => trace?.mask(text) ?? text,
+    saveTrace: async (containers) => trace?.save(containers),
     close() {
       for (const log of logs.values()) log.close();
     },

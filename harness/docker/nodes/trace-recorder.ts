@@ -1,0 +1,203 @@
+/**
+ * Records the trace of a run, and writes it when the run ends. Secrets are masked only then: that keeps the work away from the
+ * load, and a value may turn out to be secret after it was first seen.
+ */
+import { rmSync, writeFileSync } from 'node:fs';
+import { gzipSync } from 'node:zlib';
+import type { Recorder } from '../../core/history/history.ts';
+import { injectedFaults } from '../../core/measure/phases.ts';
+import type { Nanos, NodeId } from '../../core/model/types.ts';
+import { distanceTo, sizeOfLine, sizeOfRequest, totalSize, withinBudget } from '../../core/trace/budget.ts';
+import { createSecrets, type Secrets } from '../../core/trace/secrets.ts';
+import type { BodyExcerpt, LogLine, Omission, RequestRecorder, Trace, TracedRequest } from '../../core/trace/trace.ts';
+import { defined } from '../../core/util/defined.ts';
+import { isDiskFull } from '../../core/util/errors.ts';
+import type { ContainerNode } from './container-node.ts';
+import { readStamped, withEngineTimes } from './engine-times.ts';
+
+export interface TraceRecorder {
+  output(node: NodeId, text: string): void;
+  /** Records the requests of the operation that a client process has just been given. Undefined if it has none. */
+  requestsOf(process: number): RequestRecorder | undefined;
+  /** Masks the secrets that clients have sent or received so far. */
+  mask(text: string): string;
+  /** Writes the file. The containers must still exist. */
+  save(containers: readonly ContainerNode[]): Promise<void>;
+}
+
+/** In characters: all requests, and the lines of each container. */
+const defaultLimits = { requests: 32_000_000, lines: 8_000_000 };
+/** The characters that are stored of a body, a header, a path or a log line. */
+const maxText = 2000;
+/** More is held until it has been masked, because half a secret would not be recognized. */
+const maxHeldText = 3 * maxText;
+
+type Mutable<T> = { -readonly [Field in keyof T]: T[Field] };
+
+/** @param now the run's clock, which stands at 0 while the containers start */
+export function createTraceRecorder(
+  file: string,
+  recorder: Pick<Recorder, 'soFar'>,
+  now: () => Nanos,
+  limits = defaultLimits,
+): TraceRecorder {
+  const secrets = createSecrets();
+  const created = process.hrtime.bigint();
+  /** Lines are held on this clock, which already runs before the run's does. */
+  const elapsed = (): Nanos => Number(process.hrtime.bigint() - created);
+  /** A fault matters most when it begins and when it ends. The first anomaly of a run is often near its start. */
+  const moments = (): Nanos[] => [
+    0,
+    now(),
+    ...injectedFaults(recorder.soFar()).flatMap(({ from, until = from }) => [from, until]),
+  ];
+  const requests = createBoundedList<TracedRequest>('request', limits.requests, sizeOfRequest, moments);
+  const lines = new Map<NodeId, BoundedList<LogLine>>();
+  const lineMoments = (): Nanos[] => {
+    const zero = elapsed() - now();
+    return moments().map((at) => at + zero);
+  };
+  return {
+    output(node, text) {
+      const list = lines.get(node) ?? createBoundedList('log line', limits.lines, sizeOfLine, lineMoments);
+      lines.set(node, list);
+      list.add({ at: elapsed(), node, text: held(text) });
+    },
+    requestsOf(client) {
+      const operation = recorder.soFar().operations.findLast(({ process }) => process === client);
+      if (operation === undefined || operation.returnedAt !== undefined) return undefined;
+      const { index, key } = operation;
+      const excerptOf = (body: string): BodyExcerpt => {
+        const text = held(body);
+        secrets.learnText(text, key);
+        return { text, length: body.length };
+      };
+      return ({ body, configured, ...sent }) => {
+        secrets.learnHeaders(sent.headers, configured, key);
+        secrets.learnText(sent.path, key);
+        const request: Mutable<TracedRequest> = { operation: index, at: now(), ...sent };
+        if (body !== undefined) request.body = excerptOf(body);
+        requests.add(request);
+        return {
+          responded(status, responseHeaders) {
+            secrets.learnHeaders(responseHeaders, {}, key);
+            Object.assign(request, { endedAt: now(), status, responseHeaders });
+          },
+          read(text) {
+            request.responseBody = excerptOf(text);
+          },
+          failed(error) {
+            request.endedAt ??= now();
+            request.error = error;
+          },
+        };
+      };
+    },
+    mask: secrets.maskKnown,
+    async save(containers) {
+      // The run never began, so there is no report.
+      if (now() === 0) return;
+      const zero = elapsed() - now();
+      const stamped = (await Promise.all(containers.map(readStamped))).flat();
+      const logs = [...lines.values()].map((list) => list.all());
+      const sent = requests.all();
+      const arrived = logs.flatMap(({ kept }) => kept);
+      const redact = (text: string): string => containers.reduce((result, node) => node.redact(result), text);
+      write(file, {
+        version: 1,
+        services: Object.fromEntries(containers.map((node) => [node.id, serviceOf(node)])),
+        requests: sent.kept.map((request) => maskedRequest(request, secrets, redact)),
+        logs: withEngineTimes(arrived, stamped).map(({ at, node, text }) => ({
+          at: at - zero,
+          node,
+          text: cut(secrets.mask(text)),
+        })),
+        omissions: [
+          ...sent.omissions,
+          ...logs
+            .flatMap(({ omissions }) => omissions)
+            .map((omission) => ({ ...omission, from: omission.from - zero, to: omission.to - zero })),
+        ],
+      });
+    },
+  };
+}
+
+/** A slice would keep the whole text in memory. */
+const held = (text: string): string =>
+  text.length > maxHeldText ? Buffer.from(text.slice(0, maxHeldText)).toString() : text;
+
+const cut = (text: string): string => (text.length > maxText ? `${text.slice(0, maxText)}…` : text);
+
+function serviceOf({ id, setting }: ContainerNode): string {
+  const service = id.replace(/-\d+$/, '');
+  return setting.aliases?.includes(service) === true ? service : id;
+}
+
+/** @param redact masks the secrets in the containers' environment */
+function maskedRequest(request: TracedRequest, secrets: Secrets, redact: (text: string) => string): TracedRequest {
+  const text = (raw: string): string => cut(redact(secrets.mask(raw)));
+  const headers = (list: TracedRequest['headers']): TracedRequest['headers'] =>
+    secrets.maskHeaders(list).map(([name, value]) => [name, cut(redact(value))]);
+  const body = (excerpt: BodyExcerpt): BodyExcerpt => ({ ...excerpt, text: text(excerpt.text) });
+  return {
+    ...request,
+    path: text(request.path),
+    headers: headers(request.headers),
+    ...defined({
+      body: request.body && body(request.body),
+      responseHeaders: request.responseHeaders && headers(request.responseHeaders),
+      responseBody: request.responseBody && body(request.responseBody),
+      error: request.error && text(request.error),
+    }),
+  };
+}
+
+/** A full disk costs the trace, but does not fail the run. */
+function write(file: string, trace: Trace): void {
+  try {
+    writeFileSync(file, gzipSync(JSON.stringify(trace), { level: 1 }));
+  } catch (error) {
+    if (!isDiskFull(error)) throw error;
+    rmSync(file, { force: true });
+  }
+}
+
+interface BoundedList<T> {
+  add(record: T): void;
+  all(): { readonly kept: readonly T[]; readonly omissions: readonly Omission[] };
+}
+
+/** A request grows after it was added, so sizes are added up from time to time. */
+const measureEvery = 2000;
+
+/** When the list is full, it drops the records that are furthest from all `moments`. */
+function createBoundedList<T extends { readonly at: Nanos }>(
+  kind: Omission['kind'],
+  limit: number,
+  sizeOf: (record: T) => number,
+  moments: () => readonly Nanos[],
+): BoundedList<T> {
+  let kept: T[] = [];
+  const omissions: Omission[] = [];
+  let added = 0;
+  const trim = (target: number): void => {
+    if (totalSize(kept, sizeOf) <= limit) return;
+    const focus = moments().map((at) => ({ from: at, to: at }));
+    const rankOf = ({ at }: T): number => distanceTo(focus, at);
+    const trimmed = withinBudget(kept, { kind, limit: target, sizeOf, timeOf: ({ at }) => at, rankOf });
+    kept = trimmed.kept;
+    omissions.push(...trimmed.omissions);
+  };
+  return {
+    add(record) {
+      kept.push(record);
+      // Trimming sorts the list, so it makes room for many records.
+      if (++added % measureEvery === 0) trim(0.75 * limit);
+    },
+    all() {
+      trim(limit);
+      return { kept, omissions };
+    },
+  };
+}
