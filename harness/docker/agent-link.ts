@@ -9,7 +9,7 @@ import type Docker from 'dockerode';
 import { formatDuration } from '../core/measure/format.ts';
 import type { Evidence } from '../core/model/types.ts';
 import { HarnessError } from '../core/util/errors.ts';
-import { type AgentReply, type AgentRequest, heartbeatTimeoutMs } from './agent/protocol.ts';
+import { type AgentEvent, type AgentReply, type AgentRequest, heartbeatTimeoutMs } from './agent/protocol.ts';
 import { agentProgram } from './bundle.ts';
 import {
   type Engine,
@@ -28,6 +28,8 @@ export interface AgentLink {
   ask(request: AgentRequest): Promise<AgentReply>;
   /** Sends a request that returns evidence. An error becomes evidence that the request had no effect. */
   prove(request: AgentRequest): Promise<Evidence>;
+  /** Sets the function that receives the agent's events. */
+  onEvent(listener: (event: AgentEvent) => void): void;
   /** An error if the controller missed so much heartbeat time that the agent has torn down the run. */
   failure(): HarnessError | undefined;
   /**
@@ -64,6 +66,7 @@ export async function startAgent({ engine, run, image, disks }: AgentOptions): P
   let lastError = '';
   let dead = false;
   let silentBeats = 0;
+  let onEvent = (_: AgentEvent): void => {};
   const exitError = (): Error => new Error(`the fault agent exited: ${lastError || 'no output'}`);
   const onExit = (): void => {
     dead = true;
@@ -75,7 +78,8 @@ export async function startAgent({ engine, run, image, disks }: AgentOptions): P
     lastError = line;
   });
   createInterface({ input: out }).on('line', (line) => {
-    const reply = JSON.parse(line) as AgentReply;
+    const reply = JSON.parse(line) as AgentReply | AgentEvent;
+    if (!('id' in reply)) return onEvent(reply);
     const caller = pending.get(reply.id);
     pending.delete(reply.id);
     silentBeats = 0;
@@ -115,6 +119,9 @@ export async function startAgent({ engine, run, image, disks }: AgentOptions): P
   let finished: Promise<void> | undefined;
   return {
     ask,
+    onEvent(listener) {
+      onEvent = listener;
+    },
     failure: () => failure,
     prove: (request) =>
       ask(request).then(
@@ -221,9 +228,9 @@ function agentContainer({
       PidMode: 'host',
       NetworkMode: 'none',
       CapDrop: ['ALL'],
-      // For namespaces and loop devices, packet filters, process memory, signals, and the files and limits of the
-      // node's user. SYS_TIME is never granted.
-      CapAdd: ['SYS_ADMIN', 'NET_ADMIN', 'SYS_PTRACE', 'KILL', 'DAC_OVERRIDE', 'SETUID', 'SETGID'],
+      // For namespaces and loop devices, packet filters and capture, process memory, signals, and the files and limits
+      // of the node's user. SYS_TIME is never granted.
+      CapAdd: ['SYS_ADMIN', 'NET_ADMIN', 'NET_RAW', 'SYS_PTRACE', 'KILL', 'DAC_OVERRIDE', 'SETUID', 'SETGID'],
       SecurityOpt: ['seccomp=unconfined', 'apparmor=unconfined', 'label=disable'],
       Memory: 256 * 1024 * 1024,
       PidsLimit: 256,

@@ -8,11 +8,12 @@
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { probeAbilities } from './agent/abilities.ts';
+import { type Capture, probeCapture, startCapture } from './agent/calls/capture.ts';
 import { socketCaller } from './agent/engine-call.ts';
 import { createFaults } from './agent/faults.ts';
 import { openJournal } from './agent/journal.ts';
 import { createLane } from './agent/lane.ts';
-import { type AgentReply, type AgentRequest, heartbeatTimeoutMs } from './agent/protocol.ts';
+import { type AgentEvent, type AgentReply, type AgentRequest, heartbeatTimeoutMs } from './agent/protocol.ts';
 import { removeRun } from './agent/removal.ts';
 import { reason } from './agent/tool-errors.ts';
 
@@ -27,13 +28,14 @@ if (run === '' || !label.endsWith(`=${run}`)) throw new Error('the agent was sta
 const call = socketCaller('/var/run/docker.sock');
 const faults = createFaults({ run, call, journal: openJournal('/journal/leases.jsonl') });
 
-// Requests that change packet filters run one at a time, as do requests on processes and disks. Heartbeats and packet
-// counts are not queued.
+// Requests that change packet filters run one at a time, as do requests on processes and disks. Heartbeats, packet
+// counts and requests on calls are not queued.
 const packets = createLane();
 const machines = createLane();
 let lastMessageAt = performance.now();
 let lastCheckAt = performance.now();
 let shuttingDown = false;
+let capture: Capture | undefined;
 
 if (process.env.PITCHPOLE_ORPHANED === '1') void abandon('the controller of this run is gone');
 else {
@@ -77,6 +79,21 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
       return {};
     case 'examine':
       return { abilities: await probeAbilities() };
+    case 'examine-calls':
+      await probeCapture();
+      return {};
+    case 'capture':
+      capture = await startCapture(faults, request, reply);
+      return {};
+    case 'flush-calls':
+      return { flushed: await captured().flush() };
+    case 'trap-call':
+      await captured().arm(request.trap, request);
+      return {};
+    case 'disarm-call':
+      return { matches: await captured().disarm(request.trap) };
+    case 'release-call':
+      return { evidence: await captured().release(request.trap, request.isReset) };
     case 'adopt':
       await faults.adopt(request.nodes);
       return {};
@@ -112,7 +129,7 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
     case 'torn-write':
       return { evidence: await faults.tornWrite(request.node, request.folder) };
     case 'restarted':
-      await faults.restarted(request.node);
+      await Promise.all([capture?.restarted(request.node), faults.restarted(request.node)]);
       return {};
     case 'power-restored':
       return { evidence: await faults.powerRestored(request.node, request.folder) };
@@ -120,6 +137,11 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
       shuttingDown = true;
       return { removed: await healAndRemove() };
   }
+}
+
+function captured(): Capture {
+  if (capture === undefined) throw new Error('calls are not being captured');
+  return capture;
 }
 
 async function healAndRemove(): Promise<number> {
@@ -147,6 +169,9 @@ async function abandon(reason: string): Promise<void> {
   await call('DELETE', `/containers/${self}?force=1&v=1`).catch(() => {});
 }
 
-function reply(message: AgentReply): void {
+// The controller may be gone, and the cleanup must still finish.
+process.stdout.on('error', () => {});
+
+function reply(message: AgentReply | AgentEvent): void {
   process.stdout.write(`${JSON.stringify(message)}\n`);
 }

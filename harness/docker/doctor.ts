@@ -10,7 +10,7 @@ import type { WorldKind } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { diskFaultKinds, diskFaults } from './agent/disk/disk-faults.ts';
 import { type Abilities, type Ability, type AbilityName, impossible } from './agent/protocol.ts';
-import { startAgent } from './agent-link.ts';
+import { type AgentLink, startAgent } from './agent-link.ts';
 import { connectEngine, type Engine, reasonOf, requireEngine } from './engine/engine.ts';
 import { noCpuController, resourcesOf } from './engine/resources.ts';
 import { findRunResources, type RunResources, sweep } from './engine/sweep.ts';
@@ -157,6 +157,7 @@ async function examineAgent(engine: Engine, image: string): Promise<Diagnosis[]>
           world: 'docker',
         },
         { name: 'membership', ok: true, means: membershipMethod, world: 'docker' },
+        await examineCalls(agent),
       ];
     } finally {
       await agent.finish();
@@ -166,6 +167,17 @@ async function examineAgent(engine: Engine, image: string): Promise<Diagnosis[]>
       'The engine must allow containers to use SYS_ADMIN, NET_ADMIN, SYS_PTRACE and the host’s PID namespace.';
     return [{ name: 'fault agent', ok: false, means: reasonOf(error), remedy }];
   }
+}
+
+function examineCalls(agent: AgentLink): Promise<Diagnosis> {
+  const row = { name: 'calls', world: 'docker' } as const;
+  const means = 'a packet socket on the run’s bridge records them, and NFQUEUE traps them';
+  const remedy =
+    'The kernel needs packet sockets, `nfnetlink_queue` and `xt_NFQUEUE`; without them, reports show no calls and `pitchpole crash` cannot test a service.';
+  return agent.ask({ do: 'examine-calls' }).then(
+    () => ({ ...row, ok: true, means }),
+    (error: unknown) => ({ ...row, ok: false, means: reasonOf(error), remedy }),
+  );
 }
 
 /** Exported for its test. */

@@ -9,9 +9,11 @@ import { randomBytes } from 'node:crypto';
 import { Agent } from 'node:http';
 import { assembledNote, type NodeId } from '../core/model/types.ts';
 import type { World, WorldOptions } from '../core/model/world.ts';
+import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import { createRandom } from '../core/util/random.ts';
 import type { AgentLink } from './agent-link.ts';
+import { createCallRecording } from './calls.ts';
 import { createCluster, watchLinks } from './cluster.ts';
 import {
   connectEngine,
@@ -63,6 +65,8 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
   const clock = createRunClock();
   const logOf = options.logs === undefined ? undefined : (node: NodeId): string => `${options.logs}.${node}.log`;
   const logs = createLogCollector(options, prepared, clock, logOf);
+  const calls =
+    target.system?.recordCalls === true ? createCallRecording({ run, recorder, clock, progress }) : undefined;
 
   let agent: AgentLink | undefined;
   let containers: readonly ContainerNode[] = [];
@@ -95,6 +99,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
       logOf,
       listener: logs.listener,
       isOver: clock.isOver,
+      onNetwork: calls?.start,
       onAgent(link) {
         agent = link;
       },
@@ -109,6 +114,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     const clientNode = Object.keys(roles).find((id) => roles[id] === (target.clientRole ?? roles[id]));
     if (clientNode !== undefined) await target.prepare?.(connection(0, clientNode), recorder.header.workload);
     await watchLinks(started);
+    await calls?.begin(containers);
     clock.begin();
     for (const { id: node } of nodes) recorder.event({ at: 0, node, kind: 'started' });
     if (proof !== undefined && nodes[0] !== undefined) {
@@ -136,7 +142,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     return {
       kind: 'docker',
       runId: run,
-      cluster,
+      cluster: { ...cluster, ...defined({ calls: calls?.callsOf(cluster) }) },
       now: clock.now,
       at: clock.at,
       connection,
@@ -145,7 +151,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
         await clock.until(() => finished() || failure() !== undefined);
         const error = failure();
         if (error !== undefined) throw error;
-        if (!clock.isOver()) await logs.flushNotes(nodes, http);
+        if (!clock.isOver()) await Promise.all([logs.flushNotes(nodes, http), calls?.finish()]);
       },
       close,
     };

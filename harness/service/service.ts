@@ -38,6 +38,11 @@ export interface Service extends Pick<System, 'container' | 'helpers' | 'image'>
   readonly faults?: readonly string[] | Readonly<Record<string, readonly (string | FaultPlan)[]>>;
   /** Checkers in addition to the workload's. */
   readonly checkers?: readonly Checker[];
+  /**
+   * Record the calls between the containers, such as SQL statements with their values, for the report and for
+   * `pitchpole crash`. Default: true.
+   */
+  readonly recordCalls?: boolean;
   /** Overrides for the load, such as `rate`, `duration` and `workloadOptions`. */
   readonly scenario?: Partial<Scenario>;
   /** Settings that are passed to `container` and to the clients. */
@@ -68,6 +73,7 @@ const serviceKeys: Readonly<Record<keyof Service | 'services', 0>> = {
   clients: 0,
   faults: 0,
   checkers: 0,
+  recordCalls: 0,
   scenario: 0,
   reference: 0,
 };
@@ -94,9 +100,15 @@ const scenarioKeys: Readonly<Record<keyof Scenario, 0>> = {
 
 /** Defines a target for a service that runs in containers. */
 export function defineService(service: Service): Target {
-  const { name, container, helpers, image, setup, reference = {} } = service;
+  const { name, container, helpers, image, setup, recordCalls = true, reference = {} } = service;
   refuseUnknownKeys('`defineService`', service, Object.keys(serviceKeys));
   refuseUnknownKeys('`scenario`', service.scenario ?? {}, Object.keys(scenarioKeys));
+  if (typeof recordCalls !== 'boolean') {
+    throw mistake(
+      `\`recordCalls\` must be true or false, not ${preview(recordCalls)}.`,
+      'Leave it out to record calls.',
+    );
+  }
   const { services, isClientNode, ...nodes } = layoutOf(service);
   const { leads, ...status } = statusHooks(service, isClientNode);
   const http = settingsOf(service.http);
@@ -115,7 +127,7 @@ export function defineService(service: Service): Target {
     ...defined({ leads, workloads: workload && [workload] }),
     reference,
     clients,
-    system: { container, ...defined({ helpers, image }), ...status },
+    system: { container, recordCalls, ...defined({ helpers, image }), ...status },
     async prepare(connection: Connection, running: string) {
       if (setup !== undefined) await setUp(connection, setup, http);
       if (application !== undefined && running === workload?.name) await tryOut(connection, application, http);

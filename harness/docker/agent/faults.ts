@@ -29,6 +29,7 @@ export interface Faults extends PowerFaults {
   adopt(nodes: Readonly<Record<NodeId, NodeLocation>>): Promise<void>;
   watch(helpers: Readonly<Record<NodeId, NodeLocation>>): Promise<void>;
   links: Traffic['links'];
+  pidOf: AgentContext['pidOf'];
   inject(lease: number, fault: Fault): Promise<Evidence>;
   heal(lease: number): Promise<Evidence>;
   kill(node: NodeId): Promise<Evidence>;
@@ -111,6 +112,7 @@ export function createFaults({ run, call, journal }: { run: string; call: Engine
       await traffic.watch();
     },
     links: traffic.links,
+    pidOf,
     laneOf: (request) => laneOf(request, journal),
     async inject(id, fault) {
       const lease = fault.kind === 'drift' ? { ...fault, since: clocks.now() } : fault;
@@ -170,6 +172,11 @@ function laneOf(request: AgentRequest, journal: Journal): LaneName {
     case 'finish':
       return 'both';
     case 'links':
+    case 'capture':
+    case 'flush-calls':
+    case 'trap-call':
+    case 'disarm-call':
+    case 'release-call':
       return 'none';
     case 'reset':
       return 'packets';

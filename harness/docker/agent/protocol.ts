@@ -1,9 +1,16 @@
 /**
  * The protocol between the controller and the fault agent: one JSON object per line over the agent's stdin and stdout.
- * Every request except the heartbeat gets a reply with the same id.
+ * Every request except the heartbeat gets a reply with the same id. Lines without an id are events.
  */
-import type { Capability, Corruption, DiskFault, Disturbance, LinkTraffic } from '../../core/faults/cluster.ts';
-import type { Evidence, Nanos, NodeId } from '../../core/model/types.ts';
+import type {
+  CallPoint,
+  Capability,
+  Corruption,
+  DiskFault,
+  Disturbance,
+  LinkTraffic,
+} from '../../core/faults/cluster.ts';
+import type { Call, Evidence, Nanos, NodeId } from '../../core/model/types.ts';
 
 /** If the controller is silent for this long, the agent considers it dead and removes the run. */
 export const heartbeatTimeoutMs = 10_000;
@@ -49,7 +56,29 @@ export type Lease =
   | (Extract<Fault, { kind: 'drift' }> & { readonly since: Nanos })
   | { readonly kind: 'disk'; readonly node: NodeId; readonly image: string; readonly device: string };
 
+/** A call point, with the containers that its names stand for. */
+export interface TrapRequest {
+  readonly point: CallPoint;
+  readonly callers: readonly NodeId[];
+  readonly callees: readonly NodeId[];
+}
+
+/** Requests on the calls between containers. All others need `capture` first. */
+export type CallRequest =
+  /** Starts capturing the packets on the run's bridge. */
+  | { readonly do: 'capture'; readonly bridge: string; readonly addresses: Readonly<Record<NodeId, string>> }
+  /** Reports the calls that have ended, and returns `flushed`. */
+  | { readonly do: 'flush-calls' }
+  | ({ readonly do: 'trap-call'; readonly trap: number } & TrapRequest)
+  /** Returns `matches`. What the trap holds stays held. */
+  | { readonly do: 'disarm-call'; readonly trap: number }
+  /** Delivers what the trap holds, or discards it and resets the connection. Returns evidence. */
+  | { readonly do: 'release-call'; readonly trap: number; readonly isReset: boolean };
+
 export type AgentRequest =
+  | CallRequest
+  /** Fails if this host cannot capture and trap calls. */
+  | { readonly do: 'examine-calls' }
   /** The heartbeat, which keeps the agent from cleaning up. It gets no reply. */
   | { readonly do: 'beat' }
   /** Returns the host's `Abilities`. */
@@ -114,6 +143,15 @@ export interface Listener {
   readonly local: boolean;
 }
 
+/** The times of calls are on the agent's monotonic clock. */
+export interface AgentEvent {
+  /** Calls that have ended. */
+  readonly calls?: readonly Call[];
+  readonly sprung?: { readonly trap: number; readonly call: Call };
+  /** Why no more calls will be reported. */
+  readonly captureEnded?: string;
+}
+
 export interface AgentReply {
   readonly id: number;
   readonly evidence?: Evidence;
@@ -122,6 +160,9 @@ export interface AgentReply {
   readonly connections?: number;
   readonly listeners?: readonly Listener[];
   readonly links?: readonly LinkTraffic[] | undefined;
+  readonly flushed?: { readonly unanswered: readonly Call[]; readonly missedPackets: number; readonly now: number };
+  /** The number of calls that a trap counted. */
+  readonly matches?: number;
   /** The number of resources that `finish` removed. */
   readonly removed?: number;
   readonly error?: string;
