@@ -8,7 +8,6 @@ import { errorMessage, HarnessError } from '../core/util/errors.ts';
 import type { AgentLink } from './agent-link.ts';
 import { join } from './faults/injector.ts';
 import type { ContainerNode } from './nodes/container-node.ts';
-import { createRedactor } from './nodes/secrets.ts';
 import type { RunClock } from './run-clock.ts';
 
 /** Later calls are not stored. Watching and trapping them still works. */
@@ -31,13 +30,15 @@ export interface RecordingOptions {
   readonly run: string;
   readonly recorder: Pick<Recorder, 'call' | 'event' | 'header'>;
   readonly clock: Pick<RunClock, 'now' | 'sinceBegin' | 'act'>;
+  /** Hides the credentials that clients have sent, which a service may pass on. */
+  mask(text: string): string;
   readonly progress?: ((text: string) => void) | undefined;
 }
 
-export function createCallRecording({ run, recorder, clock, progress }: RecordingOptions): CallRecording {
+export function createCallRecording({ run, recorder, clock, mask, progress }: RecordingOptions): CallRecording {
   let agent: AgentLink | undefined;
   let isRecording = true;
-  let redact = (text: string): string => text;
+  let redact = mask;
   /** Converts the agent's monotonic clock to ours. They differ if the engine runs in a virtual machine. */
   let clockOffset = 0;
   let missedAtBegin = 0;
@@ -103,8 +104,7 @@ export function createCallRecording({ run, recorder, clock, progress }: Recordin
     },
     async begin(containers) {
       if (agent === undefined) return;
-      const variables = containers.flatMap(({ setting }) => Object.entries(setting.environment ?? {}));
-      redact = createRedactor([...variables, ...Object.entries(process.env)]);
+      redact = (text) => mask(containers.reduce((result, node) => node.redact(result), text));
       const before = Number(process.hrtime.bigint());
       await flush().then(({ now, missedPackets }) => {
         const after = Number(process.hrtime.bigint());

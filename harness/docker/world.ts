@@ -66,7 +66,9 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
   const logOf = options.logs === undefined ? undefined : (node: NodeId): string => `${options.logs}.${node}.log`;
   const logs = createLogCollector(options, prepared, clock, logOf);
   const calls =
-    target.system?.recordCalls === true ? createCallRecording({ run, recorder, clock, progress }) : undefined;
+    target.system?.recordCalls === true
+      ? createCallRecording({ run, recorder, clock, progress, mask: logs.mask })
+      : undefined;
 
   let agent: AgentLink | undefined;
   let containers: readonly ContainerNode[] = [];
@@ -75,6 +77,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     clock.end();
     http.destroy();
     try {
+      await logs.saveTrace(containers);
       if (keep) {
         for (const node of containers) node.detach();
         await agent?.release();
@@ -110,7 +113,8 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     const mainPort = (id: NodeId): number | undefined => byId.get(id)?.setting.ports[0];
     const proof = await untilAssembled({ ...options, nodes, mainPort });
     await untilLinked({ ...options, nodes }, http);
-    const connection = connectionsTo(options, started, clock, http);
+    const connect = connectionsTo(options, started, clock, http);
+    const connection: World['connection'] = (process, node) => logs.traced(connect(process, node));
     const clientNode = Object.keys(roles).find((id) => roles[id] === (target.clientRole ?? roles[id]));
     if (clientNode !== undefined) await target.prepare?.(connection(0, clientNode), recorder.header.workload);
     await watchLinks(started);
