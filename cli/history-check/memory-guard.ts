@@ -53,12 +53,12 @@ export async function runGuarded<J extends Job>(
 }
 
 /**
- * Nearly everything that the child keeps stays alive, so collecting early or on helper threads only costs CPU time. Beyond 600 MB
+ * Nearly everything that the child keeps stays alive, so collecting early or on helper threads only costs CPU time. Beyond 700 MB
  * the heap grows slowly, because V8 would otherwise let garbage quadruple it. A larger young generation would only add to the peak.
  */
 const collectorFlags = [
   '--single-threaded-gc',
-  '--initial-old-space-size=600',
+  '--initial-old-space-size=700',
   '--heap-growing-percent=25',
   '--max-semi-space-size=8',
 ];
