@@ -4,6 +4,7 @@
  */
 
 import { isAsPlanned } from '../core/model/as-planned.ts';
+import type { Driver } from '../core/model/driver.ts';
 import type { Asked } from '../core/model/finding.ts';
 import {
   type FailurePattern,
@@ -63,6 +64,8 @@ export interface RunConfig {
   readonly schedule?: readonly ScheduledFault[];
   /** A fixed list of operations. Overrides the workload's generator. */
   readonly script?: Script;
+  /** Decides the operations and faults during the run. Overrides the workload's generators and the schedule. */
+  readonly driver?: Driver;
   /** How `scenario` differs from the flaw's. Recorded in the header. */
   readonly changed?: Changes;
   /** The world that the scenario was written for, if it is not `world`. Recorded in the header. */

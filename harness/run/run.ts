@@ -23,6 +23,7 @@ import type { Registries } from './registry.ts';
 import type { RunConfig, WorldFactory } from './run-config.ts';
 import { createSaboteur } from './sabotage.ts';
 import { playScript } from './script.ts';
+import { drive } from './sequence/drive.ts';
 import { refuseUninstalled } from './uninstalled.ts';
 import { refuseUnreachable, servingVerdicts, vacuityOf, whyNoFault, withCoverage } from './vacuity.ts';
 import { drawVaried } from './varied.ts';
@@ -94,7 +95,7 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
       inconclusiveReasons: doubts,
       interrupted,
       stoppedAt,
-    } = await interpret({
+    } = await (config.driver === undefined ? interpret : drive.bind(undefined, config.driver))({
       world,
       recorder,
       random,

@@ -30,6 +30,8 @@ export interface Anomaly {
   readonly values?: readonly Json[];
   /** When it happened, if there is a single moment. */
   readonly at?: Nanos;
+  /** The `id` of the fault that caused it, if the run tried its faults one at a time, as `pitchpole crash` does. */
+  readonly fault?: number;
   readonly counterexample?: Counterexample;
   /** A dependency cycle: each transaction must precede the next, and the last must precede the first (Adya 1999). */
   readonly cycle?: readonly CycleStep[];

@@ -25,12 +25,16 @@ export interface Application {
 
 const pause = milliseconds(250);
 /** How long a request or a read is retried at the end of the run. */
-const retryLimit = seconds(20);
+export const retryLimit = seconds(20);
 
 const isOk = ({ type }: Completion): boolean => type === 'ok';
-const readOf = ({ name }: Invariant): Invocation => ({ action: name, input: null });
+export const readOf = ({ name }: Invariant): Invocation => ({ action: name, input: null });
 
-export function workloadOf(name: string, application: Application): Workload {
+/** The actions and invariants that a workload was made from, if it was. */
+export const applicationIn = (workload: Workload): Application | undefined =>
+  'application' in workload ? (workload.application as Application) : undefined;
+
+export function workloadOf(name: string, application: Application): Workload & { readonly application: Application } {
   refuseMismatches(application);
   const { actions, invariants } = application;
   const effects = effectsOf(application);
@@ -42,6 +46,7 @@ export function workloadOf(name: string, application: Application): Workload {
   return {
     name,
     about: `The actions ${[...actions.keys()].join(', ')}, checked against their invariants.`,
+    application,
     effects,
     // An old value of an invariant's read is usually a valid one, and so is a second copy of an idempotent request.
     sabotages: Object.values(effects).includes('write') ? ['lost-write', 'double-write'] : ['lost-write'],

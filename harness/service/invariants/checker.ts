@@ -37,6 +37,15 @@ export function isSettled(invariant: Invariant, operations: readonly Operation[]
   }
 }
 
+/** Whether the latest read violates `always`. A check that throws is left to the checker. */
+export function isViolated(invariant: Invariant, operations: readonly Operation[]): boolean {
+  try {
+    return (readingsOf(invariant, operations).at(-1)?.breaches('always').length ?? 0) > 0;
+  } catch {
+    return false;
+  }
+}
+
 export const checkerOf = (invariant: Invariant): Checker => ({
   name: invariant.name,
   check: ({ operations }) => check(invariant, operations),

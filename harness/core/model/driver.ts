@@ -1,0 +1,19 @@
+/** A driver decides a run's operations and faults step by step, in place of a generator and a fault schedule. */
+import type { Cluster } from '../faults/cluster.ts';
+import type { Recorder } from '../history/history.ts';
+import type { Random } from '../util/random.ts';
+import type { Invocation, Nanos, NodeId } from './types.ts';
+
+export interface Controls {
+  readonly cluster: Cluster;
+  readonly clientNodes: readonly NodeId[];
+  readonly random: Random;
+  readonly recorder: Pick<Recorder, 'event' | 'fault' | 'heal' | 'soFar'>;
+  /** Starts an operation on a free client, and returns its index in the history. */
+  invoke(invocation: Invocation, node: NodeId): number;
+  /** Waits on the world's clock. Rejects once the run is interrupted, which ends the driver. */
+  sleep(duration: Nanos): Promise<void>;
+}
+
+/** Resolves at the end of the run, with the reasons why the run is inconclusive. */
+export type Driver = (controls: Controls) => Promise<readonly string[]>;

@@ -1,0 +1,130 @@
+/** Turns the calls of an action into crash points: a fault at a call, and the window that it opens. */
+import type { CallFault, CallPoint } from '../../core/faults/cluster.ts';
+import { serviceOf } from '../../core/faults/topology.ts';
+import type { Nanos } from '../../core/model/types.ts';
+import { isCommit, type NumberedCall, startOf } from './traffic.ts';
+
+/** One accepted request without faults. */
+export interface Sample {
+  readonly sentAt: Nanos;
+  readonly answeredAt: Nanos;
+  readonly calls: readonly NumberedCall[];
+}
+
+export interface Point {
+  /** The same in every run of the same application, such as `order/api/kill-before/redis:LPUSH`. */
+  readonly id: string;
+  readonly action: string;
+  readonly fault: CallFault;
+  /** Such as `api → redis: LPUSH`. */
+  readonly call: string;
+  /** Such as "api killed after `db: COMMIT`, before `redis: LPUSH`". */
+  readonly window: string;
+  /** A `kill-after` that opens the same window as the `kill-before` of the next call. It is tried only if it is named. */
+  readonly isRedundant: boolean;
+  /** Lower ranks are likelier to fail. */
+  readonly rank: number;
+  trap(key: string): CallPoint;
+}
+
+/** Calls that are sent together, before the first is answered. No fault can come between them. */
+type Step = readonly [NumberedCall, ...NumberedCall[]];
+
+const lastOf = (step: Step): NumberedCall => step.at(-1) as NumberedCall;
+const endOf = (step: Step): Nanos => lastOf(step).answeredAt ?? Number.POSITIVE_INFINITY;
+
+function stepsOf(calls: readonly NumberedCall[]): readonly Step[] {
+  const steps: [NumberedCall, ...NumberedCall[]][] = [];
+  for (const call of calls) {
+    const open = steps.findLast(([first]) => first.connection === call.connection);
+    if (open !== undefined && !open[0].isPoll && call.sentAt < (open[0].answeredAt ?? 0)) open.push(call);
+    else steps.push([call]);
+  }
+  return steps;
+}
+
+/** `db: COMMIT #2`, or `redis: XACK, XDEL` for a pipeline. */
+function nameOf(step: Step): string {
+  const commands = step.filter(({ label }) => label !== 'MULTI' && label !== 'EXEC');
+  const labels = (commands.length > 0 ? commands : step).map(({ label }) => label);
+  const number = step.length === 1 && step[0].number > 1 ? ` #${step[0].number}` : '';
+  return `${serviceOf(step[0].to)}: ${[...new Set(labels)].join(', ')}${number}`;
+}
+
+/**
+ * The names of the calls that belong to the action. A call that most samples lack and that does not mention the key is a
+ * rare background job, or the setup of a connection.
+ */
+export function regularCalls(samples: readonly Sample[]): ReadonlySet<string> {
+  const all = samples.flatMap(({ calls }) => calls);
+  const isRegular = ({ name, hasKey }: NumberedCall): boolean =>
+    hasKey || 2 * all.filter((other) => other.name === name).length > samples.length;
+  return new Set(all.filter(isRegular).map(({ name }) => name));
+}
+
+/** The points of an action, in the order of its calls. */
+export function pointsOf(action: string, samples: readonly Sample[]): readonly Point[] {
+  const regular = regularCalls(samples);
+  const points = new Map<string, Point>();
+  for (const sample of samples) {
+    const calls = sample.calls.filter(({ name }) => regular.has(name));
+    for (const point of pointsOfSample(action, { ...sample, calls })) {
+      if (points.get(point.id)?.isRedundant !== false) points.set(point.id, point);
+    }
+  }
+  return [...points.values()];
+}
+
+function pointsOfSample(action: string, sample: Sample): readonly Point[] {
+  const steps = stepsOf(sample.calls);
+  const precedes = (a: Step, b: Step): boolean => a !== b && a[0].from === b[0].from && endOf(a) <= startOf(b[0]);
+  return steps.flatMap((step) => {
+    const [first] = step;
+    const [previous, next] = [steps.findLast((a) => precedes(a, step)), steps.find((b) => precedes(step, b))];
+    const caller = serviceOf(first.from);
+    const between = (after: Step | undefined, before: Step | undefined): string =>
+      [after && `after \`${nameOf(after)}\``, before && `before \`${nameOf(before)}\``].filter(Boolean).join(', ');
+    const point = (fault: CallFault, window: string, rank: number, isRedundant = false): Point => {
+      const call = fault === 'kill-before' || fault === 'hold' ? first : lastOf(step);
+      const id = `${action}/${caller}/${fault}/${serviceOf(call.to)}:${call.label}${call.number > 1 ? `#${call.number}` : ''}`;
+      const trap = (key: string): CallPoint => trapOf(call, fault, key);
+      return { id, action, fault, call: `${caller} → ${nameOf(step)}`, window, isRedundant, rank, trap };
+    };
+    // A statement before its commit has no lasting effect.
+    const isLasting = isCommit(lastOf(step)) || !['postgres', 'mysql'].includes(first.protocol);
+    const followsRead = previous !== undefined && /^(SELECT|H?GET|EXISTS)\b/.test(lastOf(previous).label);
+    const isSameWindow = next !== undefined && !next[0].isPoll && !answersBetween(step, next, sample);
+    const onRequest = [
+      point('kill-before', `${caller} killed ${between(previous, step)}`, isHandover(previous, step) ? 0 : 6),
+      point('hold', `${caller} held ${between(previous, step)}`, isLasting || followsRead ? 2 : 5),
+    ];
+    const afterRank = isHandover(step, next) ? 0 : isLasting ? 3 : 6;
+    return [
+      ...(first.isPoll ? [] : onRequest),
+      point('lose-reply', `${caller} lost the reply to \`${nameOf(step)}\``, isLasting ? 1 : 4),
+      point('kill-after', `${caller} killed ${between(step, next)}`, afterRank, isSameWindow),
+    ];
+  });
+}
+
+/** Whether one effect is complete and the next has not begun: after a commit, or between two callees. */
+const isHandover = (a: Step | undefined, b: Step | undefined): boolean =>
+  a !== undefined && b !== undefined && (isCommit(lastOf(a)) || serviceOf(a[0].to) !== serviceOf(b[0].to));
+
+/** Whether the client or another service gets an answer between two calls. A kill before and after that answer differ. */
+function answersBetween(a: Step, b: Step, { answeredAt, calls }: Sample): boolean {
+  const answers = calls.filter(({ to }) => to === a[0].from).map((call) => call.answeredAt ?? 0);
+  const isServing = a[0].from === calls[0]?.from;
+  return [...answers, ...(isServing ? [answeredAt] : [])].some((at) => at > endOf(a) && at < b[0].sentAt);
+}
+
+function trapOf(call: NumberedCall, fault: CallFault, key: string): CallPoint {
+  const { from, to, occurrence, follows } = call;
+  const matching = ({ label, hasKey, isPoll }: Pick<NumberedCall, 'label' | 'hasKey' | 'isPoll'>) => ({
+    label,
+    ...(hasKey && { contains: key }),
+    ...(isPoll && { skipEmpty: true }),
+  });
+  const link = { from: serviceOf(from), to: serviceOf(to) };
+  return { ...link, ...matching(call), occurrence, fault, ...(follows && { after: matching(follows) }) };
+}
