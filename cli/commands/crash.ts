@@ -3,6 +3,8 @@
  * that fail. With `--flip-bits` it flips a written bit instead.
  *
  * The scenario's own faults are left out, because they would fail the buggy variant by themselves. `--fault-plan` adds faults.
+ *
+ * For a service, the crash points are the calls between its containers (`cli/crash/`).
  */
 
 import { Chalk, type ChalkInstance } from 'chalk';
@@ -23,6 +25,7 @@ import {
   variantLabel,
   variantsOf,
 } from '../../harness/run/run-config.ts';
+import { applicationIn } from '../../harness/service/actions/workload.ts';
 import {
   crashPointsOf,
   type DiskPoint,
@@ -46,6 +49,7 @@ interface Flags {
   readonly seed?: string;
   readonly variant?: string;
   readonly points?: string;
+  readonly point?: readonly string[];
   readonly alone?: boolean;
   readonly flipBits?: boolean;
   readonly config?: string;
@@ -68,6 +72,11 @@ interface Plan {
 
 export async function crash(context: Context, id: string, flags: Flags): Promise<number> {
   const project = await openProject(context.folder, flags.config, [id]);
+  const service = project.config.targets?.some(({ name }) => name === id) ? project.registry.targets[id] : undefined;
+  if (service?.system !== undefined) {
+    refuseFlags(flags, patternFlags, 'a pattern in the simulator');
+    return (await import('../crash/service.ts')).crashService(context, project, service, flags);
+  }
   const { settings } = resolveSettings({ ...flags, seed: undefined }, context.variables, { ...project.config });
   const chosen = findPattern(project.registry, id);
   const flaw = flawNamed(chosen, flags.flaw);
@@ -75,9 +84,14 @@ export async function crash(context: Context, id: string, flags: Flags): Promise
     throw new HarnessError({
       code: 'no-match',
       message: `\`${id}\` does not run in the simulator, which crash-point testing requires.`,
-      hint: `Test power loss in Docker with \`pitchpole run ${id} -w docker --nemesis power\`.`,
+      hint: `Test power loss in Docker with \`pitchpole run ${id} -w docker --nemesis power\`.${
+        chosen.target.workloads?.some(applicationIn)
+          ? ` To try a fault at each call, run \`pitchpole crash ${chosen.target.name}\`.`
+          : ''
+      }`,
     });
   }
+  refuseFlags(flags, serviceFlags, 'a service');
   const plan: Plan = {
     config: project.configFile && relativePath(project.configFile, context.folder),
     chosen,
@@ -108,6 +122,22 @@ export async function crash(context: Context, id: string, flags: Flags): Promise
     context.signal.removeEventListener('abort', stop);
     await pool.close();
   }
+}
+
+const serviceFlags = ['point', 'keepGoing', 'image', 'out'];
+const patternFlags = [
+  ...['flaw', 'alone', 'flipBits', 'variant', 'twin', 'nodes', 'nodeCount', 'duration', 'timeLimit', 'rate'],
+  ...['concurrency', 'workload', 'faultPlan', 'weather', 'workers'],
+];
+
+function refuseFlags(flags: Flags, names: readonly string[], subject: string): void {
+  const name = names.find((candidate) => flags[candidate] !== undefined);
+  if (name === undefined) return;
+  throw new HarnessError({
+    code: 'bad-usage',
+    message: `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)} only applies to ${subject}.`,
+    hint: 'Remove it.',
+  });
 }
 
 interface VariantResult {

@@ -11,6 +11,7 @@ import { resolve } from 'node:path';
 import { Chalk } from 'chalk';
 import type { Recorder } from '../../harness/core/history/history.ts';
 import type { RunResult } from '../../harness/core/model/finding.ts';
+import type { Target } from '../../harness/core/model/target.ts';
 import type { History, WorldKind } from '../../harness/core/model/types.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
@@ -33,11 +34,12 @@ import {
   type VariantName,
   variantLabel,
 } from '../../harness/run/run-config.ts';
+import { crashPatternId } from '../../harness/service/crash/blame.ts';
 import { displayStatus } from '../../reports/model.ts';
 import { statusLabel } from '../../reports/status.ts';
 import { cycleLines, plural, selectionFlags, selectionOf } from '../../reports/text.ts';
 import type { Context } from '../context.ts';
-import { findPattern, flawNamed, openProject, type SelectedPattern } from '../lookup.ts';
+import { findPattern, flawNamed, openProject, type Project, type SelectedPattern } from '../lookup.ts';
 import { flagsOf, overridesOf, resolveSettings } from '../options/options.ts';
 import * as read from '../options/values.ts';
 import { writeReportFiles } from '../output/reporting.ts';
@@ -60,6 +62,10 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   const project = await openProject(context.folder, flags.config);
   const path = resolve(context.folder, await storedHistory(context, what, flags.config));
   const stored = existsSync(path) ? readHistory(path).history : undefined;
+  const service = stored && project.registry.targets[stored.header.target];
+  if (stored !== undefined && service !== undefined && isCrashTest(stored, service)) {
+    return replayCrashTest(context, project, service, stored, flags);
+  }
   const { settings, origins } = resolveSettings({ ...flags, seed: undefined, variant: undefined }, context.variables, {
     ...project.config,
   });
@@ -145,6 +151,24 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
     history.close();
     await clusters?.close();
   }
+}
+
+const isCrashTest = ({ header }: History, { name, patterns }: Target): boolean =>
+  header.pattern === crashPatternId(name) && !patterns.some(({ id }) => id === header.pattern);
+
+/** A crash test has no schedule. Its replay finds the calls again, and tries the points that failed. */
+async function replayCrashTest(context: Context, project: Project, service: Target, stored: History, flags: Flags) {
+  const { config, json, image, out, offline: _, world: __, ...others } = flags;
+  const [name] = Object.keys(others).filter((other) => others[other] !== undefined);
+  if (name !== undefined) {
+    throw new HarnessError({
+      code: 'bad-usage',
+      message: `The option \`${name}\` does not apply to the history of a crash test.`,
+      hint: `Remove it, or run \`pitchpole crash ${service.name}\`.`,
+    });
+  }
+  const { crashService, replayFlags } = await import('../crash/service.ts');
+  return crashService(context, project, service, { config, json, image, out, ...replayFlags(service, stored) });
 }
 
 /** Calls `action` once the header is complete, before any container starts. */

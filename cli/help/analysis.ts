@@ -1,5 +1,5 @@
 /** The commands that investigate one failure, and those that explore a target with many simulated runs. */
-import { type Commands, config, flaw, json, option, setting, settings } from './command.ts';
+import { type Commands, config, flaw, json, option, repeatable, setting, settings } from './command.ts';
 
 const variant = option(
   '--variant <variant>',
@@ -53,14 +53,24 @@ export const debugCommands: Commands = {
 
 export const analysisCommands: Commands = {
   crash: {
-    summary: 'Simulate power loss at each disk operation',
-    details: 'Repeats one run with a different crash point each time, and reports the crash points that fail.',
-    argument: ['<pattern>', 'The pattern that provides the nodes and the load. Its own faults are not injected'],
+    summary: 'Try a fault at each call of a service, or power loss at each disk operation',
+    details:
+      'For a service, records the calls that each action causes between the containers. At each call it kills the caller, loses the reply, and holds the request while a second one runs, and then checks the invariants. For a pattern, repeats one simulated run with a power cut at a different disk operation each time. Both report the points that fail.',
+    argument: [
+      '<service|pattern>',
+      'A service with actions, or the pattern that provides the nodes and the load. Its own faults are not injected',
+    ],
     options: [
       config,
       flaw,
       option('--seed <seed>', 'Use this seed for all runs (default: 1)'),
-      option('--points <count>', 'Try at most this many crash points per variant, spread evenly (default: 500)'),
+      option(
+        '--points <count>',
+        'Try at most this many points: the likeliest of a service (default: all), or evenly spread ones for each variant of a pattern (default: 500)',
+      ),
+      repeatable('--point <id>', 'Try only this point of a service'),
+      option('--keep-going', "Restart the service's containers after a failure and try the remaining points"),
+      ...settings('image', 'out'),
       option('--alone', 'Cut the power only on the node that performs the disk operation (default: on all nodes)'),
       option('--flip-bits', 'Flip one bit of the written data in each run, instead of cutting the power'),
       ...settings('variant', 'nodes', 'duration', 'rate', 'concurrency', 'workload'),
@@ -72,6 +82,8 @@ export const analysisCommands: Commands = {
       ...settings('json'),
     ],
     examples: [
+      'pitchpole crash shop',
+      'pitchpole crash shop --point order/api/lose-reply/db:COMMIT',
       'pitchpole crash consensus/unsynced-log --seed 1',
       'pitchpole crash consensus/log-compaction --variant fixed --alone --points 5000',
       'pitchpole crash log/corruption --flip-bits',

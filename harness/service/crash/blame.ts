@@ -6,6 +6,9 @@ import type { Application } from '../actions/workload.ts';
 /** The nemesis of a point's fault in the history. Its options are `point`, `fault`, `keys` and `call`. */
 export const pointNemesis = 'call-point';
 
+/** The pattern in the history. It is not one of the service's own, so `pitchpole run` does not select it. */
+export const crashPatternId = (service: string): string => `${service}/crash-points`;
+
 const faultOf = ({ faults }: History, key: string | undefined): Fault | undefined =>
   faults.find(({ options: { keys } }) => Array.isArray(keys) && keys.includes(key ?? ''));
 

@@ -1,4 +1,5 @@
 /** A crash test of a service: discovers the calls of each action, and tries a fault at each, until one violates an invariant. */
+import { serviceOf } from '../../core/faults/topology.ts';
 import { formatDuration } from '../../core/measure/format.ts';
 import { seconds } from '../../core/model/define.ts';
 import type { Controls, Driver } from '../../core/model/driver.ts';
@@ -17,11 +18,12 @@ export interface CrashTestOptions {
   readonly application: Application;
   /** Only these actions are explored. Default: all. */
   readonly actions?: readonly string[];
-  /** Chooses the points to try, in order. `ignored` are calls that were seen too rarely to have points. */
-  choose(points: readonly Point[], ignored: readonly string[]): readonly Point[];
+  /** Chooses the points to try, in order. `notes` say what was seen but has no points. */
+  choose(points: readonly Point[], notes: readonly string[]): readonly Point[];
   /** Called when a point begins, or with what the run is waiting for. */
   status(text: string, point?: Point): void;
-  tried(point: Point, result: TrialResult, duration: Nanos): void;
+  /** @param result `evidence` says what each injection was seen to hit */
+  tried(point: Point, result: TrialResult & { readonly evidence: readonly string[] }, duration: Nanos): void;
 }
 
 /** The likeliest windows first. */
@@ -61,14 +63,23 @@ export const crashTest =
     const all = [...profiles.values()].flatMap(({ points }) => points);
     if (all.length === 0 && doubts.length === 0) return ['no action caused a call from one container to another'];
     const ignored = [...new Set([...profiles.values()].flatMap((profile) => profile.ignored))];
+    const nodes = controls.cluster.nodes.map(serviceOf);
+    const spared = all.filter(({ fault, caller }) => fault.startsWith('kill') && !nodes.includes(caller));
+    const notes = [
+      ...ignored.map((call) => `Not tried, because most requests did not cause it: ${call}`),
+      ...new Set(spared.map(({ caller }) => `Not killed, because it is not in \`nodes\`: ${caller}`)),
+    ];
+    const points = all.filter((point) => !spared.includes(point));
 
     let unfinishedAt: Nanos | undefined;
-    for (const point of options.choose(all, ignored)) {
+    for (const point of options.choose(points, notes)) {
       current = point;
       status('', point);
       const start = session.now();
       const result = await tryPoint(session, point, profiles.get(point.action) as Profile);
-      options.tried(point, result, session.now() - start);
+      const faults = controls.recorder.soFar().faults.filter((fault) => fault.options.point === point.id);
+      const evidence = faults.flatMap(({ struck }) => struck.map(({ how }) => how));
+      options.tried(point, { ...result, evidence }, session.now() - start);
       if (!result.holds) return stopped(`at the point ${point.id}`);
       if (result.doubt !== undefined) doubts.push(`${point.id}: ${result.doubt}`);
       if (result.isUnfinished === true) unfinishedAt = start;

@@ -15,6 +15,8 @@ export interface Point {
   /** The same in every run of the same application, such as `order/api/kill-before/redis:LPUSH`. */
   readonly id: string;
   readonly action: string;
+  /** The service that makes the call. */
+  readonly caller: string;
   readonly fault: CallFault;
   /** Such as `api → redis: LPUSH`. */
   readonly call: string;
@@ -37,7 +39,7 @@ function stepsOf(calls: readonly NumberedCall[]): readonly Step[] {
   const steps: [NumberedCall, ...NumberedCall[]][] = [];
   for (const call of calls) {
     const open = steps.findLast(([first]) => first.connection === call.connection);
-    if (open !== undefined && !open[0].isPoll && call.sentAt < (open[0].answeredAt ?? 0)) open.push(call);
+    if (open !== undefined && !open[0].isPoll && call.sentAt < Math.max(open[0].answeredAt ?? 0, open[0].sentAt + 1)) open.push(call);
     else steps.push([call]);
   }
   return steps;
@@ -88,7 +90,7 @@ function pointsOfSample(action: string, sample: Sample): readonly Point[] {
       const call = fault === 'kill-before' || fault === 'hold' ? first : lastOf(step);
       const id = `${action}/${caller}/${fault}/${serviceOf(call.to)}:${call.label}${call.number > 1 ? `#${call.number}` : ''}`;
       const trap = (key: string): CallPoint => trapOf(call, fault, key);
-      return { id, action, fault, call: `${caller} → ${nameOf(step)}`, window, isRedundant, rank, trap };
+      return { id, action, caller, fault, call: `${caller} → ${nameOf(step)}`, window, isRedundant, rank, trap };
     };
     // A statement before its commit has no lasting effect.
     const isLasting = isCommit(lastOf(step)) || !['postgres', 'mysql'].includes(first.protocol);

@@ -10,6 +10,7 @@ import { type Application, readOf, retryLimit } from '../actions/workload.ts';
 import { isSettled, isViolated } from '../invariants/checker.ts';
 import type { Invariant } from '../invariants/invariant.ts';
 import { type Background, backgroundOf, type OwnCall, ownCalls, signatureOf, startOf } from './traffic.ts';
+import { twinInput } from './twin.ts';
 
 export type Request = Invocation & { readonly key: string };
 
@@ -97,6 +98,15 @@ export class Session {
     this.#counts.set(name, index + 1);
     const action = this.application.actions.get(name) as Action;
     return requestOf(name, action, index, this.controls.random.split(`${name}:${index}`)) as Request;
+  }
+
+  /** A request with a new key that competes with this one. */
+  twinOf({ action: name, input }: Request): Request {
+    const action = this.application.actions.get(name) as Action;
+    const random = this.controls.random.split('examples');
+    const examples = Array.from({ length: 200 }, (_, index) => requestOf(name, action, index, random).input);
+    const twin = this.fresh(name);
+    return { ...twin, input: twinInput(input, twin.input, examples) };
   }
 
   isIdempotent = (action: string): boolean => this.application.actions.get(action)?.idempotent === true;

@@ -100,7 +100,7 @@ async function inflict(session: Session, injection: Injection): Promise<{ last: 
   const { point, request, first, hit, rival } = injection;
   const { recorder, clientNodes } = session.controls;
   const { call, evidence } = hit;
-  const second = rival === 'twin' ? { ...session.fresh(point.action), input: request.input } : rival && request;
+  const second = rival === 'twin' ? session.twinOf(request) : rival && request;
   const meanwhile = rival === 'twin' ? `${second?.key} ran with the same input` : `${request.key} was sent again`;
   const keys = [...new Set([request.key, second?.key ?? request.key])];
   const id = recorder.fault({
