@@ -126,7 +126,7 @@ export async function crash(context: Context, id: string, flags: Flags): Promise
 
 const serviceFlags = ['point', 'keepGoing', 'image', 'out'];
 const patternFlags = [
-  ...['flaw', 'alone', 'flipBits', 'variant', 'twin', 'nodes', 'nodeCount', 'duration', 'timeLimit', 'rate'],
+  ...['flaw', 'alone', 'flipBits', 'variant', 'nodes', 'nodeCount', 'duration', 'timeLimit', 'rate'],
   ...['concurrency', 'workload', 'faultPlan', 'weather', 'workers'],
 ];
 

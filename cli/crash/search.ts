@@ -88,7 +88,8 @@ export function createSearch({ stderr }: Context, application: Application, { mo
         if (point !== null) update(point, { outcome: 'FAIL', because });
       }
       const isOthers = violations.length > 0 && violations.every(({ point }) => point !== null && point !== stoppedAt);
-      if (stoppedAt !== undefined && isOthers) update(stoppedAt, { outcome: 'SKIPPED', because: 'an earlier point failed late' });
+      if (stoppedAt !== undefined && isOthers)
+        update(stoppedAt, { outcome: 'SKIPPED', because: 'an earlier point failed late' });
     },
     canContinue: () => stoppedAt !== undefined && chosen.some(isOpen),
     outcomes: () => [...outcomes.values()],

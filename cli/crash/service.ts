@@ -178,7 +178,10 @@ async function runStack(options: StackRun): Promise<RunSummary> {
     applyRetention(store, { ...settings, results: undefined }, { passed: run.valid === 'valid', reports });
     const violations = violationsOf(run.verdicts, history).map(({ anomaly, fault }) => {
       const point = pointOf(fault);
-      const command = [...commandFor(point === undefined ? [] : [point]), ...configFlags(project.configFile, context.folder)];
+      const command = [
+        ...commandFor(point === undefined ? [] : [point]),
+        ...configFlags(project.configFile, context.folder),
+      ];
       const replay = [...assignments(history.header, context.folder), 'npx pitchpole', ...command].join(' ');
       return { anomaly: anomaly.name, because: anomaly.because, point: point ?? null, replay };
     });

@@ -62,7 +62,9 @@ export function crashText({ stdout, folder }: Context, result: CrashResult): str
     const rows = [...new Set(own.map(({ call }) => call))].map((call) => {
       const cells = callFaults.map((fault) => {
         const kinds = own.filter((point) => point.call === call && point.fault === fault).map((point) => point.outcome);
-        return kinds.map((kind) => paint(kind, glyphs[kind])).join('') + ' '.repeat(Math.max(1, columnWidth - kinds.length));
+        return (
+          kinds.map((kind) => paint(kind, glyphs[kind])).join('') + ' '.repeat(Math.max(1, columnWidth - kinds.length))
+        );
       });
       return ` ${`  ${visible(call)}`.padEnd(width)}  ${cells.join('')}`.trimEnd();
     });

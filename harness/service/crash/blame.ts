@@ -32,7 +32,11 @@ export const blaming = (checker: Checker, { invariants }: Application): Checker 
       const isDeadline = anomaly.name === 'lost-effect' || (invariant !== undefined && invariant.always === undefined);
       return blamed(anomaly, isDeadline, verdict.anomalies, history);
     });
-    return { ...verdict, anomalies, summary: verdict.summary.replace(first.because, () => anomalies[0]?.because ?? '') };
+    return {
+      ...verdict,
+      anomalies,
+      summary: verdict.summary.replace(first.because, () => anomalies[0]?.because ?? ''),
+    };
   },
 });
 
@@ -51,5 +55,8 @@ function blamed(anomaly: Anomaly, isDeadline: boolean, all: readonly Anomaly[], 
   if (fault !== undefined) return { ...anomaly, because: `${fault.what}. ${anomaly.because}`, fault: fault.id };
   const previous = faults.findLast(({ from }) => from <= at);
   if (previous === undefined) return anomaly;
-  return { ...anomaly, because: `${anomaly.because} No fault hit ${key}. The last one before this was: ${previous.what}.` };
+  return {
+    ...anomaly,
+    because: `${anomaly.because} No fault hit ${key}. The last one before this was: ${previous.what}.`,
+  };
 }

@@ -3,8 +3,8 @@ import { serviceOf } from '../../core/faults/topology.ts';
 import { formatDuration } from '../../core/measure/format.ts';
 import { seconds } from '../../core/model/define.ts';
 import type { Controls, Driver } from '../../core/model/driver.ts';
-import type { Checker } from '../../core/model/verdict.ts';
 import { missingCallsNote, type Nanos } from '../../core/model/types.ts';
+import type { Checker } from '../../core/model/verdict.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import type { Application } from '../actions/workload.ts';
 import { checkerOf } from '../invariants/checker.ts';
@@ -107,6 +107,6 @@ function callsOf({ cluster, recorder }: Controls) {
   throw new HarnessError({
     code: 'missing',
     message: `The calls between the services cannot be intercepted here${typeof reason === 'string' ? `: ${reason}` : ''}.`,
-    hint: 'Run `pitchpole doctor` to see what this machine supports.',
+    hint: 'Remove `recordCalls: false` if the service has it. Otherwise run `pitchpole doctor`.',
   });
 }

@@ -24,7 +24,7 @@ export interface Point {
   readonly window: string;
   /** A `kill-after` that opens the same window as the `kill-before` of the next call. It is tried only if it is named. */
   readonly isRedundant: boolean;
-  /** Lower ranks are likelier to fail. */
+  /** Lower ranks are tried first: a hold between a check and its write, a kill between two effects, a lost reply to an effect. */
   readonly rank: number;
   trap(key: string): CallPoint;
 }
@@ -39,7 +39,8 @@ function stepsOf(calls: readonly NumberedCall[]): readonly Step[] {
   const steps: [NumberedCall, ...NumberedCall[]][] = [];
   for (const call of calls) {
     const open = steps.findLast(([first]) => first.connection === call.connection);
-    if (open !== undefined && !open[0].isPoll && call.sentAt < Math.max(open[0].answeredAt ?? 0, open[0].sentAt + 1)) open.push(call);
+    if (open !== undefined && !open[0].isPoll && call.sentAt < Math.max(open[0].answeredAt ?? 0, open[0].sentAt + 1))
+      open.push(call);
     else steps.push([call]);
   }
   return steps;
@@ -97,13 +98,13 @@ function pointsOfSample(action: string, sample: Sample): readonly Point[] {
     const followsRead = previous !== undefined && /^(SELECT|H?GET|EXISTS)\b/.test(lastOf(previous).label);
     const isSameWindow = next !== undefined && !next[0].isPoll && !answersBetween(step, next, sample);
     const onRequest = [
-      point('kill-before', `${caller} killed ${between(previous, step)}`, isHandover(previous, step) ? 0 : 6),
-      point('hold', `${caller} held ${between(previous, step)}`, isLasting || followsRead ? 2 : 5),
+      point('kill-before', `${caller} killed ${between(previous, step)}`, isHandover(previous, step) ? 1 : 7),
+      point('hold', `${caller} held ${between(previous, step)}`, followsRead ? 0 : isLasting ? 3 : 6),
     ];
-    const afterRank = isHandover(step, next) ? 0 : isLasting ? 3 : 6;
+    const afterRank = isHandover(step, next) ? 1 : isLasting ? 4 : 7;
     return [
       ...(first.isPoll ? [] : onRequest),
-      point('lose-reply', `${caller} lost the reply to \`${nameOf(step)}\``, isLasting ? 1 : 4),
+      point('lose-reply', `${caller} lost the reply to \`${nameOf(step)}\``, isLasting ? 2 : 5),
       point('kill-after', `${caller} killed ${between(step, next)}`, afterRank, isSameWindow),
     ];
   });

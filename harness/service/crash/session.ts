@@ -9,8 +9,8 @@ import { isWorthRetrying, requestOf } from '../actions/requests.ts';
 import { type Application, readOf, retryLimit } from '../actions/workload.ts';
 import { isSettled, isViolated } from '../invariants/checker.ts';
 import type { Invariant } from '../invariants/invariant.ts';
+import { competingInput } from './competing-input.ts';
 import { type Background, backgroundOf, type OwnCall, ownCalls, signatureOf, startOf } from './traffic.ts';
-import { twinInput } from './twin.ts';
 
 export type Request = Invocation & { readonly key: string };
 
@@ -101,12 +101,12 @@ export class Session {
   }
 
   /** A request with a new key that competes with this one. */
-  twinOf({ action: name, input }: Request): Request {
+  competitorOf({ action: name, input }: Request): Request {
     const action = this.application.actions.get(name) as Action;
     const random = this.controls.random.split('examples');
     const examples = Array.from({ length: 200 }, (_, index) => requestOf(name, action, index, random).input);
-    const twin = this.fresh(name);
-    return { ...twin, input: twinInput(input, twin.input, examples) };
+    const other = this.fresh(name);
+    return { ...other, input: competingInput(input, other.input, examples) };
   }
 
   isIdempotent = (action: string): boolean => this.application.actions.get(action)?.idempotent === true;

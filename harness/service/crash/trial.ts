@@ -27,23 +27,27 @@ export interface TrialResult {
 
 /** How many accepted requests may pass a trap before its point is given up. */
 const maxMisses = 3;
+/** A request that is rejected anyway, as for a sold-out article, cannot have a second effect. Such a trial is repeated. */
+const maxRepeats = 3;
 /** How long to wait for the rest of a request's calls when the invariants already hold, as for a redelivery. */
 const redeliveryTime = seconds(10);
 const restartLimit = seconds(15);
 
 /** The request that runs during a hold: the same one again, or a new one with the same input. */
-type Rival = 'repeat' | 'twin';
+type Rival = 'repeat' | 'competitor';
 
 export async function tryPoint(session: Session, point: Point, profile: Profile): Promise<TrialResult> {
   if (point.fault !== 'hold') return untilHit(session, point, profile);
-  if (!session.isIdempotent(point.action)) return untilHit(session, point, profile, 'twin');
+  if (!session.isIdempotent(point.action)) return untilHit(session, point, profile, 'competitor');
   const repeated = await untilHit(session, point, profile, 'repeat');
   if (!repeated.holds || repeated.doubt !== undefined) return repeated;
-  return { ...repeated, ...(await untilHit(session, point, profile, 'twin')) };
+  const result = await untilHit(session, point, profile, 'competitor');
+  return { ...result, isUnfinished: repeated.isUnfinished === true || result.isUnfinished === true };
 }
 
 async function untilHit(session: Session, point: Point, profile: Profile, rival?: Rival): Promise<TrialResult> {
-  for (let [misses, rejections] = [0, 0]; ; ) {
+  let isUnfinished = false;
+  for (let [misses, rejections, repeats] = [0, 0, 0]; ; ) {
     const request = session.fresh(point.action);
     const since = session.now();
     const isComplete = (): boolean => {
@@ -75,14 +79,17 @@ async function untilHit(session: Session, point: Point, profile: Profile, rival?
       const why = isRejected
         ? `${rejections} requests were not accepted (${refusalOf(last)})`
         : `${misses} accepted requests did not make this call`;
-      return { holds: true, doubt: `the fault was not injected: ${why}` };
+      return { holds: true, isUnfinished, ...(repeats === 0 && { doubt: `the fault was not injected: ${why}` }) };
     }
-    const result = { holds: true, ...(doubt !== undefined && { doubt }) };
-    if (last.completion.type !== 'ok' || isComplete()) return result;
-    session.status('waiting for the rest of its calls');
-    const isUnfinished = !(await session.until(isComplete, redeliveryTime, milliseconds(50)));
-    await session.untilQuiet(since, request.key, profile.quiet);
-    return { ...result, holds: await session.settle(), ...(isUnfinished && { isUnfinished }) };
+    if (last.completion.type === 'ok' && !isComplete()) {
+      session.status('waiting for the rest of its calls');
+      if (!(await session.until(isComplete, redeliveryTime, milliseconds(50)))) isUnfinished = true;
+      await session.untilQuiet(since, request.key, profile.quiet);
+      if (!(await session.settle())) return { holds: false };
+    }
+    if (doubt !== undefined) return { holds: true, isUnfinished, doubt };
+    // Rejecting a competitor may be the right answer, so only the trapped request counts.
+    if (last.completion.type !== 'fail' || ++repeats > maxRepeats) return { holds: true, isUnfinished };
   }
 }
 
@@ -100,8 +107,8 @@ async function inflict(session: Session, injection: Injection): Promise<{ last: 
   const { point, request, first, hit, rival } = injection;
   const { recorder, clientNodes } = session.controls;
   const { call, evidence } = hit;
-  const second = rival === 'twin' ? session.twinOf(request) : rival && request;
-  const meanwhile = rival === 'twin' ? `${second?.key} ran with the same input` : `${request.key} was sent again`;
+  const second = rival === 'competitor' ? session.competitorOf(request) : rival && request;
+  const meanwhile = rival === 'competitor' ? `${second?.key} ran with the same input` : `${request.key} was sent again`;
   const keys = [...new Set([request.key, second?.key ?? request.key])];
   const id = recorder.fault({
     nemesis: pointNemesis,
@@ -130,7 +137,10 @@ async function inflict(session: Session, injection: Injection): Promise<{ last: 
   if (!evidence.took) return { last, doubt: `the fault did not take effect: ${evidence.how}` };
   if (healed?.took === false) return { last, doubt: `the fault did not heal: ${healed.how}` };
   if (!session.needsRetry(last)) return { last };
-  return { last, doubt: `${request.key} still failed after ${formatDuration(retryLimit)} of retries (${refusalOf(last)})` };
+  return {
+    last,
+    doubt: `${request.key} still failed after ${formatDuration(retryLimit)} of retries (${refusalOf(last)})`,
+  };
 }
 
 /** A correct system may make the second request wait for the first, which would never end. */

@@ -7,11 +7,11 @@ import { isObject } from '../json.ts';
  *
  * @param examples many inputs of the action
  */
-export function twinInput(original: Json, fresh: Json, examples: readonly (Json | undefined)[]): Json {
+export function competingInput(original: Json, fresh: Json, examples: readonly (Json | undefined)[]): Json {
   if (isObject(original) && isObject(fresh)) {
     const fields = Object.entries(original).map(([name, value]) => {
       const column = examples.map((example) => (isObject(example) ? example[name] : undefined));
-      return [name, twinInput(value, fresh[name] ?? value, column)] as const;
+      return [name, competingInput(value, fresh[name] ?? value, column)] as const;
     });
     return Object.fromEntries(fields);
   }
