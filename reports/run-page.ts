@@ -9,10 +9,12 @@ import type { FlawFinding, RunResult } from '../harness/core/model/finding.ts';
 import type { Flaw } from '../harness/core/model/target.ts';
 import type { History, Nanos, NodeId, Observation, Operation, WorldKind } from '../harness/core/model/types.ts';
 import type { Anomaly, Validity } from '../harness/core/model/verdict.ts';
+import type { Trace } from '../harness/core/trace/trace.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { mainAnomaly, type Summary, summarize } from './summary.ts';
 import { hasVariants, type Shown, sentence, visible } from './text.ts';
+import type { Records } from './trace/attribution.ts';
 
 export const historyCap = 10_000;
 const observationCap = 5_000;
@@ -52,6 +54,24 @@ export interface RunPage {
   readonly outcomes?: readonly Outcome[];
   readonly totals: { readonly operations: number; readonly observations: number; readonly messages: number };
   readonly summary?: Summary;
+  readonly trace?: PageTrace;
+}
+
+/** The requests, calls and log lines that a page holds of a run. */
+export interface PageTrace extends Records, Pick<Trace, 'services' | 'omissions'> {
+  /** Why records are missing, apart from the size limits of the trace. */
+  readonly problems: readonly string[];
+  readonly missing: readonly MissingCalls[];
+  /** The operation that the headline links to. */
+  readonly start?: number;
+}
+
+/** Calls that most accepted requests of an action completed, but a request in an anomaly did not. */
+export interface MissingCalls {
+  /** The request's attempts. */
+  readonly operations: readonly number[];
+  /** Such as `api → redis: LPUSH`. */
+  readonly calls: readonly string[];
 }
 
 /** @param like the excerpt of another run with the same seed, for comparison. */
@@ -116,7 +136,7 @@ export function abridged(run: RunPage): RunPage {
 
 /** Keeps the operations around the evidence and those that the excerpt, counterexample or cycle refers to. */
 function capped(
-  history: History,
+  { calls: _, ...history }: History,
   summary: Summary,
   anomaly: Anomaly | undefined,
   caps = { operations: historyCap, observations: observationCap },

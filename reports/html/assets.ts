@@ -12,6 +12,8 @@ export interface Assets {
   /** The script of the run list in `pitchpole serve`. */
   readonly runs: string;
   readonly style: string;
+  /** What a page with a trace has instead of `script` and `style`. */
+  readonly traced: { readonly script: string; readonly style: string };
 }
 
 /** The file with the script that the abridged pages of a run share. */
@@ -27,7 +29,8 @@ export function assets(): Assets {
 function read(): Assets {
   const file = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
   try {
-    return { script: file('./app.js'), runs: file('./runs.js'), style: file('./app.css') };
+    const traced = { script: file('./traced.js'), style: file('./traced.css') };
+    return { script: file('./app.js'), runs: file('./runs.js'), style: file('./app.css'), traced };
   } catch (cause) {
     throw new HarnessError({
       code: 'broken',
@@ -42,7 +45,7 @@ function read(): Assets {
 function bundle(sources: URL): Assets {
   const { buildSync } = createRequire(import.meta.url)('esbuild') as typeof import('esbuild');
   const { outputFiles } = buildSync({
-    entryPoints: ['main.ts', 'runs.ts', 'style.css'].map((name) => fileURLToPath(new URL(name, sources))),
+    entryPoints: ['main.ts', 'runs.ts', 'traced.ts', 'style.css', 'trace.css'].map((name) => fileURLToPath(new URL(name, sources))),
     outdir: '/',
     bundle: true,
     minify: true,
@@ -59,7 +62,9 @@ function bundle(sources: URL): Assets {
     text(name)
       .replace(/\n +/g, '\n')
       .replace(/([>}])\n([<$])/g, '$1$2');
-  return { script: script('main.js'), runs: script('runs.js'), style: text('.css') };
+  const style = text('style.css');
+  const traced = { script: script('traced.js'), style: style + text('trace.css') };
+  return { script: script('main.js'), runs: script('runs.js'), style, traced };
 }
 
 /**
@@ -72,5 +77,7 @@ export function writeAssets(sources: URL, folder: URL): Assets {
   writeFileSync(new URL('app.js', folder), built.script);
   writeFileSync(new URL('runs.js', folder), built.runs);
   writeFileSync(new URL('app.css', folder), built.style);
+  writeFileSync(new URL('traced.js', folder), built.traced.script);
+  writeFileSync(new URL('traced.css', folder), built.traced.style);
   return built;
 }

@@ -13,9 +13,10 @@ import type { EvaluatedClaim } from '../../harness/core/model/claims.ts';
 import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import type { MutationResult } from '../../harness/core/model/mutants.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import { type FlawPage, findingPage } from '../model.ts';
+import { type FindingPage, type FlawPage, findingPage } from '../model.ts';
 import { abridged } from '../run-page.ts';
 import { statusGlyph, statusLabel } from '../status.ts';
+import { pageTrace } from '../trace/page-trace.ts';
 import { appName, assets } from './assets.ts';
 import { pack } from './columnar.ts';
 import { Chain } from './view/chain.ts';
@@ -30,10 +31,11 @@ import { firstState, noActions } from './view/state.ts';
  * The report of one finding, as one HTML file.
  *
  * @param isAbridged leaves out most operations, and loads the script from `appName`. Without that file, the page is still readable.
+ * @param folder the run's folder, from which traces are read
  */
-export function renderFinding(finding: Finding, suite: SuiteResult, isAbridged = false): string {
+export function renderFinding(finding: Finding, suite: SuiteResult, isAbridged = false, folder?: string): string {
   const whole = findingPage(finding, suite);
-  const page = isAbridged ? { ...whole, flaws: whole.flaws.map(abridgedFlaw) } : whole;
+  const page = isAbridged ? { ...whole, flaws: whole.flaws.map(abridgedFlaw) } : withTraces(whole, finding, folder);
   const body = html`<main class="static"><${Head} page=${page} /><${Chain} finding=${finding} />
     <div id="page"><${Page} page=${page} state=${firstState(page)} actions=${noActions} slots=${{}} /></div>
     <${Foot} page=${page} /></main>` as VNode;
@@ -43,7 +45,19 @@ export function renderFinding(finding: Finding, suite: SuiteResult, isAbridged =
     body: render(body),
     data: gzipSync(pack(page), isAbridged ? { level: 3 } : {}).toString('base64'),
     sharesScript: isAbridged,
+    hasTrace: page.flaws.some(({ flawed, fixed }) => (flawed?.trace ?? fixed?.trace) !== undefined),
   });
+}
+
+function withTraces(page: FindingPage, finding: Finding, folder: string | undefined): FindingPage {
+  const flaws = page.flaws.map((flaw, position) => {
+    const traced = (variant: 'flawed' | 'fixed') => {
+      const [run, result] = [flaw[variant], finding.flaws[position]?.[variant]];
+      return run && result && { ...run, ...defined({ trace: pageTrace(result, run, folder) }) };
+    };
+    return { ...flaw, ...defined({ flawed: traced('flawed'), fixed: traced('fixed') }) };
+  });
+  return { ...page, flaws };
 }
 
 const abridgedFlaw = ({ flawed, fixed, shrunk, ...flaw }: FlawPage): FlawPage => ({
@@ -103,11 +117,13 @@ export interface Parts {
   readonly data: string;
   /** Loads the script from `appName` instead of inlining it. */
   readonly sharesScript?: boolean;
+  readonly hasTrace?: boolean;
 }
 
 /** Builds the HTML file. Only the run list may make requests, and only to its own server. */
 export function document(parts: Parts): string {
-  const { script: app, runs, style } = assets();
+  const { runs, traced, ...plain } = assets();
+  const { script: app, style } = parts.hasTrace ? traced : plain;
   const isServed = parts.kind === 'runs';
   const script = isServed ? runs : app;
   // Browsers do not check the hash of a script in a local file. Text in the body cannot contain the body's own hash.

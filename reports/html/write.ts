@@ -37,7 +37,7 @@ export function writePages(
   const mayAbridge = kept.length === 0;
   if (mayAbridge && findings.some(isAbridged)) write(appName, assets().script);
   const pages = findings.map((finding) =>
-    write(pageName(finding), renderFinding(finding, suite, mayAbridge && isAbridged(finding))),
+    write(pageName(finding), renderFinding(finding, suite, mayAbridge && isAbridged(finding), folder)),
   );
   for (const result of mutations) write(mutantsPageName(result), renderMutants(result, 'index.html'));
   return [...pages, write('index.html', renderIndex(suite, previous, mutations))];

@@ -3,24 +3,37 @@ import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { linesOf } from '../../../harness/core/history/history.ts';
-import type { Operation } from '../../../harness/core/model/types.ts';
+import type { History, Operation } from '../../../harness/core/model/types.ts';
 import type { FindingPage } from '../../model.ts';
-import type { RunPage } from '../../run-page.ts';
+import type { PageTrace, RunPage } from '../../run-page.ts';
 import { durationText, requestText, resultText, timestampText } from '../../text.ts';
 import { Page } from '../view/page.ts';
-import { type Actions, firstRun, firstState, type Slots, type ViewState } from '../view/state.ts';
+import { type Actions, firstRun, firstState, runSlug, type Slots, type ViewState } from '../view/state.ts';
 import { Plots } from './plots.ts';
 import { RawData } from './raw-data.ts';
 import { Timeline } from './timeline.ts';
 
 const slots: Slots = { Plots, Timeline, RawData };
 
-/** `#flaw/variant/op12`, followed by `/full` if the full history is shown. */
+export interface TraceProps {
+  readonly history: History;
+  readonly trace: PageTrace;
+  /** Without one, the trace shows the whole run. */
+  readonly operation: Operation | undefined;
+  /** What every page shows of the operation. */
+  readonly details: unknown;
+  select(index: number): void;
+}
+
+export type TraceView = (props: TraceProps) => VNode;
+
+/** `#flaw/run/op12` or `#flaw/run/logs`, followed by `/full` if the full history is shown. */
 const hashOf = (page: FindingPage, state: ViewState): string => {
   const flaw = page.flaws[state.flaw];
   if (flaw === undefined) return '';
-  const parts = [flaw.name, state.variant];
+  const parts = [flaw.name, runSlug(flaw[state.variant]) ?? state.variant];
   if (state.selected !== undefined) parts.push(`op${state.selected}`);
+  else if (state.logs) parts.push('logs');
   if (state.full) parts.push('full');
   return `#${parts.map(encodeURIComponent).join('/')}`;
 };
@@ -33,19 +46,21 @@ function fromHash(page: FindingPage, hash: string): Partial<ViewState> {
       return part;
     }
   };
-  const [name, variant, ...rest] = hash.replace(/^#/, '').split('/').map(decode);
+  const [name, slug, ...rest] = hash.replace(/^#/, '').split('/').map(decode);
   const flaw = page.flaws.findIndex((candidate) => candidate.name === name);
+  const variant = slug === 'run' ? page.flaws[flaw]?.primary : slug;
   if (flaw < 0 || (variant !== 'flawed' && variant !== 'fixed' && variant !== 'shrunk')) return {};
   const operation = rest.map((part) => /^op(\d+)$/.exec(part)?.[1]).find((number) => number !== undefined);
   return {
     flaw,
     variant,
     full: rest.includes('full'),
+    logs: rest.includes('logs'),
     selected: operation === undefined ? undefined : Number(operation),
   };
 }
 
-export function App({ page }: { page: FindingPage }): VNode {
+export function App({ page, Trace }: { page: FindingPage; Trace?: TraceView }): VNode {
   const [state, setState] = useState<ViewState>(() => firstState(page));
   const latest = useRef(state);
   latest.current = state;
@@ -53,7 +68,7 @@ export function App({ page }: { page: FindingPage }): VNode {
   const shownFlaw = useRef(state.flaw);
   const actions = useMemo<Actions>(() => {
     const set = (patch: Partial<ViewState>): void => {
-      const next = { ...latest.current, ...patch };
+      const next = { ...latest.current, ...('selected' in patch && { logs: false }), ...patch };
       latest.current = next;
       setState(next);
       const hash = hashOf(page, next);
@@ -114,7 +129,7 @@ export function App({ page }: { page: FindingPage }): VNode {
 
   return html`
     <${Page} page=${page} state=${state} actions=${actions} slots=${state.live ? slots : {}} />
-    <${Selected} page=${page} state=${state} actions=${actions} />
+    <${Selected} page=${page} state=${state} actions=${actions} Trace=${Trace} />
     <div class="toast" role="status">${copied}</div>
   ` as unknown as VNode;
 }
@@ -184,19 +199,25 @@ function download(run: RunPage, page: FindingPage): void {
   const blob = new Blob([[...linesOf(run.history)].join('\n'), '\n'], { type: 'application/x-ndjson' });
   const link = document.createElement('a');
   link.href = URL.createObjectURL(blob);
-  link.download = `${page.id.replace(/\W+/g, '-')}-${run.variant}-${run.seed}.jsonl`;
+  link.download = `${page.id.replace(/\W+/g, '-')}-${runSlug(run)}-${run.seed}.jsonl`;
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), 1_000);
 }
 
-/** The details of the selected operation, at the bottom of the window. */
-function Selected({ page, state, actions }: { page: FindingPage; state: ViewState; actions: Actions }): VNode | null {
+/** The details of the selected operation, and the trace if the run has one, at the bottom of the window. */
+function Selected(props: { page: FindingPage; state: ViewState; actions: Actions; Trace?: TraceView }): VNode | null {
+  const { page, state, actions, Trace } = props;
   const run = page.flaws[state.flaw]?.[state.variant];
-  if (state.selected === undefined || run === undefined) return null;
-  const operation = run.history?.operations.find(({ index }) => index === state.selected);
-  return html`<aside class="selected" aria-live="polite" aria-label="Selected operation">
+  if (run === undefined) return null;
+  const { history, trace } = run;
+  const operation = history?.operations.find(({ index }) => index === state.selected);
+  const isTraced = Trace && history && trace && (state.logs || operation);
+  if (state.selected === undefined && !isTraced) return null;
+  const details = html`<div aria-live="polite">${operation === undefined ? html`<p>Operation ${state.selected} is not included in this page.</p>` : wholeOperation(operation, run.name)}</div>`;
+  const select = (selected: number): void => actions.set({ selected });
+  return html`<aside class="selected" aria-label=${isTraced ? 'Trace' : 'Selected operation'}>
     <button onClick=${() => actions.set({ selected: undefined })} aria-label="close">×</button>
-    ${operation === undefined ? html`<p>Operation ${state.selected} is not included in this page.</p>` : wholeOperation(operation, run.name)}
+    ${isTraced ? html`<${Trace} ...${{ history, trace, operation, details, select }} />` : details}
   </aside>` as VNode;
 }
 
@@ -208,6 +229,6 @@ function wholeOperation(operation: Operation, run: string): VNode {
       ? 'never returned'
       : `returned ${timestampText(returnedAt)}, took ${durationText(returnedAt - calledAt)}`;
   return html`<p class="mono"><b>#${operation.index} ${requestText(operation, 200)}</b> ${resultText(operation, 200)}</p>
-    <p class="quiet">${`${run}, client ${operation.process} at ${operation.node}; called ${timestampText(calledAt)}, ${end}`}</p>
+    <p class="quiet">${`${run === 'run' ? '' : `${run}, `}client ${operation.process} at ${operation.node}; called ${timestampText(calledAt)}, ${end}`}</p>
     <details><summary>Raw</summary><pre tabindex="0">${JSON.stringify({ input: operation.input, [completion.type]: result, phase: operation.phase }, null, 1)}</pre></details>` as unknown as VNode;
 }

@@ -1,29 +1,4 @@
-/** The entry point of the report's script: unpacks the embedded data and hydrates the static markup. */
-import { html } from 'htm/preact';
-import { hydrate, type VNode } from 'preact';
-import { unpack } from '../columnar.ts';
-import { App } from './app.ts';
-import { filterIndex } from './filter.ts';
-
-async function dataOf(template: HTMLTemplateElement): Promise<string> {
-  const packed = atob(template.content.textContent ?? '');
-  const bytes = new Uint8Array(packed.length);
-  for (let i = 0; i < packed.length; i++) bytes[i] = packed.charCodeAt(i);
-  const unzipped = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'));
-  return await new Response(unzipped).text();
-}
-
-async function start(): Promise<void> {
-  const root = document.getElementById('page');
-  const template = document.getElementById('data');
-  if (root === null) return;
-  if (document.documentElement.dataset.page === 'index') {
-    filterIndex(root);
-    return;
-  }
-  if (!(template instanceof HTMLTemplateElement)) return;
-  const page = unpack(await dataOf(template));
-  hydrate(html`<${App} page=${page} />` as VNode, root);
-}
+/** The entry point of the script of pages without a trace. */
+import { start } from './start.ts';
 
 void start();

@@ -6,7 +6,9 @@ import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { Cell, FindingPage, FlawPage } from '../../model.ts';
 import { statusClass, statusGlyph, statusLabel, statusMeaning } from '../../status.ts';
-import { variantLabel } from '../../text.ts';
+import { operationsByIndex } from '../../run-page.ts';
+import { variantLabel, visible } from '../../text.ts';
+import { anchorOf, firstState, runSlug } from './state.ts';
 
 export function Head({ page }: { page: FindingPage }): VNode {
   return html`<header class=${`verdict ${statusClass(page.status)}`}>
@@ -15,6 +17,7 @@ export function Head({ page }: { page: FindingPage }): VNode {
       <span class="name">${page.title}</span> <span class="id">${page.id}</span></h1>
     <p class="sentence">${page.status === 'reproduced' ? html`<span class="quiet">Expected failure · </span>` : null}${withCode(page.sentence)}</p>
     ${page.blame === undefined ? null : html`<p class="meaning">${withCode(page.blame)}</p>`}
+    <${TraceLinks} flaw=${page.flaws[firstState(page).flaw]} />
     ${page.flaws.map((flaw) => html`<${NeverServed} flaw=${flaw} />`)}
     ${page.status === 'held' ? null : html`<p class="meaning">${meaningOf(page)}</p>`}
     ${
@@ -47,12 +50,22 @@ function NeverServed({ flaw }: { flaw: FlawPage }): VNode | null {
   return html`<p class="meaning"><strong>${names.join(', ')} never served a request during the load.</strong> See the outcomes by node below.</p>` as VNode;
 }
 
+function TraceLinks({ flaw }: { flaw: FlawPage | undefined }): VNode | null {
+  const run = flaw?.[flaw.primary];
+  if (flaw === undefined || run?.trace === undefined) return null;
+  const start = operationsByIndex(run.history).get(run.trace.start ?? -1);
+  const name = visible(start?.key ?? start?.action ?? '');
+  return html`<p class="trace-links needs-js">
+    ${start && html`<a href=${`#${anchorOf(flaw, run.variant, start.index)}`}>Open the trace of ${name} (#${start.index})</a>`}
+    <a href=${`#${flaw.name}/${runSlug(run)}/logs`}>Search the logs</a></p>` as VNode;
+}
+
 /** Links to the node logs of the decisive run. The other run's logs are under "Raw data". */
 function Logs({ flaw, isOnly }: { flaw: FlawPage; isOnly: boolean }): VNode | null {
   const run = flaw[flaw.primary];
   const logs = Object.entries(run?.logs ?? {});
   if (run === undefined || logs.length === 0) return null;
-  return html`<p class="quiet">Logs of the ${run.name}${isOnly ? '' : ` (${flaw.name})`}: ${logs.map(([node, file]) => html`<a href=${`./${encodeURI(file)}`}>${node}</a> `)}</p>` as VNode;
+  return html`<p class="quiet">Log files of the ${run.name}${isOnly ? '' : ` (${flaw.name})`}: ${logs.map(([node, file]) => html`<a href=${`./${encodeURI(file)}`}>${node}</a> `)}</p>` as VNode;
 }
 
 const marks: Readonly<Record<Cell['mark'], string>> = { failed: '✕', passed: '✓', unknown: '?', none: '–' };

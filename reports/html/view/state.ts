@@ -12,6 +12,8 @@ export interface ViewState {
   readonly full: boolean;
   /** Index of the selected operation, in the open flaw and variant. */
   readonly selected?: number | undefined;
+  /** Show the trace of the whole run while no operation is selected. */
+  readonly logs?: boolean;
   readonly help: boolean;
   /** True once the app has started. */
   readonly live: boolean;
@@ -65,5 +67,9 @@ export const firstRun = (flaw: FlawPage | undefined): Shown =>
 
 export const noActions: Actions = { set: () => {}, download: () => {} };
 
+/** Names a run in URLs and file names. A user's service has no variants, so its run is not called `fixed`. */
+export const runSlug = (run: RunPage | undefined): string | undefined => (run?.name === 'run' ? 'run' : run?.variant);
+
 /** The URL fragment of an operation, which is also the id of its table row. */
-export const anchorOf = (flaw: FlawPage, variant: Shown, index: number): string => `${flaw.name}/${variant}/op${index}`;
+export const anchorOf = (flaw: FlawPage, variant: Shown, index: number): string =>
+  `${flaw.name}/${runSlug(flaw[variant]) ?? variant}/op${index}`;

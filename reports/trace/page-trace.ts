@@ -1,0 +1,170 @@
+/** Builds the trace of a page from a run's trace file and the calls in its history, within the page's size limits. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { type Interval, injectedFaults } from '../../harness/core/measure/phases.ts';
+import type { RunResult } from '../../harness/core/model/finding.ts';
+import { type Call, type History, missingCallsNote, type Operation } from '../../harness/core/model/types.ts';
+import {
+  distanceTo,
+  recordOverhead,
+  sizeOfLine,
+  sizeOfRequest,
+  totalSize,
+  withinBudget,
+} from '../../harness/core/trace/budget.ts';
+import type { LogLine, Trace } from '../../harness/core/trace/trace.ts';
+import { defined } from '../../harness/core/util/defined.ts';
+import { errorMessage } from '../../harness/core/util/errors.ts';
+import type { MissingCalls, PageTrace, RunPage } from '../run-page.ts';
+import { type Attribution, createAttribution, groupBy, groupTransactions } from './attribution.ts';
+
+/** The characters of each kind that a page holds of one run. They compress to about a tenth. */
+const pageLimits = { requests: 3_000_000, calls: 6_000_000, logs: 3_000_000 };
+/** The number of operations of anomalies whose records are kept first. */
+const maxSubjects = 20;
+/** The number of other requests that a request is compared with. */
+const maxPeers = 20;
+
+const noTrace: Trace = { version: 1, services: {}, requests: [], logs: [], omissions: [] };
+
+/**
+ * Returns undefined if the run has neither a trace file nor calls.
+ *
+ * @param folder the run's folder
+ */
+export function pageTrace(
+  { history, traceFile }: RunResult,
+  page: RunPage,
+  folder: string | undefined,
+  limits = pageLimits,
+): PageTrace | undefined {
+  const file = folder === undefined ? undefined : traceFile;
+  if (history === undefined || (file === undefined && history.calls === undefined)) return undefined;
+  const { trace, problem } = file === undefined ? { trace: noTrace } : read(folder ?? '', file);
+  const calls = groupTransactions(history.calls ?? []);
+  const attribute = createAttribution(history, { ...trace, calls });
+  const notes = history.events.flatMap(({ name, data }) => (name === missingCallsNote ? [String(data)] : []));
+
+  const subjects = subjectsOf(page, history).slice(0, maxSubjects).map(attribute);
+  const related = new Set(subjects.flatMap(({ links }) => [...links.keys()]));
+  const attempts = subjects.flatMap((subject) => subject.attempts);
+  const indices = new Set(attempts.map(({ index }) => index));
+  const focus: Interval[] = [
+    ...attempts.map(({ calledAt, returnedAt = calledAt }) => ({ from: calledAt, to: returnedAt })),
+    ...injectedFaults(history).flatMap(({ from, until = from }) => [from, until].map((at) => ({ from: at, to: at }))),
+  ];
+  const onPage = new Set(page.history?.operations.map(({ index }) => index));
+
+  const keptRequests = withinBudget(
+    trace.requests.filter(({ operation }) => onPage.has(operation)),
+    {
+      kind: 'request',
+      limit: limits.requests,
+      sizeOf: sizeOfRequest,
+      timeOf: ({ at }) => at,
+      rankOf: ({ operation, at }) => (indices.has(operation) ? -1 : distanceTo(focus, at)),
+    },
+  );
+  const keptCalls = withinBudget(calls, {
+    kind: 'call',
+    limit: limits.calls,
+    sizeOf: ({ request, reply = '' }) => request.length + reply.length + 3 * recordOverhead,
+    timeOf: ({ sentAt }) => sentAt,
+    rankOf: (call) => (related.has(call) ? -1 : distanceTo(focus, call.sentAt)),
+  });
+  const keptLogs = shareAmongNodes(trace.logs, limits.logs, (line) =>
+    related.has(line) ? -1 : distanceTo(focus, line.at),
+  );
+  return {
+    services: trace.services,
+    requests: keptRequests.kept,
+    calls: keptCalls.kept,
+    logs: keptLogs.flatMap(({ kept }) => kept).sort((a, b) => a.at - b.at),
+    omissions: [trace, keptRequests, keptCalls, ...keptLogs].flatMap(({ omissions }) => omissions),
+    problems: [...(problem === undefined ? [] : [problem]), ...notes],
+    // A call that was not recorded would look like one that was not made.
+    missing: notes.length > 0 ? [] : missingCalls(subjects, history, attribute, trace.services),
+    ...defined({ start: page.anomaly === undefined ? undefined : startOf(subjects[0], page) }),
+  };
+}
+
+function read(folder: string, file: string): { trace: Trace; problem?: string } {
+  try {
+    const trace = JSON.parse(gunzipSync(readFileSync(join(folder, file))).toString()) as Trace;
+    if (trace.version === 1 && [trace.requests, trace.logs, trace.omissions].every(Array.isArray)) return { trace };
+    throw new Error('this version of pitchpole does not know its format');
+  } catch (error) {
+    const reason = (error as NodeJS.ErrnoException).code === 'ENOENT' ? 'it is missing' : errorMessage(error);
+    return { trace: noTrace, problem: `Requests and log lines are missing, because ${file} cannot be read: ${reason}` };
+  }
+}
+
+/** The operations of the anomalies, the headline's first. Requests come before the reads that only revealed their fate. */
+function subjectsOf({ anomaly, verdicts }: RunPage, { operations }: History): Operation[] {
+  const anomalies = [...(anomaly === undefined ? [] : [anomaly]), ...verdicts.flatMap((verdict) => verdict.anomalies)];
+  const ordered = anomalies.flatMap(({ operations: indices, counterexample }) => {
+    const blocked = counterexample?.blocked.map(({ operation }) => operation) ?? [];
+    const proof = [...blocked, ...indices.slice(0, maxSubjects)].flatMap((index) => operations[index] ?? []);
+    return [...proof.filter(({ key }) => key !== undefined), ...proof];
+  });
+  return [...new Set(ordered)];
+}
+
+/** The cause is usually in the attempt that was cut off, not in the one that was accepted. */
+function startOf(subject: Attribution | undefined, { history }: RunPage): number | undefined {
+  const shown = new Set(history?.operations.map(({ index }) => index));
+  const attempts = subject?.attempts.filter(({ index }) => shown.has(index)) ?? [];
+  return (attempts.find(({ completion }) => completion.type === 'info') ?? attempts[0])?.index;
+}
+
+/** Gives each container an equal share, so that a verbose one cannot crowd out the others. What one leaves goes to the rest. */
+function shareAmongNodes(logs: readonly LogLine[], total: number, rankOf: (line: LogLine) => number) {
+  const nodes = [...groupBy(logs, ({ node }) => node).values()]
+    .map((lines) => ({ lines, size: totalSize(lines, sizeOfLine) }))
+    .sort((a, b) => a.size - b.size);
+  let left = total;
+  return nodes.map(({ lines, size }, position) => {
+    const limit = left / (nodes.length - position);
+    left -= Math.min(size, limit);
+    return withinBudget(lines, { kind: 'log line', limit, sizeOf: sizeOfLine, timeOf: ({ at }) => at, rankOf });
+  });
+}
+
+/** The cause of a lost effect is a call that never happened, which no list of calls shows. */
+function missingCalls(
+  subjects: readonly Attribution[],
+  { operations }: History,
+  attribute: (operation: Operation) => Attribution,
+  services: Trace['services'],
+): MissingCalls[] {
+  const nameOf = ({ from, to, label }: Call): string => `${services[from] ?? from} → ${services[to] ?? to}: ${label}`;
+  const namesOf = ({ links }: Attribution): ReadonlySet<string> =>
+    new Set(
+      [...links].flatMap(([record, { by }]) =>
+        'label' in record && record.answeredAt !== undefined && by !== 'reply' ? [nameOf(record)] : [],
+      ),
+    );
+  const suspects = new Set(subjects.map(({ attempts }) => attempts[0]?.key));
+  const accepted = operations.filter(
+    ({ key, completion }) => key !== undefined && !suspects.has(key) && completion.type === 'ok',
+  );
+  const peersByAction = new Map<string, readonly ReadonlySet<string>[]>();
+  const peersOf = (action: string): readonly ReadonlySet<string>[] => {
+    const all = [...new Map(accepted.filter((one) => one.action === action).map((one) => [one.key, one])).values()];
+    const every = Math.ceil(all.length / maxPeers);
+    return all.filter((_, position) => position % every === 0).map((peer) => namesOf(attribute(peer)));
+  };
+  return subjects.flatMap((subject) => {
+    const { attempts } = subject;
+    const { action, key } = attempts[0] as Operation;
+    if (key === undefined || !attempts.some(({ completion }) => completion.type === 'ok')) return [];
+    const peers = peersByAction.get(action) ?? peersOf(action);
+    peersByAction.set(action, peers);
+    const own = namesOf(subject);
+    const calls = [...new Set(peers.flatMap((names) => [...names]))].filter(
+      (name) => !own.has(name) && peers.filter((names) => names.has(name)).length >= Math.max(3, 0.75 * peers.length),
+    );
+    return calls.length === 0 ? [] : [{ operations: attempts.map(({ index }) => index), calls }];
+  });
+}
