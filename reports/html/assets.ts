@@ -45,7 +45,9 @@ function read(): Assets {
 function bundle(sources: URL): Assets {
   const { buildSync } = createRequire(import.meta.url)('esbuild') as typeof import('esbuild');
   const { outputFiles } = buildSync({
-    entryPoints: ['main.ts', 'runs.ts', 'traced.ts', 'style.css', 'trace.css'].map((name) => fileURLToPath(new URL(name, sources))),
+    entryPoints: ['main.ts', 'runs.ts', 'traced.ts', 'style.css', 'trace.css'].map((name) =>
+      fileURLToPath(new URL(name, sources)),
+    ),
     outdir: '/',
     bundle: true,
     minify: true,

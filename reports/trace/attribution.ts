@@ -46,7 +46,8 @@ export function groupTransactions(calls: readonly Call[]): GroupedCall[] {
   const connections = new Map<number, { readonly isOpen: boolean; readonly calls: Call[] }>();
   for (const call of sorted) {
     const begins = /^(BEGIN|MULTI)\b/.test(call.label);
-    const ends = /\b(COMMIT|ROLLBACK|EXEC|DISCARD)$/.test(call.label) && !/^rollback\s+(\w+\s+)?to\b/i.test(call.request);
+    const ends =
+      /\b(COMMIT|ROLLBACK|EXEC|DISCARD)$/.test(call.label) && !/^rollback\s+(\w+\s+)?to\b/i.test(call.request);
     const current = (begins ? undefined : connections.get(call.connection)) ?? { isOpen: begins, calls: [] };
     connections.set(call.connection, current);
     current.calls.push(call);

@@ -95,7 +95,12 @@ export function rowsAround(rows: readonly Row[], { attempts, links }: Attributio
 
 function attemptRows(operation: Operation): Row[] {
   const { index, node, calledAt, returnedAt } = operation;
-  const sent: Row = { at: calledAt, kind: 'operation', nodes: [node], text: `#${index} ${requestText(operation, 200)}` };
+  const sent: Row = {
+    at: calledAt,
+    kind: 'operation',
+    nodes: [node],
+    text: `#${index} ${requestText(operation, 200)}`,
+  };
   if (returnedAt === undefined) return [sent];
   return [sent, { ...sent, at: returnedAt, text: `#${index} ${resultText(operation, 200)}` }];
 }

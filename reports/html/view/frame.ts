@@ -5,8 +5,8 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { Cell, FindingPage, FlawPage } from '../../model.ts';
-import { statusClass, statusGlyph, statusLabel, statusMeaning } from '../../status.ts';
 import { operationsByIndex } from '../../run-page.ts';
+import { statusClass, statusGlyph, statusLabel, statusMeaning } from '../../status.ts';
 import { variantLabel, visible } from '../../text.ts';
 import { anchorOf, firstState, runSlug } from './state.ts';
 

@@ -55,7 +55,8 @@ export function Records({ all, around, services, children }: Props): VNode {
   const names = useMemo(() => [...new Set(all.flatMap(({ nodes }) => nodes.map(serviceOf)))].sort(), [all]);
   const words = filters.search.toLowerCase().split(/\s+/).filter(Boolean);
   const isFound = (row: Row): boolean => {
-    const isChosen = filters.services.length === 0 || row.nodes.some((node) => filters.services.includes(serviceOf(node)));
+    const isChosen =
+      filters.services.length === 0 || row.nodes.some((node) => filters.services.includes(serviceOf(node)));
     if (words.length === 0) return isChosen || isMark(row);
     const text = `${row.nodes.join(' ')} ${row.call?.label ?? ''} ${row.text} ${row.call?.reply ?? ''}`.toLowerCase();
     return isChosen && words.every((word) => text.includes(word));
