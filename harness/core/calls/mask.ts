@@ -8,7 +8,7 @@ const names =
 const secretName = new RegExp(names, 'i');
 /** `"password": "x"`, also inside another JSON string, `password=x` and `Authorization: Basic x`. */
 const namedValue = new RegExp(
-  String.raw`((?:${names})[\w-]{0,40}\\?["']?\s{0,4}[:=]\s{0,4})(?:(\\")(?:(?!\\").)*|(")(?:[^"\\]|\\.)*|(')[^']*|[[{][^\]}]*[\]}]?|(?:(?:basic|bearer|digest|token) )?[^\s&,;"'}]+)`,
+  String.raw`((?:${names})[\w-]{0,40}\\?["']?\s{0,4}[:=]\s{0,4})(?!\*{3}(?:[\s),]|$))(?:(\\")(?:(?!\\").)*|(")(?:[^"\\]|\\.)*|(')[^']*|[[{][^\]}]*[\]}]?|(?:(?:basic|bearer|digest|token) )?[^\s&,;"'}]+)`,
   'gi',
 );
 const knownFormat =

@@ -1,0 +1,108 @@
+import { describe, expect, test } from 'vitest';
+import { createRandom, type Random } from '../util/random.ts';
+import { createReader, maxRead, type Parser } from './bytes.ts';
+import { createDecoder } from './decoder.ts';
+import { type Exchange, maxExcerpt, maxPending } from './protocol.ts';
+import { ask, command, decodeAll, my, pg, summaryOf, type Turn, tell, transcripts } from './testing/transcripts.ts';
+
+function* resegmented(turns: readonly Turn[], random: Random): Generator<Turn> {
+  const longest = random.pick([1, 3, 20, 200]);
+  for (const [side, bytes] of turns) {
+    for (let at = 0, size = 0; at < bytes.length; at += size) {
+      size = random.int(1, longest);
+      yield [side, bytes.slice(at, at + size)];
+    }
+  }
+}
+
+function damaged([side, bytes]: Turn, random: Random): Turn {
+  const at = random.int(0, bytes.length);
+  const noise = String.fromCharCode(...Array.from({ length: random.int(0, 4) }, () => random.int(0, 255)));
+  return [side, bytes.slice(0, at) + noise + bytes.slice(at + random.int(0, 4))];
+}
+
+describe.each(Object.entries(transcripts))('%s', (_, { turns, calls }) => {
+  test('is decoded into its calls, without logins, pings or secrets', () => {
+    expect(decodeAll(turns).map(summaryOf)).toEqual(calls);
+  });
+
+  test('gives the same calls however it is split into packets', () => {
+    for (let seed = 0; seed < 50; seed++) {
+      expect(decodeAll(resegmented(turns, createRandom(seed))).map(summaryOf), `seed ${seed}`).toEqual(calls);
+    }
+  });
+
+  test('ends each call exactly once, even if it is damaged or joined midway', () => {
+    for (let seed = 0; seed < 300; seed++) {
+      const random = createRandom(seed);
+      const [opened, ended]: [Exchange[], Exchange[]] = [[], []];
+      const skipped = random.chance(0.5) ? 0 : random.int(1, turns.length);
+      const listener = {
+        onRequest: (call: Exchange) => opened.push(call),
+        onReply() {},
+        onEnd: (call: Exchange) => ended.push(call),
+      };
+      const decoder = createDecoder(listener, skipped > 0);
+      const changed = turns.slice(skipped).map((turn) => (random.chance(0.3) ? damaged(turn, random) : turn));
+      for (const [side, bytes] of resegmented(changed, random)) decoder[side](bytes, 0);
+      decoder.interrupt();
+      expect([ended.length, opened.every((call) => ended.includes(call))], `seed ${seed}`).toEqual([
+        opened.length,
+        true,
+      ]);
+    }
+  });
+});
+
+test.each([
+  [pg('Q', 'COMMIT\0'), pg('C', 'COMMIT\0') + pg('Z', 'I'), 'COMMIT | COMMIT | COMMIT'],
+  [my(0, '\x03COMMIT'), my(1, '\0\0\0\0\0\0\0'), 'COMMIT | COMMIT | OK'],
+  [command('INCR', 'n'), ':1\r\n', 'INCR | INCR n | 1'],
+  ['DELETE /a/1 HTTP/1.1\r\n\r\n', 'HTTP/1.1 204 No Content\r\n\r\n', 'DELETE /a/:id | DELETE /a/1 | 204 No Content'],
+])(
+  'a connection that is joined in the middle of a request is decoded from the next one (%#)',
+  (request, reply, call) => {
+    const turns = [ask('the end of a request'), tell(reply), ask(request), tell(reply)];
+    expect(decodeAll(turns, true).map(summaryOf).slice(1)).toEqual([call]);
+  },
+);
+
+test('the reply to an HTTP write is reported with its status, before its body arrives', () => {
+  const replies: (string | undefined)[] = [];
+  const decoder = createDecoder({ onRequest() {}, onReply: ({ reply }) => replies.push(reply), onEnd() {} });
+  decoder.request('POST /pay HTTP/1.0\r\n\r\n', 1);
+  decoder.reply('HTTP/1.0 200 OK\r\nContent-Length: 2\r\n\r\n', 2);
+  expect(replies).toEqual(['200 OK']);
+});
+
+describe('memory', () => {
+  test('a parser gets only the start of a long read', () => {
+    const reads: number[] = [];
+    const feed = createReader(
+      (function* (): Parser {
+        reads.push((yield 1_000_000).length, (yield 'line').length);
+      })(),
+    );
+    for (let count = 0; count < 200; count++) feed('x'.repeat(10_000));
+    expect([feed('\r\nrest'), ...reads]).toEqual(['rest', maxRead, maxRead - 1]);
+  });
+
+  test('a large request and its reply are cut, and the next call is still decoded', () => {
+    const large = 'x'.repeat(1_000_000);
+    const calls = decodeAll([
+      ask(command('GETSET', 'a', large), command('INCR', 'n')),
+      tell(command(large, large), ':1\r\n'),
+    ]);
+    expect(calls.map(({ request, reply }) => [request.length, reply?.length])).toEqual([
+      [maxExcerpt, maxExcerpt],
+      [6, 1],
+    ]);
+  });
+
+  test('requests that are never answered do not pile up', () => {
+    let open = 0;
+    const decoder = createDecoder({ onRequest: () => open++, onReply() {}, onEnd: () => open-- });
+    for (let count = 0; count < maxPending + 5; count++) decoder.request(command('INCR', 'n'), 0);
+    expect(open).toBe(5);
+  });
+});

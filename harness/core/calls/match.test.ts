@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest';
+import { createCallCounter } from './match.ts';
+
+const connection = {};
+const poll = (reply: string) => ({
+  label: 'RPOP',
+  request: 'RPOP jobs',
+  reply,
+  ...(reply === 'nil' && { isEmpty: true as const }),
+});
+
+test('a trap on replies skips empty ones, finds text in them, and counts each call once', () => {
+  const counter = createCallCounter({
+    label: 'RPOP',
+    occurrence: 2,
+    contains: 'o',
+    skipEmpty: true,
+    fault: 'lose-reply',
+  });
+  const first = poll('o1');
+  const hits = [poll('nil'), first, first, poll('o2'), poll('o3')].map((call) =>
+    counter.see('reply', call, connection),
+  );
+  expect(hits).toEqual([false, false, false, true, false]);
+});
+
+test('with `after`, only later calls on the same connection count', () => {
+  const after = { label: 'RPOP', skipEmpty: true };
+  const counter = createCallCounter({ label: 'EXEC', occurrence: 1, after, fault: 'kill-before' });
+  const commit = (on: object) => counter.see('request', { label: 'EXEC', request: 'EXEC' }, on);
+  counter.see('reply', poll('nil'), connection);
+  expect(commit(connection)).toBe(false);
+  counter.see('reply', poll('o1'), connection);
+  expect([commit({}), commit(connection)]).toEqual([false, true]);
+});
