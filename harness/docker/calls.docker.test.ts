@@ -6,6 +6,8 @@ import type { SystemContainer, Target } from '../core/model/target.ts';
 import type { HistoryHeader } from '../core/model/types.ts';
 import { connectEngine } from './engine/engine.ts';
 import { baseImage } from './images/images.ts';
+import { leftoversOf } from './testing/leftovers.ts';
+import { tracesOf } from './testing/traces.ts';
 import { createDockerWorld, type DockerWorld } from './world.ts';
 
 /** The API makes two calls for each request, over a pooled connection. The store lists the calls that it got for a key. */
@@ -117,4 +119,12 @@ test('a disarmed trap does nothing', async () => {
   const trap = await trapAt('kill-before', 'charge');
   expect(await trap.disarm()).toEqual({ matches: 0, isSprung: false });
   expect(await order('k9')).toBe('done');
+});
+
+test('nothing is left behind if the run ends while a request is held', async () => {
+  const trap = await trapAt('hold', 'charge');
+  const held = order('k10');
+  await trap.sprung;
+  await Promise.all([world.close(), held]);
+  expect([await leftoversOf(connectEngine(), world.runId), await tracesOf(world.runId)]).toEqual([[], []]);
 });

@@ -9,6 +9,8 @@ const withSubcommand = /^(ACL|CLUSTER|CONFIG|FUNCTION|MEMORY|OBJECT|PUBSUB|SCRIP
 /** For these, 0 means that nothing was found or changed. */
 const counting = /^(EXISTS|H?DEL|UNLINK|[HLX]LEN|[SZ]CARD|ZCOUNT|[LSZ]REM|ZREMRANGEBYSCORE|XACK|XDEL|H?SETNX|SADD)$/;
 const maxDepth = 32;
+/** A long script must leave room for its arguments. */
+const maxScript = 200;
 
 interface Session {
   readonly exchanges: Exchanges;
@@ -43,6 +45,8 @@ function* requests(session: Session): Parser {
         if (!/^[a-z][\w.-]{0,31}$/i.test(word)) return;
         label = `${label} ${word.toUpperCase()}`.trim();
         hasSecret = /^(ACL|MIGRATE)/.test(label);
+      } else if (index === 1 && label.startsWith('EVAL') && word.length > maxScript) {
+        text += ` ${show(word.slice(0, maxScript))}…`;
       } else if (text.length < maxExcerpt) {
         text += ` ${hasSecret ? masked : show(word).replace(/^(sess(ion)?s?:).*/is, `$1${masked}`)}`;
         // What follows a key or a field such as `password` is its value.

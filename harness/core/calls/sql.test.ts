@@ -27,3 +27,8 @@ test.each([
 ] as const)('a statement that names a secret has all its strings masked (%s: %s)', (dialect, sql) => {
   expect(parseStatement(sql, dialect).text).not.toContain('hunter2');
 });
+
+test('a long statement keeps its conditions', () => {
+  const { text } = parseStatement(`SELECT ${'column, '.repeat(500)} id FROM orders WHERE id = 'o18'`, 'mysql');
+  expect(text).toMatch(/^SELECT column.{600,700}WHERE id = 'o18'$/);
+});

@@ -1,5 +1,5 @@
 /** Labels and excerpts of SQL statements and their results. */
-import { masked, mentionsSecret } from './mask.ts';
+import { masked, maskSecrets, mentionsSecret } from './mask.ts';
 import { type DecodedReply, type Exchange, type Exchanges, maxExcerpt } from './protocol.ts';
 
 export interface Statement {
@@ -30,10 +30,19 @@ const maxLabelParts = 4;
 export function parseStatement(sql: string, dialect: keyof typeof literals): Statement {
   const bare = sql.replace(literals[dialect], ' ').replace(/["`]/g, '');
   const hasSecret = mentionsSecret(bare) || /\bidentified\s/i.test(bare);
-  const text = (hasSecret ? sql.replace(literals[dialect], `'${masked}'`) : sql).trim().slice(0, 2 * maxExcerpt);
+  const text = shortened((hasSecret ? sql.replace(literals[dialect], `'${masked}'`) : sql).trim());
   if (ping.test(bare.trim().slice(0, 100))) return { label: undefined, text, hasSecret };
   const parts = new Set(bare.split(';').flatMap((part) => labelOf(part) ?? []));
   return { label: [...parts].slice(0, maxLabelParts).join('; ') || 'query', text, hasSecret };
+}
+
+/** Keeps both ends of a long statement and leaves room for its parameters, because its values tell one call from another. */
+function shortened(sql: string): string {
+  const half = maxExcerpt * 0.35;
+  if (sql.length <= 2 * half) return sql;
+  // Half a token would not be recognized later.
+  const safe = maskSecrets(sql);
+  return safe.length <= 2 * half ? safe : `${safe.slice(0, half)} … ${safe.slice(-half)}`;
 }
 
 function labelOf(sql: string): string | undefined {
@@ -59,9 +68,7 @@ export function openStatement(
 ): Exchange | undefined {
   if (label === undefined) return undefined;
   if (parameters.length === 0) return exchanges.open(label, text);
-  // A long statement must leave room for its values, which tell one call from another.
-  const start = text.length > maxExcerpt * 0.6 ? `${text.slice(0, maxExcerpt * 0.6)}…` : text;
-  return exchanges.open(label, `${start} -- ${hasSecret ? masked : parameters.join(', ')}`);
+  return exchanges.open(label, `${text} -- ${hasSecret ? masked : parameters.join(', ')}`);
 }
 
 /** The result of a statement, collected from several messages. */

@@ -113,7 +113,9 @@ export async function startCapture(
         await updateQueues();
       }
     },
-    restarted: (node) => inOrder(async () => traps.isWatching(node) && attach(node)),
+    async restarted(node) {
+      if (traps.isWatching(node)) await inOrder(() => attach(node));
+    },
   };
 }
 

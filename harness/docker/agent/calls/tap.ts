@@ -7,6 +7,7 @@
  * because Node can open neither kind of socket. If it dies, the queues are bypassed.
  */
 import { execa } from 'execa';
+import { reason } from '../tool-errors.ts';
 
 /** Queue numbers are per network namespace. `network/queue.ts` has another. */
 export const trapQueue = 8;
@@ -54,14 +55,14 @@ export async function startTap(pid: number, networkInterface: string, listener: 
   const pending: { resolve(value: number): void; reject(error: Error): void }[] = [];
   let exitReason: string | undefined;
   const exited = daemon.then(({ stderr }) => {
-    exitReason = stderr?.split('\n')[0] || 'the capture daemon exited';
+    exitReason ??= stderr?.split('\n')[0] || 'the capture daemon exited';
     for (const { reject } of pending.splice(0)) reject(new Error(exitReason));
     listener.onExit(exitReason);
   });
   daemon.stdin.on('error', () => {});
 
   let unread: Buffer = Buffer.alloc(0);
-  daemon.stdout.on('data', (chunk: Buffer) => {
+  const read = (chunk: Buffer): void => {
     const bytes = unread.length === 0 ? chunk : Buffer.concat([unread, chunk]);
     let at = 0;
     while (at + headerSize <= bytes.length) {
@@ -77,6 +78,15 @@ export async function startTap(pid: number, networkInterface: string, listener: 
     }
     unread = bytes.subarray(at);
     listener.onIdle();
+  };
+  daemon.stdout.on('data', (chunk: Buffer) => {
+    try {
+      if (exitReason === undefined) read(chunk);
+    } catch (error) {
+      // Whatever the containers send, the agent must survive to heal its faults.
+      exitReason = `a packet could not be decoded (${reason(error)})`;
+      daemon.stdin.end();
+    }
   });
 
   const tell = (...words: readonly (string | number)[]): void => void daemon.stdin.write(`${words.join(' ')}\n`);
