@@ -144,3 +144,12 @@ describe('an order that the final read does not find', () => {
     expect(findingSentence(shop([order(100), order(200), order(300)], late, early))).toBe('First.');
   });
 });
+
+it('names the fault of a crash point, and leaves the name of its service in lower case', () => {
+  const history = historyOf({ operations: [ok('order', null, 1, 0, 5, { key: 'order-1' })], faults: [partition] });
+  const because = 'api killed after `db: COMMIT`. Lost effect: order-1';
+  const anomaly = { name: 'lost-effect', because, operations: [0], fault: history.faults[0]?.id ?? -1 };
+  const finding = failure('shop/crash-points', history, [invalid('shipped', [anomaly], because)]);
+  expect(findingSentence(finding)).toBe(`${because}.`);
+  expect(blame(finding)).toBe('Faults were tried one at a time, and this followed the one at 1.980 s.');
+});

@@ -2,7 +2,8 @@
  * Orders a run's anomalies by time and relates them to its faults.
  *
  * A history can prove that an anomaly needs no fault, but never that a fault caused it. So a fault is only ever reported as
- * a coincidence, and only if nothing shows that the anomaly happens without it.
+ * a coincidence, and only if nothing shows that the anomaly happens without it. A run that tries one fault at a time names
+ * the fault itself.
  */
 import { firstFaultAt, type Interval, injectedFaults } from '../harness/core/measure/phases.ts';
 import type { Finding, RunResult } from '../harness/core/model/finding.ts';
@@ -77,6 +78,9 @@ export function blameOf(anomaly: Anomaly, run: RunResult, peers: readonly Findin
   const verdict = run.verdicts.find(({ anomalies }) => anomalies.includes(anomaly));
   if (verdict === undefined) return undefined;
   if (isFaultFree(run)) return 'This happens without faults: the run injected none.';
+  const tried = history?.faults.find(({ id }) => id === anomaly.fault);
+  if (tried !== undefined)
+    return `Faults were tried one at a time, and this followed the one at ${timestampText(tried.from)}.`;
   const early = history === undefined ? undefined : seenBeforeFaults(anomaly, verdict, history);
   if (early !== undefined) return early;
   const test = peers.find((peer) => failsWithoutFaults(peer, run, verdict.checker, anomaly.name));
@@ -133,4 +137,4 @@ function coincidence({ subjects, seenAt }: Timing, history: History): string {
 }
 
 const described = (fault: Fault): string =>
-  `\`${visible(faultText(fault))}\` (from ${timestampText(fault.from)}${fault.until === undefined ? '' : ` to ${timestampText(fault.until)}`})`;
+  `\`${visible(faultText(fault)).replaceAll('`', '')}\` (from ${timestampText(fault.from)}${fault.until === undefined ? '' : ` to ${timestampText(fault.until)}`})`;

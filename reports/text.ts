@@ -158,7 +158,8 @@ export function faultText(fault: {
   if (fault.skipped !== undefined) return `${fault.nemesis} (skipped: ${fault.skipped})`;
   if (fault.what === '') return fault.nemesis;
   const isNamed = fault.what.replaceAll('-', ' ').startsWith(fault.nemesis.replaceAll('-', ' '));
-  return isNamed ? fault.what : `${fault.nemesis} ${fault.what}`;
+  // The description of a crash point is a whole sentence.
+  return isNamed || fault.nemesis === 'call-point' ? fault.what : `${fault.nemesis} ${fault.what}`;
 }
 
 /** The switches that differ between the two variants. */
@@ -177,7 +178,9 @@ export function variantDifferences(
 export function sentence(text: string): string {
   const trimmed = abridge(visible(text.trim()));
   if (trimmed === '') return '';
-  const first = /^[a-z]+\b(?![\d_-])/.test(trimmed) ? trimmed.charAt(0).toUpperCase() + trimmed.slice(1) : trimmed;
+  // The window of a crash point starts with a service: "api killed after `db: COMMIT`".
+  const isWord = /^[a-z]+\b(?![\d_-]| (killed|held|lost) [^.`]*`[\w.-]+: )/.test(trimmed);
+  const first = isWord ? trimmed.charAt(0).toUpperCase() + trimmed.slice(1) : trimmed;
   return /[.!?…]$/.test(first) ? first : `${first}.`;
 }
 

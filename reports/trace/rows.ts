@@ -39,7 +39,7 @@ const byTime = (a: Row, b: Row): number => a.at - b.at;
 export function rowsOf(history: History, { calls, logs }: PageTrace): Row[] {
   const faults = injectedFaults(history).flatMap((fault): Row[] => {
     const { from, until, nodes } = fault;
-    const text = faultText(fault);
+    const text = faultText(fault).replaceAll('`', '');
     const injected: Row = { at: from, kind: 'fault', nodes, text: `Fault: ${text}`, fault };
     return until === undefined ? [injected] : [injected, { ...injected, at: until, text: `Healed: ${text}` }];
   });

@@ -69,7 +69,7 @@ it('masks secrets wherever they reappear, but leaves the key and the completion 
   const { requests, logs } = await saved();
   expect(requests).toMatchObject([
     {
-      ...{ operation: 0, to: 'api', method: 'POST', path: '/orders?access_token=***&key=k1', status: 200 },
+      operation: 0, to: 'api', method: 'POST', path: '/orders?access_token=***&key=k1', status: 200,
       body: { text: '{"password":"***","key":"order-18"}' },
       responseBody: { text: '["***","***","***","order-18"]' },
     },
@@ -118,7 +118,7 @@ it("dates lines that arrived late by the engine's timestamps, whatever its clock
     Buffer.concat([Buffer.of(1, 0, 0, 0, 0, 0, 0, text.length), Buffer.from(text)]);
   const output = ['2031-01-01T00:00:00.001000000Z first\n', '2031-01-01T00:00:00.5Z second\n'];
   const stamped = await readStamped({
-    ...{ id: 'api', setting: {}, lines: () => 2, redact: String },
+    id: 'api', setting: {}, lines: () => 2, redact: String,
     container: { logs: async () => Buffer.concat(output.map(frame)) },
   } as unknown as ContainerNode);
   const arrived = [

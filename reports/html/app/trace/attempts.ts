@@ -22,9 +22,6 @@ export function Attempts(props: {
     ({ kind, from, to }) => kind === 'request' && from <= (selected.returnedAt ?? to) && to >= selected.calledAt,
   );
   return html`<div>
-    ${requests.slice(0, maxRequests).map((request) => html`<${Exchange} request=${request} />`)}
-    ${requests.length > maxRequests && html`<p class="quiet">Showing ${maxRequests} of ${plural(requests.length, 'request')}.</p>`}
-    ${requests.length === 0 && html`<p class="quiet">${isOmitted ? 'Its HTTP requests were left out because of size limits.' : 'No HTTP request was recorded for this operation.'}</p>`}
     ${
       attempts.length > 1 &&
       html`<h3>${visible(selected.key ?? '')} was sent ${attempts.length} times</h3>
@@ -34,6 +31,9 @@ export function Attempts(props: {
           <span class="mono">${resultText(attempt, 50)}</span></button></li>`,
       )}</ul>`
     }
+    ${requests.slice(0, maxRequests).map((request) => html`<${Exchange} request=${request} />`)}
+    ${requests.length > maxRequests && html`<p class="quiet">Showing ${maxRequests} of ${plural(requests.length, 'request')}.</p>`}
+    ${requests.length === 0 && html`<p class="quiet">${isOmitted ? 'Its HTTP requests were left out because of size limits.' : 'No HTTP request was recorded for this operation.'}</p>`}
   </div>` as VNode;
 }
 

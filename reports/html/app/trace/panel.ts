@@ -1,7 +1,7 @@
 /** The trace at the bottom of the window: the selected operation's requests on the left, and the merged records on the right. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { useMemo } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import type { Omission } from '../../../../harness/core/trace/trace.ts';
 import { plural, sentence, timestampText, visible } from '../../../text.ts';
@@ -12,13 +12,15 @@ import { Attempts } from './attempts.ts';
 import { Records } from './records.ts';
 
 export function TracePanel({ history, trace, operation, details, select }: TraceProps): VNode {
+  const [isTall, setTall] = useState(false);
   const attribute = useMemo(() => createAttribution(history, trace), [history, trace]);
   const rows = useMemo(() => rowsOf(history, trace), [history, trace]);
   const attribution = useMemo(() => operation && attribute(operation), [attribute, operation]);
   const own = useMemo(() => attribution && rowsAround(rows, attribution, history.endedAt), [rows, attribution]);
   const missing = trace.missing.find(({ operations }) => operation && operations.includes(operation.index));
   const limits = omissionText(trace.omissions, own?.interval);
-  return html`<div class="trace">
+  return html`<div class=${isTall ? 'trace tall' : 'trace'}>
+    <button class="trace-size" onClick=${() => setTall(!isTall)}>${isTall ? 'shrink' : 'expand'}</button>
     ${
       operation &&
       attribution &&

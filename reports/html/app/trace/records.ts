@@ -71,8 +71,14 @@ export function Records({ all, around, services, children }: Props): VNode {
   const first = paged ?? Math.max(0, anchor - (Math.max(0, anchor) % perPage));
   const shown = rows.slice(first, first + perPage);
   useLayoutEffect(() => {
-    const row = anchor > 0 && paged === undefined ? scroll.current?.querySelectorAll('tr')[anchor - first] : undefined;
-    scroll.current?.scrollTo(0, row === undefined ? 0 : row.offsetTop - 60);
+    const element = scroll.current;
+    if (element === null) return;
+    // What explains an anomaly is usually just before and just after the fault that hit the operation.
+    const lastAt = around?.findLast(({ kind }) => kind === 'operation')?.at ?? 0;
+    const faultAt = shown.findIndex((row) => isMark(row) && row.at >= anchorAt && row.at <= lastAt);
+    const [position, share] = filters.isWholeRun ? [anchor - first, 0.15] : [faultAt, 0.4];
+    const row = paged === undefined ? element.querySelectorAll<HTMLElement>('tbody tr')[position] : undefined;
+    element.scrollTo(0, row === undefined ? 0 : row.offsetTop - share * element.clientHeight);
   }, [filters, paged]);
 
   const toggle = (kind: 'call' | 'log', noun: string): VNode => {
@@ -104,7 +110,7 @@ export function Records({ all, around, services, children }: Props): VNode {
     <div class="trace-rows" ref=${scroll} tabindex="0" role="group" aria-label="Calls, log lines and faults">
       <table>
         <thead><tr><th scope="col">time (s)</th><th scope="col">service</th><th scope="col">call or log line</th>
-          ${around && html`<th scope="col">linked by</th>`}</tr></thead>
+          ${around && html`<th scope="col" title="A question mark means that the match may be a coincidence.">linked by</th>`}</tr></thead>
         <tbody>${shown.map(
           (row) => html`<${RecordRow} row=${row} words=${words} isHit=${row.call !== undefined && hit.has(row.call.id)}
             unlinked=${around && (filters.isWholeRun ? '' : 'concurrent')} />`,
@@ -146,7 +152,7 @@ function replyOf({ reply, sentAt, answeredAt, isError }: Call, patterns: readonl
 
 function linkText({ by, term, isCertain }: Link): string {
   const text = { key: 'key', id: `ID ${visible(term.slice(0, 8))}`, reply: 'reply', transaction: 'transaction' }[by];
-  return isCertain ? text : `${text} (possible)`;
+  return isCertain ? text : `${text}?`;
 }
 
 function highlighted(text: string, patterns: readonly string[]): unknown {
