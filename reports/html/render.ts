@@ -13,10 +13,10 @@ import type { EvaluatedClaim } from '../../harness/core/model/claims.ts';
 import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import type { MutationResult } from '../../harness/core/model/mutants.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import { type FindingPage, type FlawPage, findingPage } from '../model.ts';
+import { type FlawPage, findingPage } from '../model.ts';
 import { abridged } from '../run-page.ts';
 import { statusGlyph, statusLabel } from '../status.ts';
-import { pageTrace } from '../trace/page-trace.ts';
+import { tracedPage } from '../trace/page-trace.ts';
 import { appName, assets } from './assets.ts';
 import { pack } from './columnar.ts';
 import { Chain } from './view/chain.ts';
@@ -34,8 +34,8 @@ import { firstState, noActions } from './view/state.ts';
  * @param folder the run's folder, from which traces are read
  */
 export function renderFinding(finding: Finding, suite: SuiteResult, isAbridged = false, folder?: string): string {
-  const whole = findingPage(finding, suite);
-  const page = isAbridged ? { ...whole, flaws: whole.flaws.map(abridgedFlaw) } : withTraces(whole, finding, folder);
+  const whole = isAbridged ? findingPage(finding, suite) : tracedPage(finding, suite, folder);
+  const page = isAbridged ? { ...whole, flaws: whole.flaws.map(abridgedFlaw) } : whole;
   const body = html`<main class="static"><${Head} page=${page} /><${Chain} finding=${finding} />
     <div id="page"><${Page} page=${page} state=${firstState(page)} actions=${noActions} slots=${{}} /></div>
     <${Foot} page=${page} /></main>` as VNode;
@@ -47,17 +47,6 @@ export function renderFinding(finding: Finding, suite: SuiteResult, isAbridged =
     sharesScript: isAbridged,
     hasTrace: page.flaws.some(({ flawed, fixed }) => (flawed?.trace ?? fixed?.trace) !== undefined),
   });
-}
-
-function withTraces(page: FindingPage, finding: Finding, folder: string | undefined): FindingPage {
-  const flaws = page.flaws.map((flaw, position) => {
-    const traced = (variant: 'flawed' | 'fixed') => {
-      const [run, result] = [flaw[variant], finding.flaws[position]?.[variant]];
-      return run && result && { ...run, ...defined({ trace: pageTrace(result, run, folder) }) };
-    };
-    return { ...flaw, ...defined({ flawed: traced('flawed'), fixed: traced('fixed') }) };
-  });
-  return { ...page, flaws };
 }
 
 const abridgedFlaw = ({ flawed, fixed, shrunk, ...flaw }: FlawPage): FlawPage => ({

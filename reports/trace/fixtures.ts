@@ -38,7 +38,12 @@ export function lostJob(extra = ''): { history: History; trace: Trace } {
     const excerpt = (text: string) => ({ text, length: text.length });
     const responseHeaders = [['x-powered-by', `Express${extra}`] as const];
     requests.push({
-      operation, to: node, at, endedAt: until, method: 'POST', path: '/orders',
+      operation,
+      to: node,
+      at,
+      endedAt: until,
+      method: 'POST',
+      path: '/orders',
       headers: [['idempotency-key', key]],
       body: excerpt(JSON.stringify(input)),
       ...(id === undefined

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { type Interval, injectedFaults } from '../../harness/core/measure/phases.ts';
-import type { RunResult } from '../../harness/core/model/finding.ts';
+import type { Finding, RunResult, SuiteResult } from '../../harness/core/model/finding.ts';
 import { type Call, type History, missingCallsNote, type Operation } from '../../harness/core/model/types.ts';
 import {
   distanceTo,
@@ -16,6 +16,7 @@ import {
 import type { LogLine, Trace } from '../../harness/core/trace/trace.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { errorMessage } from '../../harness/core/util/errors.ts';
+import { type FindingPage, findingPage } from '../model.ts';
 import type { MissingCalls, PageTrace, RunPage } from '../run-page.ts';
 import { type Attribution, createAttribution, groupBy, groupTransactions } from './attribution.ts';
 
@@ -28,20 +29,47 @@ const maxPeers = 20;
 
 const noTrace: Trace = { version: 1, services: {}, requests: [], logs: [], omissions: [] };
 
+interface Stored {
+  readonly trace: Trace;
+  /** Why the trace is empty. */
+  readonly problem?: string;
+}
+
 /**
- * Returns undefined if the run has neither a trace file nor calls.
+ * A finding's page, with a trace for each run that has a trace file or calls.
  *
  * @param folder the run's folder
  */
-export function pageTrace(
-  { history, traceFile }: RunResult,
-  page: RunPage,
-  folder: string | undefined,
-  limits = pageLimits,
-): PageTrace | undefined {
-  const file = folder === undefined ? undefined : traceFile;
-  if (history === undefined || (file === undefined && history.calls === undefined)) return undefined;
-  const { trace, problem } = file === undefined ? { trace: noTrace } : read(folder ?? '', file);
+export function tracedPage(finding: Finding, suite: SuiteResult, folder?: string, limits = pageLimits): FindingPage {
+  const traces = new Map<RunResult | undefined, Stored>();
+  const load = (run: RunResult | undefined): RunResult | undefined => {
+    if (run?.history === undefined) return run;
+    const { history, traceFile } = run;
+    const stored = folder === undefined || traceFile === undefined ? undefined : read(folder, traceFile);
+    if (stored === undefined && history.calls === undefined) return run;
+    const masked = new Map(stored?.trace.masked?.map((operation) => [operation.index, operation]));
+    const operations = history.operations.map((operation) => ({ ...operation, ...masked.get(operation.index) }));
+    const loaded = { ...run, history: { ...history, operations } };
+    traces.set(loaded, stored ?? { trace: noTrace });
+    return loaded;
+  };
+  const results = finding.flaws.map((flaw) => ({
+    ...flaw,
+    ...defined({ flawed: load(flaw.flawed), fixed: load(flaw.fixed) }),
+  }));
+  const page = findingPage({ ...finding, flaws: results }, suite);
+  const flaws = page.flaws.map((flaw, position) => {
+    const traced = (variant: 'flawed' | 'fixed'): RunPage | undefined => {
+      const [run, result] = [flaw[variant], results[position]?.[variant]];
+      const stored = traces.get(result);
+      return run && stored && result?.history && { ...run, trace: pageTrace(result.history, stored, run, limits) };
+    };
+    return { ...flaw, ...defined({ flawed: traced('flawed'), fixed: traced('fixed') }) };
+  });
+  return { ...page, flaws };
+}
+
+function pageTrace(history: History, { trace, problem }: Stored, page: RunPage, limits: typeof pageLimits): PageTrace {
   const calls = groupTransactions(history.calls ?? []);
   const attribute = createAttribution(history, { ...trace, calls });
   const notes = history.events.flatMap(({ name, data }) => (name === missingCallsNote ? [String(data)] : []));
@@ -89,7 +117,7 @@ export function pageTrace(
   };
 }
 
-function read(folder: string, file: string): { trace: Trace; problem?: string } {
+function read(folder: string, file: string): Stored {
   try {
     const trace = JSON.parse(gunzipSync(readFileSync(join(folder, file))).toString()) as Trace;
     if (trace.version === 1 && [trace.requests, trace.logs, trace.omissions].every(Array.isArray)) return { trace };

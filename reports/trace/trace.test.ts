@@ -2,15 +2,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { RunResult } from '../../harness/core/model/finding.ts';
 import type { Call, History, Operation } from '../../harness/core/model/types.ts';
 import { fixtureFinding, fixtureSuite } from '../fixtures.ts';
 import { renderFinding } from '../html/render.ts';
-import { findingPage } from '../model.ts';
 import type { PageTrace, RunPage } from '../run-page.ts';
 import { createAttribution, groupTransactions } from './attribution.ts';
 import { lostJob, lostJobFinding } from './fixtures.ts';
-import { pageTrace } from './page-trace.ts';
+import { tracedPage } from './page-trace.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-trace-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -81,12 +79,12 @@ describe('attribution', () => {
 });
 
 describe('the trace of a page', () => {
-  function build(run = lostJob(), limits?: Parameters<typeof pageTrace>[3], damage = () => {}): PageTrace {
+  function build(run = lostJob(), limits?: Parameters<typeof tracedPage>[3], damage = () => {}): PageTrace {
     const finding = lostJobFinding(folder, run);
     damage();
-    const page = findingPage(finding, fixtureSuite([finding])).flaws[0]?.fixed as RunPage;
+    const page = tracedPage(finding, fixtureSuite([finding]), folder, limits).flaws[0]?.fixed as RunPage;
     expect(page.history?.calls).toBeUndefined();
-    return pageTrace(finding.flaws[0]?.fixed as RunResult, page, folder, limits) as PageTrace;
+    return page.trace as PageTrace;
   }
 
   it('starts at the attempt that was cut off, and names the calls that other requests made', () => {
@@ -120,6 +118,14 @@ describe('the trace of a page', () => {
     const built = build(undefined, undefined, () => writeFileSync(join(folder, 'shop.trace.json.gz'), 'x'));
     expect(built.problems).toEqual([expect.stringContaining('shop.trace.json.gz cannot be read')]);
     expect(built.calls.length).toBe(history.calls?.length);
+  });
+
+  it('shows the masked form of a result that holds a secret', () => {
+    const masked = [{ index: 3, input: null, completion: { type: 'info', error: 'rejected ***' } } as const];
+    const finding = lostJobFinding(folder, { history, trace: { ...trace, masked } });
+    const text = renderFinding(finding, fixtureSuite([finding]), false, folder);
+    expect(text).toContain('rejected ***');
+    expect(text).not.toContain('other side closed');
   });
 
   it('adds its script and style only to pages that have a trace', () => {

@@ -2,7 +2,7 @@
  * The trace of a container run: the HTTP requests of its operations and the output of its containers, on the run's clock. It is
  * stored next to the history, because checkers do not read it.
  */
-import type { Nanos, NodeId } from '../model/types.ts';
+import type { Nanos, NodeId, Operation } from '../model/types.ts';
 
 export type HeaderList = readonly (readonly [name: string, value: string])[];
 
@@ -58,6 +58,8 @@ export interface Trace {
   /** In order of time. */
   readonly logs: readonly LogLine[];
   readonly omissions: readonly Omission[];
+  /** What reports show of the operations that hold a secret. The history has their exact values, which checkers need. */
+  readonly masked?: readonly Pick<Operation, 'index' | 'input' | 'completion'>[];
 }
 
 /** A request as a client reports it: whole, and with its secrets. */

@@ -43,12 +43,13 @@ export function createLogCollector(
   // The output of a built-in mechanism is already in the history, as notes.
   const isTraced = prefix !== undefined && target.system !== undefined;
   const trace = isTraced ? createTraceRecorder(traceName(prefix), recorder, clock.now) : undefined;
+  const mask = (text: string): string => trace?.mask(text) ?? text;
   /** The number of notes received from each node. */
   const noteCounts = new Map<NodeId, number>();
   let failure: HarnessError | undefined;
   const listener: NodeListener = {
     output(node, text) {
-      logs.get(node)?.write(text);
+      logs.get(node)?.write(mask(text));
       trace?.output(node, text);
     },
     line(node, text) {
@@ -66,7 +67,7 @@ export function createLogCollector(
       }
       // Restarting until a dependency is up is part of a normal start.
       if (restarts && clock.now() === 0) return;
-      const name = lastOutput === '' ? 'the process exited without output' : lastOutput;
+      const name = lastOutput === '' ? 'the process exited without output' : mask(lastOutput);
       const restart = restarts ? { data: { restartedAfterCode: code } } : {};
       if (!clock.isOver()) recorder.event({ at: clock.sinceBegin(at), node, kind: 'crashed', name, ...restart });
     },
@@ -90,7 +91,7 @@ export function createLogCollector(
       );
     },
     traced: (connection) => ({ ...connection, traceRequests: () => trace?.requestsOf(connection.process) }),
-    mask: (text) => trace?.mask(text) ?? text,
+    mask,
     saveTrace: async (containers) => trace?.save(containers),
     close() {
       for (const log of logs.values()) log.close();

@@ -47,9 +47,14 @@ function start(limits?: Parameters<typeof createTraceRecorder>[3]) {
     trace,
     perform(call: HttpActions[string]): Promise<Completion> {
       const invocation = { action: 'call', key: 'order-18', input: null };
-      recorder.invoke(invocation, 0, 'api', clock.now, 'main');
+      const index = recorder.invoke(invocation, 0, 'api', clock.now, 'main');
       const client = httpClient({ call }, { headers, timeoutMs: '1m' })(connection, {});
-      return new Promise((resolve) => client.invoke(invocation, resolve));
+      return new Promise((resolve) =>
+        client.invoke(invocation, (completion) => {
+          recorder.complete(index, completion, clock.now);
+          resolve(completion);
+        }),
+      );
     },
     async saved(): Promise<Trace> {
       await trace.save([]);
@@ -66,10 +71,17 @@ it('masks secrets wherever they reappear, but leaves the key and the completion 
   );
   trace.output('api', 'order-18 of c00kie-value with qu3ry at /orders as application/json');
   expect(completion).toEqual({ type: 'ok', output: ['t0ps3cr3t', 'acme-4711', 'hunter"22', 'order-18'] });
-  const { requests, logs } = await saved();
+  const { requests, logs, masked } = await saved();
+  expect(masked).toEqual([
+    { index: 0, input: null, completion: { type: 'ok', output: ['***', '***', '***', 'order-18'] } },
+  ]);
   expect(requests).toMatchObject([
     {
-      operation: 0, to: 'api', method: 'POST', path: '/orders?access_token=***&key=k1', status: 200,
+      operation: 0,
+      to: 'api',
+      method: 'POST',
+      path: '/orders?access_token=***&key=k1',
+      status: 200,
       body: { text: '{"password":"***","key":"order-18"}' },
       responseBody: { text: '["***","***","***","order-18"]' },
     },
@@ -105,7 +117,7 @@ it('keeps the requests near a fault when it is full, and counts the others', asy
   recorder.invoke({ action: 'call', input: null }, 0, 'api', 0, 'main');
   for (let second = 1; second <= 5000; second++) {
     clock.now = second * 1e9;
-    trace.requestsOf(0)?.({ to: 'api', method: 'GET', path: '/', headers: [], body: undefined, configured: {} });
+    trace.requestsOf(0)({ to: 'api', method: 'GET', path: '/', headers: [], body: undefined, configured: {} });
   }
   const { requests, omissions } = await saved();
   expect(requests.length).toBeLessThan(1000);
@@ -118,7 +130,10 @@ it("dates lines that arrived late by the engine's timestamps, whatever its clock
     Buffer.concat([Buffer.of(1, 0, 0, 0, 0, 0, 0, text.length), Buffer.from(text)]);
   const output = ['2031-01-01T00:00:00.001000000Z first\n', '2031-01-01T00:00:00.5Z second\n'];
   const stamped = await readStamped({
-    id: 'api', setting: {}, lines: () => 2, redact: String,
+    id: 'api',
+    setting: {},
+    lines: () => 2,
+    redact: String,
     container: { logs: async () => Buffer.concat(output.map(frame)) },
   } as unknown as ContainerNode);
   const arrived = [

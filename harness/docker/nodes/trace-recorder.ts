@@ -6,7 +6,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import type { Recorder } from '../../core/history/history.ts';
 import { injectedFaults } from '../../core/measure/phases.ts';
-import type { Nanos, NodeId } from '../../core/model/types.ts';
+import type { Nanos, NodeId, Operation } from '../../core/model/types.ts';
 import { distanceTo, sizeOfLine, sizeOfRequest, totalSize, withinBudget } from '../../core/trace/budget.ts';
 import { createSecrets, type Secrets } from '../../core/trace/secrets.ts';
 import type { BodyExcerpt, LogLine, Omission, RequestRecorder, Trace, TracedRequest } from '../../core/trace/trace.ts';
@@ -17,8 +17,8 @@ import { readStamped, withEngineTimes } from './engine-times.ts';
 
 export interface TraceRecorder {
   output(node: NodeId, text: string): void;
-  /** Records the requests of the operation that a client process has just been given. Undefined if it has none. */
-  requestsOf(process: number): RequestRecorder | undefined;
+  /** Records the requests of the operation that a client process has just been given. Of others, such as those of `setup`, only the secrets are kept. */
+  requestsOf(process: number): RequestRecorder;
   /** Masks the secrets that clients have sent or received so far. */
   mask(text: string): string;
   /** Writes the file. The containers must still exist. */
@@ -65,8 +65,8 @@ export function createTraceRecorder(
     },
     requestsOf(client) {
       const operation = recorder.soFar().operations.findLast(({ process }) => process === client);
-      if (operation === undefined || operation.returnedAt !== undefined) return undefined;
-      const { index, key } = operation;
+      const isOpen = operation !== undefined && operation.returnedAt === undefined;
+      const { index = -1, key } = operation ?? {};
       const excerptOf = (body: string): BodyExcerpt => {
         const text = held(body);
         secrets.learnText(text, key);
@@ -77,7 +77,7 @@ export function createTraceRecorder(
         secrets.learnText(sent.path, key);
         const request: Mutable<TracedRequest> = { operation: index, at: now(), ...sent };
         if (body !== undefined) request.body = excerptOf(body);
-        requests.add(request);
+        if (isOpen) requests.add(request);
         return {
           responded(status, responseHeaders) {
             secrets.learnHeaders(responseHeaders, {}, key);
@@ -112,6 +112,7 @@ export function createTraceRecorder(
           node,
           text: cut(secrets.mask(text)),
         })),
+        masked: recorder.soFar().operations.flatMap((operation) => maskedOperation(operation, secrets)),
         omissions: [
           ...sent.omissions,
           ...logs
@@ -151,6 +152,17 @@ function maskedRequest(request: TracedRequest, secrets: Secrets, redact: (text: 
       error: request.error && text(request.error),
     }),
   };
+}
+
+/** Empty if the operation holds no secret. */
+function maskedOperation({ index, input, completion }: Operation, secrets: Secrets): NonNullable<Trace['masked']> {
+  const text = JSON.stringify({ input, completion });
+  if (secrets.maskKnown(text) === text) return [];
+  const mask = (_: string, value: unknown): unknown => (typeof value === 'string' ? secrets.maskKnown(value) : value);
+  const masked = JSON.parse(text, mask) as Pick<Operation, 'input' | 'completion'>;
+  return [
+    { index, input: masked.input, completion: { ...masked.completion, type: completion.type } as typeof completion },
+  ];
 }
 
 /** A full disk costs the trace, but does not fail the run. */
