@@ -1,11 +1,10 @@
 /** Runs an action alone and without faults, to learn which calls it causes and how long they take. */
-import { serviceOf } from '../../core/faults/topology.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Nanos, Operation } from '../../core/model/types.ts';
 import { preview } from '../mistakes.ts';
 import { type Point, pointsOf, regularCalls, type Sample } from './points.ts';
 import type { Session } from './session.ts';
-import { numbered, startOf } from './traffic.ts';
+import { linkOf, numbered, startOf } from './traffic.ts';
 
 /** What an action does when nothing goes wrong. */
 export interface Profile {
@@ -83,7 +82,7 @@ function profileOf(action: string, samples: readonly Sample[]): Profile {
   return {
     points: pointsOf(action, samples),
     expected: [...regular].filter((name) => all.filter((call) => call.name === name).length === samples.length),
-    ignored: [...new Set(rare.map(({ from, to, label }) => `${serviceOf(from)} → ${serviceOf(to)}: ${label}`))],
+    ignored: [...new Set(rare.map((call) => `${linkOf(call)}: ${call.label}`))],
     duration: Math.max(...timelines.map((times) => Math.max(...times) - Math.min(...times))),
     quiet: Math.min(seconds(3), Math.max(milliseconds(200), ...gaps.map((gap) => 2 * gap))),
     slowestCall: Math.max(0, ...latencies),

@@ -66,6 +66,7 @@ export const crashTest =
     const nodes = controls.cluster.nodes.map(serviceOf);
     const spared = all.filter(({ fault, caller }) => fault.startsWith('kill') && !nodes.includes(caller));
     const notes = [
+      ...session.opaqueLinks.map((link) => `Not tried, because its calls look like its background traffic: ${link}`),
       ...ignored.map((call) => `Not tried, because most requests did not cause it: ${call}`),
       ...new Set(spared.map(({ caller }) => `Not killed, because it is not in \`nodes\`: ${caller}`)),
     ];
@@ -90,7 +91,9 @@ export const crashTest =
 
 /** Work that a fault left unfinished may be repeated after a long timeout. Resolves to whether the invariants still hold. */
 async function awaitLateEffects(session: Session, unfinishedAt: Nanos | undefined): Promise<boolean> {
-  const longest = Math.max(0, ...session.application.invariants.map(({ within }) => within));
+  const { invariants } = session.application;
+  const awaited = invariants.filter(({ eventually }) => eventually !== undefined);
+  const longest = Math.max(0, ...(awaited.length > 0 ? awaited : invariants).map(({ within }) => within));
   const end = Math.max(session.now() + seconds(2), unfinishedAt === undefined ? 0 : unfinishedAt + longest);
   while (session.now() < end) {
     const left = seconds(Math.ceil((end - session.now()) / seconds(1)));

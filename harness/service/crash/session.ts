@@ -10,11 +10,11 @@ import { type Application, readOf, retryLimit } from '../actions/workload.ts';
 import { isSettled, isViolated } from '../invariants/checker.ts';
 import type { Invariant } from '../invariants/invariant.ts';
 import { competingInput } from './competing-input.ts';
-import { type Background, backgroundOf, type OwnCall, ownCalls, signatureOf, startOf } from './traffic.ts';
+import { type Background, backgroundOf, linkOf, type OwnCall, ownCalls, signatureOf, startOf } from './traffic.ts';
 
 export type Request = Invocation & { readonly key: string };
 
-const tick = milliseconds(10);
+const tick = milliseconds(20);
 /** Long enough to see a poll twice that runs every second. */
 const idleTime = milliseconds(2500);
 /** A system may never fall quiet, if its background traffic has changed since it was observed. */
@@ -27,7 +27,9 @@ export class Session {
   /** Receives what the run is waiting for. */
   readonly status: (text: string) => void;
   background: Background = new Map();
-  readonly #ended: Call[] = [];
+  /** The links on which an action's calls look the same as the background traffic, such as `api → broker`. */
+  opaqueLinks: readonly string[] = [];
+  readonly #ended: { readonly call: Call; readonly seenAt: Nanos }[] = [];
   readonly #counts = new Map<string, number>();
   /** When invariants were read, and which calls that takes. */
   readonly #reads: { readonly from: Nanos; readonly to: Nanos }[] = [];
@@ -39,7 +41,7 @@ export class Session {
     this.calls = calls;
     this.application = application;
     this.status = status;
-    calls.watch((call) => this.#ended.push(call));
+    calls.watch((call) => this.#ended.push({ call, seenAt: this.now() }));
   }
 
   now = (): Nanos => this.controls.cluster.now();
@@ -57,7 +59,11 @@ export class Session {
     const start = this.now();
     await this.controls.sleep(idleTime);
     const waiting = await this.calls.flush();
-    this.background = backgroundOf(this.answeredSince(start), waiting);
+    const idle = this.answeredSince(start);
+    this.background = backgroundOf(idle, waiting);
+    const isOpaque = (call: Call): boolean =>
+      (call.protocol === 'tls' || call.protocol === 'tcp') && this.background.has(signatureOf(call));
+    this.opaqueLinks = [...new Set(idle.filter(isOpaque).map(linkOf))];
     const readFrom = this.now();
     const holds = await this.settle();
     await this.calls.flush();
@@ -67,9 +73,8 @@ export class Session {
   }
 
   answeredSince(since: Nanos): readonly Call[] {
-    // Calls arrive roughly in order, so the search can stop well before `since`.
-    const old = this.#ended.findLastIndex(({ answeredAt = since }) => answeredAt < since - seconds(10));
-    return this.#ended.slice(old + 1).filter(({ answeredAt = -1 }) => answeredAt >= since);
+    const recent = this.#ended.slice(this.#ended.findLastIndex(({ seenAt }) => seenAt < since) + 1);
+    return recent.map(({ call }) => call).filter(({ answeredAt = -1 }) => answeredAt >= since);
   }
 
   /** The calls that requests have caused since then. */

@@ -6,6 +6,8 @@ import type { Call } from '../../core/model/types.ts';
 export const signatureOf = ({ from, to, label }: Pick<Call, 'from' | 'to' | 'label'>): string =>
   JSON.stringify([serviceOf(from), serviceOf(to), label]);
 
+export const linkOf = ({ from, to }: Call): string => `${serviceOf(from)} → ${serviceOf(to)}`;
+
 /** The periodic calls by signature. A `poll` found nothing while the system was idle, and a `heartbeat` got a result. */
 export type Background = ReadonlyMap<string, 'poll' | 'heartbeat'>;
 
