@@ -72,8 +72,13 @@ interface Plan {
 
 export async function crash(context: Context, id: string, flags: Flags): Promise<number> {
   const project = await openProject(context.folder, flags.config, [id]);
-  const service = project.config.targets?.some(({ name }) => name === id) ? project.registry.targets[id] : undefined;
-  if (service?.system !== undefined) {
+  const services = (project.config.targets ?? []).filter(({ system }) => system !== undefined).map(({ name }) => name);
+  if (services.length > 0 && !/[/.]/.test(id) && !Object.hasOwn(project.registry.targets, id)) {
+    const hint = read.suggestion(id, services, `Choose from ${services.join(', ')}.`);
+    throw new HarnessError({ code: 'no-match', message: `There is no service \`${id}\`.`, hint });
+  }
+  const service = services.includes(id) ? project.registry.targets[id] : undefined;
+  if (service !== undefined) {
     refuseFlags(flags, patternFlags, 'a pattern in the simulator');
     return (await import('../crash/service.ts')).crashService(context, project, service, flags);
   }
