@@ -48,6 +48,7 @@ describe.skipIf(lacksChromium('the trace'))('the trace in a browser', { timeout:
       expect(box?.y, text).toBeLessThan(880);
       above = box?.y ?? 0;
     }
+    expect(await page.innerText('.trace-error')).toContain('job lookup failed for order 11');
     expect(await page.innerText('.trace-missing')).toContain('api → redis: LPUSH');
     expect(await page.innerText('.trace-exchange')).toMatch(/POST \/orders.*order-3.*No response.*other side closed/s);
     expect(await page.evaluate('location.hash')).toBe('#actions-kill/run/op3');

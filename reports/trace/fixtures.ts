@@ -75,6 +75,7 @@ export function lostJob(extra = ''): { history: History; trace: Trace } {
   call('api-2', 'db', 0, 221 * ms, `SELECT id FROM orders WHERE key = $1 -- ${lostKey}`, '(id=11)');
   call('worker', 'db', 20, 222 * ms, 'SELECT order_id FROM outbox LIMIT 11', 'SELECT 0');
   logs.push({ at: 223 * ms, node: 'api-2', text: `05:11:22 order repeated key=${lostKey} order=11` });
+  logs.push({ at: 2500 * ms, node: 'worker', text: 'job lookup failed for order 11' });
   const read = recorder.invoke({ action: 'shipped', input: null }, 7, 'api-1', 4000 * ms, 'final');
   call('api-1', 'db', 30, 4001 * ms, 'SELECT key FROM orders', '(key=order-2) (key=order-3) (key=order-4)');
   recorder.complete(read, { type: 'ok', output: ['order-0', 'order-1', 'order-2', 'order-4', 'order-5'] }, 4002 * ms);

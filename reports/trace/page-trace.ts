@@ -18,7 +18,7 @@ import { defined } from '../../harness/core/util/defined.ts';
 import { errorMessage } from '../../harness/core/util/errors.ts';
 import { type FindingPage, findingPage } from '../model.ts';
 import type { MissingCalls, PageTrace, RunPage } from '../run-page.ts';
-import { type Attribution, createAttribution, groupBy, groupTransactions } from './attribution.ts';
+import { type Attribution, createAttribution, groupBy, groupTransactions, type Link } from './attribution.ts';
 
 /** The characters of each kind that a page holds of one run. They compress to about a tenth. */
 const pageLimits = { requests: 3_000_000, calls: 6_000_000, logs: 3_000_000 };
@@ -167,12 +167,12 @@ function missingCalls(
   services: Trace['services'],
 ): MissingCalls[] {
   const nameOf = ({ from, to, label }: Call): string => `${services[from] ?? from} → ${services[to] ?? to}: ${label}`;
-  const namesOf = ({ links }: Attribution): ReadonlySet<string> =>
-    new Set(
-      [...links].flatMap(([record, { by }]) =>
-        'label' in record && record.answeredAt !== undefined && by !== 'reply' ? [nameOf(record)] : [],
-      ),
+  const namesOf = ({ links }: Attribution, accepted: readonly Link['by'][]): ReadonlySet<string> => {
+    const calls = [...links].flatMap(([record, { by }]) =>
+      'label' in record && record.answeredAt !== undefined && accepted.includes(by) ? [record] : [],
     );
+    return new Set(calls.sort((a, b) => a.sentAt - b.sentAt).map(nameOf));
+  };
   const suspects = new Set(subjects.map(({ attempts }) => attempts[0]?.key));
   const accepted = operations.filter(
     ({ key, completion }) => key !== undefined && !suspects.has(key) && completion.type === 'ok',
@@ -181,7 +181,7 @@ function missingCalls(
   const peersOf = (action: string): readonly ReadonlySet<string>[] => {
     const all = [...new Map(accepted.filter((one) => one.action === action).map((one) => [one.key, one])).values()];
     const every = Math.ceil(all.length / maxPeers);
-    return all.filter((_, position) => position % every === 0).map((peer) => namesOf(attribute(peer)));
+    return all.filter((_, position) => position % every === 0).map((peer) => namesOf(attribute(peer), ['key', 'id']));
   };
   return subjects.flatMap((subject) => {
     const { attempts } = subject;
@@ -189,7 +189,7 @@ function missingCalls(
     if (key === undefined || !attempts.some(({ completion }) => completion.type === 'ok')) return [];
     const peers = peersByAction.get(action) ?? peersOf(action);
     peersByAction.set(action, peers);
-    const own = namesOf(subject);
+    const own = namesOf(subject, ['key', 'id', 'transaction']);
     const calls = [...new Set(peers.flatMap((names) => [...names]))].filter(
       (name) => !own.has(name) && peers.filter((names) => names.has(name)).length >= Math.max(3, 0.75 * peers.length),
     );

@@ -64,6 +64,11 @@ export const isMark = ({ kind }: Row): boolean => kind === 'fault' || kind === '
 /** A call or log line with no evidence that it belongs to the operation. */
 export const isUnrelated = ({ kind, link }: Row): boolean => (kind === 'call' || kind === 'log') && link === undefined;
 
+/** A log line that reports a failure. A field such as `"error":null` does not. */
+export const isErrorLine = ({ kind, text }: Row): boolean =>
+  kind === 'log' &&
+  /\b(error|fail(ed|ure)|fatal|panic)\b(?!"?\s*[:=]\s*(null|false|0\b|""|<nil>))|exception\b/i.test(text);
+
 export interface OperationRows {
   /** All rows of the run, with the operation's own and its links. */
   readonly all: readonly Row[];

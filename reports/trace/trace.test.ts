@@ -36,6 +36,7 @@ describe('attribution', () => {
         'INSERT orders: key',
         'SELECT: key',
         'UPDATE: transaction',
+        'job lookup failed for order 11: id?',
       ],
     });
   });

@@ -2,8 +2,8 @@
  * Dates log lines by the engine's timestamps. A line reaches a busy controller late, which would put it after the kill that
  * followed it.
  *
- * The engine may run in a virtual machine with a clock of its own. No line arrives before it was written, so the smallest
- * difference between an arrival and its timestamp is the offset between the clocks.
+ * The engine may run in a virtual machine with a clock of its own, so the offset between the clocks is estimated from the lines
+ * that arrived fastest. It is not the very fastest: a busy engine sometimes stamps a line after it has passed it on.
  */
 import type { NodeId } from '../../core/model/types.ts';
 import type { LogLine } from '../../core/trace/trace.ts';
@@ -48,19 +48,18 @@ function withoutFrames(bytes: Buffer): string {
 export function withEngineTimes(arrived: readonly LogLine[], stamped: readonly LogLine[]): LogLine[] {
   const stamps = new Map<LogLine, number>();
   const candidates = byText(stamped);
-  let offset = Number.POSITIVE_INFINITY;
   for (const [text, lines] of byText(arrived)) {
     const same = candidates.get(text);
     if (same?.length !== lines.length) continue;
-    for (const [position, line] of lines.entries()) {
-      const { at } = same[position] as LogLine;
-      stamps.set(line, at);
-      offset = Math.min(offset, line.at - at);
-    }
+    for (const [position, line] of lines.entries()) stamps.set(line, (same[position] as LogLine).at);
   }
-  return arrived
-    .map((line) => (stamps.has(line) ? { ...line, at: Math.round((stamps.get(line) as number) + offset) } : line))
-    .sort((a, b) => a.at - b.at);
+  const delays = Float64Array.from(stamps, ([line, stamp]) => line.at - stamp).sort();
+  const offset = delays[Math.floor(delays.length / 4)] ?? 0;
+  const dated = (line: LogLine): LogLine => {
+    const stamp = stamps.get(line);
+    return stamp === undefined ? line : { ...line, at: Math.min(line.at, Math.round(stamp + offset)) };
+  };
+  return arrived.map(dated).sort((a, b) => a.at - b.at);
 }
 
 function byText(lines: readonly LogLine[]): ReadonlyMap<`${NodeId} ${string}`, readonly LogLine[]> {

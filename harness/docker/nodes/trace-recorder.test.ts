@@ -147,3 +147,9 @@ it("dates lines that arrived late by the engine's timestamps, whatever its clock
     [600, 'unknown to the engine'],
   ]);
 });
+
+it('is not misled by a line that the engine stamped after it had arrived', () => {
+  const lines = (times: readonly number[]) => times.map((at, number) => ({ at, node: 'api', text: `line ${number}` }));
+  const dated = withEngineTimes(lines([10, 20, 30, 40, 90]), lines([1010, 1027, 1030, 1040, 1050]));
+  expect(dated.map(({ at }) => at)).toEqual([10, 20, 30, 40, 50]);
+});

@@ -6,7 +6,7 @@ import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import type { Omission } from '../../../../harness/core/trace/trace.ts';
 import { plural, sentence, timestampText, visible } from '../../../text.ts';
 import { createAttribution } from '../../../trace/attribution.ts';
-import { rowsAround, rowsOf } from '../../../trace/rows.ts';
+import { isErrorLine, rowsAround, rowsOf } from '../../../trace/rows.ts';
 import type { TraceProps } from '../app.ts';
 import { Attempts } from './attempts.ts';
 import { Records } from './records.ts';
@@ -18,6 +18,7 @@ export function TracePanel({ history, trace, operation, details, select }: Trace
   const attribution = useMemo(() => operation && attribute(operation), [attribute, operation]);
   const own = useMemo(() => attribution && rowsAround(rows, attribution, history.endedAt), [rows, attribution]);
   const missing = trace.missing.find(({ operations }) => operation && operations.includes(operation.index));
+  const error = own?.around.find((row) => row.link !== undefined && isErrorLine(row));
   const limits = omissionText(trace.omissions, own?.interval);
   return html`<div class=${isTall ? 'trace tall' : 'trace'}>
     <button class="trace-size" onClick=${() => setTall(!isTall)}>${isTall ? 'shrink' : 'expand'}</button>
@@ -33,6 +34,11 @@ export function TracePanel({ history, trace, operation, details, select }: Trace
         missing &&
         html`<p class="trace-missing"><strong>Not found for ${visible(operation?.key ?? '')}</strong>, but completed for most other accepted
           ${' '}<code>${visible(operation?.action ?? '')}</code> requests:${missing.calls.map((name) => html`${' '}<code class="trace-call">${visible(name)}</code>`)}</p>`
+      }
+      ${
+        error &&
+        html`<p class="trace-note trace-error"><strong>First error in its log lines</strong>${` (${visible(error.nodes.join())}, ${timestampText(error.at)}): `}
+          <code>${visible(error.text.length > 300 ? `${error.text.slice(0, 300)}…` : error.text)}</code></p>`
       }
       ${trace.problems.map((problem) => html`<p class="trace-note">${sentence(problem)}</p>`)}
       ${limits && html`<p class="trace-note">${limits}</p>`}

@@ -7,7 +7,7 @@ import type { Call } from '../../../../harness/core/model/types.ts';
 import type { PageTrace } from '../../../run-page.ts';
 import { durationText, plural, visible } from '../../../text.ts';
 import { type Link, literalPattern, wordPattern } from '../../../trace/attribution.ts';
-import { isMark, isUnrelated, type Row } from '../../../trace/rows.ts';
+import { isErrorLine, isMark, isUnrelated, type Row } from '../../../trace/rows.ts';
 
 const perPage = 200;
 /** More concurrent log lines than this would bury the operation's own, so they start hidden. */
@@ -76,7 +76,7 @@ export function Records({ all, around, services, children }: Props): VNode {
     // What explains an anomaly is usually just before and just after the fault that hit the operation.
     const lastAt = around?.findLast(({ kind }) => kind === 'operation')?.at ?? 0;
     const faultAt = shown.findIndex((row) => isMark(row) && row.at >= anchorAt && row.at <= lastAt);
-    const [position, share] = filters.isWholeRun ? [anchor - first, 0.15] : [faultAt, 0.4];
+    const [position, share] = filters.isWholeRun ? [anchor - first, 0.15] : [faultAt, 0.5];
     const row = paged === undefined ? element.querySelectorAll<HTMLElement>('tbody tr')[position] : undefined;
     element.scrollTo(0, row === undefined ? 0 : row.offsetTop - share * element.clientHeight);
   }, [filters, paged]);
@@ -135,11 +135,11 @@ function RecordRow(props: { row: Row; words: readonly string[]; isHit: boolean; 
   const patterns = words.length > 0 ? words.map(literalPattern) : link === undefined ? [] : [wordPattern(link.term)];
   const isDimmed = unlinked !== undefined && isUnrelated(row);
   const source = kind === 'operation' ? `client → ${nodes[0]}` : isMark(row) ? '' : nodes.join(' → ');
-  return html`<tr class=${`trace-${kind}-row${isDimmed ? ' unrelated' : ''}`}>
+  return html`<tr class=${`trace-${kind}-row${isDimmed ? ' unrelated' : ''}${isErrorLine(row) ? ' error' : ''}`}>
     <td class="number">${(at / 1e9).toFixed(4)}</td>
     <td class="source">${visible(source)}</td>
     <td class="text">${isMark(row) && html`<span aria-hidden="true">${kind === 'fault' ? '▨ ' : '◆ '}</span>`}${highlighted(row.text, patterns)}
-      ${call && replyOf(call, patterns)}${isHit && html`${' '}<strong class="hit">hit by the fault</strong>`}</td>
+      ${call && replyOf(call, patterns)}${isHit && html`${' '}<strong class="hit">(hit by the fault)</strong>`}</td>
     ${unlinked !== undefined && html`<td class="link">${link === undefined ? isDimmed && unlinked : linkText(link)}</td>`}
   </tr>` as VNode;
 }
