@@ -96,7 +96,7 @@ function checkKeys(history: History, modelName: string, model: ModelAdapter, opt
     } else if (result.verdict === 'invalid') {
       const core = { ...defined({ key }), operations: result.refutation.core };
       failures.push({ anomaly: anomalyOf(history, modelName, key, result.refutation), core });
-    } else {
+    } else if (options.certificate === true) {
       for (const { partition, order } of result.orders) {
         const within = partition ?? key;
         orders.push({ ...defined({ key: within }), operations: order });

@@ -88,19 +88,23 @@ const withModel = <S, I, O>(definition: Definition<S, I, O>): ModelAdapter => {
   const translateAll = (
     operations: readonly Operation[],
   ): { readonly calls: Call<I, O>[]; readonly indices: number[] } => {
-    const calls: Call<I, O>[] = [];
-    const indices: number[] = [];
+    // Allocated once, because growing a long list copies it many times.
+    const calls = new Array<Call<I, O>>(operations.length);
+    const indices = new Array<number>(operations.length);
+    let count = 0;
     for (const operation of operations) {
       const translated = translate(operation);
       if (translated === undefined) continue;
       const { process, calledAt, returnedAt, completion } = operation;
       const known = completion.type !== 'info' && returnedAt !== undefined;
       const { input, output } = translated;
-      calls.push(
-        known ? { process, input, call: calledAt, output, return: returnedAt } : { process, input, call: calledAt },
-      );
-      indices.push(operation.index);
+      calls[count] = known
+        ? { process, input, call: calledAt, output, return: returnedAt }
+        : { process, input, call: calledAt };
+      indices[count++] = operation.index;
     }
+    calls.length = count;
+    indices.length = count;
     return { calls, indices };
   };
   return {
@@ -167,8 +171,13 @@ function toResult<S, I, O>(
   if (result.verdict === 'unknown') return result;
   if (result.verdict === 'valid') {
     const { verdict, configurations, linearizations } = result;
-    const orders = linearizations.map(({ partition, order }) => ({ partition, order: order.map(indexOf) }));
-    return { verdict, configurations, orders };
+    return {
+      verdict,
+      configurations,
+      get orders() {
+        return linearizations.map(({ partition, order }) => ({ partition, order: order.map(indexOf) }));
+      },
+    };
   }
   const { counterexample, configurations } = result;
   const key = (state: S): string => JSON.stringify(model.key ? model.key(state) : state);

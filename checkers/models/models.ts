@@ -27,6 +27,9 @@ import { lockModels } from './lock-models.ts';
 import { adapter, failed, list, type ModelAdapter, readOf } from './model-adapter.ts';
 import { queueModels } from './queue-models.ts';
 
+/** One object for all reads saves memory in a large history. */
+const readInput = { action: 'read' } as const;
+
 const casAdapter = (about: string, failedCas: 'nothing' | 'observation'): ModelAdapter =>
   adapter<Json, CasRegisterInput<Json>, Json>({
     about,
@@ -36,7 +39,7 @@ const casAdapter = (about: string, failedCas: 'nothing' | 'observation'): ModelA
     stateOf: (output) => output,
     translate(operation) {
       const { action, input, completion } = operation;
-      if (action === 'read') return readOf({ action }, operation);
+      if (action === 'read') return readOf(readInput, operation);
       if (action === 'write') return failed(operation) ? undefined : { input: { action, value: input } };
       const [from = null, to = null] = list(input);
       if (completion.type !== 'fail') return { input: { action: 'cas', from, to }, output: true };

@@ -16,14 +16,16 @@ export function modelsOf(format: Format, { operations, header }: History): reado
   const actions = new Set<string>();
   const outputs: Json[] = [];
   let reads = 0;
-  for (const { action, completion } of operations) {
+  // One pass, because each costs a cache miss for every operation of a large history.
+  for (const operation of operations) {
+    const { action, input, completion } = operation;
+    if (typeof input === 'object' && input !== null && isKafkaTransaction(operation)) return ['kafka'];
     actions.add(action);
     if (action !== 'read' || completion.type !== 'ok') continue;
     reads++;
     if (completion.output !== null) outputs.push(completion.output);
   }
   const hasOnly = (...names: readonly string[]): boolean => [...actions].every((action) => names.includes(action));
-  if (operations.some(isKafkaTransaction)) return ['kafka'];
   if (hasOnly('txn')) return transactionModels(operations);
   if (format === 'jepsen-log' && hasOnly('read', 'write', 'cas')) return ['cas-register-observed'];
   if (format === 'kv-log') return ['key-value'];

@@ -152,15 +152,19 @@ function checkObject(
   if (!objectLevels.includes(level)) {
     return resultOf(unknown(level, `${level} applies to transactions, but ${model} is a single object: pass --model`));
   }
-  const actions = actionsOf(model);
-  const extra = history.operations.find(({ action }) => !actions.includes(action));
-  if (extra !== undefined && Object.hasOwn(models, model)) return unknownAction(model, extra.action);
   const start = initial === undefined ? {} : { initial };
   const checkerFor = (name: string, configurations?: number): Checker =>
     name === 'linearizable'
       ? linearizable({ model, ...start, certificate })
       : weakConsistency({ model, level: name as WeakerLevel, ...start, ...defined({ configurations }) });
-  const verdict = checkerFor(level).check(history);
+  // `linearizable` rejects an unknown action itself, so a valid history is spared this pass.
+  const known = level === 'linearizable' ? checkerFor(level).check(history) : undefined;
+  if (known === undefined || known.valid === 'unknown') {
+    const actions = actionsOf(model);
+    const extra = history.operations.find(({ action }) => !actions.includes(action));
+    if (extra !== undefined && Object.hasOwn(models, model)) return unknownAction(model, extra.action);
+  }
+  const verdict = known ?? checkerFor(level).check(history);
   if (verdict.valid === 'valid') return resultOf(verdict, [level]);
   if (verdict.valid === 'unknown' || consistency !== undefined) return resultOf(verdict);
   const weakerVerdicts = weakerLevels.map((name) =>

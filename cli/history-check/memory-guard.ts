@@ -60,6 +60,7 @@ const collectorFlags = [
   '--single-threaded-gc',
   '--initial-old-space-size=700',
   '--heap-growing-percent=25',
+  '--min-semi-space-size=8',
   '--max-semi-space-size=8',
 ];
 

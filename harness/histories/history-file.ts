@@ -7,7 +7,8 @@
 
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { createBuilder, type HistoryLine } from '../core/history/history.ts';
+import { type Builder, createBuilder } from '../core/history/builder.ts';
+import type { HistoryLine } from '../core/history/history.ts';
 import type { Fault, History, HistoryHeader, Json } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
@@ -44,13 +45,12 @@ export function parseHistory(text: Text, file: string, inspect?: (raw: string, l
   const checkOrder = createOrderCheck();
   const share = createSharing();
   let builder: Builder | undefined;
-  let operations: History['operations'] = [];
   let number = 0;
   let torn: string | undefined;
   const add = (line: HistoryLine): void => {
     const problem = checkOrder(line);
     if (problem !== undefined) throw refusal(file, number, problem);
-    compact(line, operations, share);
+    compact(line, builder as Builder, share);
     builder?.add(line);
   };
   const visitText = (raw: string, isLast: boolean): void => {
@@ -58,7 +58,6 @@ export function parseHistory(text: Text, file: string, inspect?: (raw: string, l
     inspect?.(raw, number);
     if (builder === undefined) {
       builder = createBuilder(parseHeader(raw, file));
-      operations = builder.history().operations;
       return;
     }
     if (raw === '') {
@@ -83,8 +82,6 @@ export function parseHistory(text: Text, file: string, inspect?: (raw: string, l
   if (hole >= 0) throw refusal(file, number, `fault ${hole} is missing, although a later one is present`);
   return { history, ...defined({ torn }) };
 }
-
-type Builder = ReturnType<typeof createBuilder>;
 
 function parseHeader(raw: string, file: string): HistoryHeader {
   if (raw.trim() === '') throw refusal(file, 1, 'the file is empty; a history must begin with a header', emptyHint);
@@ -149,10 +146,12 @@ function validated(value: unknown, file: string, number: number): HistoryLine {
 }
 
 /** Replaces the values of a freshly parsed line with shared ones. */
-function compact(line: HistoryLine, operations: History['operations'], share: Share): void {
+function compact(line: HistoryLine, builder: Builder, share: Share): void {
   if (line.t === 'invoke') (line as { input: Json }).input = share(line.input);
   else if (line.t === 'return' && line.completion.type === 'ok') {
-    (line.completion as { output: Json }).output = share(line.completion.output, operations[line.index]?.input);
+    const { output } = line.completion;
+    if (Array.isArray(output))
+      (line.completion as { output: Json }).output = share(output, builder.inputOf(line.index));
   }
 }
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { HistoryHeader } from '../model/types.ts';
-import { createBuilder, createRecorder, type HistoryLine, linesOf } from './history.ts';
+import { createBuilder } from './builder.ts';
+import { createRecorder, type HistoryLine, linesOf } from './history.ts';
 
 const header: HistoryHeader = {
   pitchpole: 1,

@@ -153,84 +153,23 @@ export function* linesOf(history: History): Generator<string> {
   if (history.complete) yield JSON.stringify({ t: 'end', at: history.endedAt });
 }
 
-/** Rebuilds a history from its lines, which the caller must have validated. */
-export function createBuilder(header: HistoryHeader): { add(line: HistoryLine): void; history(): History } {
-  const log = createLog(header);
-  return {
-    add(line) {
-      switch (line.t) {
-        case 'header':
-          break;
-        case 'invoke':
-          log.invoke(
-            line.index,
-            line.process,
-            line.node,
-            line.action,
-            line.key,
-            line.input,
-            line.phase,
-            line.at,
-            line.due,
-          );
-          break;
-        case 'return':
-          log.complete(line.index, line.completion, line.at);
-          log.compact(line.index);
-          break;
-        case 'strike': {
-          const { t: _, ...fault } = line;
-          log.fault(fault);
-          break;
-        }
-        case 'heal':
-          log.heal(line.id, line.until, line.healed);
-          break;
-        case 'observe': {
-          const { t: _, ...observation } = line;
-          log.observe(observation);
-          break;
-        }
-        case 'event': {
-          const { t: _, ...event } = line;
-          log.event(event);
-          break;
-        }
-        case 'message': {
-          const { t: _, ...message } = line;
-          log.message(message);
-          break;
-        }
-        case 'call': {
-          const { t: _, ...call } = line;
-          log.call(call);
-          break;
-        }
-        case 'end':
-          log.end(line.at);
-          break;
-      }
-    },
-    history: log.history,
-  };
-}
-
 /** Operations are completed in place instead of copied, because a run has thousands. */
 type OpenOperation = { -readonly [Field in keyof Operation]: Operation[Field] };
 
 const open: Completion = { type: 'info', error: 'still open when the run ended' };
 
-function createLog(header: HistoryHeader) {
+export function createLog(header: HistoryHeader) {
   const operations: OpenOperation[] = [];
   const faults: Fault[] = [];
   const observations: Observation[] = [];
   const events: NodeEvent[] = [];
   const messages: Message[] = [];
   const calls: Call[] = [];
-  let latest: Nanos = 0;
+  // A field is updated in place, while a variable of a closure would allocate each large number.
+  const latest = { at: 0 };
   let complete = false;
   const advanceTo = (at: Nanos): void => {
-    if (at > latest) latest = at;
+    if (at > latest.at) latest.at = at;
   };
   return {
     invoke(
@@ -258,23 +197,10 @@ function createLog(header: HistoryHeader) {
       operation.returnedAt = at;
       operation.completion = completion;
     },
-    /** Fields that were added to an object take extra memory. This replaces a completed operation with a literal. */
-    compact(index: number): void {
-      const { process, node, action, input, calledAt, completion, key, phase, dueAt, returnedAt } = operations[
-        index
-      ] as OpenOperation;
-      if (dueAt !== undefined || returnedAt === undefined) return;
-      if (key === undefined) {
-        operations[index] =
-          phase === undefined
-            ? { index, process, node, action, input, calledAt, completion, returnedAt }
-            : { index, process, node, action, input, calledAt, completion, phase, returnedAt };
-      } else {
-        operations[index] =
-          phase === undefined
-            ? { index, process, node, action, input, calledAt, completion, key, returnedAt }
-            : { index, process, node, action, input, calledAt, completion, key, phase, returnedAt };
-      }
+    /** Adds an operation that has already returned. */
+    add(operation: Operation, returnedAt: Nanos): void {
+      advanceTo(returnedAt);
+      operations[operation.index] = operation;
     },
     fault(fault: Omit<Fault, 'healed' | 'until'>): void {
       advanceTo(fault.from);
@@ -313,7 +239,7 @@ function createLog(header: HistoryHeader) {
       events: events.sort((a, b) => a.at - b.at),
       messages,
       ...(calls.length === 0 ? {} : { calls }),
-      endedAt: latest,
+      endedAt: latest.at,
       complete,
     }),
   };
