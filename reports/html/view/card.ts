@@ -8,9 +8,10 @@ import { durationText, faultText, timestampText } from '../../text.ts';
 import { Table } from './table.ts';
 
 /** False for a user's own service or program: the headline already says all that is known about such a test. */
-export const hasDescription = ({ world, card, flaws }: FindingPage): boolean =>
+export const hasDescription = ({ world, card, source, flaws }: FindingPage): boolean =>
   world !== 'process' &&
   ((card?.causes ?? card?.detection ?? card?.prevention ?? card?.resolution) !== undefined ||
+    source !== card?.section ||
     flaws.some(({ hasBuggyVariant, claims }) => hasBuggyVariant || claims.length > 0));
 
 export function PatternCard({ page, flaw }: { page: FindingPage; flaw: FlawPage | undefined }): VNode {
