@@ -15,21 +15,22 @@ import { type Calls, callFaults } from '../harness/core/faults/cluster.ts';
 import { createRecorder, type Recorder } from '../harness/core/history/history.ts';
 import { formatCount } from '../harness/core/measure/format.ts';
 import { type HistoryHeader, missingCallsNote } from '../harness/core/model/types.ts';
-import type { World } from '../harness/core/model/world.ts';
-import { createDockerWorld } from '../harness/docker/world.ts';
+import { connectEngine, runLabel } from '../harness/docker/engine/engine.ts';
+import { createDockerWorld, type DockerWorld } from '../harness/docker/world.ts';
 import { createHistoryFile } from '../harness/histories/history-file.ts';
 
 const clients = 8;
-/** Each turn places this many orders. All turns together stay below the limit of calls in a history. */
-const ordersPerTurn = 400;
+/** A turn ends at either limit. All turns together stay below the limit of calls in a history. */
+const turnLimits = { orders: 400, milliseconds: 1000 };
 const turns = 20;
 const maxCost = 0.2;
 
 interface Shop {
-  readonly world: World;
+  readonly world: DockerWorld;
   readonly recorder: Recorder;
   orders: number;
-  milliseconds: number;
+  /** Without the warm-up. */
+  readonly measured: { orders: number; milliseconds: number; cpuMs: number };
 }
 
 const agent = new Agent({ keepAlive: true });
@@ -45,7 +46,7 @@ async function startShop(recordCalls: boolean, folder: string): Promise<Shop> {
   const header = { nodes: Object.keys(roles), schedule: [] } as unknown as HistoryHeader;
   const recorder = createRecorder(header, createHistoryFile(join(folder, `${recordCalls}.jsonl`)).sink);
   const world = await createDockerWorld({ target, variant: {}, roles, seed: 1, recorder, messages: false });
-  return { world, recorder, orders: 0, milliseconds: 0 };
+  return { world, recorder, orders: 0, measured: { orders: 0, milliseconds: 0, cpuMs: 0 } };
 }
 
 /** Resolves to the status, or to 0 if there was no response. */
@@ -65,9 +66,9 @@ function order(shop: Shop, client: number): Promise<number> {
 
 /** Returns the milliseconds until the orders are placed and their calls are in the history. */
 async function takeTurn(shop: Shop): Promise<number> {
-  const [began, last] = [performance.now(), shop.orders + ordersPerTurn];
+  const [began, last] = [performance.now(), shop.orders + turnLimits.orders];
   const work = async (client: number): Promise<void> => {
-    while (shop.orders < last) {
+    while (shop.orders < last && performance.now() - began < turnLimits.milliseconds) {
       const status = await order(shop, client);
       if (status < 200 || status > 299) throw new Error(`an order failed with status ${status}`);
     }
@@ -78,6 +79,16 @@ async function takeTurn(shop: Shop): Promise<number> {
   // Lets the worker finish, so that it does not slow the other shop down.
   await sleep(300);
   return took;
+}
+
+/** The CPU time so far of the shop's containers, including the fault agent. Unlike throughput, it holds on a busy machine. */
+async function containerCpuMs({ world }: Shop): Promise<number> {
+  const engine = connectEngine();
+  const containers = await engine.listContainers({ filters: { label: [`${runLabel}=${world.runId}`] } });
+  const stats = await Promise.all(
+    containers.map(({ Id }) => engine.getContainer(Id).stats({ stream: false, 'one-shot': true })),
+  );
+  return stats.reduce((sum, { cpu_stats }) => sum + cpu_stats.cpu_usage.total_usage / 1e6, 0);
 }
 
 async function timeTraps(shop: Shop, calls: Calls): Promise<string> {
@@ -100,9 +111,18 @@ async function timeTraps(shop: Shop, calls: Calls): Promise<string> {
 async function compare(plain: Shop, recorded: Shop): Promise<void> {
   for (let turn = -2; turn < turns; turn++) {
     for (const shop of turn % 2 === 0 ? [plain, recorded] : [recorded, plain]) {
+      if (turn === 0) shop.measured.cpuMs -= await containerCpuMs(shop);
+      const [before, cpuBefore] = [shop.orders, process.cpuUsage()];
       const took = await takeTurn(shop);
+      console.error(
+        `turn ${turn + 3} of ${turns + 2}, ${shop === plain ? 'without' : 'with'} recording: ${shop.orders - before} orders in ${took.toFixed(0)} ms`,
+      );
       // The first turns warm up.
-      if (turn >= 0) shop.milliseconds += took;
+      if (turn < 0) continue;
+      shop.measured.orders += shop.orders - before;
+      shop.measured.milliseconds += took;
+      const { user, system } = process.cpuUsage(cpuBefore);
+      shop.measured.cpuMs += (user + system) / 1000 + (turn === turns - 1 ? await containerCpuMs(shop) : 0);
     }
   }
   const { calls = [], events } = recorded.recorder.soFar();
@@ -110,10 +130,12 @@ async function compare(plain: Shop, recorded: Shop): Promise<void> {
   const commits = calls.filter(({ from, label }) => from.startsWith('api') && label === 'COMMIT').length;
   if (missing !== undefined) throw new Error(String(missing.data));
   if (commits !== recorded.orders) throw new Error(`${commits} commits were recorded for ${recorded.orders} orders`);
-  const rate = ({ milliseconds }: Shop): number => (turns * ordersPerTurn * 1000) / milliseconds;
+  const rate = ({ measured }: Shop): number => (measured.orders * 1000) / measured.milliseconds;
+  const summary = (shop: Shop): string =>
+    `${rate(shop).toFixed(0)} orders/s, ${(shop.measured.cpuMs / shop.measured.orders).toFixed(2)} ms of CPU each`;
   const cost = 1 - rate(recorded) / rate(plain);
-  console.log(`Without recording: ${rate(plain).toFixed(0)} orders/s`);
-  console.log(`With recording:    ${rate(recorded).toFixed(0)} orders/s (${formatCount(calls.length)} calls)`);
+  console.log(`Without recording: ${summary(plain)}`);
+  console.log(`With recording:    ${summary(recorded)} (${formatCount(calls.length)} calls)`);
   console.log(`Cost: ${(cost * 100).toFixed(1)}% (limit: ${maxCost * 100}%)\n`);
   if (cost >= maxCost) process.exitCode = 1;
   console.log(await timeTraps(recorded, recorded.world.cluster.calls as Calls));
