@@ -70,7 +70,9 @@ test('an upgrade of an unknown service is refused before anything runs', () => {
   const scenario = { faults: [{ nemesis: 'upgrade', options: { image: { wroker: 'new:1' } } }] };
   const chosen = { target, pattern: { flaws: [], controls: [{ scenario }] } } as unknown as SelectedPattern;
   const project = { registry: { nemeses: { upgrade: {} } } } as unknown as Project;
-  expect(() => refuseScenarios([chosen], project, {} as never)).toThrow('`upgrade` names `wroker`, which is not a node.');
+  expect(() => refuseScenarios([chosen], project, {} as never)).toThrow(
+    '`upgrade` names `wroker`, which is not a node.',
+  );
 });
 
 test('flags, the environment and the config file give images in the same way', () => {
