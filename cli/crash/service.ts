@@ -191,7 +191,7 @@ async function runStack(options: StackRun): Promise<RunSummary> {
       valid: run.valid,
       faults: run.faults,
       violations,
-      doubts: run.valid === 'invalid' ? [] : [...run.doubts, ...undecided],
+      doubts: run.valid === 'invalid' ? [] : [...run.doubts, ...(interrupted ? [] : undecided)],
       history: path,
       report: reports.find((report) => !report.endsWith('index.html')) ?? '',
     };
