@@ -66,12 +66,16 @@ describe('from its own tarball, without any install script', () => {
     install(installed, '--ignore-scripts', `../${packed.filename}`);
   });
 
-  it('contains the docs, and no tests, sources or fixtures', () => {
+  it('contains the docs and the examples, and no tests, sources or fixtures', () => {
     expect(packed.files.some(({ path }) => /^docs\/.*\.md$/.test(path))).toBe(true);
     const strays = packed.files.filter(({ path }) =>
       /\.test\.|testing\/|fixture|(?<!\.d)\.ts$|\.tsbuildinfo$/.test(path),
     );
-    expect(strays).toEqual([]);
+    // The guides start from the examples.
+    expect(strays.map(({ path }) => path).sort()).toEqual([
+      'examples/payouts/pitchpole.config.ts',
+      'examples/shop/pitchpole.config.ts',
+    ]);
   });
 
   it('`npx pitchpole run` reproduces patterns and writes their report', () => {
