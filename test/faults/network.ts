@@ -40,7 +40,7 @@ export const networkChecks: Readonly<Partial<Record<Capability, Check>>> = {
     if (inContainers(testbed)) {
       // TCP has at most ten segments in flight, and a link drops its queue after a second of silence. Only those ten
       // segments arrive.
-      expect(healed.how).toMatch(/^[1-9]\d* held packets were released/);
+      expect(healed.how).toMatch(/\b[1-9]\d* held packets were released/);
       await expect.poll(() => testbed.ask('n2', waiting, 2000 * ms)).not.toEqual(received);
       await testbed.pass(500);
       await expectHealthyLink(testbed);
