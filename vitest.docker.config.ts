@@ -5,7 +5,7 @@ import unit from './vitest.config.ts';
 export default defineConfig({
   resolve: unit.resolve ?? {},
   test: {
-    include: ['{harness,targets,test,bench}/**/*.docker.test.ts'],
+    include: ['{harness,targets,test}/**/*.docker.test.ts'],
     exclude: ['**/dist/**', '**/node_modules/**'],
     fileParallelism: false,
     testTimeout: 120_000,

@@ -1,4 +1,4 @@
-/** Verifies each load fault in the simulator by the resulting operations. `load.docker.test.ts` does the same for containers. */
+/** Verifies each load fault in the simulator by the resulting operations. `load.night.test.ts` does the same for containers. */
 import { describe, expect, it } from 'vitest';
 import type { Scenario } from '../harness/core/model/target.ts';
 import { type RunConfig, runOnce } from '../harness/run/run.ts';
