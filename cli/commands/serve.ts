@@ -29,7 +29,7 @@ export async function serve(context: Context, flags: Flags): Promise<number> {
   const project = await openProject(context.folder, config, []);
   const { settings } = resolveSettings({ out, results }, context.variables, { ...project.config });
   const named = settings.results === undefined ? [] : [resolve(context.folder, settings.results)];
-  // Whoever names the folders to serve does not expect others.
+  // Explicit folders replace the search, so that nothing unexpected is served.
   const searched = (): string[] => ((out ?? results) === undefined ? findResultsFolders(context.folder) : []);
   const isPublic = ![loopback, 'localhost', '::1'].includes(host);
   const server = createRunServer({

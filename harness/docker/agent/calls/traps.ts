@@ -1,6 +1,6 @@
 /**
  * Decides which queued packets pass. A trap springs on the packet that would complete its request or reply, and that
- * direction of the connection then stands still until the trap is released.
+ * direction of the connection is then held until the trap is released.
  *
  * Only messages whose packet is in the queue are counted, so a trap never reports a call that has got past it.
  */
