@@ -47,6 +47,7 @@ describe('when the config file is loaded', () => {
       () => define({ invariants: [atMostOnce('a', { action: 'ordr', read })] }),
     ],
     ['has 30 as `within`', () => eventually('a', { read, check: () => true, within: 30 as never })],
+    ['has `every`, but no `read`', () => always('a', { check: () => true, every: '1s' })],
     ['has no valid range', () => withinBounds('a', { read })],
     ['`leads` needs the state', () => define({ leads: () => true })],
   ])('%s', (message, attempt) => {

@@ -126,6 +126,9 @@ export function common(name: string, options: CommonOptions, keys: readonly stri
   refuseUnknownKeys(owner, options, ['read', ...keys]);
   const { read } = options;
   if (needsRead || read !== undefined) requireFunction(owner, 'read', read, "({ get }) => get('/state')");
+  if (read === undefined && options.every !== undefined) {
+    throw mistake(`${owner} has \`every\`, but no \`read\` to repeat.`, 'Add `read`, or remove `every`.');
+  }
   const duration = (option: 'every' | 'within', fallback: Nanos): Nanos => {
     const given = options[option];
     const nanos = given === undefined ? fallback : parseDuration(String(given));
