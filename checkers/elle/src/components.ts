@@ -1,5 +1,6 @@
 // Strongly connected components (Tarjan 1972), computed iteratively over selected edge types. Components are numbered
 // in reverse topological order: an edge between two components leads to the lower number.
+import { int32s } from './arrays.ts';
 import { type Graph, through } from './graph.ts';
 
 export interface Components {
@@ -29,7 +30,7 @@ export function tarjanMemory(size: number, spare: readonly Int32Array[] = []): T
       array.subarray(i * size, (i + 1) * size),
     ),
   );
-  const next = (): Int32Array => parts.shift() ?? new Int32Array(size);
+  const next = (): Int32Array => parts.shift() ?? int32s(size);
   return { order: next(), low: next(), cursor: next(), path: next(), open: next() };
 }
 
@@ -55,7 +56,7 @@ function numberComponents(graph: Graph, mask: number, memory: TarjanMemory): Pic
   const { size, start, to, type } = graph;
   const { order, low, cursor, path, open } = memory;
   const follow = mask | through;
-  const of = new Int32Array(size).fill(-1);
+  const of = int32s(size).fill(-1);
   for (let v = 0; v < size; v++) order[v] = 0;
   let seen = 0;
   let count = 0;
@@ -117,11 +118,11 @@ export function cyclic({ count, nodes, start }: Components): Int32Array[] {
 }
 
 function byComponent(of: Int32Array, count: number): { nodes: Int32Array; start: Int32Array } {
-  const start = new Int32Array(count + 1);
+  const start = int32s(count + 1);
   for (let v = 0; v < of.length; v++) start[of[v]! + 1]!++;
   for (let c = 0; c < count; c++) start[c + 1]! += start[c]!;
   const next = start.slice(0, count);
-  const nodes = new Int32Array(of.length);
+  const nodes = int32s(of.length);
   for (let v = 0; v < of.length; v++) nodes[next[of[v]!]!++] = v;
   return { nodes, start };
 }

@@ -1,5 +1,6 @@
 // The step that lists and registers share: adds process and real-time edges to the dependencies, finds cycles, and
 // explains the shortest. Only committed transactions are nodes, so nodes and transactions are numbered differently.
+import { int32s } from './arrays.ts';
 import { cycleName, G2, GSingle } from './classify.ts';
 import { type Explainer, explainCycle } from './explain.ts';
 import { type Edges, through, toGraph } from './graph.ts';
@@ -17,8 +18,8 @@ export interface Nodes {
 
 /** Numbers the committed transactions in history order. */
 export function numberNodes(committed: Uint8Array): Nodes {
-  const nodeOf = new Int32Array(committed.length).fill(-1);
-  const transactionOf = new Int32Array(committed.length);
+  const nodeOf = int32s(committed.length).fill(-1);
+  const transactionOf = int32s(committed.length);
   let count = 0;
   for (let t = 0; t < committed.length; t++) {
     if (committed[t] === 0) continue;

@@ -7,7 +7,7 @@ import { listsAsRegisters } from './decide/lists.ts';
 import { type KnownOrder, type Problem, problemOf } from './decide/problem.ts';
 import { rulesOf } from './decide/rules.ts';
 import { search } from './decide/search.ts';
-import { indexRegisters } from './register-index.ts';
+import { indexRegisters } from './register/indexing.ts';
 import type { Anomaly, AppendOp, RegisterOp, Transaction, Value } from './types.ts';
 
 /** The result of `decideRegister` or `decideListAppend`. */

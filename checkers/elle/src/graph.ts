@@ -1,6 +1,8 @@
 // The dependency graph in compressed sparse row form. Nodes are numbers, and each edge has one type bit. Auxiliary
 // nodes follow the transactions. Each stands for a set of successors, which reduces n·m edges to n + m. The edge into
 // an auxiliary node carries the type, and the `through` edges out of it continue the same step.
+import { int32s, uint8s } from './arrays.ts';
+
 export const ww = 1;
 export const wr = 2;
 export const rw = 4;
@@ -31,7 +33,7 @@ export interface Edges {
 
 export function collectEdges(nodes: number, capacity: number): Edges {
   const length = Math.max(16, capacity);
-  return { count: 0, nodes, from: new Int32Array(length), to: new Int32Array(length), type: new Uint8Array(length) };
+  return { count: 0, nodes, from: int32s(length), to: int32s(length), type: uint8s(length) };
 }
 
 export function addEdge(edges: Edges, from: number, to: number, type: number): void {
@@ -45,12 +47,12 @@ export function addEdge(edges: Edges, from: number, to: number, type: number): v
 /** Builds the graph with a stable counting sort by source node. */
 export function toGraph(edges: Edges, transactions: number): Graph {
   const { count, nodes: size, from } = edges;
-  const start = new Int32Array(size + 1);
+  const start = int32s(size + 1);
   for (let e = 0; e < count; e++) start[from[e]! + 1]!++;
   for (let v = 0; v < size; v++) start[v + 1]! += start[v]!;
   const next = start.slice(0, size);
-  const to = new Int32Array(count);
-  const type = new Uint8Array(count);
+  const to = int32s(count);
+  const type = uint8s(count);
   for (let e = 0; e < count; e++) {
     const at = next[from[e]!]!++;
     to[at] = edges.to[e]!;
@@ -69,7 +71,7 @@ export function subgraph(graph: Graph, nodes: Int32Array, mask: number, local: I
     local[nodes[i]!] = i;
     if (nodes[i]! < graph.transactions) transactions++;
   }
-  const start = new Int32Array(nodes.length + 1);
+  const start = int32s(nodes.length + 1);
   let count = 0;
   for (let i = 0; i < nodes.length; i++) {
     const end = graph.start[nodes[i]! + 1]!;
@@ -78,8 +80,8 @@ export function subgraph(graph: Graph, nodes: Int32Array, mask: number, local: I
     }
     start[i + 1] = count;
   }
-  const to = new Int32Array(count);
-  const type = new Uint8Array(count);
+  const to = int32s(count);
+  const type = uint8s(count);
   let at = 0;
   for (let i = 0; i < nodes.length; i++) {
     const end = graph.start[nodes[i]! + 1]!;
@@ -95,9 +97,9 @@ export function subgraph(graph: Graph, nodes: Int32Array, mask: number, local: I
 
 function grow(edges: Edges): void {
   const length = edges.from.length * 2;
-  const from = new Int32Array(length);
-  const to = new Int32Array(length);
-  const type = new Uint8Array(length);
+  const from = int32s(length);
+  const to = int32s(length);
+  const type = uint8s(length);
   from.set(edges.from);
   to.set(edges.to);
   type.set(edges.type);

@@ -1,5 +1,6 @@
 // Maps (key, value) pairs to ids by open addressing in flat arrays, because a Map of Maps would dominate the cost of a
 // check. Small integers are used directly, and other values are interned first.
+import { int32s } from './arrays.ts';
 import type { Key, Value } from './types.ts';
 
 export interface ValueTable {
@@ -17,9 +18,9 @@ export function valueTable(capacity: number): ValueTable {
   const shift = 32 - bits;
   // Stores id + 1, so that 0 marks an empty slot. Keys and values are stored separately, by id: most probes hit an
   // empty slot, and a smaller table fits the cache better.
-  const ids = new Int32Array(mask + 1);
-  const keys = new Int32Array(capacity);
-  const values = new Int32Array(capacity);
+  const ids = int32s(mask + 1);
+  const keys = int32s(capacity);
+  const values = int32s(capacity);
   const others = new Map<Value, number>();
 
   const code = (value: Value): number => {

@@ -1,9 +1,9 @@
 // The list-append workload: transactions append unique values to lists and read whole lists. Each read reveals the
 // version order, so this workload allows the most inferences (Kingsbury & Alvaro 2020, §4).
 
-import { appendAnomalies } from './append-anomalies.ts';
-import { appendEdges, appendEvidence } from './append-graph.ts';
-import { type AppendIndex, indexAppends } from './append-index.ts';
+import { appendAnomalies } from './append/anomalies.ts';
+import { appendEdges, appendEvidence } from './append/graph.ts';
+import { type AppendIndex, indexAppends } from './append/indexing.ts';
 import { addCycles, numberNodes } from './cycles.ts';
 import type { Explainer } from './explain.ts';
 import { findings, toResult, unknown } from './result.ts';

@@ -3,10 +3,10 @@
 // guarantees, only the initial state is ordered and there are no ww edges.
 import { addCycles, numberNodes } from './cycles.ts';
 import type { Explainer } from './explain.ts';
-import { registerAnomalies } from './register-anomalies.ts';
-import { registerEdges, registerEvidence } from './register-graph.ts';
-import { indexRegisters, type RegisterIndex } from './register-index.ts';
-import { inferVersionOrder, type VersionOrder, type VersionSource } from './register-versions.ts';
+import { registerAnomalies } from './register/anomalies.ts';
+import { registerEdges, registerEvidence } from './register/graph.ts';
+import { indexRegisters, type RegisterIndex } from './register/indexing.ts';
+import { inferVersionOrder, type VersionOrder, type VersionSource } from './register/versions.ts';
 import { findings, toResult, unknown } from './result.ts';
 import type { CheckOptions, RegisterOp, Result, Transaction, Value } from './types.ts';
 

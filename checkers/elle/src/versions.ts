@@ -1,7 +1,9 @@
 // Derives each key's version order from list reads. A read shows all earlier versions, so the longest read is the
 // order. Aborted and unknown elements keep their positions, but dependencies skip them, because Adya's version order
 // contains only committed versions.
-import { type AppendIndex, ok, unknownOutcome } from './append-index.ts';
+
+import { type AppendIndex, ok, unknownOutcome } from './append/indexing.ts';
+import { int32s, uint8s } from './arrays.ts';
 import type { Value } from './types.ts';
 
 export interface Versions {
@@ -30,16 +32,16 @@ export function orderVersions(index: AppendIndex): Versions {
   const { keys, appends, reads, outcome, find } = index;
   const longest = longestReads(index);
   const incompatible = incompatibleReads(index, longest);
-  const clean = new Uint8Array(keys.length).fill(1);
+  const clean = uint8s(keys.length).fill(1);
   for (const r of incompatible) clean[reads.key[r]!] = 0;
 
-  const start = new Int32Array(keys.length + 1);
+  const start = int32s(keys.length + 1);
   for (let k = 0; k < keys.length; k++) {
     const r = longest[k]!;
     start[k + 1] = start[k]! + 1 + (r < 0 ? 0 : reads.length[r]!);
   }
-  const order = new Int32Array(start[keys.length]!).fill(-1);
-  const placeOf = new Int32Array(appends.count).fill(-1);
+  const order = int32s(start[keys.length]!).fill(-1);
+  const placeOf = int32s(appends.count).fill(-1);
   const committed = outcome.map((status) => (status === ok ? 1 : 0));
   const observe = (append: number) => {
     const writer = appends.transaction[append]!;
@@ -72,8 +74,8 @@ export function orderVersions(index: AppendIndex): Versions {
     }
   }
 
-  const next = new Int32Array(order.length);
-  const before = new Int32Array(order.length);
+  const next = int32s(order.length);
+  const before = int32s(order.length);
   for (let k = 0; k < keys.length; k++) {
     let nearest = -1;
     for (let place = start[k]!; place < start[k + 1]!; place++) {
@@ -89,15 +91,15 @@ export function orderVersions(index: AppendIndex): Versions {
     }
   }
 
-  const seen = new Int32Array(reads.count);
+  const seen = int32s(reads.count);
   for (let r = 0; r < reads.count; r++) seen[r] = start[reads.key[r]!]! + reads.length[r]!;
   for (const r of incompatible) seen[r] = -1;
   return { start, order, next, before, placeOf, seen, longest, incompatible, clean, committed };
 }
 
 function longestReads({ keys, reads }: AppendIndex): Int32Array {
-  const longest = new Int32Array(keys.length).fill(-1);
-  const length = new Int32Array(keys.length).fill(-1);
+  const longest = int32s(keys.length).fill(-1);
+  const length = int32s(keys.length).fill(-1);
   for (let r = 0; r < reads.count; r++) {
     const k = reads.key[r]!;
     const size = reads.length[r]!;

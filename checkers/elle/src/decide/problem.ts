@@ -1,8 +1,8 @@
 // Encodes a register history as an ordering problem over *moments*, the points at which transactions read or commit. It
 // lists the given edges, and each key's writers and reads. Transaction -1 is the initial state, which writes every key
 // first.
-import { ok } from '../append-index.ts';
-import type { RegisterIndex } from '../register-index.ts';
+import { ok } from '../append/indexing.ts';
+import type { RegisterIndex } from '../register/indexing.ts';
 import type { Key, RegisterOp, Transaction, Value } from '../types.ts';
 import type { Rules } from './rules.ts';
 import { sessionOrder, timeOrder } from './times.ts';

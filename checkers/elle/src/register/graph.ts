@@ -1,12 +1,12 @@
 // Builds the dependency edges for register histories from the reads and the inferred version order. Each reader of a
 // version precedes the writers of its successors, and a reader of the initial state precedes all writers. There may be
 // many such edges, so they go through a hub (see hubs.ts).
-import type { Evidence } from './explain.ts';
-import { addEdge, collectEdges, type Edges, wr, ww } from './graph.ts';
-import { type Hub, makeHub, overwriteByAll } from './hubs.ts';
-import type { RegisterIndex } from './register-index.ts';
-import type { VersionOrder } from './register-versions.ts';
-import type { EdgeType } from './types.ts';
+import type { Evidence } from '../explain.ts';
+import { addEdge, collectEdges, type Edges, wr, ww } from '../graph.ts';
+import { type Hub, makeHub, overwriteByAll } from '../hubs.ts';
+import type { RegisterIndex } from './indexing.ts';
+import type { VersionOrder } from './versions.ts';
+import type { EdgeType } from '../types.ts';
 
 export function registerEdges(index: RegisterIndex, order: VersionOrder, nodeOf: Int32Array, nodes: number): Edges {
   const { accesses, versions, initial } = index;

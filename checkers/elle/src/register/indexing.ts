@@ -1,9 +1,9 @@
 // Indexes a register history in typed arrays. A version is a key with a value, or a key's initial state. Dependencies
 // use only external reads and final writes: a transaction's read of a key before it writes that key, and its last write
 // of it.
-import { failed, ok, unknownOutcome } from './append-index.ts';
-import { keyNumbers, valueTable } from './interning.ts';
-import type { Key, RegisterOp, Transaction, Value } from './types.ts';
+import { failed, ok, unknownOutcome } from '../append/indexing.ts';
+import { keyNumbers, valueTable } from '../interning.ts';
+import type { Key, RegisterOp, Transaction, Value } from '../types.ts';
 
 export interface RegisterIndex {
   readonly keys: readonly Key[];

@@ -1,10 +1,10 @@
 // Infers a partial version order for registers. A read shows only one value, so the order comes from the initial state
 // and from the per-key guarantees that the user asserts. A guarantee that leads to a cycle on a key (`cyclic-versions`)
 // is not used for that key.
-import { cyclic, stronglyConnected } from './components.ts';
-import { addEdge, collectEdges, type Edges, toGraph, ww } from './graph.ts';
-import type { RegisterIndex } from './register-index.ts';
-import type { Transaction } from './types.ts';
+import { cyclic, stronglyConnected } from '../components.ts';
+import { addEdge, collectEdges, type Edges, toGraph, ww } from '../graph.ts';
+import type { RegisterIndex } from './indexing.ts';
+import type { Transaction } from '../types.ts';
 
 export type VersionSource = 'initial-state' | 'wfr-keys' | 'sequential-keys' | 'linearizable-keys';
 

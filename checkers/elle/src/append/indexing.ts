@@ -1,7 +1,8 @@
 // Indexes a list-append history in typed arrays: keys become numbers, and each append can be found by key and value.
 // `internal` anomalies are detected here too, because only this pass walks each transaction's operations in order.
-import { keyNumbers, valueTable } from './interning.ts';
-import type { AppendOp, Key, Transaction, Value } from './types.ts';
+import { int32s, uint8s } from '../arrays.ts';
+import { keyNumbers, valueTable } from '../interning.ts';
+import type { AppendOp, Key, Transaction, Value } from '../types.ts';
 
 type Appends = readonly Transaction<AppendOp>[];
 
@@ -48,25 +49,25 @@ export const ok = 2;
 export function indexAppends(transactions: Appends): AppendIndex | string {
   const { appendCount, readCount } = countOps(transactions);
   const keys: Key[] = [];
-  const outcome = new Uint8Array(transactions.length);
-  const writes = new Uint8Array(transactions.length);
+  const outcome = uint8s(transactions.length);
+  const writes = uint8s(transactions.length);
   const numbers = keyNumbers();
   const table = valueTable(appendCount);
   const appends = {
     count: 0,
-    transaction: new Int32Array(appendCount),
-    key: new Int32Array(appendCount),
+    transaction: int32s(appendCount),
+    key: int32s(appendCount),
     value: new Array<Value>(appendCount),
-    intermediate: new Uint8Array(appendCount),
-    readBefore: new Int32Array(appendCount),
+    intermediate: uint8s(appendCount),
+    readBefore: int32s(appendCount),
   };
   const reads = {
     count: 0,
-    transaction: new Int32Array(readCount),
-    key: new Int32Array(readCount),
+    transaction: int32s(readCount),
+    key: int32s(readCount),
     list: new Array<readonly Value[]>(readCount),
-    length: new Int32Array(readCount),
-    updates: new Uint8Array(readCount),
+    length: int32s(readCount),
+    updates: uint8s(readCount),
   };
   const internal: { transaction: number; op: number }[] = [];
   // By key: the last transaction that touched it, and that transaction's latest operation, latest append, latest read
