@@ -99,7 +99,8 @@ function transactionModels(operations: readonly Operation[]): readonly string[] 
   };
   for (const { input, completion } of operations) {
     visit(input);
-    if (completion.type === 'ok' && completion.output !== input) visit(completion.output);
+    // A completion repeats the steps of its invocation. All it can add is that reads return lists.
+    if (!readsLists && completion.type === 'ok' && completion.output !== input) visit(completion.output);
   }
   if (reads) verbs.add('r');
   const hasOnly = (...names: readonly (Json | undefined)[]): boolean =>
