@@ -1,10 +1,11 @@
 // Anomalies that show in a single read or key, without a cycle: aborted, intermediate, future and garbage reads,
 // incompatible orders, and lost or dirty updates (Kingsbury & Alvaro 2020, §6.1). A read that is a prefix of the
 // longest one is checked by its length alone.
-import { type AppendIndex, failed, ok } from './indexing.ts';
+
 import type { Findings } from '../result.ts';
 import type { Anomaly, Transaction, Value } from '../types.ts';
 import type { Versions } from '../versions.ts';
+import { type AppendIndex, failed, ok } from './indexing.ts';
 
 type History = readonly Transaction<unknown>[];
 

@@ -1,12 +1,13 @@
 // Builds Adya's dependency edges for list-append histories, and finds the evidence for each (Adya 1999, §4.4.4;
 // Kingsbury & Alvaro 2020, §5.2). A committed append that no read contains follows all observed appends, so a reader of
 // the last observed version precedes it.
-import type { AppendIndex } from './indexing.ts';
+
 import type { Evidence } from '../explain.ts';
 import { addEdge, collectEdges, type Edges, rw, wr, ww } from '../graph.ts';
 import { type Hub, makeHub, overwriteByAll } from '../hubs.ts';
 import type { EdgeType } from '../types.ts';
 import type { Versions } from '../versions.ts';
+import type { AppendIndex } from './indexing.ts';
 
 export function appendEdges(index: AppendIndex, versions: Versions, nodeOf: Int32Array, nodes: number): Edges {
   const { appends, reads, keys } = index;

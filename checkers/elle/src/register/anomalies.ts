@@ -1,10 +1,10 @@
 // Register anomalies that show in a single read or key, without a cycle of transactions. A value that was never written
 // is a garbage read, although Elle treats it as an initial state. Use `initialValue` to declare one.
 import { failed, ok } from '../append/indexing.ts';
-import type { RegisterIndex } from './indexing.ts';
-import type { VersionOrder } from './versions.ts';
 import type { Findings } from '../result.ts';
 import type { Transaction } from '../types.ts';
+import type { RegisterIndex } from './indexing.ts';
+import type { VersionOrder } from './versions.ts';
 
 export function registerAnomalies(
   index: RegisterIndex,

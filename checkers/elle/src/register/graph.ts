@@ -4,9 +4,9 @@
 import type { Evidence } from '../explain.ts';
 import { addEdge, collectEdges, type Edges, wr, ww } from '../graph.ts';
 import { type Hub, makeHub, overwriteByAll } from '../hubs.ts';
+import type { EdgeType } from '../types.ts';
 import type { RegisterIndex } from './indexing.ts';
 import type { VersionOrder } from './versions.ts';
-import type { EdgeType } from '../types.ts';
 
 export function registerEdges(index: RegisterIndex, order: VersionOrder, nodeOf: Int32Array, nodes: number): Edges {
   const { accesses, versions, initial } = index;

@@ -3,8 +3,8 @@
 // is not used for that key.
 import { cyclic, stronglyConnected } from '../components.ts';
 import { addEdge, collectEdges, type Edges, toGraph, ww } from '../graph.ts';
-import type { RegisterIndex } from './indexing.ts';
 import type { Transaction } from '../types.ts';
+import type { RegisterIndex } from './indexing.ts';
 
 export type VersionSource = 'initial-state' | 'wfr-keys' | 'sequential-keys' | 'linearizable-keys';
 
