@@ -2,22 +2,11 @@
 import { expect, it } from 'vitest';
 import { postgres } from '../../targets/systems/postgres/patterns.ts';
 import { redis } from '../../targets/systems/redis/patterns.ts';
-import { folderWith } from '../../targets/systems/testing/run-configuration.ts';
-import type { Configuration } from '../core/model/configuration.ts';
+import { configured } from '../../targets/systems/testing/configured.ts';
 import type { SuiteResult } from '../core/model/finding.ts';
-import type { Connection, Target } from '../core/model/target.ts';
-import { configure } from './configure.ts';
+import type { Connection } from '../core/model/target.ts';
 import { settingResults } from './effects.ts';
 import { withConfiguration } from './result.ts';
-
-/** The first file is the one that the user names. */
-function configured(target: Target, files: Readonly<Record<string, string>>, set = {}) {
-  const request = { target: target.name, configuration: target.configuration as Configuration, set };
-  const result = configure(target, { ...request, files: Object.keys(files).slice(0, 1), folder: folderWith(files) });
-  const textsAt = (node: string) =>
-    (result.target.system?.container(node, [], {}).mounts ?? []).map((mount) => 'content' in mount && mount.content);
-  return { ...result, textsAt };
-}
 
 it('changes only the adapted lines, and keeps the byte order mark, the line endings and the line numbers', () => {
   const text = '\uFEFFbind 10.0.0.1\r\n# a comment\r\ntls-port 6380\r\n  maxmemory 1gb\r\n';
