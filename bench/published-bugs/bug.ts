@@ -15,4 +15,7 @@ export interface Edit {
   readonly to: string;
 }
 
+/** Bugs by mechanism. */
+export type BugSet = Readonly<Record<string, readonly Bug[]>>;
+
 export const oneEdit = (name: string, about: string, edit: Edit): Bug => ({ name, about, edits: [edit] });
