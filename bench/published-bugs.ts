@@ -1,100 +1,116 @@
 /**
- * Injects published bugs into the reference mechanisms and checks that `pitchpole run` detects them.
+ * Injects bugs into the reference mechanisms and checks that `pitchpole run <mechanism> --variant fixed` finds them.
  *
- * Usage: `npx tsx bench/published-bugs.ts [mechanism[/bug] ...]`
+ * Usage: `npx tsx bench/published-bugs.ts [--set name,...] [--seed 1,...] [mechanism[/bug] ...]`
  *
- * A bug that the default scenarios miss is retried under the fault presets, as in the nightly suite. At least 90% of
- * each mechanism's published bugs must be detected, and all of our own (`published-bugs/subtle.ts`).
+ * The sets and their goals are in `published-bugs/sets.ts`. Without `--set`, all run except `held-out`. A bug counts as found only
+ * if it is found on every base seed. The exit code is 1 if a set misses its goal or a bug could not be tried.
  */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { join, relative } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import { build } from 'esbuild';
-import { seedText } from '../harness/core/util/random.ts';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { errorMessage } from '../harness/core/util/errors.ts';
 import { presets } from '../nemeses/presets.ts';
 import type { Bug } from './published-bugs/bug.ts';
-import { published } from './published-bugs/published.ts';
-import { subtle } from './published-bugs/subtle.ts';
-import type * as trial from './published-bugs/trial.ts';
+import { withBug } from './published-bugs/inject.ts';
+import { type Goal, sets } from './published-bugs/sets.ts';
+import { isFound, type Outcome, tryBug } from './published-bugs/trial.ts';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
-const seeds = 20;
-const requiredShare = 0.9;
+const defaultSeeds = 8;
+const defaultRun = { seeds: defaultSeeds, overrides: {} };
+const longerRuns = [{}, { faultPlan: presets.moderate }, { faultPlan: presets.severe }].map((overrides) => ({
+  seeds: 20,
+  overrides,
+}));
 
-// Inside the project, so that the bundle can resolve its packages.
-mkdirSync(join(root, '.pitchpole'), { recursive: true });
-const folder = mkdtempSync(join(root, '.pitchpole', 'published-bugs-'));
-process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
+const labels: Readonly<Record<Outcome['kind'], string>> = {
+  visible: 'found',
+  'white-box': 'white box',
+  error: 'ERROR',
+  inconclusive: 'MISSED',
+  missed: 'MISSED',
+};
 
-const filters = process.argv.slice(2);
-for (const [mechanism, bugs] of Object.entries(published)) await tryAll(mechanism, bugs, 'published', requiredShare);
-for (const [mechanism, bugs] of Object.entries(subtle)) await tryAll(mechanism, bugs, 'subtle', 1);
-
-async function tryAll(mechanism: string, bugs: readonly Bug[], kind: string, minShare: number): Promise<void> {
-  const chosen = bugs.filter(
-    ({ name }) => filters.length === 0 || filters.some((item) => `${mechanism}/${name}`.startsWith(item)),
+const { values, positionals: filters } = parseArgs({
+  options: { set: { type: 'string' }, seed: { type: 'string', default: '1' } },
+  allowPositionals: true,
+});
+const baseSeeds = values.seed
+  .split(',')
+  .map((text) =>
+    /^\d+$/.test(text) ? Number(text) : refuse(`\`${text}\` is not a seed. Use a list such as 1,101,201.`),
   );
-  let detected = 0;
-  for (const bug of chosen) if (await isDetected(mechanism, bug)) detected++;
-  if (chosen.length === 0) return;
-  process.stdout.write(`${mechanism}: ${detected} of ${chosen.length} ${kind} bugs detected\n\n`);
-  if (detected < minShare * chosen.length) process.exitCode = 1;
+const chosen = (values.set?.split(',') ?? Object.keys(sets).filter((name) => name !== 'held-out')).map((name) => {
+  const goal = sets[name] ?? refuse(`There is no set \`${name}\`. Available: ${Object.keys(sets).join(', ')}.`);
+  const bugs = Object.entries(goal.bugs)
+    .flatMap(([mechanism, list]) => list.map((bug) => ({ mechanism, bug })))
+    .filter(({ mechanism, bug }) => filters.length === 0 || filters.some((filter) => isNamed(filter, mechanism, bug)));
+  return { name, goal, bugs };
+});
+for (const filter of filters) {
+  if (!chosen.some(({ bugs }) => bugs.some(({ mechanism, bug }) => isNamed(filter, mechanism, bug))))
+    refuse(`No bug of the chosen sets is called \`${filter}\`. Name a mechanism, or a bug as mechanism/bug.`);
 }
 
-async function isDetected(mechanism: string, bug: Bug): Promise<boolean> {
-  const { tryReference } = await withBug(mechanism, bug);
-  const baseSeed = 1;
-  const plans = [{}, { faultPlan: presets.moderate }, { faultPlan: presets.severe }];
-  let runs = 0;
-  for (const plan of plans) {
-    const { detected, runs: tried } = await tryReference(mechanism, baseSeed, seeds, plan);
-    runs += tried;
-    if (detected === undefined) continue;
-    const { where, seed, anomalies } = detected;
-    const suffix = 'faultPlan' in plan ? ', under a fault preset' : '';
-    process.stdout.write(
-      `  ✓ ${bug.name}: ${anomalies.join(', ')} in ${where}, seed ${seedText(seed)}, run ${runs}${suffix}\n`,
-    );
-    return true;
+const root = mkdtempSync(join(tmpdir(), 'pitchpole-bugs-'));
+process.on('exit', () => rmSync(root, { recursive: true, force: true }));
+
+for (const { name, goal, bugs } of chosen) {
+  const groups = new Map<string, (readonly Outcome[])[]>();
+  for (const { mechanism, bug } of bugs) {
+    const group = goal.perMechanism ? `${name}, ${mechanism}` : name;
+    groups.set(group, [...(groups.get(group) ?? []), await tryOnEachSeed(mechanism, bug, goal)]);
   }
-  process.stdout.write(
-    `  ○ ${bug.name}: not detected in ${runs} runs\n      ${bug.about}\n      ${bug.source ?? ''}\n`,
-  );
-  return false;
+  for (const [group, results] of groups) summarize(group, results, goal);
 }
 
-/** Bundles and imports `trial.ts` with the bug's edits applied. */
-async function withBug(mechanism: string, { name, edits }: Bug): Promise<typeof trial> {
-  const outfile = join(folder, `${mechanism}-${name}.mjs`);
-  const unapplied = new Set(edits);
-  const replace = (path: string): string => {
-    let text = readFileSync(path, 'utf8');
-    const file = relative(join(root, 'targets', 'mechanisms', mechanism), path);
-    for (const edit of edits.filter((item) => item.file === file)) {
-      if (text.split(edit.from).length !== 2)
-        throw new Error(`${name}: ${file} must contain this text exactly once:\n${edit.from}`);
-      text = text.replace(edit.from, () => edit.to);
-      unapplied.delete(edit);
-    }
-    return text;
+function isNamed(filter: string, mechanism: string, { name }: Bug): boolean {
+  return filter === mechanism || filter === `${mechanism}/${name}`;
+}
+
+async function tryOnEachSeed(mechanism: string, bug: Bug, { searchesLonger }: Goal): Promise<readonly Outcome[]> {
+  const folder = mkdtempSync(join(root, 'bug-'));
+  const outcomes: Outcome[] = [];
+  const report = (outcome: Outcome): void => {
+    outcomes.push(outcome);
+    process.stdout.write(`${labels[outcome.kind].padEnd(10)} ${mechanism}/${bug.name}: ${outcome.because}\n`);
   };
-  await build({
-    entryPoints: [join(root, 'bench/published-bugs/trial.ts')],
-    outfile,
-    bundle: true,
-    platform: 'node',
-    format: 'esm',
-    packages: 'external',
-    logLevel: 'error',
-    plugins: [
-      {
-        name: 'bug',
-        setup: ({ onLoad }) =>
-          onLoad({ filter: /mechanisms[\\/].*\.ts$/ }, ({ path }) => ({ contents: replace(path), loader: 'ts' })),
-      },
-    ],
-  });
-  if (unapplied.size > 0)
-    throw new Error(`${name}: there is no file ${[...unapplied].map(({ file }) => file).join(', ')}`);
-  return (await import(pathToFileURL(outfile).href)) as typeof trial;
+  try {
+    const registry = await withBug(mechanism, bug, folder);
+    for (const baseSeed of baseSeeds) {
+      const trial = { mechanism, registry, baseSeed, folder };
+      let outcome = await tryBug({ ...trial, ...defaultRun });
+      for (const run of searchesLonger ? longerRuns : []) {
+        if (isFound(outcome) || outcome.kind === 'error') break;
+        const { kind, because } = await tryBug({ ...trial, ...run });
+        outcome = { kind, because: `${because}, in a longer search` };
+      }
+      report(outcome);
+    }
+  } catch (error) {
+    report({ kind: 'error', because: errorMessage(error) });
+  }
+  if (!outcomes.every(isFound))
+    process.stdout.write(`${' '.repeat(10)} ${[bug.about, bug.source ?? ''].join(' ').trim()}\n`);
+  rmSync(folder, { recursive: true, force: true });
+  return outcomes;
+}
+
+function summarize(group: string, results: readonly (readonly Outcome[])[], goal: Goal): void {
+  const total = results.length;
+  const found = results.filter((outcomes) => outcomes.every(isFound)).length;
+  const visible = results.filter((outcomes) => outcomes.every(({ kind }) => kind === 'visible')).length;
+  const errors = results.filter((outcomes) => outcomes.some(({ kind }) => kind === 'error')).length;
+  const passes = errors === 0 && found / total >= goal.found && visible / total >= (goal.visible ?? 0);
+  const untried = errors === 0 ? '' : `; ${errors} could not be tried`;
+  process.stdout.write(
+    `${passes ? 'PASS' : 'FAIL'} ${group}: ${found} of ${total} found, ${visible} without white-box rules${untried}\n`,
+  );
+  if (!passes) process.exitCode = 1;
+}
+
+function refuse(message: string): never {
+  process.stderr.write(`${message}\n`);
+  process.exit(2);
 }

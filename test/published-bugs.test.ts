@@ -1,20 +1,20 @@
 /** Catches a change to a mechanism that breaks `bench/published-bugs.ts`, which otherwise runs only at night. */
-import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { published } from '../bench/published-bugs/published.ts';
-import { subtle } from '../bench/published-bugs/subtle.ts';
+import { editedFiles, oneEdit } from '../bench/published-bugs/bug.ts';
+import { sets } from '../bench/published-bugs/sets.ts';
 
-const bugs = [...Object.entries(published), ...Object.entries(subtle)].flatMap(([mechanism, list]) =>
-  list.map((bug) => ({ mechanism, ...bug })),
+const bugs = Object.entries(sets).flatMap(([set, goal]) =>
+  Object.entries(goal.bugs).flatMap(([mechanism, list]) => list.map((bug) => ({ set, mechanism, ...bug }))),
 );
 
-test.each(bugs)('each edit of $mechanism/$name matches exactly once', ({ mechanism, edits }) => {
-  // A later edit of a file applies to the result of the earlier ones.
-  const edited = new Map<string, string>();
-  for (const { file, from, to } of edits) {
-    const path = new URL(`../targets/mechanisms/${mechanism}/${file}`, import.meta.url);
-    const parts = (edited.get(file) ?? readFileSync(path, 'utf8')).split(from);
-    expect(parts.length - 1, `occurrences of ${JSON.stringify(from)} in ${file}`).toBe(1);
-    edited.set(file, parts.join(to));
-  }
+test.each(bugs)('$mechanism/$name of the set $set still applies', ({ mechanism, ...bug }) => {
+  expect(editedFiles(mechanism, bug).size).toBeGreaterThan(0);
+});
+
+test.each([
+  { problem: 'a missing file', file: 'gone.ts', from: 'const' },
+  { problem: 'missing text', file: 'lock.ts', from: 'no such text' },
+  { problem: 'text that occurs more than once', file: 'lock.ts', from: 'const' },
+])('an edit of $problem does not apply', ({ file, from }) => {
+  expect(() => editedFiles('lock', oneEdit('stale', '', { file, from, to: '' }))).toThrow('no longer applies');
 });

@@ -1,3 +1,6 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+
 /** A bug, and the edits that inject it into a reference mechanism. */
 export interface Bug {
   readonly name: string;
@@ -19,3 +22,21 @@ export interface Edit {
 export type BugSet = Readonly<Record<string, readonly Bug[]>>;
 
 export const oneEdit = (name: string, about: string, edit: Edit): Bug => ({ name, about, edits: [edit] });
+
+/**
+ * The contents of the files that a bug changes, by absolute path. Nothing is written.
+ *
+ * @throws if the mechanism has changed so that an edit no longer applies
+ */
+export function editedFiles(mechanism: string, { edits }: Bug): ReadonlyMap<string, string> {
+  const texts = new Map<string, string>();
+  for (const { file, from, to } of edits) {
+    const path = fileURLToPath(new URL(`../../targets/mechanisms/${mechanism}/${file}`, import.meta.url));
+    if (!existsSync(path)) throw new Error(`The bug no longer applies: ${mechanism} has no file ${file}.`);
+    const parts = (texts.get(path) ?? readFileSync(path, 'utf8')).split(from);
+    if (parts.length !== 2)
+      throw new Error(`The bug no longer applies: ${file} must contain ${JSON.stringify(from)} exactly once.`);
+    texts.set(path, parts.join(to));
+  }
+  return texts;
+}

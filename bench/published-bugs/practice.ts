@@ -1,4 +1,5 @@
 /** Bugs that were written like those of `held-out.ts`, and then used to find general weaknesses of the suite. */
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: the strings are source code
 import { type BugSet, oneEdit } from './bug.ts';
 
 export const practice: BugSet = {

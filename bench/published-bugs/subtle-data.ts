@@ -1,7 +1,7 @@
 /** Our own subtle bugs for the storage mechanisms. See `subtle.ts`. */
-import { type Bug, oneEdit } from './bug.ts';
+import { type BugSet, oneEdit } from './bug.ts';
 
-export const subtleData: Readonly<Record<string, readonly Bug[]>> = {
+export const subtleData: BugSet = {
   partitioning: [
     oneEdit('moments-given-again', 'a restarted placement service reissues the timestamps of its last reservation', {
       file: 'placement.ts',

@@ -1,7 +1,7 @@
 /** Our own subtle bugs for the messaging and processing mechanisms. See `subtle.ts`. */
-import { type Bug, oneEdit } from './bug.ts';
+import { type BugSet, oneEdit } from './bug.ts';
 
-export const subtleStreams: Readonly<Record<string, readonly Bug[]>> = {
+export const subtleStreams: BugSet = {
   events: [
     oneEdit(
       'commits-what-was-read',

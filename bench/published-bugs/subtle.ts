@@ -1,11 +1,11 @@
 /**
  * Our own bugs, which only a full table, a precisely timed crash or one specific check exposes. All must be detected.
  */
-import type { Bug } from './bug.ts';
+import type { BugSet } from './bug.ts';
 import { subtleData } from './subtle-data.ts';
 import { subtleStreams } from './subtle-streams.ts';
 
-export const subtle: Readonly<Record<string, readonly Bug[]>> = {
+export const subtle: BugSet = {
   consensus: [
     {
       name: 'session-order',

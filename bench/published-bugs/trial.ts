@@ -1,64 +1,122 @@
-/**
- * Runs a reference like `pitchpole run <mechanism>` until a run fails: the fixed variant under each scenario, seed by
- * seed, then a few crash points. This file is bundled with the modified reference.
- */
+/** Runs a mechanism that has a bug like `pitchpole run <mechanism> --variant fixed`, and finds out what detects the bug. */
+import { buildRegistry, type Registry } from '../../cli/build-registry.ts';
+import { selectPatterns } from '../../cli/lookup.ts';
+import type { Finding, FlawFinding, RunResult } from '../../harness/core/model/finding.ts';
+import { defined } from '../../harness/core/util/defined.ts';
+import { assert } from '../../harness/core/util/errors.ts';
+import { seedText } from '../../harness/core/util/random.ts';
+import { createStore } from '../../harness/histories/store.ts';
+import { observeChecks } from '../../harness/mutate/checks.ts';
+import { type FlawNames, findFlaw } from '../../harness/run/registry.ts';
+import { runOnce } from '../../harness/run/run.ts';
+import { flawUnder, type Overrides, runConfigOf } from '../../harness/run/run-config.ts';
+import { runSuite } from '../../harness/suite/suite.ts';
+import type { Planned } from '../../harness/suite/workers/task.ts';
+import { targets } from '../../targets/index.ts';
 
-import type { RunResult } from '../../harness/core/model/finding.ts';
-import type { Target } from '../../harness/core/model/target.ts';
-import type { NamedFlaw } from '../../harness/run/registry.ts';
-import { type RunConfig, runOnce } from '../../harness/run/run.ts';
-import { flawsOf, type Overrides, runConfigOf, seedOf } from '../../harness/run/run-config.ts';
-import { tryCrashes } from '../../harness/suite/crash/crash-trials.ts';
-import { nemeses, targets, workloads } from '../../targets/catalogue.ts';
+/** From best to worst. `visible` and `white-box` are finds, for which `pitchpole run` exits with code 1. */
+const ranking = ['visible', 'white-box', 'error', 'inconclusive', 'missed'] as const;
 
-export interface Trial {
-  readonly runs: number;
-  /** Absent if every run passed. */
-  readonly detected?: { readonly where: string; readonly seed: number; readonly anomalies: readonly string[] };
+export interface Outcome {
+  readonly kind: (typeof ranking)[number];
+  /** The checker and the run that found the bug, or the reason why nothing did. */
+  readonly because: string;
 }
 
-const registries = { workloads, nemeses };
+export const isFound = ({ kind }: Outcome): boolean => kind === 'visible' || kind === 'white-box';
 
-export async function tryReference(
-  name: string,
-  baseSeed: number,
-  seeds: number,
-  overrides: Overrides = {},
-): Promise<Trial> {
-  const target = (targets as Readonly<Record<string, Target>>)[name];
-  if (target === undefined) throw new Error(`there is no mechanism ${name}`);
-  const all = target.patterns.flatMap((pattern) => flawsOf(pattern).map((flaw) => ({ target, pattern, flaw })));
-  const tests = all.filter(
-    ({ flaw }, position) => all.findIndex((other) => other.flaw.scenario === flaw.scenario) === position,
-  );
-  let runs = 0;
-  const found = ({ pattern, flaw }: NamedFlaw, suffix: string, { seed, anomalies }: RunResult): Trial => ({
-    runs,
-    detected: { where: `${pattern.id} ${flaw.name}${suffix}`, seed, anomalies },
-  });
-  const run = (test: NamedFlaw, seed: number, more: Partial<RunConfig> = {}) => {
-    runs++;
-    return runOnce({ ...runConfigOf(test, 'fixed', 'sim', overrides), seed, registries, ...more });
-  };
-  for (let index = 0; index < seeds; index++) {
-    for (const test of tests) {
-      const result = await run(test, seedOf(baseSeed, index));
-      if (result.valid === 'invalid') return found(test, '', result);
+export interface Trial {
+  readonly mechanism: string;
+  /** The registry in which the mechanism has the bug. */
+  readonly registry: Registry;
+  readonly baseSeed: number;
+  readonly seeds: number;
+  readonly overrides: Overrides;
+  /** Receives the histories. */
+  readonly folder: string;
+}
+
+const untouched = buildRegistry({}, targets);
+
+/** Stops at the first failure that clients can see. After a white-box failure it goes on, because one may still follow. */
+export async function tryBug(trial: Trial): Promise<Outcome> {
+  const { mechanism, registry, folder, ...options } = trial;
+  const stop = new AbortController();
+  let best: Outcome = { kind: 'missed', because: 'every run passed' };
+  const rankOf = ({ kind }: Outcome): number => ranking.indexOf(kind);
+  const examine = async ({ pattern, flaws }: Finding): Promise<void> => {
+    for (const finding of flaws) {
+      if (stop.signal.aborted) return;
+      const outcome = await outcomeOf(
+        trial,
+        { target: mechanism, pattern: pattern.id, flaw: finding.flaw.name },
+        finding,
+      );
+      if (outcome === undefined || rankOf(outcome) >= rankOf(best)) continue;
+      best = { ...outcome, because: `${outcome.because} (${pattern.id} ${finding.flaw.name})` };
+      if (best.kind === 'visible') stop.abort();
     }
+  };
+  let examined = Promise.resolve();
+  await runSuite({
+    ...options,
+    patterns: selectPatterns(registry, [mechanism], undefined),
+    world: 'sim',
+    variants: 'fixed',
+    registry,
+    workers: 0,
+    registryUrl: '',
+    store: createStore(folder, 'run'),
+    version: '',
+    environment: {},
+    signal: stop.signal,
+    finding(finding) {
+      examined = examined.then(() => examine(finding));
+    },
+  });
+  await examined;
+  return best;
+}
+
+async function outcomeOf(trial: Trial, names: FlawNames, finding: FlawFinding): Promise<Outcome | undefined> {
+  const { status, because, fixed, fixedConvicted } = finding;
+  if (status === 'reproduced') return undefined;
+  if (status === 'crashed') return { kind: 'error', because };
+  if (status === 'unknown') return { kind: 'inconclusive', because };
+  const others = fixedConvicted.filter((seed) => seed !== fixed?.seed).map((seed) => ({ seed }));
+  let first: Outcome | undefined;
+  for (const plan of fixed === undefined ? others : [fixed, ...others]) {
+    const outcome = await classify(trial, names, plan);
+    if (outcome.kind === 'visible') return outcome;
+    first ??= outcome;
   }
-  if (overrides.faultPlan !== undefined) return { runs };
-  for (const pattern of target.patterns) {
-    const test = all.find((entry) => entry.pattern === pattern);
-    if (test === undefined) continue;
-    const { duration } = test.flaw.scenario;
-    const result = await tryCrashes({
-      seed: baseSeed,
-      count: Math.floor(seeds / 5),
-      duration,
-      run: (change) => run(test, baseSeed, change),
-    });
-    const first = result.kind === 'crash-trials' ? result.convicted[0] : undefined;
-    if (first !== undefined) return found(test, ', with a crash point', first);
-  }
-  return { runs };
+  return first ?? { kind: 'error', because };
+}
+
+/** Repeats a failed run with and without the bug, and decides like `pitchpole mutate` whether clients can see the failure. */
+async function classify({ registry, overrides }: Trial, names: FlawNames, { seed, bred }: Planned): Promise<Outcome> {
+  const repeat = async (registries: Registry) => {
+    const named = findFlaw(registries, names);
+    assert(named !== undefined, 'a bug leaves the patterns as they are');
+    // Only a run with a crash point has a schedule of its own, and the suite counts that as other faults.
+    const changes = bred === undefined ? overrides : { ...overrides, otherFaults: true };
+    const config = runConfigOf({ ...named, flaw: flawUnder(overrides, named.flaw) }, 'fixed', 'sim', changes);
+    const checks = observeChecks({ ...config, seed, registries, ...defined({ schedule: bred }) });
+    return { checks, run: await runOnce(checks.options) };
+  };
+  const fails = ({ valid, signal }: RunResult): boolean => valid === 'invalid' || signal !== undefined;
+  const outcome = (kind: Outcome['kind'], what: string): Outcome => ({
+    kind,
+    because: `${what}, seed ${seedText(seed)}`,
+  });
+
+  const control = await repeat(untouched);
+  if (fails(control.run)) return outcome('error', 'the run also fails without the bug');
+  const { checks, run } = await repeat(registry);
+  if (!fails(run)) return outcome('error', 'the run passed when it was repeated');
+  if (run.valid !== 'invalid') return outcome('white-box', 'an alert fired');
+  const { detectedBy, because } = checks.failureOf(run, control.checks.artifacts(control.run.history));
+  // The bundler does not check names, so a misspelled edit fails only at run time.
+  if (because.includes('ReferenceError')) return outcome('error', because);
+  return outcome(detectedBy === 'client-checker' ? 'visible' : 'white-box', because);
 }

@@ -1,0 +1,26 @@
+/** The sets of bugs, and how much of each the suite must find. */
+import type { BugSet } from './bug.ts';
+import { heldOut } from './held-out.ts';
+import { practice } from './practice.ts';
+import { published } from './published.ts';
+import { subtle } from './subtle.ts';
+import { weakSpots } from './weak-spots.ts';
+
+export interface Goal {
+  readonly bugs: BugSet;
+  /** The minimum share of bugs that is found, and that is found without white-box rules. */
+  readonly found: number;
+  readonly visible?: number;
+  /** The shares apply to each mechanism instead of the whole set. */
+  readonly perMechanism?: boolean;
+  /** A bug that the default run misses is tried again on more seeds and under the fault presets. */
+  readonly searchesLonger?: boolean;
+}
+
+export const sets: Readonly<Record<string, Goal>> = {
+  published: { bugs: published, found: 0.9, perMechanism: true, searchesLonger: true },
+  subtle: { bugs: subtle, found: 1, searchesLonger: true },
+  'weak-spots': { bugs: weakSpots, found: 1 },
+  practice: { bugs: practice, found: 0.95, visible: 0.8 },
+  'held-out': { bugs: heldOut, found: 0.95, visible: 0.8 },
+};
