@@ -167,6 +167,7 @@ async function runStack(options: StackRun): Promise<RunSummary> {
       registries: { ...project.registry, workloads: { [workload.name]: workload } },
       driver: crashTest(search.begin()),
       ...defined({ createWorld: clusters?.createWorld }),
+      messages: true,
       sink: stored.sink,
       logs: resolve(store.folder, logsName(file)),
       signal: context.signal,

@@ -45,7 +45,9 @@ export async function createProgramWorld(
   const clients = createClients(kernel, deployment.clients);
   const logs = createLogs(options, deployment, clients);
   const services = deployed.map(([id, program]) => createService(id, program, { ...options, clients, logs }));
-  const calls = target.system?.recordCalls === true ? recordCalls(clients, recorder, logs.mask) : undefined;
+  // Decoding calls is slow and does not change the run, so it is left to the runs that are shown or that trap calls.
+  const needsCalls = options.messages && target.system?.recordCalls === true;
+  const calls = needsCalls ? recordCalls(clients, recorder, logs.mask) : undefined;
   const connection = connectionsTo(options, deployment, { services, clients, logs });
 
   let closed: Promise<void> | undefined;

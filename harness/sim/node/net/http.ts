@@ -64,6 +64,28 @@ export const dateHeaderPatch: Patch = () =>
       },
   );
 
+const [firstPadding, secondPadding] = [Symbol('padding'), Symbol('padding')];
+
+/**
+ * Only for speed. Express changes the prototype of each request and response. V8 then gives the object a hidden class of its own
+ * with each new property, so every access to it misses the inline caches, and evicts the entries of other code. Deleting a
+ * property other than the last turns the object into a dictionary, and all dictionaries with one prototype share a hidden class.
+ */
+export const messagePrototypePatch: Patch = () =>
+  replaceMethod(Object, 'setPrototypeOf', (original) => (object, prototype) => {
+    if (!(object instanceof http.IncomingMessage || object instanceof http.ServerResponse)) {
+      return original(object, prototype);
+    }
+    Reflect.set(object, firstPadding, true);
+    Reflect.set(object, secondPadding, true);
+    try {
+      return original(object, prototype);
+    } finally {
+      Reflect.deleteProperty(object, firstPadding);
+      Reflect.deleteProperty(object, secondPadding);
+    }
+  });
+
 interface Connection {
   readonly number: number;
   /** In simulated milliseconds. Undefined once the request has been reported as expired. */

@@ -9,7 +9,7 @@ import { createNet } from './connect-defaults.ts';
 import { createDns, createDnsPromises, dnsPatch } from './dns.ts';
 import { blobStreamPatch } from './fetch.ts';
 import { encryptionGuard, realNetworkGuard } from './guard.ts';
-import { createHttp, dateHeaderPatch, globalAgentPatch } from './http.ts';
+import { createHttp, dateHeaderPatch, globalAgentPatch, messagePrototypePatch } from './http.ts';
 import { connectPatch, idleTimeoutPatch, listenPatch } from './sockets.ts';
 import { datagramPatch } from './udp-handle.ts';
 
@@ -36,6 +36,7 @@ export const networkPatches: readonly Patch[] = [
   dnsPatch,
   dateHeaderPatch,
   globalAgentPatch,
+  messagePrototypePatch,
   blobStreamPatch,
   realNetworkGuard,
   encryptionGuard,

@@ -90,7 +90,7 @@ export async function startToy({ programs, system, prepare, ...options }: Change
   const recorder = createRecorder({ nodes: ['api', 'db'], workload: 'toy' } as unknown as HistoryHeader);
   const target = { name: 'toy', clientRole: 'node', system: { recordCalls: true, ...system }, prepare } as Target;
   const world = await createProgramWorld(
-    { target, variant: {}, roles: toyRoles, seed: 1, recorder, messages: false, ...options },
+    { target, variant: {}, roles: toyRoles, seed: 1, recorder, messages: true, ...options },
     toyDeployment(store, programs),
   );
   onTestFinished(world.close);

@@ -27,6 +27,16 @@ run({
       http.createServer((_, response) => response.setHeader('X-Own', '1').end('hi')),
       (port) => exchange(port, 'GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n'),
     ),
+  'a request gets another prototype, as in Express': () =>
+    serving(
+      http.createServer((request, response) => {
+        const keys = () => Reflect.ownKeys(request).map(String).join();
+        const before = keys();
+        Object.setPrototypeOf(request, Object.create(http.IncomingMessage.prototype, { own: { value: 1 } }));
+        response.end(`${request.own} ${keys() === before}`);
+      }),
+      async (port) => text(await send({ port })),
+    ),
   'own date': () =>
     serving(
       http.createServer((_, response) => response.writeHead(200, { date: 'never' }).end()),
