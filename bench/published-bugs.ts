@@ -10,6 +10,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { quickSeeds } from '../cli/running/run-suite.ts';
 import { errorMessage } from '../harness/core/util/errors.ts';
 import { presets } from '../nemeses/presets.ts';
 import type { Bug } from './published-bugs/bug.ts';
@@ -17,8 +18,7 @@ import { withBug } from './published-bugs/inject.ts';
 import { type Goal, sets } from './published-bugs/sets.ts';
 import { isFound, type Outcome, tryBug } from './published-bugs/trial.ts';
 
-const defaultSeeds = 8;
-const defaultRun = { seeds: defaultSeeds, overrides: {} };
+const defaultRun = { seeds: quickSeeds, overrides: {} };
 const longerRuns = [{}, { faultPlan: presets.moderate }, { faultPlan: presets.severe }].map((overrides) => ({
   seeds: 20,
   overrides,

@@ -37,6 +37,8 @@ export interface SuiteProgress {
   readonly planned: number;
   /** A short description of the current step. */
   readonly doing?: string;
+  /** A failure that has just been found, if its finding will take a while. */
+  readonly failure?: string;
   /** Progress of the whole suite. `before` counts the runs that finished before it was resumed. */
   readonly all?: { readonly done: number; readonly planned: number; readonly before: number };
 }

@@ -182,6 +182,17 @@ describe('the terminal', () => {
     expect(written.progressScreen).not.toContain('\u001b');
   });
 
+  it('prints a failure that is announced at once, and then what its pattern is doing', () => {
+    const { written, options, pass } = screens();
+    const reporter = createTerminalReporter(options);
+    reporter.start(suiteStart);
+    reporter.progress({ pattern: 'a/b', done: 1, planned: 3, failure: 'failed on seed 0x1: Stale read.' });
+    expect(written.progressScreen).toBe(' … a/b failed on seed 0x1: Stale read.\n');
+    pass(15_000);
+    reporter.progress({ pattern: 'a/b', done: 1, planned: 3, doing: 'shrinking' });
+    expect(written.progressScreen).toContain('running a/b (shrinking)');
+  });
+
   it('uses colours only if the screen supports them', () => {
     for (const [colors, expected] of [
       [0, false],

@@ -63,6 +63,8 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
   const { screen, progressScreen, brief = false, verbose = false } = options;
   const chalk = new Chalk({ level: screen.colors });
   const running = new Map<string, SuiteProgress>();
+  /** The patterns whose failure has been announced. */
+  const failed = new Set<string>();
   let width = 0;
   let nameWidth = 0;
   let patterns = 0;
@@ -82,6 +84,8 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
   };
   const progressText = (): string =>
     `${durationText((progressScreen.now() - startedAt) * 1e6)} elapsed · ${finished}/${patterns} patterns${pace}`;
+  const activityOf = ({ pattern, doing }: SuiteProgress): string =>
+    failed.has(pattern) && doing !== undefined ? `${pattern} (${doing})` : pattern;
   const draw = (): void => {
     const lines = [...running.values()].map((progress) => liveLine(progress, width, progressScreen.columns));
     const block = [...lines, `   ${progressText()}`];
@@ -126,6 +130,11 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
     },
     progress(progress) {
       running.set(progress.pattern, progress);
+      if (progress.failure !== undefined) {
+        failed.add(progress.pattern);
+        erase();
+        progressScreen.write(` … ${progress.pattern} ${visible(progress.failure)}\n`);
+      }
       const now = progressScreen.now();
       if (now - lastDrawnAt < (progressScreen.live ? redrawMs : heartbeatMs)) return;
       lastDrawnAt = now;
@@ -133,7 +142,8 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
       if (progressScreen.live) {
         erase();
         draw();
-      } else progressScreen.write(` … ${progressText()} · running ${[...running.keys()].join(', ')}\n`);
+      } else
+        progressScreen.write(` … ${progressText()} · running ${[...running.values()].map(activityOf).join(', ')}\n`);
     },
     finding(finding) {
       running.delete(finding.pattern.id);

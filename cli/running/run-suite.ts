@@ -31,7 +31,7 @@ import type { Stopped } from './resume.ts';
 import { isSimulatedService, type Simulation, worldFlags } from './simulated-services.ts';
 
 /** The default number of seeds in the simulator. The buggy variant gets as many more as it needs. */
-const quickSeeds = 8;
+export const quickSeeds = 8;
 /** The same if only services are chosen, whose runs take a hundred times as long. */
 const serviceSeeds = 3;
 /** The same if only npm packages are chosen. Each has a single test, in which a bug may show on one seed in ten. */
@@ -118,6 +118,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
       guided,
       repeat,
       stopAtFailure: settings.seeds === undefined,
+      shrinkFirst: settings.bail,
       ...(stopped === undefined ? {} : { resume: stopped.progress }),
       registry: project.registry,
       registryUrl: project.url,

@@ -40,8 +40,8 @@ export function sharingRuns(pool: Pool, flaws: readonly NamedFlaw[], overrides: 
   const shared = groups.filter(({ members }) => members.length > 1);
   return {
     ...pool,
-    run(task) {
-      if (task.kind !== 'verify' || task.schedules !== undefined) return pool.run(task);
+    run(task, progress) {
+      if (task.kind !== 'verify' || task.schedules !== undefined) return pool.run(task, progress);
       for (const group of shared) {
         const member = group.members.find(({ names }) => names.pattern === task.pattern && names.flaw === task.flaw);
         if (member !== undefined) return runShared(pool, task, group, member);

@@ -52,6 +52,8 @@ export interface SuiteProgress {
   /** Grows during the search of the buggy variant, whose length is not known in advance. */
   readonly planned: number;
   readonly doing?: string;
+  /** A failure that has just been found in a simulated service. Its finding follows once it is shrunk. */
+  readonly failure?: string;
   /** The whole suite, including patterns that have not started. */
   readonly all: {
     readonly done: number;
@@ -89,6 +91,8 @@ export interface SuiteOptions {
   readonly guided?: boolean;
   /** Once a test of a service has failed, its tests run no further seeds after their first. Simulator only. Default: false. */
   readonly stopAtFailure?: boolean;
+  /** Shrinks a service's failure before its other tests have begun, for a caller that stops at the first failure. Default: false. */
+  readonly shrinkFirst?: boolean;
   /** How often each seed of the fixed variant is run outside the simulator. Default: 1. */
   readonly repeat?: number;
   /** Runs only this shard (`merge.ts`). */
@@ -253,13 +257,13 @@ function jobsOf(
   let planned = searchedBefore + sumOf(jobs.map(({ share }) => (share.to - share.from) * repeat));
   all.done += done;
   all.planned += planned;
-  const notify = (doing?: string): void =>
+  const notify = (doing?: string, failure?: string): void =>
     options.progress?.({
       pattern: pattern.id,
       done,
       planned,
       all: { ...all },
-      ...defined({ doing }),
+      ...defined({ doing, failure }),
     });
   return jobs.map(({ flaw, variants, share }, index) => ({
     ...defined({ resume: savedProgress(flaw) }),
@@ -286,6 +290,7 @@ function jobsOf(
       log.save();
     },
     doing: notify,
+    announce: (failure) => notify('failed', failure),
     tick(variant, runs) {
       done += runs;
       all.done += runs;
@@ -320,7 +325,7 @@ async function inSimulator(
   finish: Finish,
 ): Promise<void> {
   if (jobs.length === 0) return;
-  const { registry, registryUrl, workers = defaultWorkers(), stopAtFailure = false } = options;
+  const { registry, registryUrl, workers = defaultWorkers(), stopAtFailure = false, shrinkFirst = false } = options;
   // Runs without faults are the shortest, and their failures the easiest to understand.
   const hasFaults = ({ flaw }: Job): number => Math.sign(flaw.scenario.faults.length);
   const services = jobs.filter(({ target }) => target.system !== undefined).sort((a, b) => hasFaults(a) - hasFaults(b));
@@ -339,7 +344,7 @@ async function inSimulator(
     // One more lane than threads, so that no thread idles during the last batch of a flaw.
     await inLanes(others, pool.width + 1, targetOf, (job) => test(job, createSimRunner(pool, job)));
     // The tests of services take turns seed by seed, so they all begin at once.
-    const createServiceRunner = createServiceRunners(pool, stopAtFailure);
+    const createServiceRunner = createServiceRunners(pool, { stopAtFailure, shrinkFirst });
     await Promise.all(services.map((job) => test(job, createServiceRunner(job))));
   } finally {
     signal.removeEventListener('abort', stop);

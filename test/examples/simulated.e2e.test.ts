@@ -52,6 +52,7 @@ it.skipIf(lacksServers('the shop in the simulator'))('a bug of the shop is found
   const [, left, file = ''] =
     /shrunk {2}to (\d+) of .*\n +BUG=idempotency .*pitchpole replay (\S+)/.exec(found.out) ?? [];
   expect([found.code, found.out], found.err).toEqual([1, expect.stringMatching(/replay {2}BUG=idempotency .* -w sim/)]);
+  expect(found.err).toMatch(/shop\/actions-none failed on seed \w+: Duplicate effect/);
   // Two orders, and the first reads of the four invariants.
   expect(Number(left)).toBe(6);
 

@@ -15,6 +15,10 @@ afterAll(() => rmSync(out, { recursive: true, force: true }));
 const simulate = (bug: string, ...words: readonly string[]) =>
   run([...words, '-w', 'sim', '--out', out], installShop(), { BUG: bug });
 
+/** The number of operations of the shortest script that a failure was shrunk to. */
+const shortestIn = (output: string): number =>
+  Math.min(...[...output.matchAll(/shrunk {2}to (\d+) of/g)].map(([, operations]) => Number(operations)));
+
 describe.skipIf(lacksServers('the shop in the simulator'))('the shop in the simulator', { timeout: 1_200_000 }, () => {
   it.each(['none', 'crash-only'])('passes every default test with BUG=%s', async (bug) => {
     const { code, out, err } = await simulate(bug, 'run', '--fail-on', 'unknown');
@@ -28,9 +32,14 @@ describe.skipIf(lacksServers('the shop in the simulator'))('the shop in the simu
     ['cache', /Stale read/],
     ['outbox', /Lost effect: order-\d+/],
   ])('fails with BUG=%s, and the failure is shrunk', async (bug, anomaly) => {
-    const { code, out, err } = await simulate(bug, 'run');
+    const { code, out, err } = await simulate(bug, 'run', '--seed', '1');
     expect([code, out], err).toEqual([1, expect.stringMatching(anomaly)]);
-    expect(out).toMatch(/shrunk {2}to \d+ of/);
+    expect(shortestIn(out)).toBeLessThanOrEqual(20);
+  });
+
+  it('shrinks the failure that stops the suite with --bail', async () => {
+    const { code, out, err } = await simulate('oversell', 'run', '--seed', '1', '--bail');
+    expect([code, shortestIn(out) <= 20], out + err).toEqual([1, true]);
   });
 
   it('passes a fault at each call, but not with BUG=outbox', async () => {

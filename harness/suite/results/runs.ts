@@ -52,6 +52,10 @@ export function fixedRunsOf(run: RunResult): FixedRuns {
   };
 }
 
+/** The summary of the first checker that failed. */
+export const violationOf = ({ verdicts }: RunResult): string | undefined =>
+  verdicts.find(({ valid }) => valid === 'invalid')?.summary;
+
 /** The number of runs that failed, were inconclusive or raised a false alarm. */
 export const problemsIn = ({ convicted, unknown, alarmed }: FixedRuns): number =>
   convicted.length + unknown.length + alarmed.length;

@@ -1,11 +1,12 @@
 /**
  * Runs a flaw of a service in the simulator. A run of real programs takes a second or more, where a mechanism takes milliseconds, so
- * each seed is a task of its own, and the order matters: all tests run their first seed before any runs its second, and a failure
- * is repeated and shrunk before anything else starts.
+ * each seed is a task of its own, and the order matters: all tests run their first seed, then failures are shrunk, and then the
+ * other seeds run. A failure is announced as soon as it is found.
  *
  * Every failure that the report shows, and one in ten of the other runs, is executed twice. The two hashes must match.
  */
 
+import { formatCount } from '../../core/measure/format.ts';
 import type { FixedRuns, RunResult, ShrunkRun } from '../../core/model/finding.ts';
 import type { Target } from '../../core/model/target.ts';
 import { defined } from '../../core/util/defined.ts';
@@ -13,8 +14,9 @@ import { seedText } from '../../core/util/random.ts';
 import { seedOf, type VariantName } from '../../run/run-config.ts';
 import { type Runner, withoutFiles } from '../examine.ts';
 import { gapsOf, withInterval } from '../results/progress.ts';
-import { addFixedRuns, compact, fixedRunsOf } from '../results/runs.ts';
+import { addFixedRuns, compact, fixedRunsOf, violationOf } from '../results/runs.ts';
 import type { Pool } from '../workers/pool.ts';
+import type { ProgressListener } from '../workers/task.ts';
 import { createTurns, type Turns } from '../workers/turns.ts';
 import {
   attempt,
@@ -28,27 +30,33 @@ import {
 } from './session.ts';
 import { search } from './sim-runner.ts';
 
-/** After this many runs a script is either small or needs many more, which `pitchpole shrink` does. */
-const maxShrinkRuns = 30;
+/** By then a script is either small or needs many more runs, which `pitchpole shrink` does. */
+const shrinkLimits = { maxRuns: 30, maxOperations: 2000 };
+/** A script with more operations than this is too long to read. */
+const maxShortScript = 20;
 /** One in this many runs is executed twice. */
 const determinismCheckEvery = 10;
-/** The rank of all tasks but the seeds of the fixed variant, whose rank is their number. */
+/** The rank of all tasks but shrinking and the seeds of the fixed variant, whose rank is their number. */
 const urgent = -1;
 
-/** What the tests of a suite share. */
-interface Suite {
-  readonly pool: Pool;
-  readonly turns: Turns;
+/** See `SuiteOptions`. */
+interface Policy {
   readonly stopAtFailure: boolean;
-  /** The services with a failed test. */
-  readonly failed: Set<Target>;
-  /** One bug usually fails several tests, so each anomaly of a service is shrunk once. */
-  readonly shrunk: Set<string>;
+  readonly shrinkFirst: boolean;
 }
 
-/** @param stopAtFailure once a test of a service has failed, its tests run no further seeds after their first */
-export function createServiceRunners(pool: Pool, stopAtFailure: boolean): (options: SimOptions) => Runner {
-  const suite: Suite = { pool, turns: createTurns(pool.width), stopAtFailure, failed: new Set(), shrunk: new Set() };
+/** What the tests of a suite share. */
+interface Suite extends Policy {
+  readonly pool: Pool;
+  readonly turns: Turns;
+  /** The services with a failed test. */
+  readonly failed: Set<Target>;
+  /** By service and anomaly: whether a short script has been found, once the shrinking that has been asked for is over. */
+  readonly shrunk: Map<string, Promise<boolean>>;
+}
+
+export function createServiceRunners(pool: Pool, policy: Policy): (options: SimOptions) => Runner {
+  const suite: Suite = { ...policy, pool, turns: createTurns(pool.width), failed: new Set(), shrunk: new Map() };
   const inTurn: Pool = { ...pool, run: (task) => suite.turns.take(urgent, () => pool.run(task)) };
   let tests = 0;
   return (options) => createRunner(suite, createSession(inTurn, { ...options, brief: false }), tests++);
@@ -56,17 +64,11 @@ export function createServiceRunners(pool: Pool, stopAtFailure: boolean): (optio
 
 /** @param position the number of the test in the suite, so that different tests repeat different seeds */
 function createRunner(suite: Suite, session: Session, position: number): Runner {
-  const { target, flaw, baseSeed, share, doing } = session.options;
-  const shrinkRun = (variant: VariantName, run: RunResult | undefined): Promise<ShrunkRun | undefined> | undefined => {
-    if (run?.history === undefined) return undefined;
-    doing(`${flaw.name}: shrinking seed ${seedText(run.seed)}`);
-    return shrink(session, { variant, seed: run.seed, original: run, maxRuns: maxShrinkRuns });
-  };
+  const { baseSeed, share } = session.options;
   const repeat = async (variant: VariantName, run: RunResult): Promise<RunResult | undefined> => {
     if (session.crash !== undefined) return undefined;
     if (session.kept[variant]?.seed === run.seed) return session.kept[variant];
-    const summary = run.verdicts.find(({ valid }) => valid === 'invalid')?.summary;
-    session.kept[variant] = await record(session, variant, run, defined({ hash: run.hash, summary }));
+    session.kept[variant] = await record(session, variant, run, defined({ hash: run.hash, summary: violationOf(run) }));
     return session.kept[variant];
   };
   return {
@@ -81,15 +83,46 @@ function createRunner(suite: Suite, session: Session, position: number): Runner 
       return fixed?.seed === seed ? fixed : record(session, 'fixed', { seed });
     },
     resolve: (plan) => record(session, 'flawed', plan, { name: 'resolved' }),
-    shrink: async () => shrinkRun('flawed', session.kept.flawed),
-    async shrinkFixed(failure) {
-      const key = JSON.stringify([target.name, failure.anomalies[0]]);
-      if (suite.shrunk.has(key)) return undefined;
-      suite.shrunk.add(key);
-      return shrinkRun('fixed', failure);
-    },
+    shrink: () => shrinkRun(suite, session, 'flawed', session.kept.flawed),
+    shrinkFixed: (failure) => shrinkUnlessKnown(suite, session, failure),
     crash: () => session.crash,
   };
+}
+
+/**
+ * One bug usually fails several tests, so their failures are shrunk one after another until a script is short. The others wait for
+ * that, or their findings could stop the suite while the shrinking is under way.
+ */
+function shrinkUnlessKnown(suite: Suite, session: Session, failure: RunResult): Promise<ShrunkRun | undefined> {
+  const key = JSON.stringify([session.options.target.name, failure.anomalies[0]]);
+  const earlier = suite.shrunk.get(key) ?? Promise.resolve(false);
+  const own = earlier.then((isKnown) => (isKnown ? undefined : shrinkRun(suite, session, 'fixed', failure)));
+  suite.shrunk.set(
+    key,
+    own.then(
+      (shrunk) => isShort(shrunk) || earlier,
+      () => earlier,
+    ),
+  );
+  return own;
+}
+
+const isShort = (shrunk: ShrunkRun | undefined): boolean =>
+  (shrunk?.run.history?.header.story?.operations.length ?? Number.POSITIVE_INFINITY) <= maxShortScript;
+
+async function shrinkRun(
+  { pool, turns, shrinkFirst }: Suite,
+  session: Session,
+  variant: VariantName,
+  original: RunResult | undefined,
+): Promise<ShrunkRun | undefined> {
+  if (original?.history === undefined) return undefined;
+  const { share, doing } = session.options;
+  const progress: ProgressListener = ({ runs, operations }) =>
+    doing(`shrinking, run ${runs}: ${formatCount(operations)} of ${formatCount(original.operations)} operations left`);
+  const rank = shrinkFirst ? urgent : share.from + 0.5;
+  const inTurn: Pool = { ...pool, run: (task) => turns.take(rank, () => pool.run(task, progress)) };
+  return shrink(session, { variant, seed: original.seed, original, ...shrinkLimits }, inTurn);
 }
 
 async function verify(
@@ -97,7 +130,7 @@ async function verify(
   session: Session,
   position: number,
 ): Promise<FixedRuns> {
-  const { target, baseSeed, share, tick } = session.options;
+  const { target, baseSeed, share, tick, announce } = session.options;
   let { acquitted: total, done } = session.progress;
   const gaps = gapsOf(done, share.to, share.from).map(([from, to]) => ({ from, to }));
   const isNeeded = (index: number): boolean =>
@@ -121,8 +154,12 @@ async function verify(
   const runSeed = async (index: number): Promise<void> => {
     const result = await perform(index);
     if (result === undefined) return;
-    if (result.convicted.length > 0) failed.add(target);
     tick('fixed', 1);
+    const [failure] = result.convicted;
+    if (failure !== undefined) {
+      failed.add(target);
+      if (total.convicted.length === 0) announce(`failed on seed ${seedText(failure.seed)}: ${violationOf(failure)}`);
+    }
     total = { kind: 'acquit', ...compact(addFixedRuns(total, result, baseSeed)) };
     done = withInterval(done, [index, index + 1]);
     saveProgress(session, 'fixed', { acquitted: total, done });

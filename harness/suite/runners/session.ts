@@ -33,6 +33,8 @@ export interface SimOptions extends ExamineOptions {
   save(progress: FlawProgress): void;
   /** Reports the current activity. */
   doing(what: string): void;
+  /** Reports a failure before its finding is complete. */
+  announce(failure: string): void;
 }
 
 /** The state that the steps of one flaw share. */
@@ -137,8 +139,12 @@ export function save({ options }: Session, run: RunResult, name: string, lines?:
 }
 
 /** Shrinks a failing run and stores the result. Returns undefined if the run no longer fails as a script. */
-export async function shrink(session: Session, task: ShrinkTask): Promise<ShrunkRun | undefined> {
-  const result = await attempt(session, { kind: 'shrink', ...session.base, ...task, ...logsOf(session, 'shrunk') });
+export async function shrink(session: Session, task: ShrinkTask, pool = session.pool): Promise<ShrunkRun | undefined> {
+  const result = await attempt(
+    session,
+    { kind: 'shrink', ...session.base, ...task, ...logsOf(session, 'shrunk') },
+    pool,
+  );
   if (result?.kind !== 'shrink' || result.shrunk === undefined) return undefined;
   const run = save(session, result.shrunk.run, 'shrunk', result.lines);
   return { ...result.shrunk, run: { ...run, toldBy: join(session.options.store.folder, run.file as string) } };

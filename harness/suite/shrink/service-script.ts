@@ -1,11 +1,12 @@
 /** Where the shrinking of a service starts. Its runs are slow, so short scripts are tried before the whole run. */
 import { linkOf } from '../../core/measure/coverage.ts';
 import { injectedFaults } from '../../core/measure/phases.ts';
+import { milliseconds } from '../../core/model/define.ts';
 import type { Fault, History, Nanos, Operation, ScheduledFault } from '../../core/model/types.ts';
-import type { Verdict } from '../../core/model/verdict.ts';
+import type { Anomaly, Verdict } from '../../core/model/verdict.ts';
 import { scriptOf } from '../../run/script.ts';
 import type { ScriptSetup, SeededScript } from './seeded-script.ts';
-import { endedAt, openingOf, withOperations } from './steps.ts';
+import { endedAt, openingOf } from './steps.ts';
 
 /** A script to start from, and the number of other seeds that it gets. */
 export type Opening = readonly [script: SeededScript, otherSeeds: number];
@@ -38,53 +39,91 @@ function asScheduled(fault: Fault, endOfRun: Nanos): ScheduledFault {
 
 const endOf = ({ at, lasts }: ScheduledFault): Nanos => at + lasts;
 
-/** How many scripts of a proof alone are tried. A race may need another seed, and another occurrence may depend less on timing. */
-const proofAttempts = 10;
+/**
+ * How many of the earlier operations on the same entity an excerpt keeps, in the order in which they are tried. A race needs a few
+ * of them to set it up, and each number gives the same seed another timing.
+ */
+const contextSizes = [0, 2, 4, 8, 3, 6, 16, 64];
+/** A race happens in only some runs of an excerpt, and another occurrence may depend less on timing. */
+const excerptAttempts = 2 * contextSizes.length;
+/** When an excerpt begins. The opening operations are over by then. */
+const excerptStart = milliseconds(100);
 
-/** The scripts to try, shortest first: proofs of the anomaly, everything up to its first occurrence, and the whole run. */
+/** One occurrence of the anomaly. */
+interface Occurrence {
+  /** The operations that prove it, apart from final reads. */
+  readonly proof: readonly Operation[];
+  /** The other operations on the same entity that began before the proof ended. */
+  readonly related: readonly Operation[];
+}
+
+/** The scripts to try, shortest first: excerpts around the anomaly, everything up to its first occurrence, and the whole run. */
 export function serviceOpenings(failure: Failure): readonly Opening[] {
   const { history, verdicts = [], anomaly } = failure;
   const whole = serviceScriptOf(history);
-  const proofs = verdicts
+  const occurrences = verdicts
     .flatMap(({ anomalies }) => anomalies)
     .filter(({ name }) => name === anomaly)
-    .map(({ operations }) => operations.flatMap((index) => history.operations[index] ?? []))
-    .map((proof) => proof.filter(({ phase }) => phase !== 'final'))
-    .filter((proof) => proof.length > 0)
-    .map((proof) => withRivals(proof, history));
-  const [first] = proofs;
+    .map((found) => occurrenceOf(found, history))
+    .filter(({ proof, related }) => proof.length + related.length > 0);
+  const [first] = occurrences;
   if (first === undefined) return [[whole, 2]];
-  const short = Array.from({ length: proofAttempts }, (_, attempt): Opening => {
-    const proof = proofs[Math.floor((attempt * proofs.length) / proofAttempts)] ?? first;
-    return [{ ...onlyProof(whole, proof, openingOf(failure)), seed: (whole.seed + attempt) >>> 0 }, 0];
+  const repeats = new Map<string, number>();
+  const excerpts = Array.from({ length: excerptAttempts }, (_, attempt): Opening => {
+    const occurrence = occurrences[attempt % occurrences.length] ?? first;
+    const kept = withContext(occurrence, contextSizes[attempt % contextSizes.length] ?? 0);
+    // The seed decides which processes stall, which a race may need. So it changes only for an excerpt that has been tried.
+    const name = kept.map(({ index }) => index).join();
+    const tried = repeats.get(name) ?? 0;
+    repeats.set(name, tried + 1);
+    return [{ ...excerptOf(whole, kept, openingOf(failure)), seed: (whole.seed + tried) >>> 0 }, 0];
   });
-  return [...short, [endedAt(whole, endOfProof(whole, first)), 1], [whole, 1]];
+  return [...excerpts, [endedAt(whole, endOfAll(whole, withContext(first, 0))), 1], [whole, 1]];
 }
 
-/** Adds the concurrent operations on the same keys. The one that causes a race is often not needed to prove it. */
-function withRivals(proof: readonly Operation[], { operations }: History): readonly Operation[] {
-  const overlaps = (a: Operation, b: Operation): boolean =>
-    a.calledAt <= (b.returnedAt ?? b.calledAt) && b.calledAt <= (a.returnedAt ?? a.calledAt);
-  const isRival = (other: Operation): boolean =>
-    other.key !== undefined && proof.some((operation) => operation.key === other.key && overlaps(operation, other));
-  return operations.filter((operation) => proof.includes(operation) || isRival(operation));
+/** An operation is on the same entity if it has a key of the proof, or if its input has a value that the anomaly names. */
+function occurrenceOf({ operations: indices, values = [] }: Anomaly, { operations }: History): Occurrence {
+  const evidence = indices.flatMap((index) => operations[index] ?? []);
+  const end = Math.max(...evidence.map(returnOf));
+  const keys = new Set(evidence.flatMap(({ key }) => key ?? []));
+  const names = values.filter((value) => typeof value === 'string').map((value) => JSON.stringify(value));
+  const isRelated = ({ key, input }: Operation): boolean =>
+    (key !== undefined && keys.has(key)) || names.some((name) => JSON.stringify(input).includes(name));
+  const load = operations.filter(({ phase, calledAt }) => phase !== 'final' && calledAt <= end);
+  return {
+    proof: load.filter((operation) => evidence.includes(operation)),
+    related: load.filter((operation) => !evidence.includes(operation) && isRelated(operation)),
+  };
 }
 
-const startOf = (proof: readonly Operation[]): Nanos => Math.min(...proof.map(({ calledAt }) => calledAt));
+/** The proof, the related operations since it began, which include the cause of a race, and `size` more before those. */
+function withContext({ proof, related }: Occurrence, size: number): readonly Operation[] {
+  const earlier = related.filter((operation) => returnOf(operation) < startOf(proof));
+  const dropped = earlier.slice(0, Math.max(0, earlier.length - Math.max(size, proof.length === 0 ? 1 : 0)));
+  return [...proof, ...related.filter((operation) => !dropped.includes(operation))];
+}
 
-/** When its last operation has returned, and the faults that were active by then have ended. */
-function endOfProof({ schedule, script }: SeededScript, proof: readonly Operation[]): Nanos {
-  const returned = 1 + Math.max(...proof.map(({ calledAt, returnedAt = calledAt }) => returnedAt));
+const startOf = (operations: readonly Operation[]): Nanos => Math.min(...operations.map(({ calledAt }) => calledAt));
+
+const returnOf = ({ calledAt, returnedAt = calledAt }: Operation): Nanos => returnedAt;
+
+/** When the last of the operations has returned, and the faults that were active by then have ended. */
+function endOfAll({ schedule, script }: SeededScript, operations: readonly Operation[]): Nanos {
+  const returned = 1 + Math.max(...operations.map(returnOf));
   return Math.min(script.duration, Math.max(returned, ...schedule.filter(({ at }) => at < returned).map(endOf)));
 }
 
-/** The operations of a proof, the `opening` ones, and the faults that overlap with the proof. */
-function onlyProof(whole: SeededScript, proof: readonly Operation[], opening: number): SeededScript {
-  const ended = endedAt(whole, endOfProof(whole, proof));
-  const isKept = (index: number): boolean => index < opening || proof.some((operation) => operation.index === index);
-  const operations = ended.script.operations.filter((_, index) => isKept(index));
+/** The `kept` operations with the faults that overlap with them, moved up to just after the `opening` operations. */
+function excerptOf(whole: SeededScript, kept: readonly Operation[], opening: number): SeededScript {
+  const { schedule: all, script } = endedAt(whole, endOfAll(whole, kept));
+  const schedule = all.filter((fault) => endOf(fault) >= startOf(kept));
+  const rest = script.operations.filter((_, index) => index >= opening && kept.some((other) => other.index === index));
+  const idle = Math.max(0, Math.min(script.duration, ...[...schedule, ...rest].map(({ at }) => at)) - excerptStart);
+  const earlier = <T extends { readonly at: Nanos }>(step: T): T => ({ ...step, at: step.at - idle });
+  const operations = [...script.operations.slice(0, opening), ...rest.map(earlier)];
   return {
-    ...withOperations(ended, operations),
-    schedule: ended.schedule.filter((fault) => endOf(fault) >= startOf(proof)),
+    ...whole,
+    schedule: schedule.map(earlier),
+    script: { ...script, duration: script.duration - idle, operations },
   };
 }

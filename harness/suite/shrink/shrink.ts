@@ -42,8 +42,10 @@ export interface ShrinkConfig extends ScriptSetup {
   readonly limitMs?: number;
   /** The same limit in runs, for a result that does not depend on the machine. Default: none. */
   readonly maxRuns?: number;
+  /** The same limit in the operations of all runs, for runs whose cost differs widely. Default: none. */
+  readonly maxOperations?: number;
   readonly signal?: AbortSignal;
-  /** Called whenever a smaller failing run is found. */
+  /** Called after each run, with the size of the smallest failing run so far. */
   progress?(state: ShrinkProgress): void;
 }
 
@@ -68,6 +70,8 @@ export interface Shrunk {
 const secondPassSeeds = 2;
 /** The number of other seeds that the unshrunk script gets. */
 const initialSeeds = 20;
+
+const unlimited = Number.POSITIVE_INFINITY;
 
 const firstSteps = [removeStalls, resetSettings, keepEvidence];
 const loadFirst = [...firstSteps, shortenLoad, removeFaults, removeOperations, removeNodes, shortenFaults];
@@ -104,14 +108,18 @@ interface Failure {
 /** @param needsFlaw accepts only scripts on which the fixed variant does not fail */
 async function search(config: ShrinkConfig, needsFlaw: boolean): Promise<Shrunk | undefined> {
   const startedAt = performance.now();
-  const { anomaly, limitMs = Number.POSITIVE_INFINITY, maxRuns = Number.POSITIVE_INFINITY, signal } = config;
-  let runs = 0;
+  const { anomaly, signal } = config;
+  const { limitMs = unlimited, maxRuns = unlimited, maxOperations = unlimited } = config;
+  let [runs, operations] = [0, 0];
   let best: Failure | undefined;
   let extraSeeds = 0;
   /** Candidates that did not fail. Each round proposes many of the previous round's again. */
   const rejected = new Set<string>();
   const isOutOfBudget = (): boolean =>
-    runs >= maxRuns || performance.now() - startedAt > limitMs || signal?.aborted === true;
+    runs >= maxRuns ||
+    operations >= maxOperations ||
+    performance.now() - startedAt > limitMs ||
+    signal?.aborted === true;
 
   const fails = async (candidate: SeededScript, otherSeeds = extraSeeds): Promise<boolean> => {
     for (let offset = 0; offset <= otherSeeds; offset++) {
@@ -124,12 +132,11 @@ async function search(config: ShrinkConfig, needsFlaw: boolean): Promise<Shrunk 
       // The original run must be possible. A smaller one need not be: a fault may name a node that was removed.
       const run = await (best === undefined ? pending : pending.catch(() => undefined));
       const hasAnomaly = run?.valid === 'invalid' && run.anomalies.includes(anomaly);
-      if (hasAnomaly && !(needsFlaw && (await failsWithoutFlaw(config, seeded)))) {
-        best = { seeded, run };
-        const { nodes, schedule, script } = seeded;
-        config.progress?.({ runs, nodes, faults: schedule.length, operations: script.operations.length });
-        return true;
-      }
+      const isAccepted = hasAnomaly && !(needsFlaw && (await failsWithoutFlaw(config, seeded)));
+      if (isAccepted) best = { seeded, run };
+      operations += run?.operations ?? 0;
+      config.progress?.(progressOf(runs, best?.seeded, config.history));
+      if (isAccepted) return true;
       rejected.add(digest);
     }
     return false;
@@ -185,6 +192,13 @@ const originalOf = ({ history, scenario, settings }: ShrinkConfig): SeededScript
   script: history.header.story ?? scriptOf(history, scenario.duration),
   stalls: history.header.stalls === true,
   settings,
+});
+
+const progressOf = (runs: number, smallest: SeededScript | undefined, original: History): ShrinkProgress => ({
+  runs,
+  nodes: smallest?.nodes ?? original.header.nodes.length,
+  faults: (smallest?.schedule ?? original.faults).length,
+  operations: (smallest?.script ?? original).operations.length,
 });
 
 const isLong = ({ script, schedule }: SeededScript): boolean => script.operations.length >= 10 || schedule.length >= 3;

@@ -103,7 +103,7 @@ export function endedAt(seeded: SeededScript, duration: Nanos): SeededScript {
     .filter(({ at }) => at < duration)
     .map((fault) => ({ ...fault, lasts: Math.min(fault.lasts, duration - fault.at) }));
   const operations = seeded.script.operations.filter(({ at, phase }) => phase === 'final' || at < duration);
-  return { ...seeded, schedule, script: { duration, operations } };
+  return { ...seeded, schedule, script: { ...seeded.script, duration, operations } };
 }
 
 export const withOperations = (seeded: SeededScript, operations: readonly ScriptOperation[]): SeededScript => ({

@@ -23,6 +23,7 @@ import {
   noSearch,
   searchOf,
   sumFixedRuns,
+  violationOf,
   withFewAnomalies,
 } from '../results/runs.ts';
 import { pathsOf } from '../search/corpus.ts';
@@ -30,7 +31,7 @@ import { tryFaultPlans } from '../search/fault-plans.ts';
 import { failedAt, runScript } from '../shrink/seeded-script.ts';
 import { shrink } from '../shrink/shrink.ts';
 import { measureRecovery } from '../stability.ts';
-import type { Batch, CrashResult, Planned, SharedRun, Task, TaskResult } from './task.ts';
+import type { Batch, CrashResult, Planned, ProgressListener, SharedRun, Task, TaskResult } from './task.ts';
 
 /** A task's flaw with its names resolved. */
 interface Context {
@@ -40,7 +41,7 @@ interface Context {
 }
 
 /** An error in a run is returned as a `CrashResult`. Rejects if the registry does not have the task's flaw. */
-export async function perform(task: Task, registry: Registry): Promise<TaskResult> {
+export async function perform(task: Task, registry: Registry, progress?: ProgressListener): Promise<TaskResult> {
   const found = findFlaw(registry, task);
   if (found === undefined) {
     throw new Error(`the registry has no flaw ${task.flaw} of ${task.pattern} of ${task.target}`);
@@ -62,7 +63,7 @@ export async function perform(task: Task, registry: Registry): Promise<TaskResul
     case 'crash-trials':
       return crashTrials(context, task);
     case 'shrink':
-      return shrinkFailure(context, task);
+      return shrinkFailure(context, task, progress);
     case 'stability':
       return measureRecovery(named, task.variant, task.seed, task.plan, overrides, registry);
   }
@@ -154,9 +155,13 @@ async function crashTrials(context: Context, { seed, count }: TaskOf<'crash-tria
   });
 }
 
-async function shrinkFailure(context: Context, task: TaskOf<'shrink'>): Promise<TaskResult> {
+async function shrinkFailure(
+  context: Context,
+  task: TaskOf<'shrink'>,
+  listener?: ProgressListener,
+): Promise<TaskResult> {
   const { named, overrides, registry } = context;
-  const { variant, maxRuns, logs } = task;
+  const { variant, maxRuns, maxOperations, logs } = task;
   const original = task.original ?? (await runVariant(context, variant, task));
   if ('kind' in original) return original;
   const anomaly = original.anomalies.find((name) => variant === 'fixed' || isExpected(named.flaw, name));
@@ -165,7 +170,9 @@ async function shrinkFailure(context: Context, task: TaskOf<'shrink'>): Promise<
   assert(history !== undefined, 'a run to shrink has a history');
   const setup = { ...runConfigOf(named, variant, 'sim', overrides), registries: registry, settings: original.variant };
   const until = failedAt({ history, verdicts }, anomaly);
-  const shrunk = await shrink({ ...setup, history, verdicts, anomaly, maxRuns, ...defined({ until }) });
+  const progress = named.target.system === undefined ? undefined : listener;
+  const optional = defined({ until, maxOperations, progress });
+  const shrunk = await shrink({ ...setup, history, verdicts, anomaly, maxRuns, ...optional });
   if (shrunk === undefined) return { kind: 'shrink', lines: [] };
   const { seeded, runs, finished } = shrunk;
   const lines: string[] = [];
@@ -194,9 +201,6 @@ async function runChecked(
     ? crashOf(variant, plan, difference)
     : unrepeatable(plan, difference, violationOf(run) ?? violationOf(again));
 }
-
-const violationOf = ({ verdicts }: RunResult): string | undefined =>
-  verdicts.find(({ valid }) => valid === 'invalid')?.summary;
 
 /** A crash without a variant has no replay command. A violation is real even if it cannot be repeated. */
 const unrepeatable = ({ seed }: Planned, difference: string, violation: string | undefined): CrashResult => ({

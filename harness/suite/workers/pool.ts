@@ -3,9 +3,9 @@ import { availableParallelism } from 'node:os';
 import type { Worker } from 'node:worker_threads';
 import type { Registry } from '../../run/registry.ts';
 import { perform } from './perform.ts';
-import type { Task, TaskResult } from './task.ts';
+import type { ProgressListener, Task, TaskResult } from './task.ts';
 import { startThread } from './thread.ts';
-import type { WorkerAnswer, WorkerData } from './worker.ts';
+import type { WorkerData, WorkerMessage } from './worker.ts';
 
 export interface Pool {
   /** The number of tasks that run concurrently. */
@@ -15,7 +15,7 @@ export interface Pool {
    *
    * @throws if the pool is closed, or if the worker dies during the task.
    */
-  run(task: Task): Promise<TaskResult>;
+  run(task: Task, progress?: ProgressListener): Promise<TaskResult>;
   /** Stops all workers immediately. Idempotent. */
   close(): Promise<void>;
 }
@@ -36,6 +36,7 @@ export const createPool = (options: PoolOptions): Pool =>
 
 interface PendingTask {
   readonly task: Task;
+  readonly progress: ProgressListener | undefined;
   readonly resolve: (result: TaskResult) => void;
   readonly reject: (error: Error) => void;
 }
@@ -53,12 +54,16 @@ function createThreads({ workers, registryUrl }: PoolOptions): Pool {
   const addWorker = (): void => {
     const worker = startWorker({ registry: registryUrl });
     all.add(worker);
-    worker.on('message', (answer: WorkerAnswer) => {
+    worker.on('message', (message: WorkerMessage) => {
       const pending = busy.get(worker);
+      if ('progress' in message) {
+        pending?.progress?.(message.progress);
+        return;
+      }
       busy.delete(worker);
       idle.push(worker);
-      if ('result' in answer) pending?.resolve(answer.result);
-      else pending?.reject(new Error(answer.error));
+      if ('result' in message) pending?.resolve(message.result);
+      else pending?.reject(new Error(message.error));
       assignSoon();
     });
     // An uncaught error kills the worker. Its task fails, and a new worker replaces it.
@@ -108,13 +113,13 @@ function createThreads({ workers, registryUrl }: PoolOptions): Pool {
 
   return {
     width: workers,
-    run: (task) =>
+    run: (task, progress) =>
       new Promise((resolve, reject) => {
         if (closed) {
           reject(new Error('the pool is closed'));
           return;
         }
-        queue.push({ task, resolve, reject });
+        queue.push({ task, progress, resolve, reject });
         assignSoon();
       }),
     async close() {
@@ -137,7 +142,8 @@ function createInline(registry: Registry): Pool {
   let closed = false;
   return {
     width: 1,
-    run: (task) => (closed ? Promise.reject(new Error('the pool is closed')) : perform(task, registry)),
+    run: (task, progress) =>
+      closed ? Promise.reject(new Error('the pool is closed')) : perform(task, registry, progress),
     async close() {
       closed = true;
     },

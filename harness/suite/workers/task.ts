@@ -11,6 +11,7 @@ import type { FlawNames } from '../../run/registry.ts';
 import type { Overrides, VariantName } from '../../run/run-config.ts';
 import type { CrashTrials } from '../crash/crash-trials.ts';
 import type { FaultPlansResult } from '../search/fault-plans.ts';
+import type { ShrinkProgress } from '../shrink/shrink.ts';
 import type { StabilityPlan, StabilityResult } from '../stability.ts';
 
 export type Task = TaskBase &
@@ -73,9 +74,14 @@ export interface ShrinkTask extends Planned {
   /** The run with its history, if sending it is faster than repeating it. */
   readonly original?: RunResult;
   readonly maxRuns: number;
+  /** See `ShrinkConfig.maxOperations`. */
+  readonly maxOperations?: number;
   /** See `RunConfig.logs`. */
   readonly logs?: string;
 }
+
+/** Receives the progress of a task that shrinks a service, whose runs are slow. */
+export type ProgressListener = (progress: ShrinkProgress) => void;
 
 /** The flaw to run, and the user's overrides. */
 export interface TaskBase extends Required<FlawNames> {

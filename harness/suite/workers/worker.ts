@@ -2,6 +2,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { messageWithHint } from '../../core/util/errors.ts';
 import type { Registry } from '../../run/registry.ts';
+import type { ShrinkProgress } from '../shrink/shrink.ts';
 import { perform } from './perform.ts';
 import type { Task, TaskResult } from './task.ts';
 
@@ -10,18 +11,22 @@ export interface WorkerData {
   readonly registry: string;
 }
 
-export type WorkerAnswer = { readonly result: TaskResult } | { readonly error: string };
+type WorkerAnswer = { readonly result: TaskResult } | { readonly error: string };
+
+export type WorkerMessage = WorkerAnswer | { readonly progress: ShrinkProgress };
 
 const { registry } = workerData as WorkerData;
 // Not awaited, because the listener must be registered before the first task arrives.
 const loading = import(registry) as Promise<Registry>;
 
+const send = (message: WorkerMessage): void => parentPort?.postMessage(message);
+
 parentPort?.on('message', (task: Task) => {
   loading
-    .then((loaded) => perform(task, loaded))
+    .then((loaded) => perform(task, loaded, (progress) => send({ progress })))
     .then(
       (result): WorkerAnswer => ({ result }),
       (error: unknown): WorkerAnswer => ({ error: messageWithHint(error) }),
     )
-    .then((answer) => parentPort?.postMessage(answer));
+    .then(send);
 });
