@@ -38,8 +38,14 @@ export interface Trial {
 
 const untouched = buildRegistry({}, targets);
 
-/** Stops at the first failure that clients can see. After a white-box failure it goes on, because one may still follow. */
 export async function tryBug(trial: Trial): Promise<Outcome> {
+  // The suite takes one scenario after another, but most bugs fail the first seed of some scenario.
+  const first = await search({ ...trial, seeds: 1 });
+  return first.kind === 'visible' ? first : search(trial);
+}
+
+/** Stops at the first failure that clients can see. After a white-box failure it goes on, because one may still follow. */
+async function search(trial: Trial): Promise<Outcome> {
   const { mechanism, registry, folder, ...options } = trial;
   const stop = new AbortController();
   let best: Outcome = { kind: 'missed', because: 'every run passed' };
@@ -60,7 +66,8 @@ export async function tryBug(trial: Trial): Promise<Outcome> {
   let examined = Promise.resolve();
   await runSuite({
     ...options,
-    patterns: selectPatterns(registry, [mechanism], undefined),
+    // A brief run checks the same seeds, and only records less for the report.
+    patterns: selectPatterns(registry, [mechanism], undefined).map((pattern) => ({ ...pattern, brief: true })),
     world: 'sim',
     variants: 'fixed',
     registry,
@@ -118,5 +125,6 @@ async function classify({ registry, overrides }: Trial, names: FlawNames, { seed
   const { detectedBy, because } = checks.failureOf(run, control.checks.artifacts(control.run.history));
   // The bundler does not check names, so a misspelled edit fails only at run time.
   if (because.includes('ReferenceError')) return outcome('error', because);
-  return outcome(detectedBy === 'client-checker' ? 'visible' : 'white-box', because);
+  const isVisible = detectedBy === 'client-checker' || run.anomalies.includes('node-crashed');
+  return outcome(isVisible ? 'visible' : 'white-box', because);
 }
