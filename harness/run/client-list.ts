@@ -6,11 +6,16 @@
  */
 
 import type { Client } from '../core/model/target.ts';
+import type { Invocation, NodeId } from '../core/model/types.ts';
 import { assert } from '../core/util/errors.ts';
 
 export interface Thread {
   process: number;
   client: Client | undefined;
+  /** The node that the client is bound to. */
+  node: NodeId | undefined;
+  /** The operation in flight, or else the last one. */
+  invocation: Invocation | undefined;
   /** Counts operations, to recognize one that completes after it was abandoned. */
   turn: number;
   busy: boolean;
@@ -31,12 +36,14 @@ export interface ClientList {
   take(number: number): Thread;
   /** Frees the thread. If `retires` is set, it continues as a new process. */
   release(number: number, retires: boolean): void;
+  /** Makes a thread continue as a new process, with a new client. */
+  retire(thread: Thread): void;
   /** Adds a thread if there are fewer than `max`. Default: the limit set by `allow`. */
   add(max?: number): boolean;
   /** Sets the limit, at least the scenario's concurrency, and dismisses threads above it. Returns how many, and how many are busy. */
   allow(max: number): { readonly dismissed: number; readonly busy: number };
-  /** Frees all busy threads, each as a new process. */
-  abandon(): void;
+  /** Frees all busy threads, each as a new process. Returns the operations that they leave open, by thread. */
+  abandon(): ReadonlyMap<number, Invocation>;
   closeAll(): void;
 }
 
@@ -100,6 +107,7 @@ export function createClientList(concurrency: number): ClientList {
       if (thread.active) free = withThread(free, number);
       else leave(thread);
     },
+    retire,
     add(max = allowed) {
       if (active >= max) return false;
       // Thread numbers are never reused, because a generator may still hold state for a dismissed thread.
@@ -121,14 +129,17 @@ export function createClientList(concurrency: number): ClientList {
       return { dismissed: gone.length, busy: gone.filter((thread) => thread.busy).length };
     },
     abandon() {
-      for (const thread of threads) {
+      const open = new Map<number, Invocation>();
+      for (const [number, thread] of threads.entries()) {
         if (!thread.busy) continue;
+        if (thread.invocation !== undefined) open.set(number, thread.invocation);
         thread.turn++;
         thread.busy = false;
         retire(thread);
       }
       busy = 0;
       free = threads.flatMap((thread, number) => (thread.active ? [number] : []));
+      return open;
     },
     closeAll() {
       for (const { client } of threads) client?.close();
@@ -136,7 +147,15 @@ export function createClientList(concurrency: number): ClientList {
   };
 }
 
-const fresh = (process: number): Thread => ({ process, client: undefined, turn: 0, busy: false, active: true });
+const fresh = (process: number): Thread => ({
+  process,
+  client: undefined,
+  node: undefined,
+  invocation: undefined,
+  turn: 0,
+  busy: false,
+  active: true,
+});
 
 function withThread(free: readonly number[], number: number): number[] {
   const index = free.findIndex((other) => other > number);

@@ -4,10 +4,10 @@
  * Load faults act on the pool through `LoadControl`, mainly by changing the speed of the generator's clock (`load-clock.ts`).
  */
 
-import type { Generator, Step } from '../core/generators/generator.ts';
+import type { Completed, Generator, Step } from '../core/generators/generator.ts';
 import { applyUpdate } from '../core/generators/generators.ts';
 import type { Skew } from '../core/generators/skew.ts';
-import type { Recorder } from '../core/history/history.ts';
+import { type Recorder, stillOpen } from '../core/history/history.ts';
 import { formatCount, formatDuration } from '../core/measure/format.ts';
 import type { Client, Connection } from '../core/model/target.ts';
 import type { Completion, Invocation, Nanos, NodeId } from '../core/model/types.ts';
@@ -24,6 +24,8 @@ export interface ClientPool {
   play(generator: Generator, phase: 'main' | 'final', done?: () => void): void;
   /** Starts no more operations. Those in flight may still complete. */
   stop(): void;
+  /** Continues the load where `stop` left it, with its clients spread evenly over the nodes. */
+  resume(): void;
   /** Frees the threads of open operations. If those complete later, they are still recorded. */
   abandon(): void;
   /** Closes all clients. Later completions are not recorded. */
@@ -76,7 +78,7 @@ interface Session {
   readonly phase: 'main' | 'final';
   readonly random: Random;
   readonly clock: LoadClock;
-  readonly done: (() => void) | undefined;
+  done: (() => void) | undefined;
   exhausted: boolean;
   /** The next operation is due whether or not a client is free. */
   openLoop: boolean;
@@ -86,6 +88,8 @@ type InvokeStep = Extract<Step, { kind: 'invoke' }>;
 
 /** The client limit of an open-loop load. If a system has this many requests outstanding, one more adds nothing. */
 const maxClients = 1000;
+/** How long a client of a resumed load stays with one node, if there are fewer clients than nodes. */
+const turnLength: Nanos = 200_000_000;
 
 class Pool implements ClientPool {
   readonly #options: ClientPoolOptions;
@@ -94,6 +98,9 @@ class Pool implements ClientPool {
   readonly #threadChoice: Random;
   readonly #listeners = new Set<(invocation: Invocation) => void>();
   #session: Session | undefined;
+  /** The session of the load, which is kept after `stop`. */
+  #load: Session | undefined;
+  #resumedAt: Nanos | undefined;
   #dispatching = false;
   #dispatchAgain = false;
   #wakeAt = Number.POSITIVE_INFINITY;
@@ -115,15 +122,29 @@ class Pool implements ClientPool {
     const random = this.#options.random.split(`workload:${phase}`);
     const clock = createLoadClock(this.#options.world.now);
     this.#session = { generator, phase, random, clock, done, exhausted: false, openLoop: false };
+    if (phase === 'main') this.#load = this.#session;
     this.#dispatch();
   }
 
   stop(): void {
+    this.#session?.clock.pace(0);
     this.#session = undefined;
   }
 
+  resume(): void {
+    if (this.#load === undefined || this.#load.exhausted) return;
+    this.#resumedAt = this.#options.world.now();
+    this.abandon();
+    this.#session = this.#load;
+    this.#session.done = undefined;
+    this.control.pace(1);
+  }
+
   abandon(): void {
-    this.#clients.abandon();
+    const open = this.#clients.abandon();
+    if (this.#resumedAt !== undefined || this.#load === undefined) return;
+    // The generator may be waiting for these operations when the load resumes.
+    for (const [thread, invocation] of open) update(this.#load, { invocation, completion: stillOpen, thread });
   }
 
   close(): void {
@@ -204,7 +225,7 @@ class Pool implements ClientPool {
     }
     if (this.#hold?.operations === 0) return false;
     // Final reads have their own pauses, and must reach every node.
-    const failover = session.phase === 'main' ? this.#failover : undefined;
+    const failover = session.phase === 'main' && this.#resumedAt === undefined ? this.#failover : undefined;
     const retryAt = failover?.nextRetryAt();
     if (retryAt !== undefined) this.#wakeUpAt(retryAt);
     if (failover?.isAllDown() === true) return false;
@@ -262,12 +283,16 @@ class Pool implements ClientPool {
     });
   }
 
-  #invoke(step: InvokeStep, number: number, { phase, clock }: Session): void {
-    const { world, recorder, clientNodes, failed } = this.#options;
+  #invoke(step: InvokeStep, number: number, session: Session): void {
+    const { world, recorder, failed } = this.#options;
+    const { phase, clock } = session;
     const thread = this.#clients.take(number);
     const { invocation } = step;
+    const node = this.#nodeOf(number, thread.process);
+    if (thread.client !== undefined && thread.node !== node) this.#clients.retire(thread);
+    thread.node = node;
+    thread.invocation = invocation;
     const { process, turn } = thread;
-    const node = this.#failover?.nodeOf(number) ?? (clientNodes[process % clientNodes.length] as NodeId);
     for (const listener of this.#listeners) listener(invocation);
     const index = recorder.invoke(
       invocation,
@@ -286,7 +311,7 @@ class Pool implements ClientPool {
       recorder.complete(index, completion, world.now());
       if ((invocation.node ?? node) === node) this.#failover?.completed(node, completion);
       // An abandoned operation no longer has a thread to release.
-      if (thread.turn === turn) this.#release(number, invocation, completion);
+      if (thread.turn === turn) this.#release(session, { invocation, completion, thread: number });
     };
     const onClientError = (error: unknown): void => failed(clientError(error, invocation));
     try {
@@ -309,6 +334,16 @@ class Pool implements ClientPool {
     }
   }
 
+  #nodeOf(thread: number, process: number): NodeId {
+    const { world, clientNodes, concurrency } = this.#options;
+    const { length } = clientNodes;
+    if (this.#resumedAt === undefined)
+      return this.#failover?.nodeOf(thread) ?? (clientNodes[process % length] as NodeId);
+    // A timeout retires a process, so the clients drift away from a node that hangs. If there are too few, they take turns.
+    const turn = concurrency < length ? Math.floor((world.now() - this.#resumedAt) / turnLength) : 0;
+    return clientNodes[(thread + turn * concurrency) % length] as NodeId;
+  }
+
   /** When the operation was due, if that was before now. */
   #overdueSince({ due }: InvokeStep, clock: LoadClock): Nanos | undefined {
     if (due === undefined) return undefined;
@@ -323,12 +358,13 @@ class Pool implements ClientPool {
     return dueAt;
   }
 
-  #release(thread: number, invocation: Invocation, completion: Completion): void {
-    this.#clients.release(thread, completion.type === 'info');
-    const session = this.#session;
-    if (session !== undefined) {
-      session.generator = applyUpdate(session.generator, { invocation, completion, at: session.clock.now(), thread });
-    }
+  #release(session: Session, completed: Omit<Completed, 'at'>): void {
+    this.#clients.release(completed.thread, completed.completion.type === 'info');
+    update(session, completed);
     this.#dispatch();
   }
+}
+
+function update(session: Session, { invocation, completion, thread }: Omit<Completed, 'at'>): void {
+  session.generator = applyUpdate(session.generator, { invocation, completion, at: session.clock.now(), thread });
 }

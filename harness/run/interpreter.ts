@@ -20,6 +20,7 @@ import { type ClientPool, createClientPool } from './client-pool.ts';
 import { createFaultInjector, type FaultInjector } from './fault-injector.ts';
 import { createLoad, type LoadShape } from './load.ts';
 import { quorumCore } from './quorum-core.ts';
+import type { StoppedLoad } from './recovery/final-check.ts';
 import { playInSequence } from './sequence/sequencer.ts';
 
 export interface Interpreted {
@@ -59,6 +60,8 @@ export interface InterpreterOptions {
   open(connection: Connection): Client;
   /** Polled during the load. Once it returns a violation, the load stops and the final reads are skipped. */
   violation?(): string | undefined;
+  /** Runs after the final reads, while the clients are still open. Not called if the run ended early. */
+  afterFinalReads?(load: StoppedLoad): Promise<void>;
   /** Aborting it stops the load, heals all faults and finishes the history. */
   readonly signal?: AbortSignal;
 }
@@ -132,7 +135,7 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
   const finish = (inconclusiveReason?: string): void => {
     if (inconclusiveReason !== undefined) doubts.push(inconclusiveReason);
     finished = true;
-    pool.close();
+    pool.stop();
   };
   const interrupt = (): void => {
     interrupted = true;
@@ -141,7 +144,7 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
   };
   // The world checks for completion only after an action, so an abort must be scheduled as one.
   const abort = (): void => {
-    if (finished) return;
+    interrupted ||= finished;
     doubts.push(`interrupted after ${((world.now() - start) / 1e9).toFixed(1)} s`);
     at(world.now(), interrupt);
   };
@@ -192,13 +195,17 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
   try {
     if (signal?.aborted === true) abort();
     await world.run(() => finished);
+    const saturation = pool.saturation();
+    if (saturation !== undefined) doubts.push(saturation);
+    if (!interrupted && stoppedAt === undefined && failure === undefined) {
+      await options.afterFinalReads?.({ resume: () => pool.resume(), isAborted: () => interrupted });
+    }
   } finally {
     signal?.removeEventListener('abort', abort);
     finish();
+    pool.close();
   }
   if (failure !== undefined) throw failure.error;
-  const saturation = pool.saturation();
-  if (saturation !== undefined) doubts.push(saturation);
   const history = recorder.end(world.now());
   return { history, inconclusiveReasons: [...faultInjector.doubts, ...doubts], interrupted, ...defined({ stoppedAt }) };
 }

@@ -10,6 +10,7 @@ import { type RunResult, validityOf } from '../core/model/finding.ts';
 import type { Client, Connection, Workload, WorkloadPlan } from '../core/model/target.ts';
 import type { History, NodeId } from '../core/model/types.ts';
 import { type Checker, unknown, type Verdict } from '../core/model/verdict.ts';
+import type { World } from '../core/model/world.ts';
 import { defined } from '../core/util/defined.ts';
 import { errorMessage, HarnessError } from '../core/util/errors.ts';
 import { createForkingRandom } from '../core/util/random.ts';
@@ -19,6 +20,8 @@ import { interpret } from './interpreter.ts';
 import type { LoadShape } from './load.ts';
 import { refuseMissingActions } from './missing-actions.ts';
 import { createOnlineChecker } from './online-checker.ts';
+import { checkRecovery, checksRecovery, type StoppedLoad } from './recovery/final-check.ts';
+import { createSealableRecorder } from './recovery/sealable-recorder.ts';
 import type { RunConfig, WorldFactory } from './run-config.ts';
 import { createSaboteur } from './sabotage.ts';
 import { playScript } from './script.ts';
@@ -66,7 +69,7 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
   const header = await prepareHeader(config, workload, plan);
   const checkers = [...workload.checkers(plan.options), ...scenario.checkers];
   const online = createOnlineChecker(createRecorder(header, config.sink), config.stopEarly === true ? checkers : []);
-  const { recorder } = online;
+  const { recorder, seal } = createSealableRecorder(online.recorder);
   const final =
     script === undefined || script.finalReads === true
       ? workload.final?.({ ...plan, nodes: clientNodes, soFar: recorder.soFar })
@@ -89,6 +92,12 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
     const { at, salt } = config.fork;
     world.at(at, () => fork(salt));
   }
+  let fingerprint: ReturnType<typeof fingerprintOf> | undefined;
+  const afterFinalReads = (load: StoppedLoad): Promise<void> => {
+    // Like the history, the hash and the marks end with the final reads.
+    fingerprint = fingerprintOf(world);
+    return checkRecovery({ world, recorder, seal, load, backgroundWork: target.backgroundWork ?? [] });
+  };
   try {
     const {
       history,
@@ -114,9 +123,9 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
         saboteur?.client(openClient(connection), connection, () => openClient(connection)) ?? openClient(connection),
       ...defined({ final, finalTimeout: workload.finalTimeout, liveness: scenario.liveness, signal: config.signal }),
       ...defined({ recoverWithin: header.load?.recoverWithin, failover: header.load?.failover }),
+      ...(checksRecovery(config) ? { afterFinalReads } : {}),
     });
-    const hash = world.hash?.();
-    const trail = world.marks?.() ?? [];
+    const { hash, trail } = fingerprint ?? fingerprintOf(world);
     config.marked?.(trail);
     // Checking can be slow and needs no live system, so the world is closed first. The history is valid even if that fails.
     const cleanupErrors = await world.close().then(
@@ -147,6 +156,8 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
     await world.close();
   }
 }
+
+const fingerprintOf = (world: World) => ({ hash: world.hash?.(), trail: world.marks?.().slice() ?? [] });
 
 /** Why no fault had an effect, and what else the run failed to test. */
 function untestedIn(history: History, config: RunConfig, clientNodes: readonly NodeId[]) {

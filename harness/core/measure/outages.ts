@@ -1,7 +1,7 @@
 /** Finds periods in which no operation succeeded although no fault was active. */
 import type { History, Nanos, Operation } from '../model/types.ts';
 import { responsivenessOf, succeeded } from './outcomes.ts';
-import { endOfLoad, firstFaultAt, injectedFaults } from './phases.ts';
+import { endOfLoad, firstFaultAt, lastHealAt } from './phases.ts';
 
 export interface Outage {
   readonly operations: readonly Operation[];
@@ -44,7 +44,7 @@ export function failuresAtEnd(history: History): readonly Operation[] {
   const final = history.operations.filter(isFinal);
   if (final.length > 0) return final.some(succeeded) ? [] : final;
   const { lastSuccessAt, longestNormalWait } = responsivenessOf(history.operations);
-  const since = Math.max(lastSuccessAt, ...injectedFaults(history).map(({ until = history.endedAt }) => until));
+  const since = Math.max(lastSuccessAt, lastHealAt(history));
   if (endOfLoad(history) - since < 2 * longestNormalWait) return [];
   const operations = history.operations.filter(({ calledAt }) => calledAt >= since);
   return operations.length < minFailures ? [] : operations;

@@ -21,6 +21,10 @@ export const injectedFaults = ({ faults }: Pick<History, 'faults'>): Fault[] =>
 export const firstFaultAt = (history: Pick<History, 'faults'>): Nanos =>
   Math.min(...injectedFaults(history).map(({ from }) => from));
 
+/** When the last fault was healed. 0 if no fault was injected. */
+export const lastHealAt = (history: Pick<History, 'faults' | 'endedAt'>): Nanos =>
+  injectedFaults(history).reduce((last, { until = history.endedAt }) => Math.max(last, until), 0);
+
 /** The operations of the load, without the final reads. */
 export const loadOperations = ({ operations }: Pick<History, 'operations'>): Operation[] =>
   operations.filter(({ phase }) => phase !== 'final');

@@ -1,15 +1,18 @@
 /**
  * Checks that clients got any work done. Every run has this checker, because a history without successes violates no
- * safety property. Such a run is inconclusive, and so is one in which the system never recovers after the last heal.
+ * safety property. Such a run is inconclusive.
  *
- * The run fails (`unavailable`) only if no fault can explain the outage: it began before the first fault, and it either
- * was long or lasted through the final reads.
+ * The run fails only if no active fault can explain an outage:
+ *
+ * - `unavailable`: it began before the first fault, and it either was long or lasted through the final reads.
+ * - `no-recovery`: something that had worked did not work again after the last heal.
  */
 
 import type { History, Operation } from '../model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../model/verdict.ts';
 import { rejectedCasCount } from './compare-and-set.ts';
 import { formatCount, formatDuration, percent } from './format.ts';
+import { isRecoveryLimitFirm, recoveryAnomalies } from './no-recovery.ts';
 import { baselineOutage, failuresAtEnd, type Outage } from './outages.ts';
 import { hasErrorKind, isUnsupported, succeeded } from './outcomes.ts';
 import { loadOperations } from './phases.ts';
@@ -51,6 +54,12 @@ function check(history: History, { least = 0.05, ownSockets = false }: ServingOp
   if (outage?.operations.every((operation) => isTargetError(operation, ownSockets))) {
     const anomaly = anomalyOf(outage);
     return invalid(name, [anomaly], `${counts}. ${anomaly.because}`, details);
+  }
+  const unrecovered = recoveryAnomalies(history);
+  if (unrecovered[0] !== undefined) {
+    const summary = `${counts}. ${unrecovered[0].because}`;
+    if (isRecoveryLimitFirm(history)) return invalid(name, unrecovered, summary, details);
+    return inconclusive(`${summary} The system may only be slow: set \`recoverWithin\` to make this a failure`);
   }
   if (served === 0) return inconclusive(`${noneOf(load, 'operations')}: check the client's address and requests`);
   const untested = [...new Set(load.map(({ action }) => action))]

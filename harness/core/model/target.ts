@@ -17,6 +17,7 @@ import type {
   JsonObject,
   Nanos,
   NodeId,
+  Observation,
   VariantSettings,
   WorldKind,
 } from './types.ts';
@@ -217,6 +218,21 @@ export interface Membership {
   shown(state: Json): { readonly members: readonly NodeId[]; readonly version: number } | undefined;
 }
 
+/**
+ * Work that no client waits for, such as replication or compaction. If a node did some of it during a run, it must do
+ * more after the last heal, while the load goes on. Otherwise the run fails with `no-recovery`.
+ *
+ * @example { name: 'replication', progress: ({ metrics }) => metrics.applied_index }
+ */
+export interface BackgroundWork {
+  /** A noun for the verdict: "replication did not resume on n2". */
+  readonly name: string;
+  /** Reads a number that grows as the work is done. A restart may reset it. Returns `undefined` if the node has none. */
+  progress(observation: Observation): number | undefined;
+  /** The work may move to another node, as a leader's does. Default: false. */
+  readonly anyNode?: boolean;
+}
+
 /** Options of `Target.download`. */
 export interface DownloadOptions {
   /** Receives a line for each download that starts. */
@@ -269,6 +285,8 @@ export interface Target {
    * counts as missing its data for the rest of the run.
    */
   hasCaughtUp?(state: Json, others: readonly Json[]): boolean;
+  /** Work that must resume after the faults are healed, in addition to the clients' operations. Default: none. */
+  readonly backgroundWork?: readonly BackgroundWork[];
   /** How nodes join and leave. Default: all nodes are members for the whole run. */
   readonly membership?: Membership;
   /** Creates the invariants for one run. The scenario must include the `invariants` checker. */

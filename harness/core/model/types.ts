@@ -196,6 +196,15 @@ export const stallNote = 'stalled';
 /** The note that records a client result falsified by `--sabotage`. Data: `{ sabotage, action, key, input }`. */
 export const sabotageNote = 'sabotage';
 
+/** The note that records what did not work again after the last heal. Data: a `NoRecovery`. */
+export const noRecoveryNote = 'no-recovery';
+
+/** An action or a kind of background work that did not work on any of `nodes` while the load was resumed for `waited`. */
+export type NoRecovery = { readonly nodes: readonly NodeId[]; readonly waited: Nanos } & (
+  | { readonly action: string; readonly attempts: number; readonly error: string }
+  | { readonly work: string }
+);
+
 /** The fault of the liveness phase (`Scenario.liveness`), which permanently disables all nodes outside one quorum. */
 export const coreFault = 'quorum-core';
 

@@ -13,7 +13,7 @@ import { membersNamed, serviceOf } from '../../core/faults/topology.ts';
 import { isMiss } from '../../core/measure/coverage.ts';
 import type { NodeId, ScheduledFault } from '../../core/model/types.ts';
 import type { Random } from '../../core/util/random.ts';
-import type { RecoveryOptions } from './recovery.ts';
+import type { RecoveryOptions } from '../recovery/between-faults.ts';
 
 export interface Rotation {
   /** The fault with its victim filled in, or undefined if it applies to nothing. */

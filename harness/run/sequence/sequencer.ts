@@ -8,7 +8,7 @@ import { formatDuration } from '../../core/measure/format.ts';
 import type { Nanos, ScheduledFault } from '../../core/model/types.ts';
 import type { Random } from '../../core/util/random.ts';
 import type { FaultInjector, RunningFault } from '../fault-injector.ts';
-import { type Recovery, type RecoveryOptions, watchRecovery } from './recovery.ts';
+import { type Recovery, type RecoveryOptions, watchRecovery } from '../recovery/between-faults.ts';
 import { createRotation } from './rotation.ts';
 
 export interface SequenceOptions extends RecoveryOptions {

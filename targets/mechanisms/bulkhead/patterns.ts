@@ -11,6 +11,7 @@ import { refusals } from '../../../checkers/traffic/refusals.ts';
 import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
+import { workInMetric } from '../parts/background-work.ts';
 import { callClient } from '../parts/clients.ts';
 import { within } from '../parts/scenario.ts';
 import { bulkheadNode, reference } from './bulkhead.ts';
@@ -134,6 +135,7 @@ export const bulkhead = defineTarget({
   defaultNodes: 4,
   reference,
   node: bulkheadNode,
+  backgroundWork: [workInMetric('traffic to the dependency', 'bulkhead_dependency_served_total')],
   clients: { calls: callClient },
   checkers: { 'pool-size': poolSize, 'queue-length': queueLength },
   patterns: [exhaustion],

@@ -7,6 +7,7 @@ import { staleness } from '../../../checkers/consistency/staleness.ts';
 import { deadline } from '../../../checkers/traffic/deadline.ts';
 import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineSignal, defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import { workInMetric } from '../parts/background-work.ts';
 import { field } from '../parts/fields.ts';
 import { often, within } from '../parts/scenario.ts';
 import { above, ratioAbove } from '../parts/signals.ts';
@@ -309,6 +310,7 @@ export const cache = defineTarget({
   clientRole: 'front',
   reference,
   node: cacheNode,
+  backgroundWork: [workInMetric('serving from the cache', 'cache_hits_total')],
   clients: { register: browser((answer) => field(answer, 'value')), pages: browser((answer) => answer) },
   workloads: [pages],
   checkers: { stampede, 'hit-rate': hitRate },

@@ -9,6 +9,7 @@ import { stateMachine } from '../../../checkers/coordination/state-machine.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
+import { workInMetric } from '../parts/background-work.ts';
 import { callClient } from '../parts/clients.ts';
 import { circuitBreakerNode } from './circuit-breaker.ts';
 import { falsePositive, fastFail, protection, recovery, trials } from './patterns/checks.ts';
@@ -180,6 +181,7 @@ export const circuitBreaker = defineTarget({
   defaultNodes: 4,
   reference,
   node: circuitBreakerNode,
+  backgroundWork: [workInMetric('traffic to the dependency', 'circuit_breaker_dependency_requests_total')],
   clients: { calls: callClient },
   facts: (variant) => settingsOf(variant),
   patterns: [falsePositives],

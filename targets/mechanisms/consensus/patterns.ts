@@ -1,6 +1,7 @@
 /** The `consensus` target: five Raft replicas, their clients, and the failure patterns of section M5 (mechanism P5). */
 import { defineTarget } from '../../../harness/core/model/define.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
+import { workInState } from '../parts/background-work.ts';
 import { consensusInvariants } from './checkers/invariants.ts';
 import { appendClient, registerClient } from './client.ts';
 import { consensusNode } from './consensus.ts';
@@ -29,6 +30,7 @@ export const consensus = defineTarget({
   defaultNodes: 5,
   reference,
   node: consensusNode,
+  backgroundWork: [workInState('applying the log', 'applied')],
   clients: { register: registerClient, append: appendClient },
   membership: consensusMembership,
   leads(state) {

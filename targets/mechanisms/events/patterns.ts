@@ -5,6 +5,7 @@ import { crashes } from '../../../checkers/availability/crashes.ts';
 import { served } from '../../../checkers/availability/served.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
+import { workInState } from '../parts/background-work.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, usual, within } from '../parts/scenario.ts';
@@ -179,6 +180,7 @@ export const events = defineTarget({
   defaultNodes: 5,
   reference,
   node: eventsNode,
+  backgroundWork: [workInState('event handling', 'handled')],
   clients: {
     publish: askOnce({
       completion(body, { action }) {

@@ -7,6 +7,7 @@ import { deadline } from '../../../checkers/traffic/deadline.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { Control, Scenario } from '../../../harness/core/model/target.ts';
 import type { NodeId, Operation } from '../../../harness/core/model/types.ts';
+import { workInMetric } from '../parts/background-work.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, usual, within } from '../parts/scenario.ts';
@@ -141,6 +142,7 @@ export const fanOut = defineTarget({
   clientRole: 'coordinator',
   reference,
   node: fanOutNode,
+  backgroundWork: [workInMetric('traffic to the worker', 'fan_out_worker_served_total')],
   clients: { queries: askOnce({ completion: (output) => ({ type: 'ok', output }) }) },
   workloads: [queries],
   checkers: { aggregate },

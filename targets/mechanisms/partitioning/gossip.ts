@@ -79,6 +79,7 @@ export function createGossip(
     const probe = { says: 'probe', asker: self, target } as const;
     unresponsive = target;
     send(target, probe);
+    metrics.add('gossip_probes_total');
     timers.set('probe through others', period / 3, () => {
       for (const helper of random.shuffle(peers).slice(0, indirectProbes)) send(helper, probe);
     });

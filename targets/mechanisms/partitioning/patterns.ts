@@ -11,6 +11,7 @@ import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harne
 import type { Scenario } from '../../../harness/core/model/target.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import { accountName, initialBalance } from '../../../workloads/bank.ts';
+import { workInMetric } from '../parts/background-work.ts';
 import { often, usual, within } from '../parts/scenario.ts';
 import { concurrentMovesAlert, isolateHotSlot, overloadedShard, throttle } from './alerts.ts';
 import { bystanders } from './checkers/bystanders.ts';
@@ -229,6 +230,10 @@ export const partitioning = defineTarget({
   clientRole: 'router',
   reference,
   node: partitioningNode,
+  backgroundWork: [
+    workInMetric('failure detection', 'gossip_probes_total'),
+    workInMetric('load reporting', 'partition_reports_total'),
+  ],
   clients: { register: registerClient, bank: bankClient(accounts.map(accountName), initialBalance) },
   checkers: { bystanders, 'isolated-failure': isolatedFailure },
   patterns: [lostOwnership, hotPartition, storm, crossShard, unavailable, gossipStorm],

@@ -76,6 +76,7 @@ export function createShard(
     environment.metrics.set('partition_cpu_utilization_percent', Math.round(100 * busy));
     environment.metrics.set('partition_slots', slots.filter(({ owned }) => owned).length);
     environment.metrics.set('partition_request_rate_per_second', (1000 * total) / reportEveryMs);
+    environment.metrics.add('partition_reports_total');
     for (const node of placements)
       send(node, { kind: 'load', busy, hottest, share: total === 0 ? 0 : maxCount / total });
     environment.timers.set('report', reportEveryMs * 1e6, report);

@@ -10,6 +10,7 @@ import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineSignal, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { FaultRule } from '../../../harness/core/model/target.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
+import { workInMetric } from '../parts/background-work.ts';
 import { askOnce, callCompletion } from '../parts/clients.ts';
 import { within } from '../parts/scenario.ts';
 import { above, rateAbove, ratioAbove } from '../parts/signals.ts';
@@ -345,6 +346,10 @@ export const proxy = defineTarget({
   clientRole: 'proxy',
   reference,
   node: proxyNode,
+  backgroundWork: [
+    workInMetric('health checking', 'proxy_health_checks_total'),
+    workInMetric('backend traffic', 'proxy_backend_served_total'),
+  ],
   clients: { calls: askOnce({ request: ({ action }, session) => ({ action, session }), completion: callCompletion }) },
   checkers: { flapping, capacity, 'dead-backends': deadBackends },
   patterns: [healthFlapping, overloadCascade, handshakes, bottleneck],

@@ -41,6 +41,7 @@ function createProxy(environment: Environment, settings: Settings): Node {
   const isOk = (answer: Json | undefined): boolean => field(answer ?? null, 'outcome') === 'ok';
   const check = (): void => {
     for (const backend of settings.checks ? backends.all : []) {
+      metrics.add('proxy_health_checks_total');
       calls.ask(
         backend.id,
         (id) => ({ type: 'call', id }),

@@ -34,6 +34,7 @@ const send = ({ environment }: NodeContext, to: NodeId, message: Message): void 
 export function runAntiEntropy(context: NodeContext): void {
   const { environment, settings, store, coordinator, trees } = context;
   environment.timers.set('compare', settings.compareMs * 1e6, () => runAntiEntropy(context));
+  environment.metrics.add('quorum_anti_entropy_rounds_total');
   for (const hint of [...store.hints()])
     coordinator.sendCell(hint.to, hint.key, hint.cell, () => store.delivered(hint));
   environment.metrics.set('quorum_hints_waiting', [...store.hints()].length);

@@ -3,6 +3,7 @@
  * P6).
  */
 import { defineTarget } from '../../../harness/core/model/define.ts';
+import { workInMetric } from '../parts/background-work.ts';
 import { field } from '../parts/fields.ts';
 import { registerClient, setClient } from './client.ts';
 import { divergence, lostUpdate } from './patterns/convergence.ts';
@@ -20,6 +21,7 @@ export const quorum = defineTarget({
   defaultNodes: 5,
   reference,
   node: quorumNode,
+  backgroundWork: [workInMetric('anti-entropy', 'quorum_anti_entropy_rounds_total')],
   clients: { register: registerClient, set: setClient },
   hasCaughtUp: (state) => field(state, 'role') === 'replica',
   patterns: [insufficientReplicas, sloppyQuorum, lostUpdate, divergence],

@@ -6,6 +6,7 @@ import { admission } from '../../../checkers/traffic/admission.ts';
 import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Scenario } from '../../../harness/core/model/target.ts';
+import { workInMetric } from '../parts/background-work.ts';
 import { callClient } from '../parts/clients.ts';
 import { within } from '../parts/scenario.ts';
 import { books } from './checkers/books.ts';
@@ -170,6 +171,7 @@ export const rateLimit = defineTarget({
   defaultNodes: 4,
   reference,
   node: rateLimitNode,
+  backgroundWork: [workInMetric('quota lending', 'rate_limit_loans_total')],
   clients: { requests: callClient },
   workloads: [requests],
   checkers: { books, shares },

@@ -1,5 +1,6 @@
 /** The `replication` target: a primary with replicas, their clients, and the failure patterns of M2 (mechanism P2). */
 import { defineTarget } from '../../../harness/core/model/define.ts';
+import { workInState } from '../parts/background-work.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { appendClient, registerClient } from './client.ts';
 import { asyncLoss } from './patterns/async-loss.ts';
@@ -18,6 +19,7 @@ export const replication = defineTarget({
   defaultNodes: 3,
   reference,
   node: replicationNode,
+  backgroundWork: [workInState('replication', 'durable')],
   clients: { register: registerClient, append: appendClient },
   leads: (state) => (field(state, 'role') === 'primary' ? { term: numberField(state, 'epoch', 0) } : undefined),
   /** A wiped node votes again only after it has caught up. */

@@ -4,6 +4,7 @@ import { crashes } from '../../../checkers/availability/crashes.ts';
 import { deadline } from '../../../checkers/traffic/deadline.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { Scenario } from '../../../harness/core/model/target.ts';
+import { workInMetric } from '../parts/background-work.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, usual, within } from '../parts/scenario.ts';
@@ -146,6 +147,7 @@ export const shadow = defineTarget({
   clientRole: 'mirror',
   reference,
   node: shadowNode,
+  backgroundWork: [workInMetric('comparison with the shadow', 'shadow_compared_total')],
   clients: {
     register: askOnce({
       completion(body) {

@@ -5,6 +5,7 @@ import { crashes } from '../../../checkers/availability/crashes.ts';
 import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
+import { workInState } from '../parts/background-work.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, usual } from '../parts/scenario.ts';
@@ -138,6 +139,7 @@ export const stream = defineTarget({
   defaultNodes: 4,
   reference,
   node: streamNode,
+  backgroundWork: [workInState('stream processing', 'offset'), workInState('window output', 'windows')],
   clients: {
     measurements: askOnce({
       completion: (body, { action }) => ({ type: 'ok', output: action === 'windows' ? field(body, 'windows') : null }),

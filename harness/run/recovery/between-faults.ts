@@ -1,9 +1,10 @@
 /** Waits until a system has recovered from a fault: its nodes are ready, and clients succeed as they did before. */
 import type { Cluster } from '../../core/faults/cluster.ts';
 import { deathsOf, isRestarted, lastChangeOf } from '../../core/measure/deaths.ts';
-import { hasErrorKind, succeeded } from '../../core/measure/outcomes.ts';
+import { succeeded } from '../../core/measure/outcomes.ts';
 import { commonestError } from '../../core/measure/serving.ts';
 import type { History, Nanos, NodeEvent, NodeId, Operation } from '../../core/model/types.ts';
+import { isAnswered } from './expectations.ts';
 import { watchWorkers } from './workers.ts';
 
 export interface RecoveryOptions {
@@ -97,7 +98,6 @@ export async function watchRecovery(options: RecoveryOptions): Promise<Recovery>
 
 function isFailing(operations: readonly Operation[], action: string): boolean {
   const attempts = operations.filter((operation) => operation.action === action);
-  const isAnswered = (attempt: Operation) => succeeded(attempt) || hasErrorKind(attempt.completion, 'bad-request');
   return attempts.length > 0 && !attempts.some(isAnswered);
 }
 

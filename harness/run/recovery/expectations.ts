@@ -1,0 +1,90 @@
+/** Lists what worked earlier in a run and has not been seen to work since the last heal. */
+import { hasErrorKind, succeeded } from '../../core/measure/outcomes.ts';
+import { firstFaultAt, lastHealAt } from '../../core/measure/phases.ts';
+import type { BackgroundWork } from '../../core/model/target.ts';
+import type { History, NodeId, Observation, Operation } from '../../core/model/types.ts';
+
+/** An action that must succeed again at one of `nodes`. */
+export interface ExpectedAction {
+  readonly action: string;
+  readonly nodes: readonly NodeId[];
+  /** How often the load sent it to these nodes. */
+  readonly sent: number;
+  /** A cautious estimate of the chance that one attempt succeeds in the healthy system. */
+  readonly chance: number;
+}
+
+/** Background work that must advance again at one of `nodes`. */
+export interface ExpectedWork {
+  readonly work: BackgroundWork;
+  readonly nodes: readonly NodeId[];
+}
+
+/** A rejected request, such as an order for a sold-out item, shows that the node is at work. */
+export const isAnswered = (operation: Operation): boolean =>
+  succeeded(operation) || hasErrorKind(operation.completion, 'bad-request');
+
+/** A failover also moves the successes from one node to another, but not this often before the first fault. */
+const minAlternations = 3;
+
+export function expectedActions(history: History, members: readonly NodeId[]): ExpectedAction[] {
+  const [faultAt, healAt] = [firstFaultAt(history), lastHealAt(history)];
+  const byAction = new Map<string, Operation[]>();
+  for (const operation of history.operations) {
+    if (operation.returnedAt === undefined || !members.includes(operation.node)) continue;
+    const calls = byAction.get(operation.action);
+    if (calls === undefined) byAction.set(operation.action, [operation]);
+    else calls.push(operation);
+  }
+  return [...byAction].flatMap(([action, calls]) => {
+    const load = calls.filter(({ phase }) => phase !== 'final');
+    const baseline = load.filter(({ returnedAt = faultAt }) => returnedAt < faultAt);
+    const served = baseline.filter(succeeded);
+    // If the first fault came too early for a baseline, the whole load shows what the system can do.
+    const sample = served.length > 0 ? baseline : load;
+    const chance = sample.filter(succeeded).length / (sample.length + 1);
+    if (chance === 0) return [];
+    return groupsOf(served, members).flatMap((nodes) => {
+      const last = calls.findLast(({ node }) => nodes.includes(node));
+      if (last !== undefined && last.calledAt >= healAt && isAnswered(last)) return [];
+      return [{ action, nodes, chance, sent: load.filter(({ node }) => nodes.includes(node)).length }];
+    });
+  });
+}
+
+/** If several nodes served side by side, each must do so again. If one served at a time, as a leader does, any node will do. */
+function groupsOf(served: readonly Operation[], members: readonly NodeId[]): (readonly NodeId[])[] {
+  const alternations = served.filter(({ node }, index) => index > 0 && node !== served[index - 1]?.node).length;
+  return alternations < minAlternations
+    ? [members]
+    : [...new Set(served.map(({ node }) => node))].map((node) => [node]);
+}
+
+export function expectedWork(
+  history: History,
+  members: readonly NodeId[],
+  backgroundWork: readonly BackgroundWork[],
+): ExpectedWork[] {
+  const healAt = lastHealAt(history);
+  const healed = history.observations.filter(({ at }) => at >= healAt);
+  return backgroundWork.flatMap((work) => {
+    const workers = members.filter((node) =>
+      history.observations.some((observation) => observation.node === node && (work.progress(observation) ?? 0) > 0),
+    );
+    const groups = work.anyNode === true && workers.length > 0 ? [members] : workers.map((node) => [node]);
+    return groups.map((nodes) => ({ work, nodes })).filter((expected) => !hasAdvanced(expected, healed));
+  });
+}
+
+/** Whether the progress grew between two successive observations of a node. A restart may reset it. */
+export function hasAdvanced({ work, nodes }: ExpectedWork, observations: readonly Observation[]): boolean {
+  const previous = new Map<NodeId, number>();
+  return observations.some((observation) => {
+    if (!nodes.includes(observation.node)) return false;
+    // A counter does not exist until it is first incremented.
+    const progress = work.progress(observation) ?? 0;
+    const before = previous.get(observation.node) ?? progress;
+    previous.set(observation.node, progress);
+    return progress > before;
+  });
+}

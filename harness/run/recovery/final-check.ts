@@ -1,0 +1,154 @@
+/**
+ * The recovery check at the end of a run: whatever worked earlier must work again after the last heal.
+ *
+ * Often the history already shows that. Otherwise the load resumes after the final reads, spread evenly over the nodes, until
+ * everything has worked once more or the time is up. What did not is recorded as a note, which the `serving` checker reports.
+ */
+import { deathsOf, isRestarted, lastChangeOf } from '../../core/measure/deaths.ts';
+import { injectedFaults } from '../../core/measure/phases.ts';
+import { commonestError } from '../../core/measure/serving.ts';
+import type { BackgroundWork } from '../../core/model/target.ts';
+import type { History, Nanos, NodeId, Observation, Operation } from '../../core/model/types.ts';
+import { type NoRecovery, noRecoveryNote } from '../../core/model/types.ts';
+import type { World } from '../../core/model/world.ts';
+import type { RunConfig } from '../run-config.ts';
+import {
+  type ExpectedAction,
+  type ExpectedWork,
+  expectedActions,
+  expectedWork,
+  hasAdvanced,
+  isAnswered,
+} from './expectations.ts';
+import type { SealableRecorder } from './sealable-recorder.ts';
+
+/** The run's load, which ended before the final reads. */
+export interface StoppedLoad {
+  resume(): void;
+  /** Whether the run was interrupted, or a client or the generator threw. */
+  isAborted(): boolean;
+}
+
+export interface FinalCheckOptions extends SealableRecorder {
+  readonly world: World;
+  readonly load: StoppedLoad;
+  readonly backgroundWork: readonly BackgroundWork[];
+}
+
+/** The limit for a scenario without `recoverWithin`. */
+const defaultLimit: Nanos = 30_000_000_000;
+const pollInterval: Nanos = 50_000_000;
+/** How long to wait for the generator to send an action. It may never do so again. */
+const patience: Nanos = 1_000_000_000;
+/** An action that the whole load sent less often is not worth that wait. */
+const minSent = 5;
+/** Failures in a row count only if a healthy system is less likely than this to produce them. */
+const significance = 1e-6;
+
+/** Whether a run ends with the check. */
+export function checksRecovery({ scenario, script, world, variant, flaw }: RunConfig): boolean {
+  // A script has no further operations, and a target that may reject every request has nothing to recover to.
+  if (script !== undefined || scenario.leastSuccess === 0) return false;
+  // A buggy variant only has to fail as expected.
+  if (variant === 'flawed' && flaw !== undefined && !flaw.expect.includes(noRecoveryNote)) return false;
+  // Real systems take from a second to many minutes to recover, so no default limit fits them.
+  return world !== 'docker' || (scenario.recoverWithin ?? 0) > 0;
+}
+
+export async function checkRecovery(options: FinalCheckOptions): Promise<void> {
+  const { world, recorder, load, backgroundWork } = options;
+  const history = recorder.soFar();
+  if (injectedFaults(history).length === 0 || hasLostNode(history)) return;
+  const members = world.cluster.administration?.members() ?? world.cluster.nodes;
+  const expected = {
+    actions: expectedActions(history, members),
+    work: expectedWork(history, members, backgroundWork),
+  };
+  if (expected.actions.length + expected.work.length === 0) return;
+
+  const at = world.now();
+  const operations = options.seal(at);
+  const limit = history.header.load?.recoverWithin ?? defaultLimit;
+  // The clients of simulated programs have a network only inside an action.
+  world.at(at, load.resume);
+  const missing = await inWorld(world, () => awaitExpected(options, expected, operations, limit));
+  if (load.isAborted()) return;
+  const failures = [
+    ...missing.actions.flatMap((action) => failureOf(action, operations, limit)),
+    // Without requests there may be no work to do.
+    ...(missing.actions.length > 0 || !isLoadSteady(operations, at + limit / 2) ? [] : missing.work).map(
+      ({ work, nodes }): NoRecovery => ({ work: work.name, nodes, waited: limit }),
+    ),
+  ];
+  for (const data of failures) {
+    recorder.event({ at, node: data.nodes[0] as NodeId, kind: 'note', name: noRecoveryNote, data });
+  }
+}
+
+interface Expected {
+  readonly actions: readonly ExpectedAction[];
+  readonly work: readonly ExpectedWork[];
+}
+
+/** Returns what has not worked within `limit`. */
+async function awaitExpected(
+  { world: { cluster }, load }: FinalCheckOptions,
+  expected: Expected,
+  operations: readonly Operation[],
+  limit: Nanos,
+): Promise<Expected> {
+  const start = cluster.now();
+  let { actions, work } = expected;
+  let previous: readonly Observation[] = [];
+  while (actions.length + work.length > 0 && cluster.now() - start < limit && !load.isAborted()) {
+    await cluster.sleep(pollInterval);
+    const isPatient = cluster.now() - start < patience;
+    actions = actions.filter((action) => {
+      const attempts = attemptsOf(action, operations);
+      return attempts.length === 0 ? isPatient && action.sent >= minSent : !attempts.some(isAnswered);
+    });
+    const current = await observe(cluster, new Set(work.flatMap(({ nodes }) => nodes)));
+    work = work.filter((pending) => !hasAdvanced(pending, [...previous, ...current]));
+    previous = current;
+  }
+  return { actions, work };
+}
+
+async function observe(cluster: World['cluster'], nodes: ReadonlySet<NodeId>): Promise<Observation[]> {
+  const observations = [...nodes].map(async (node) => {
+    const state = await cluster.inspect(node).catch(() => undefined);
+    return state === undefined ? [] : [{ at: cluster.now(), node, ...state }];
+  });
+  return (await Promise.all(observations)).flat();
+}
+
+const attemptsOf = ({ action, nodes }: ExpectedAction, operations: readonly Operation[]): Operation[] =>
+  operations.filter((operation) => operation.action === action && nodes.includes(operation.node));
+
+function failureOf(expected: ExpectedAction, operations: readonly Operation[], waited: Nanos): NoRecovery[] {
+  const { action, nodes, chance } = expected;
+  const attempts = attemptsOf(expected, operations).filter(({ returnedAt }) => returnedAt !== undefined);
+  if ((1 - chance) ** attempts.length > significance) return [];
+  return [{ action, nodes, waited, attempts: attempts.length, error: commonestError(attempts) }];
+}
+
+const isLoadSteady = (operations: readonly Operation[], since: Nanos): boolean =>
+  operations.some((operation) => operation.calledAt >= since && isAnswered(operation));
+
+/** A node that exited for good explains any outage. The `crashes` checker decides whether it was right to exit. */
+const hasLostNode = (history: History): boolean =>
+  deathsOf(history).some(({ event }) => !isRestarted(event) && lastChangeOf(history, event.node) === event);
+
+/** Lets the world's time pass until `task` settles. */
+async function inWorld<T>(world: World, task: () => Promise<T>): Promise<T> {
+  let isSettled = false;
+  const result = task();
+  // The world checks for completion only after an action.
+  const settle = (): void =>
+    world.at(world.now(), () => {
+      isSettled = true;
+    });
+  result.then(settle, settle);
+  await world.run(() => isSettled);
+  return result;
+}
