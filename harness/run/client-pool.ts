@@ -15,9 +15,10 @@ import type { World } from '../core/model/world.ts';
 import { assert } from '../core/util/errors.ts';
 import type { Random } from '../core/util/random.ts';
 import { assertCompletion, assertNotReturned, clientError, guardedConnection } from './client-error.ts';
-import { type ClientList, createClientList } from './client-list.ts';
+import { type ClientList, createClientList, type Thread } from './client-list.ts';
 import { createFailover, type Failover } from './failover.ts';
 import { createLoadClock, type LoadClock } from './load-clock.ts';
+import { evenlySpreadNode } from './recovery/spread.ts';
 
 export interface ClientPool {
   /** Runs the generator. Calls `done` when it is exhausted and all threads are free. */
@@ -88,8 +89,6 @@ type InvokeStep = Extract<Step, { kind: 'invoke' }>;
 
 /** The client limit of an open-loop load. If a system has this many requests outstanding, one more adds nothing. */
 const maxClients = 1000;
-/** How long a client of a resumed load stays with one node, if there are fewer clients than nodes. */
-const turnLength: Nanos = 200_000_000;
 
 class Pool implements ClientPool {
   readonly #options: ClientPoolOptions;
@@ -288,9 +287,7 @@ class Pool implements ClientPool {
     const { phase, clock } = session;
     const thread = this.#clients.take(number);
     const { invocation } = step;
-    const node = this.#nodeOf(number, thread.process);
-    if (thread.client !== undefined && thread.node !== node) this.#clients.retire(thread);
-    thread.node = node;
+    const node = this.#bind(thread, number, invocation);
     thread.invocation = invocation;
     const { process, turn } = thread;
     for (const listener of this.#listeners) listener(invocation);
@@ -334,14 +331,19 @@ class Pool implements ClientPool {
     }
   }
 
-  #nodeOf(thread: number, process: number): NodeId {
+  /** Chooses the node of the thread's client. */
+  #bind(thread: Thread, number: number, invocation: Invocation): NodeId {
     const { world, clientNodes, concurrency } = this.#options;
-    const { length } = clientNodes;
-    if (this.#resumedAt === undefined)
-      return this.#failover?.nodeOf(thread) ?? (clientNodes[process % length] as NodeId);
-    // A timeout retires a process, so the clients drift away from a node that hangs. If there are too few, they take turns.
-    const turn = concurrency < length ? Math.floor((world.now() - this.#resumedAt) / turnLength) : 0;
-    return clientNodes[(thread + turn * concurrency) % length] as NodeId;
+    if (this.#resumedAt === undefined || invocation.node !== undefined) {
+      if (thread.client !== undefined) return thread.node as NodeId;
+      thread.node = this.#failover?.nodeOf(number) ?? (clientNodes[thread.process % clientNodes.length] as NodeId);
+      return thread.node;
+    }
+    // A timeout retires a process, so the clients have drifted away from a node that hangs.
+    const node = evenlySpreadNode(clientNodes, number, concurrency, world.now() - this.#resumedAt);
+    if (thread.client !== undefined && thread.node !== node) this.#clients.retire(thread);
+    thread.node = node;
+    return node;
   }
 
   /** When the operation was due, if that was before now. */

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { milliseconds, seconds } from '../core/model/define.ts';
 import { type FlawFinding, isMostlyInconclusive, type RunResult } from '../core/model/finding.ts';
 import type { NodeFactory } from '../core/model/node.ts';
+import { flawOf } from '../core/model/target.ts';
 import type { Completion, History } from '../core/model/types.ts';
 import { conclude } from '../suite/results/conclude.ts';
 import { notebook, scenario } from './notebook.fixture.ts';
@@ -85,14 +86,13 @@ describe('an unresponsive target', () => {
     );
   });
 
-  test('is inconclusive if it stops after a fault and never recovers, with or without final reads', async () => {
+  test('is inconclusive if it stops after a fault and the run has no recovery check, with or without final reads', async () => {
     const faults = [{ nemesis: 'dark', first: milliseconds(500), lasts: milliseconds(100) }];
-    const late = (): Partial<RunConfig> => ({ ...silentAfter(300), scenario: { ...scenario, faults } });
-    const { vacuous } = await run(late());
-    const neverRecovered = /but the last \d+ failed after all faults were healed \(timeout\)/;
-    expect(vacuous).toMatch(neverRecovered);
-    const unread = await run({ ...late(), scenario: { ...scenario, faults, workload: 'idle' } });
-    expect(unread.vacuous).toMatch(neverRecovered);
+    for (const workload of ['adds', 'idle']) {
+      const unchecked = { variant: 'flawed', flaw: flawOf({ name: 'mute', about: '', scenario }) } as const;
+      const { vacuous } = await run({ ...silentAfter(300), ...unchecked, scenario: { ...scenario, faults, workload } });
+      expect(vacuous).toMatch(/but the last \d+ failed after all faults were healed \(timeout\)/);
+    }
   });
 
   test('does not fail if a fault was active from the start', async () => {

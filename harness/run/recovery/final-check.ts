@@ -73,10 +73,14 @@ export async function checkRecovery(options: FinalCheckOptions): Promise<void> {
   world.at(at, load.resume);
   const missing = await inWorld(world, () => awaitExpected(options, expected, operations, limit));
   if (load.isAborted()) return;
+  const late = operations.filter(({ calledAt }) => calledAt >= at + limit / 2);
   const failures = [
-    ...missing.actions.flatMap((action) => failureOf(action, operations, limit)),
+    // An action that the generator stopped sending may have recovered since.
+    ...missing.actions
+      .filter((action) => attemptsOf(action, late).length > 0)
+      .flatMap((action) => failureOf(action, operations, limit)),
     // Without requests there may be no work to do.
-    ...(missing.actions.length > 0 || !isLoadSteady(operations, at + limit / 2) ? [] : missing.work).map(
+    ...(missing.actions.length > 0 || !late.some(isAnswered) ? [] : missing.work).map(
       ({ work, nodes }): NoRecovery => ({ work: work.name, nodes, waited: limit }),
     ),
   ];
@@ -101,7 +105,9 @@ async function awaitExpected(
   let { actions, work } = expected;
   let previous: readonly Observation[] = [];
   while (actions.length + work.length > 0 && cluster.now() - start < limit && !load.isAborted()) {
-    await cluster.sleep(pollInterval);
+    // Each poll reads all operations so far, so a long wait polls less often.
+    const waited = cluster.now() - start;
+    await cluster.sleep(Math.min(limit - waited, Math.max(pollInterval, Math.round(waited / 4))));
     const isPatient = cluster.now() - start < patience;
     actions = actions.filter((action) => {
       const attempts = attemptsOf(action, operations);
@@ -131,9 +137,6 @@ function failureOf(expected: ExpectedAction, operations: readonly Operation[], w
   if ((1 - chance) ** attempts.length > significance) return [];
   return [{ action, nodes, waited, attempts: attempts.length, error: commonestError(attempts) }];
 }
-
-const isLoadSteady = (operations: readonly Operation[], since: Nanos): boolean =>
-  operations.some((operation) => operation.calledAt >= since && isAnswered(operation));
 
 /** A node that exited for good explains any outage. The `crashes` checker decides whether it was right to exit. */
 const hasLostNode = (history: History): boolean =>

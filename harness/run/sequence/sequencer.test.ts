@@ -59,9 +59,9 @@ describe('with `recoverWithin`', () => {
     });
   });
 
-  test('a victim that never recovers ends the load, and the run is inconclusive', async () => {
-    const { history, valid, doubts } = await runWith(kills, {}, { node: slowToStart(seconds(999)) });
-    expect(valid).toBe('unknown');
+  test('a victim that never recovers ends the load, and the run fails', async () => {
+    const { history, anomalies, doubts } = await runWith(kills, {}, { node: slowToStart(seconds(999)) });
+    expect(anomalies).toEqual(['no-recovery']);
     expect(doubts[0]).toMatch(/^no recovery from kill \(killed n2\): no request to n2 succeeded .*limit: 20/);
     expect(history.faults).toHaveLength(1);
     expect(endOfLoad(history)).toBeLessThan(seconds(23));
