@@ -1,23 +1,46 @@
 import { fileURLToPath } from 'node:url';
-import { defineConfig } from 'vitest/config';
+import { configDefaults, defineConfig } from 'vitest/config';
 
 const source = (path: string): string => fileURLToPath(new URL(`./checkers/${path}/index.ts`, import.meta.url));
 
-// Unit tests run on the sources, including those of the checker packages, so they cannot use a stale build.
+// Tests run on the sources, including those of the checker packages, so they cannot use a stale build.
 // The aliases are regular expressions because a string alias would also match longer names.
+export const resolve = {
+  alias: [
+    { find: /^pitchpole\/porcupine-ts$/, replacement: source('porcupine/src') },
+    { find: /^pitchpole\/porcupine-ts\/workers$/, replacement: source('porcupine/src/workers') },
+    { find: /^pitchpole\/elle-ts$/, replacement: source('elle/src') },
+  ],
+};
+
+export const reporters = ['default', './scripts/skipped-tests.ts'];
+
+export const notSources = [...configDefaults.exclude, '**/dist/**', '**/.pitchpole/**'];
+
+const exclude = [...notSources, '**/*.{docker,e2e,night}.test.ts'];
+
+/**
+ * The tests of code that only computes. They share worker processes, because loading the modules again for each file takes longer
+ * than most of these tests. They must not change globals, environment variables or module state.
+ */
+const pure = [
+  '{checkers,nemeses,workloads}/**/*.test.ts',
+  'harness/{core,histories,run}/**/*.test.ts',
+  'targets/{mechanisms,compositions}/**/*.test.ts',
+];
+
+const all = ['{harness,cli,api,targets,reports,claims,scripts,test}/**/*.test.ts'];
+
 export default defineConfig({
-  resolve: {
-    alias: [
-      { find: /^pitchpole\/porcupine-ts$/, replacement: source('porcupine/src') },
-      { find: /^pitchpole\/porcupine-ts\/workers$/, replacement: source('porcupine/src/workers') },
-      { find: /^pitchpole\/elle-ts$/, replacement: source('elle/src') },
-    ],
-  },
+  resolve,
   test: {
-    include: ['{harness,cli,api,workloads,nemeses,checkers,targets,reports,claims,test}/**/*.test.ts'],
-    exclude: ['**/dist/**', '**/node_modules/**', '**/*.docker.test.ts', '**/*.e2e.test.ts', '**/*.night.test.ts'],
+    reporters,
     testTimeout: 30_000,
     // By default, Vitest leaves one core idle, which is half of a two-core machine.
     maxWorkers: '100%',
+    projects: [
+      { extends: true, test: { name: 'isolated', include: all, exclude: [...exclude, ...pure] } },
+      { extends: true, test: { name: 'pure', include: pure, exclude, isolate: false } },
+    ],
   },
 });

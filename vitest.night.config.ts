@@ -1,8 +1,8 @@
 import { defineConfig } from 'vitest/config';
 import containers from './vitest.docker.config.ts';
 
-// Container tests that are too slow for every commit, and run nightly.
+// Tests that are too slow for every commit. On a bare machine, their hooks build images and install packages.
 export default defineConfig({
   ...containers,
-  test: { ...containers.test, include: ['{harness,targets,test,bench}/**/*.night.test.ts'], testTimeout: 600_000 },
+  test: { ...containers.test, include: ['**/*.night.test.ts'], testTimeout: 600_000, hookTimeout: 600_000 },
 });

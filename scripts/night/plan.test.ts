@@ -1,0 +1,89 @@
+import { describe, expect, it } from 'vitest';
+import { estimatedPieces } from './estimates.ts';
+import { readOptions } from './options.ts';
+import { planNight, selectPieces, totalEstimate } from './plan.ts';
+import { allPieces, firstSeedOf, type Piece } from './stages.ts';
+
+const pieces = allPieces(0);
+const defaults = readOptions(['--date', '2027-01-31']);
+const namesOf = (some: readonly Piece[]): string[] => some.map(({ name }) => name);
+const rotating = (some: readonly Piece[]): string[] => namesOf(some.filter(({ schedule }) => schedule === 'rotating'));
+const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
+
+describe.each([
+  { count: 1, maxNights: 21 },
+  { count: 4, maxNights: 3 },
+])('with the default budget and $count shards', ({ count, maxNights }) => {
+  const shardsOn = (day: number) =>
+    range(count).map((index) => planNight(pieces, { ...defaults, day, shard: { index: index + 1, count } }));
+  const nights = shardsOn(0)[0]?.nights ?? Number.NaN;
+
+  it(`a cycle has at most ${maxNights} nights, and runs each piece once, whatever its first day`, () => {
+    expect(nights).toBeLessThanOrEqual(maxNights);
+    const plans = range(2 * nights).map((offset) => shardsOn(defaults.day + offset));
+    for (const start of range(nights)) {
+      const cycle = plans.slice(start, start + nights).flat();
+      expect(cycle.flatMap(({ tonight }) => rotating(tonight)).sort()).toEqual(rotating(pieces).sort());
+    }
+  });
+
+  it('every night runs the real systems once, and fits into two hours', () => {
+    for (const plans of range(nights).map(shardsOn)) {
+      const names = plans.flatMap(({ tonight }) => namesOf(tonight));
+      expect(names.filter((name) => name.startsWith('systems/'))).toEqual(['systems/images', 'systems/run']);
+      for (const { tonight } of plans) expect(totalEstimate(tonight)).toBeLessThan(7_200_000);
+    }
+  });
+
+  it('a piece that is left out runs on the night and shard that the plan names', () => {
+    const others = shardsOn(defaults.day).at(-1)?.others ?? [];
+    const later = range(nights).map((offset) => shardsOn(defaults.day + offset));
+    expect(others.length).toBeGreaterThan(0);
+    for (const { piece, inNights, shard } of others) expect(later[inNights]?.[shard - 1]?.tonight).toContain(piece);
+  });
+});
+
+it('the pieces of a night take turns at being first, so that a night that runs late does not always drop the same one', () => {
+  const { nights, tonight } = planNight(pieces, defaults);
+  const firsts = rotating(tonight).map(
+    (_, cycle) => rotating(planNight(pieces, { ...defaults, day: defaults.day + cycle * nights }).tonight)[0],
+  );
+  expect(firsts.sort()).toEqual(rotating(tonight).sort());
+});
+
+it('each date has its own seeds', () => {
+  const commandsOn = (day: number) => allPieces(firstSeedOf(day)).find(({ name }) => name === 'systems/run')?.commands;
+  expect(commandsOn(defaults.day)).not.toEqual(commandsOn(defaults.day + 1));
+  expect(firstSeedOf(39_999)).toBeLessThan(2 ** 32);
+});
+
+it('every estimate belongs to a piece, and no two pieces share a name', () => {
+  expect(estimatedPieces.filter((name) => !namesOf(pieces).includes(name))).toEqual([]);
+  expect(new Set(namesOf(pieces)).size).toBe(pieces.length);
+});
+
+const planOf = (...args: string[]): string[] => {
+  const options = readOptions(args);
+  return namesOf(planNight(selectPieces(pieces, options.filters), options).tonight);
+};
+
+it.each([
+  ['presets', ['build', 'presets/light', 'presets/moderate', 'presets/severe']],
+  ['systems', ['build', 'engine', 'systems/images', 'systems/run']],
+  ['mutants/lock', ['build', 'mutants/lock']],
+  ['compose', ['compose']],
+  ['tutorial', ['browser', 'build', 'compose', 'containers/test/tutorial', 'engine', 'lockstep']],
+])('naming %s runs all of it, with its setup', (filter, expected) => {
+  expect(planOf(filter).sort()).toEqual(expected);
+});
+
+it.each([
+  [['mutnats'], 'Unknown stage or piece `mutnats`'],
+  [['--budget', '30m'], 'The budget is too small'],
+  [['--budget', '90'], '--budget'],
+  [['--date', '2027-02-30'], '--date'],
+  [['--shard', '5/4'], '--shard'],
+  [['--seeds', '3'], '--seeds'],
+])('%j is refused', (args, message) => {
+  expect(() => planOf(...args)).toThrow(message);
+});

@@ -1,0 +1,162 @@
+/** What the nightly suite runs: its stages, each split into pieces that fit into a night. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, readdirSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { published } from '../../bench/published-bugs/published.ts';
+import { subtle } from '../../bench/published-bugs/subtle.ts';
+import { estimateOf } from './estimates.ts';
+
+/** The smallest unit that is scheduled and reported. */
+export interface Piece {
+  /** `stage` or `stage/part`. */
+  readonly name: string;
+  /** The arguments of Node.js for each command. All of them run, even if one fails. */
+  readonly commands: readonly Command[];
+  /** In milliseconds. */
+  readonly estimate: number;
+  /** `setup` runs on each machine that needs it, `always` runs every night, and `rotating` runs when it is its turn. */
+  readonly schedule: 'setup' | 'always' | 'rotating';
+  /** The names of the setup pieces that must run first. */
+  readonly needs: readonly string[];
+}
+
+export type Command = readonly string[];
+
+/** Each night has this many consecutive seeds to itself. */
+const seedsPerNight = 100_000;
+
+/** `day` counts from 1970-01-01. Seeds have 32 bits, so they repeat after 40,000 days. */
+export const firstSeedOf = (day: number): number => (day % 40_000) * seedsPerNight;
+
+/** All pieces, with the setup first. Paths are relative to the root of the repository. */
+export function allPieces(firstSeed: number): Piece[] {
+  return [
+    ...setup,
+    ...simulatorPieces(firstSeed),
+    ...crashPieces(firstSeed),
+    ...mutationPieces(),
+    ...systemPieces(firstSeed),
+    ...testPieces(),
+  ];
+}
+
+function piece(name: string, commands: readonly Command[], options: Partial<Piece> = {}): Piece {
+  return { name, commands, estimate: estimateOf(name), schedule: 'rotating', needs: ['build'], ...options };
+}
+
+const pitchpole = (...words: Command): Command => ['dist/cli/main.js', ...words];
+const bench = (name: string, ...words: Command): Command => [
+  'node_modules/tsx/dist/cli.mjs',
+  `bench/${name}.ts`,
+  ...words,
+];
+const needsEngine = { needs: ['build', 'engine'] };
+
+const setup = Object.entries({
+  build: 'scripts/build.mjs',
+  engine: 'scripts/container-needs.mjs',
+  compose: 'scripts/compose-needs.mjs',
+  lockstep: 'scripts/lockstep-needs.mjs',
+  browser: 'scripts/browser-needs.mjs',
+}).map(([name, script]) => piece(name, [[script]], { schedule: 'setup', needs: [] }));
+
+const mechanisms = (): string[] =>
+  readdirSync('targets/mechanisms').filter((name) => existsSync(`targets/mechanisms/${name}/patterns.ts`));
+
+function simulatorPieces(firstSeed: number): Piece[] {
+  const seed = String(firstSeed);
+  const simulate = (...words: Command) => pitchpole('run', ...words, '--world', 'sim', '--seed', seed, '--seeds', '25');
+  const reproductions = 'targets/libraries/reproductions';
+  return [
+    // Every pattern: the buggy variant must fail, and the fixed variant must pass on all seeds.
+    piece('patterns', [simulate(), simulate('libraries')], { schedule: 'always' }),
+    // Every reference under the generic fault presets.
+    ...['light', 'moderate', 'severe'].map((preset) =>
+      piece(`presets/${preset}`, [simulate('--fault-plan', preset, '--variant', 'fixed')]),
+    ),
+    // Like `presets`, but each seed goes to one scenario, so that every run has different faults.
+    piece('storms', [bench('presets', '--from', seed, '--seeds', '50')]),
+    // Consensus under the `severe` preset, with a liveness check at the end. Here `--seeds` is the end of the range.
+    piece('hurricane/reference', [
+      bench('consensus-stress', '--only', 'reference', '--from', seed, '--seeds', String(firstSeed + 1000)),
+    ]),
+    piece('hurricane/flaws', [bench('consensus-stress', '--only', 'flaws')]),
+    // Published bugs, injected into the references. Nearly all must be detected.
+    ...Object.keys({ ...published, ...subtle }).map((name) =>
+      piece(`bugs/${name}`, [bench('published-bugs', `${name}/`)]),
+    ),
+    // Each library finding, without pitchpole and with real timers. A script fails if the behaviour is gone.
+    piece(
+      'libraries',
+      readdirSync(reproductions).map((file) => [`${reproductions}/${file}`]),
+    ),
+    // The checkers against brute force, on random histories.
+    piece('differential', [bench('differential', String(seedsPerNight), '2000', seed, '20000')]),
+  ];
+}
+
+/** Power loss at a sample of the disk operations of a long run and at all those of a short run, and bit flips in stored data. */
+function crashPieces(seed: number): Piece[] {
+  const stores = ['log/corruption', 'snapshot/corruption', 'index/corruption'];
+  const writers = [...stores, 'batch/batch-failure-affects-all', 'stream/state-loss'];
+  return [...writers, 'consensus/unsynced-log', 'lock/double-grant'].map((pattern) => {
+    const crash = (...words: Command) => pitchpole('crash', pattern, '--seed', String(seed), ...words);
+    return piece(`crash/${dirname(pattern)}`, [
+      crash(),
+      ...(writers.includes(pattern) ? [crash('--variant', 'fixed', '--duration', '1s', '--points', '100000')] : []),
+      ...(stores.includes(pattern) ? [crash('--flip-bits')] : []),
+    ]);
+  });
+}
+
+/** The mechanisms whose mutation score is below 85%, with their current score. Raise these as their patterns improve. */
+const minScores: Readonly<Record<string, number>> = { lock: 84, 'circuit-breaker': 80 };
+
+/** A score depends on the seed, so these keep the default seed. */
+const mutationPieces = (): Piece[] =>
+  mechanisms().map((name) =>
+    piece(`mutants/${name}`, [pitchpole('mutate', name, '--min-score', String(minScores[name] ?? 85))]),
+  );
+
+function systemPieces(firstSeed: number): Piece[] {
+  const run = (...words: Command) => pitchpole('run', ...words, '--world', 'docker', '--seed', String(firstSeed));
+  const timed = ['consensus/split-brain', 'replication/async-loss', 'cache/eviction', 'circuit-breaker/false-positive'];
+  const results = '.pitchpole/claims-on-containers';
+  return [
+    // A run builds missing images itself, but a build would slow down the cluster that runs beside it.
+    piece('systems/images', [pitchpole('images', 'build')], { ...needsEngine, schedule: 'always' }),
+    piece('systems/run', [run('systems', '--fail-on', 'unknown')], { ...needsEngine, schedule: 'always' }),
+    piece('etcd-3.7', [run('etcd', '--image', 'etcd-3.7')], needsEngine),
+    piece('valkey', [run('redis', '--image', 'valkey')], needsEngine),
+    // The report on the specification's claims. Claims about real time are measured on containers first.
+    piece(
+      'claims',
+      [run(...timed, '-j', '1', '--results', results), pitchpole('claims', '--with', results)],
+      needsEngine,
+    ),
+  ];
+}
+
+/** One piece for each `*.night.test.ts` file. The file that runs every mechanism on containers is split by mechanism. */
+function testPieces(): Piece[] {
+  const suffix = '.night.test.ts';
+  const split = `targets/mechanisms/containers${suffix}`;
+  const listing = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', `*${suffix}`];
+  const files = execFileSync('git', listing, { encoding: 'utf8' })
+    .split('\0')
+    .filter((file) => existsSync(file) && file !== split);
+  const test = (part: string, ...words: Command): Piece =>
+    piece(
+      `containers/${part}`,
+      [['node_modules/vitest/vitest.mjs', 'run', '--config', 'vitest.night.config.ts', ...words]],
+      { needs: setup.map(({ name }) => name) },
+    );
+  // Vitest quotes the pattern's name in the title of its suite.
+  const titles = (names: readonly string[]): string => `'(${names.join('|')})/`;
+  const names = mechanisms();
+  return [
+    ...files.sort().map((file) => test(file.slice(0, -suffix.length), file)),
+    ...names.map((name) => test(`mechanisms/${name}`, split, '-t', `^${titles([name])}`)),
+    test('compositions', split, '-t', `^(?!${titles(names)})`),
+  ];
+}
