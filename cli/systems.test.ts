@@ -26,6 +26,12 @@ it('doctor lists untested targets without failing', () => {
   expect(untestedAmong(registry, 'etcd')).toEqual([]);
 });
 
+it('the pattern titles of untested targets say so', () => {
+  const untested = Object.values(registry.targets).filter((target) => target.untested !== undefined);
+  const titles = untested.flatMap(({ patterns }) => patterns.map(({ title }) => title));
+  expect(titles).toEqual(Array(3).fill(expect.stringContaining('untested')));
+});
+
 it('another image replaces a proxy, and not its back-ends', () => {
   const [first] = onImage(selectPatterns(registry, ['nginx'], undefined), 'candidate');
   const nodes = ['n1', 'n2'];

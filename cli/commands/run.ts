@@ -77,6 +77,10 @@ export async function run(context: Context, filters: readonly string[], flags: F
   refuseScenarios(wanted, project, settings);
   const docker = settings.world === 'docker';
   const log = (text: string): void => context.stderr.write(`${text}\n`);
+  for (const { name, untested } of new Set(wanted.map(({ target }) => target))) {
+    if (untested !== undefined)
+      log(`Warning: \`${name}\` is untested: ${untested}. If it fails, suspect its definition first.`);
+  }
   await download(wanted, settings, { progress: log, signal: context.signal });
   const { chosen: runnable, ...simulation } = docker
     ? { chosen: wanted }

@@ -1,6 +1,6 @@
 /** Systems that are available only as public images. The definitions follow their manuals and have never been run. */
 import { defineTarget } from '../../../harness/core/model/define.ts';
-import type { System } from '../../../harness/core/model/target.ts';
+import type { FailurePattern, System } from '../../../harness/core/model/target.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { queryOnce, tables } from '../mysql/client.ts';
 import { family } from '../mysql/family.ts';
@@ -26,11 +26,18 @@ const registers = {
   target: 'random',
   faultSeconds: 5,
 };
-/** A single container cannot be partitioned. */
-const singleServerPattern = (name: string) => ({
-  ...underMixedFaults(name, { ...registers, faults: [between(5, 10, 'pause'), between(15, 17, 'kill')] }),
-  title: 'One server under a pause and a kill',
+/** The title is shown by `list`, `explain` and the reports. */
+const markUntested = (pattern: FailurePattern): FailurePattern => ({
+  ...pattern,
+  title: `${pattern.title} (untested definition)`,
 });
+
+/** A single container cannot be partitioned. */
+const singleServerPattern = (name: string) =>
+  markUntested({
+    ...underMixedFaults(name, { ...registers, faults: [between(5, 10, 'pause'), between(15, 17, 'kill')] }),
+    title: 'One server under a pause and a kill',
+  });
 const memory = 2 * 1024 ** 3;
 
 const cockroachImage = 'cockroachdb/cockroach:v24.1.0';
@@ -68,7 +75,7 @@ const cockroachdb = defineTarget({
   reference: { readsAtStandbys: true },
   system: cockroachSystem,
   clients: { register: registerClient },
-  patterns: [underMixedFaults('cockroachdb', registers)],
+  patterns: [markUntested(underMixedFaults('cockroachdb', registers))],
 });
 
 const vitessImage = 'vitess/vttestserver:v21.0.0-mysql80';
