@@ -1,0 +1,15 @@
+name: Set up the runner
+description: Install the tools that the tests need and that a GitHub runner lacks.
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-node@v4
+      with:
+        node-version: 20
+    # npm 10 runs the build on `npm pack --ignore-scripts`, which would delete `dist` while other tests use it.
+    - run: npm install --global npm@11
+      shell: bash
+    # For Docker Compose 5 and for the images that come from conda-forge.
+    - uses: mamba-org/setup-micromamba@v2
+      with:
+        init-shell: none
