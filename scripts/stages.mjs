@@ -1,6 +1,7 @@
-// Runs named stages in order and prints the result and duration of each. A failure does not stop later stages, so one run shows
+// Runs named stages and prints the result and duration of each. A failure does not stop later stages, so one run shows
 // everything that is broken. Command-line arguments select stages.
-import { spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
@@ -11,19 +12,30 @@ const SKIPPED = 75;
 /** Failed tests are listed again at the end, because CI may keep only the tail of a long log. */
 const failedTests = [];
 
-export function runStages(stages, selected = process.argv.slice(2)) {
-  const unknown = selected.find((name) => !Object.hasOwn(stages, name));
+/**
+ * `phases` run in order. A phase is a list of lanes that run at the same time, and a lane is an object of stages that run in order.
+ * A stage receives a function that runs Node.js with the given arguments, and resolves to an exit code.
+ */
+export async function runStages(phases, selected = process.argv.slice(2)) {
+  const names = phases.flat().flatMap(Object.keys);
+  const unknown = selected.find((name) => !names.includes(name));
   if (unknown !== undefined) {
-    console.error(`Unknown stage \`${unknown}\`. Choose from: ${Object.keys(stages).join(', ')}.`);
+    console.error(`Unknown stage \`${unknown}\`. Choose from: ${names.join(', ')}.`);
     process.exit(64);
   }
+  const isSelected = ([name]) => selected.length === 0 || selected.includes(name);
   const outcomes = [];
-  for (const [name, stage] of Object.entries(stages)) {
-    if (selected.length > 0 && !selected.includes(name)) continue;
-    console.log(`\n▸ ${name}`);
-    const began = performance.now();
-    const status = stage();
-    outcomes.push({ name, status, seconds: (performance.now() - began) / 1000 });
+  for (const phase of phases) {
+    const lanes = phase.map((lane) => Object.entries(lane).filter(isSelected)).filter((lane) => lane.length > 0);
+    // Only the first lane prints as it goes. The output of each other lane follows it in one block.
+    const held = lanes.map((_, index) => (index === 0 ? undefined : []));
+    const running = lanes.map((lane, index) => runLane(lane, held[index]));
+    for (const [index, lane] of lanes.entries()) {
+      if (index > 0)
+        console.log(`\n▸ started earlier, output follows at the end: ${lane.map(([name]) => name).join(', ')}`);
+      outcomes.push(...(await running[index]));
+      for (const chunk of held[index] ?? []) process.stdout.write(chunk);
+    }
   }
   console.log('');
   for (const { name, status, seconds } of outcomes) {
@@ -31,22 +43,43 @@ export function runStages(stages, selected = process.argv.slice(2)) {
     console.log(`${word}  ${name.padEnd(12)} ${seconds.toFixed(1).padStart(7)} s`);
   }
   for (const test of failedTests) console.log(`✕ ${test}`);
-  process.exit(outcomes.some(({ status }) => status !== 0 && status !== SKIPPED) ? 1 : 0);
+  process.exitCode = outcomes.some(({ status }) => status !== 0 && status !== SKIPPED) ? 1 : 0;
 }
 
-export function node(script, ...args) {
-  const { status, signal } = spawnSync(process.execPath, [script, ...args], { stdio: 'inherit' });
-  if (signal === 'SIGINT') process.exit(130);
-  return status ?? 1;
+/** Collects the output in `held`, or prints it if that is undefined. */
+async function runLane(stages, held) {
+  const print = (text) => (held === undefined ? process.stdout.write(text) : held.push(text));
+  const node = async (...args) => {
+    const child = spawn(process.execPath, args, { stdio: held === undefined ? 'inherit' : ['ignore', 'pipe', 'pipe'] });
+    child.stdout?.on('data', print);
+    child.stderr?.on('data', print);
+    const [status] = await once(child, 'close');
+    return status ?? 1;
+  };
+  const outcomes = [];
+  for (const [name, stage] of stages) {
+    print(`\n▸ ${name}\n`);
+    const began = performance.now();
+    const status = await stage(node);
+    outcomes.push({ name, status, seconds: (performance.now() - began) / 1000 });
+  }
+  return outcomes;
 }
 
 /** Runs Vitest and records the names of the failed tests. */
-export function vitest(...args) {
+export async function vitest(node, ...args) {
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-tests-'));
   const report = join(folder, 'report.json');
   try {
-    const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${report}`];
-    const status = node('node_modules/vitest/vitest.mjs', 'run', ...reporters, ...args);
+    // `--reporter` replaces the reporters of the config file.
+    const reporters = ['default', './scripts/skipped-tests.ts', 'json'].map((name) => `--reporter=${name}`);
+    const status = await node(
+      'node_modules/vitest/vitest.mjs',
+      'run',
+      ...reporters,
+      `--outputFile.json=${report}`,
+      ...args,
+    );
     if (status !== 0) failedTests.push(...failuresIn(report));
     return status;
   } finally {

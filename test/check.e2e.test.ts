@@ -8,7 +8,6 @@ import { run } from './testing/program.ts';
 
 const data = fileURLToPath(new URL('../../shared/data', import.meta.url));
 const hasData = existsSync(data);
-if (!hasData) console.log(`skipped: the shared histories (${data} does not exist)`);
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-check-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -38,7 +37,7 @@ async function verdicts(files: readonly string[], ...flags: string[]): Promise<M
   return new Map(lines.map((line) => line.split(/\s+/) as [string, string]).map(([verdict, file]) => [file, verdict]));
 }
 
-describe.skipIf(!hasData)("other projects' histories", () => {
+describe.skipIf(!hasData)("other projects' histories (needs ../shared)", () => {
   it.each([
     ['porcupine', 2, 109],
     ['synthetic-crash', 4, 54],
@@ -76,7 +75,7 @@ describe.skipIf(!hasData)("other projects' histories", () => {
   });
 });
 
-describe.skipIf(!hasData)('histories from bug reports', () => {
+describe.skipIf(!hasData)('histories from bug reports (needs ../shared)', () => {
   it('each gets the expected verdict with the flags of its row', async () => {
     const folder = join(data, 'field/histories');
     const rows = readFileSync(join(folder, 'EXPECTED.tsv'), 'utf8')

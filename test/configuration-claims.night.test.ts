@@ -9,7 +9,6 @@ import { folderWith, runConfiguration } from '../targets/systems/testing/run-con
 
 const specification = new URL('../../shared/spec/mechanism-specifications.md', import.meta.url);
 const hasSpecification = existsSync(specification);
-if (!hasSpecification) console.log('skipped: printed configurations (the specification is not beside the repository)');
 
 /** What each server did when it was started directly with the file, without pitchpole. */
 const expected: Readonly<Record<string, readonly [StartResult['outcome'], string]>> = {
@@ -35,7 +34,7 @@ function textOf({ header, lines: [first, last] }: PrintedFile): string {
 
 const cases = printedConfigurations.map((printed) => [printed.files.at(-1)?.name ?? '', printed] as const);
 
-test.skipIf(!hasSpecification).each(cases)('%s', async (name, printed) => {
+test.skipIf(!hasSpecification).each(cases)('%s (needs ../shared)', async (name, printed) => {
   const folder = folderWith(Object.fromEntries(printed.files.map((file) => [file.name, textOf(file)])));
   const { report } = await runConfiguration(folder, ...runArguments(printed), '--results', 'printed');
   const [outcome, message = ''] = expected[name] ?? [];

@@ -113,9 +113,8 @@ describe.each(patterns.map(({ target, pattern }) => [pattern.id, target, pattern
 const root = new URL('../', import.meta.url);
 const specification = new URL('../shared/spec/mechanism-specifications.md', root);
 const hasSpecification = existsSync(specification);
-if (!hasSpecification) console.log('skipped: copied text (the specification is not beside the repository)');
 
-describe.skipIf(!hasSpecification)('the specification', () => {
+describe.skipIf(!hasSpecification)('the specification (needs ../shared)', () => {
   const [runLength, lineLength] = [7, 5];
   /** Ignores case and punctuation. An identifier, or a number with its unit, is one word. */
   const wordsOf = (text: string): string[] => text.toLowerCase().match(/\w+(?:[.'’]\w+)*/g) ?? [];

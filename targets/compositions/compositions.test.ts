@@ -21,7 +21,7 @@ test('the cascade follows the diagram, except for the two transitions that need 
 
 describe('templates', () => {
   const specification = new URL('../../../shared/spec/mechanism-specifications.md', import.meta.url);
-  test.skipIf(!existsSync(specification))('have the keys and values of the specification', () => {
+  test.skipIf(!existsSync(specification))('have the keys and values of the specification (needs ../shared)', () => {
     const text = readFileSync(specification, 'utf8');
     const specified = [...text.matchAll(/^### Template \d.*\n```yaml\n([^`]*)/gm)].map(([, yaml = '']) => {
       const { components } = parse(yaml.replace(/- (l\d: .*)/g, '- {$1}')) as {

@@ -7,12 +7,10 @@ import { libraries } from './index.ts';
 import { installOf } from './shared/load.ts';
 
 const all: readonly Target[] = Object.values(libraries);
-const missing = all.flatMap((library) => library.install?.() ?? []);
-if (missing.length > 0) console.log(`skipped: libraries that are not installed (${missing.join('; ')})`);
-
-describe.each(
-  all.filter((library) => library.install?.() === undefined).map((library) => [library.name, library] as const),
-)('%s', (_name, library) => provePatterns(library, [1]));
+// The libraries are devDependencies, so one that is missing is a failure.
+describe.each(all.map((library) => [library.name, library] as const))('%s', (_name, library) =>
+  provePatterns(library, [1]),
+);
 
 it('each library has a flaw or a control, and each flaw cites its documentation', () => {
   for (const { name, patterns } of all) {

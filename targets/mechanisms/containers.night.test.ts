@@ -6,7 +6,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Flaw, Target } from '../../harness/core/model/target.ts';
 import { runOnce } from '../../harness/run/run.ts';
-import { isControl, scenarioOf, settingsOf } from '../../harness/run/run-config.ts';
+import { scenarioOf, settingsOf } from '../../harness/run/run-config.ts';
 import { isSameTest, testOf } from '../../harness/suite/repeats.ts';
 import { nemeses, targets, workloads } from '../catalogue.ts';
 
@@ -40,7 +40,7 @@ describe.each(flaws)('$name', (testCase) => {
     return runOnce({ target, pattern, flaw, variant, scenario, settings, seed, world: 'docker', registries });
   };
 
-  test.skipIf(isControl(flaw))('the buggy variant fails', async () => {
+  test('the buggy variant fails', async () => {
     const seen: string[] = [];
     for (const seed of seeds) {
       const { anomalies, verdicts } = await run('flawed', seed);
@@ -51,7 +51,8 @@ describe.each(flaws)('$name', (testCase) => {
     expect(seen, seen.join('\n')).toContain(flaw.expect[0]);
   });
 
-  test.skipIf(isRepeat).each(seeds)('the fixed variant passes on seed %i', async (seed) => {
+  if (isRepeat) return;
+  test.each(seeds)('the fixed variant passes on seed %i', async (seed) => {
     const { valid, doubts, verdicts } = await run('fixed', seed);
     // Compare the summaries, because a container run cannot be replayed to get the details.
     const others = verdicts.filter((verdict) => verdict.valid !== 'valid').map(({ summary }) => summary);

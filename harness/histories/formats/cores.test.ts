@@ -4,11 +4,9 @@
  */
 import { checkOperations, verifyCore } from 'pitchpole/porcupine-ts';
 import { describe, expect, it } from 'vitest';
-import { dataFolder, hasData, samples } from './testing/data-set.ts';
+import { hasData, samples } from './testing/data-set.ts';
 
-if (!hasData) console.log(`skipped: the cores of other projects' histories, for ${dataFolder.pathname} is missing`);
-
-describe.skipIf(!hasData)('the core is minimal for', () => {
+describe.skipIf(!hasData)('the cores are minimal (needs ../shared)', () => {
   const all = samples().filter(({ expected }) => expected === 'invalid');
   const isDeep = process.env.PORCUPINE_RUNS !== undefined;
 

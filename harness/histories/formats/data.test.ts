@@ -1,11 +1,9 @@
 /** Each shared history of another project gets that project's verdict, with correct evidence. */
 import { checkOperations, verifyLinearization } from 'pitchpole/porcupine-ts';
 import { describe, expect, it } from 'vitest';
-import { dataFolder, hasData, samples } from './testing/data-set.ts';
+import { hasData, samples } from './testing/data-set.ts';
 
-if (!hasData) console.log(`skipped: the verdicts of other projects' histories, for ${dataFolder.pathname} is missing`);
-
-describe.skipIf(!hasData)('other projects agree on the verdict of', () => {
+describe.skipIf(!hasData)('other projects agree on the verdicts (needs ../shared)', () => {
   const all = samples();
 
   it.each(['etcd', 'kv', 'synthetic-crash', 'knossos'])('%s', (group) => {

@@ -25,7 +25,9 @@ export function provePatterns(target: Target, seeds: readonly number[]): void {
         expect({ valid, doubts }).toEqual({ valid: 'valid', doubts: [] });
         expect(flaw.signal?.fires(history)).toBeUndefined();
       });
-      test.skipIf(flaw.expect.length === 0)('the buggy variant fails on at least one seed', async () => {
+      // A control has no buggy variant.
+      if (flaw.expect.length === 0) return;
+      test('the buggy variant fails on at least one seed', async () => {
         const detected: string[] = [];
         for (const seed of seeds) {
           const { valid, anomalies, history } = await run(flaw, pattern, 'flawed', seed);
