@@ -10,6 +10,7 @@ const seconds: Readonly<Record<string, number>> = {
   browser: 45,
 
   patterns: 420,
+  'bugs/weak-spots': 100,
   'systems/images': 900,
   'systems/run': 2700,
 
@@ -33,19 +34,9 @@ const seconds: Readonly<Record<string, number>> = {
   'crash/snapshot': 700,
   'crash/stream': 250,
 
-  'bugs/batch': 40,
-  'bugs/circuit-breaker': 120,
-  'bugs/consensus': 400,
-  'bugs/events': 40,
-  'bugs/fan-out': 40,
-  'bugs/index': 40,
-  'bugs/lock': 120,
-  'bugs/log': 40,
-  'bugs/partitioning': 60,
-  'bugs/quorum': 40,
-  'bugs/replication': 40,
-  'bugs/snapshot': 35,
-  'bugs/stream': 40,
+  'bugs/practice': 300,
+  'bugs/published': 450,
+  'bugs/subtle': 450,
 
   'mutants/batch': 60,
   'mutants/bulkhead': 90,

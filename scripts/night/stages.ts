@@ -2,8 +2,6 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { published } from '../../bench/published-bugs/published.ts';
-import { subtle } from '../../bench/published-bugs/subtle.ts';
 import { estimateOf } from './estimates.ts';
 
 /** The smallest unit that is scheduled and reported. */
@@ -81,10 +79,11 @@ function simulatorPieces(firstSeed: number): Piece[] {
       bench('consensus-stress', '--only', 'reference', '--from', seed, '--seeds', String(firstSeed + 1000)),
     ]),
     piece('hurricane/flaws', [bench('consensus-stress', '--only', 'flaws')]),
-    // Published bugs, injected into the references. Nearly all must be detected.
-    ...Object.keys({ ...published, ...subtle }).map((name) =>
-      piece(`bugs/${name}`, [bench('published-bugs', `${name}/`)]),
-    ),
+    // Bugs that are injected into the references. Each set has a goal for how many are found, which holds for these base seeds.
+    piece('bugs/weak-spots', [bench('published-bugs', '--set', 'weak-spots', '--seed', '1,101,201')], {
+      schedule: 'always',
+    }),
+    ...['practice', 'published', 'subtle'].map((set) => piece(`bugs/${set}`, [bench('published-bugs', '--set', set)])),
     // Each library finding, without pitchpole and with real timers. A script fails if the behaviour is gone.
     piece(
       'libraries',
